@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { App, type Chart, Yaml } from "cdk8s";
 import { ExtensionCrds, GatewayApiCrds } from "./crds.ts";
-import { helmChart } from "./helm/helm-chart.ts";
+import { chartFolders, helmCharts } from "./helm/helm-chart.ts";
 import { readValues } from "./install-options.ts";
 import { installation } from "./installation.ts";
 
@@ -10,9 +10,6 @@ export type ReleaseOptions = { readonly version: string; readonly image: string 
 
 /** Kinds that remain after an uninstall: deleting them would delete users' objects, or wait for a finalizer forever. */
 const lasting: ReadonlySet<string> = new Set(["Namespace", "CustomResourceDefinition", "GatewayClass"]);
-
-/** By folder. */
-const helmCharts = { "gatewright-chart": { hasCrdGuard: true }, gatewright: { hasCrdGuard: false } };
 
 const objectsOf = (charts: readonly Chart[]): readonly { readonly kind: string }[] =>
   charts.flatMap((chart) => chart.toJson());
@@ -33,15 +30,13 @@ export function release({ version, image }: ReleaseOptions): ReadonlyMap<string,
     ["extension-crds.yaml", toYaml([new ExtensionCrds(new App(), "crds")])],
     ["base.yaml", Yaml.stringify(...objects.filter(({ kind }) => lasting.has(kind)))],
     ["install.yaml", Yaml.stringify(...objects.filter(({ kind }) => !lasting.has(kind)))],
-    ...Object.entries(helmCharts).flatMap(([folder, layout]) =>
-      [...helmChart({ version, image, ...layout })].map(([name, text]) => [`${folder}/${name}`, text] as const),
-    ),
+    ...helmCharts({ version, image }),
   ]);
 }
 
 /** Replaces an earlier release. Throws if something else has the name of the chart, such as a checkout of Gatewright. */
 export function writeRelease(folder: string, files: ReadonlyMap<string, string>): void {
-  const charts = Object.keys(helmCharts).map((name) => path.join(folder, name));
+  const charts = chartFolders.map((name) => path.join(folder, name));
   for (const chart of charts)
     if (existsSync(chart) && !existsSync(path.join(chart, "Chart.yaml")))
       throw new Error(`${chart} exists and is not a Helm chart; choose another folder`);

@@ -15,12 +15,31 @@ import { crdGuard, crdGuardRemoval, guarded, type Manifest } from "./crd-guard.t
 import { markedOptions, templateOf } from "./template.ts";
 import { parentValues, requiredValues, valuesOf } from "./values.ts";
 
-export type HelmChartOptions = {
-  readonly version: string;
-  readonly image: string;
-  /** False gives the deprecated layout, whose paths existing scripts use: docs/adr/0035. */
-  readonly hasCrdGuard: boolean;
+export type HelmChartOptions = { readonly version: string; readonly image: string };
+
+type File = readonly [path: string, text: string];
+
+type ChartCrds = { readonly own: readonly Manifest[]; readonly shared: readonly Manifest[] };
+
+/** The files in which the charts differ, by folder: docs/adr/0035. */
+const layouts: Readonly<Record<string, (version: string, crds: ChartCrds) => readonly File[]>> = {
+  "gatewright-chart": (version, { own, shared }) => [
+    chartFile(version, { dependencies: [{ name: "crds", version }] }),
+    ["templates/crd-guard-removal.yaml", crdGuardRemoval],
+    // In the chart's own `crds/`, `helm lint` would reject the guard.
+    ["charts/crds/Chart.yaml", stringify({ apiVersion: "v2", name: "crds", version })],
+    crdFile(crdGuard, "charts/crds/crds/0-"),
+    ...[...own, ...shared.map(guarded)].map((crd) => crdFile(crd, "charts/crds/crds/")),
+  ],
+  // Existing scripts use these paths.
+  gatewright: (version, { own, shared }) => [
+    chartFile(version, { deprecated: true }),
+    ["templates/channel-check.yaml", channelCheck],
+    ...[...own, ...shared].map((crd) => crdFile(crd, "crds/")),
+  ],
 };
+
+export const chartFolders: readonly string[] = Object.keys(layouts);
 
 type Synthesized = { readonly kind: string; readonly metadata: Readonly<Record<string, unknown>> };
 
@@ -47,11 +66,24 @@ function templateOfChart(chart: Chart, condition?: string): string {
   return under(condition, objects.join(""));
 }
 
-/** The files of a Helm chart, by path: the objects of the cdk8s charts, templated with Helm values. */
-export function helmChart({ version, image, hasCrdGuard }: HelmChartOptions): ReadonlyMap<string, string> {
+/** The files of the Helm charts, each in its folder. */
+export function helmCharts({ version, image }: HelmChartOptions): readonly File[] {
   const app = new App();
+  const common = commonFiles(app, image);
+  const crds: ChartCrds = {
+    own: new Crds(app, "crds", "none").toJson(),
+    shared: [new GatewayApiCrds(app, "gateway-api-crds", "standard"), new ExtensionCrds(app, "extension-crds")].flatMap(
+      (chart) => chart.toJson(),
+    ),
+  };
+  return Object.entries(layouts).flatMap(([folder, layout]) =>
+    [...layout(version, crds), ...common].map(([name, text]): File => [`${folder}/${name}`, text]),
+  );
+}
+
+/** The objects of the cdk8s charts, templated with Helm values. */
+function commonFiles(app: App, image: string): readonly File[] {
   const templates: Readonly<Record<string, string>> = {
-    ...(hasCrdGuard ? { "crd-guard-removal": crdGuardRemoval } : { "channel-check": channelCheck }),
     "user-roles": templateOfChart(new UserRoles(app, "user-roles"), ".Values.userRoles"),
     "operator-roles": templateOfChart(new OperatorRoles(app, "operator-roles", markedOptions)),
     "operator-guard": templateOfChart(new OperatorGuard(app, "operator-guard", markedOptions), ".Values.guard"),
@@ -70,36 +102,22 @@ export function helmChart({ version, image, hasCrdGuard }: HelmChartOptions): Re
     ),
     alerts: templateOfChart(new OperatorAlerts(app, "alerts", markedOptions), ".Values.alerts"),
   };
-  return new Map([
-    ["Chart.yaml", chartFile(version, hasCrdGuard)],
+  return [
     ["values.yaml", valuesFile(image)],
     ["values.schema.json", `${JSON.stringify(valuesSchema(image), undefined, 2)}\n`],
-    ...crdFiles(app, version, hasCrdGuard),
     ...Object.entries(templates).map(([name, text]) => [`templates/${name}.yaml`, text] as const),
     ["templates/NOTES.txt", notes],
-  ]);
-}
-
-const crdFile = (object: Manifest, prefix: string) =>
-  [`${prefix}${object.metadata.name}.yaml`, stringify(object, { lineWidth: 0 })] as const;
-
-/** `helm install` applies these one by one, in the order of their names. Helm never upgrades or deletes them. */
-function crdFiles(app: App, version: string, hasCrdGuard: boolean): readonly (readonly [string, string])[] {
-  const own: readonly Manifest[] = new Crds(app, "crds", "none").toJson();
-  const shared: readonly Manifest[] = [
-    new GatewayApiCrds(app, "gateway-api-crds", "standard"),
-    new ExtensionCrds(app, "extension-crds"),
-  ].flatMap((chart) => chart.toJson());
-  if (!hasCrdGuard) return [...own, ...shared].map((crd) => crdFile(crd, "crds/"));
-  return [
-    // In the chart's own `crds/`, `helm lint` would reject the guard: docs/adr/0035.
-    ["charts/crds/Chart.yaml", stringify({ apiVersion: "v2", name: "crds", version })],
-    crdFile(crdGuard, "charts/crds/crds/0-"),
-    ...[...own, ...shared.map(guarded)].map((crd) => crdFile(crd, "charts/crds/crds/")),
   ];
 }
 
-const chartFile = (version: string, hasCrdGuard: boolean) =>
+/** `helm install` applies these one by one, in the order of their names. Helm never upgrades or deletes them. */
+const crdFile = (object: Manifest, prefix: string): File => [
+  `${prefix}${object.metadata.name}.yaml`,
+  stringify(object, { lineWidth: 0 }),
+];
+
+const chartFile = (version: string, fields: object): File => [
+  "Chart.yaml",
   stringify({
     apiVersion: "v2",
     name: "gatewright",
@@ -109,8 +127,9 @@ const chartFile = (version: string, hasCrdGuard: boolean) =>
     appVersion: version,
     kubeVersion: ">=1.30.0-0",
     keywords: ["gateway-api", "envoy", "ingress"],
-    ...(hasCrdGuard ? { dependencies: [{ name: "crds", version }] } : { deprecated: true }),
-  });
+    ...fields,
+  }),
+];
 
 function valuesFile(image: string): string {
   return Object.entries(valuesOf(image))
