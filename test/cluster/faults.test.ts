@@ -434,6 +434,12 @@ function describeFaults(): void {
           await faults.takesChanges("without-routability");
           assert.equal(await faults.field("gateway/internal", ".spec.addresses[0].routability"), "");
           assert.equal(await faults.field("service/internal-gatewright", ".spec.type"), "ClusterIP");
+          const listeners = [{ name: "http", port: 8080, protocol: "HTTP" }];
+          await faults.apply({ ...internal, spec: { ...internal.spec, listeners, addresses: [{}] } });
+          await faults.becomes("service/internal-gatewright", ".spec.ports[0].port", /^8080$/);
+          assert.equal(await faults.field("service/internal-gatewright", ".spec.type"), "ClusterIP");
+          await faults.apply(internal);
+          await faults.becomes("service/internal-gatewright", ".spec.type", /^LoadBalancer$/);
         } finally {
           await faults.remove("gateway/internal");
           await setVersions(versions);

@@ -321,6 +321,14 @@ describe("createDiscovery()", () => {
       assert.equal(changes(), before + 1);
     });
 
+    it("reads the CRD on request, without waiting for its watch", async () => {
+      status = 200;
+      await start({ routability: {} });
+      assert.equal(await discovery.hasField(field), true);
+      status = 404;
+      assert.equal(await discovery.hasField(field), false);
+    });
+
     it("reads each CRD once for all its fields", async () => {
       status = 200;
       const { changes } = await start({ routability: {} });

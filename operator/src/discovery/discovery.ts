@@ -34,6 +34,8 @@ export type Discovery = ServedKinds & {
   readonly probe: () => Promise<void>;
   /** Optional fields that the installed CRDs do not have. */
   readonly absentFields: () => ReadonlySet<OptionalField>;
+  /** Reads the CRD again, for a decision that must not lag behind it. If that fails, the last result applies. */
+  readonly hasField: (field: OptionalField) => Promise<boolean>;
   /** Why the installed release of the Gateway API is unsupported; undefined if it is supported or unknown. */
   readonly versionProblem: () => string | undefined;
   readonly state: () => DiscoveryState;
@@ -236,6 +238,11 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
 
   return {
     absentFields: fieldReading.absent,
+    hasField: async (field) => {
+      fieldReading.doubt();
+      await probe();
+      return !fieldReading.absent().has(field);
+    },
     versionProblem: definitions.versionProblem,
     served: () => served,
     onChange: (listener) => {

@@ -2,19 +2,35 @@ import type { Service } from "@gatewright/crd-types/core/v1";
 import type { Proxy } from "../ir/index.ts";
 
 /** On the Services of a Gateway that requests only cluster-internal addresses: its `uid/generation`. */
-const annotation = "gatewright.dev/internal-generation";
+const internalAnnotation = "gatewright.dev/internal-generation";
+/** Beside it while the Gateway lacks the `routability` that it had. */
+const droppedAnnotation = "gatewright.dev/routability-dropped";
 
 /**
- * Keeps an internal Gateway internal until someone edits it. A CRD of the standard channel drops `routability` from existing
- * Gateways without a new generation, and the remaining entries would request load balancers. `service` is the current main Service.
+ * Keeps an internal Gateway internal unless a user exposes it. A CRD of the standard channel drops `routability` from existing
+ * Gateways, and the remaining entries would request load balancers. `service` is the current main Service.
  */
-export function keepInternal(proxy: Proxy, service: Pick<Service, "metadata"> | undefined): Proxy {
+export async function keepInternal(
+  proxy: Proxy,
+  service: Pick<Service, "metadata"> | undefined,
+  crdHasRoutability: () => Promise<boolean>,
+): Promise<Proxy> {
   const { addresses, deployment } = proxy;
+  if (addresses === undefined) return proxy;
   const generation = `${proxy.uid}/${proxy.generation}`;
-  const wasInternal = service?.metadata.annotations?.[annotation] === generation;
-  if (addresses === undefined || (!wasInternal && addresses.some(({ routability }) => routability === "")))
-    return proxy;
-  const annotations = { ...deployment.service?.annotations, [annotation]: generation };
+  const { [internalAnnotation]: internalAt = "", [droppedAnnotation]: dropped } = service?.metadata.annotations ?? {};
+  const external = addresses.filter(({ routability }) => routability === "").length;
+  const isInternal = external === 0;
+  const hasLostField = !isInternal && external === addresses.length && internalAt.startsWith(`${proxy.uid}/`);
+  // A user's removal of the field needs a new generation, and a CRD that has the field.
+  const isDropped =
+    hasLostField && (dropped !== undefined || internalAt === generation || !(await crdHasRoutability()));
+  if (!isInternal && !isDropped) return proxy;
+  const annotations = {
+    ...deployment.service?.annotations,
+    [internalAnnotation]: generation,
+    ...(isDropped && { [droppedAnnotation]: "true" }),
+  };
   return {
     ...proxy,
     addresses: addresses.map((address) => ({ ...address, routability: "Cluster" })),

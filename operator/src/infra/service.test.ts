@@ -119,16 +119,37 @@ describe("proxyServices()", () => {
 });
 
 describe("an internal Gateway whose addresses lose their routability", () => {
-  const internal = keepInternal(proxyOf([inner, { ...inner, value: "198.51.100.9" }]), undefined);
-  const service = { metadata: { annotations: { ...internal.deployment.service?.annotations } } };
-  const pruned = [usual, { ...usual, value: "198.51.100.9" }];
+  type Step = Partial<Proxy> & { crd?: "standard" };
 
-  it("keeps its Services if nobody has edited it", () => {
-    assert.deepEqual(keepInternal(proxyOf(pruned), service), internal);
-  });
+  /** The type of the main Service after the steps. Each step sees the Service of the one before. */
+  async function typeAfter(...steps: Step[]) {
+    let proxy = proxyOf(undefined);
+    for (const { crd, ...change } of [{ addresses: [inner] }, ...steps] as Step[]) {
+      const service = { metadata: { annotations: { ...proxy.deployment.service?.annotations } } };
+      proxy = await keepInternal(proxyOf(undefined, change), service, () => Promise.resolve(crd !== "standard"));
+    }
+    return proxyServices(proxy)[0]?.spec.type;
+  }
+  const dropped = { addresses: [usual] };
+  const edited = { addresses: [usual], generation: 2 };
 
-  it("is exposed if it was edited or created again", () => {
-    for (const change of [{ generation: 2 }, { uid: "u2" }])
-      assert.equal(proxyServices(keepInternal(proxyOf(pruned, change), service))[0]?.spec.type, "LoadBalancer");
-  });
+  for (const [when, steps] of Object.entries<Step[]>({
+    "nobody has edited it": [dropped],
+    "it was edited before the operator saw the CRD": [{ ...edited, crd: "standard" }],
+    "it is edited after the CRD got the field back": [dropped, edited, { ...edited, generation: 3 }],
+  }))
+    it(`stays internal if ${when}`, async () => assert.equal(await typeAfter(...steps), "ClusterIP"));
+
+  for (const [when, steps] of Object.entries<Step[]>({
+    "a user removed the field": [edited],
+    "a user removes the addresses": [dropped, { generation: 2, crd: "standard" }],
+    "it is created again": [dropped, { ...dropped, uid: "u2", crd: "standard" }],
+    "it asks for both kinds of address": [dropped, { addresses: [usual, inner], generation: 2 }],
+    "it got the field back, and a user removes it": [
+      dropped,
+      { addresses: [inner], generation: 2 },
+      { ...edited, generation: 3 },
+    ],
+  }))
+    it(`is exposed if ${when}`, async () => assert.equal(await typeAfter(...steps), "LoadBalancer"));
 });

@@ -101,6 +101,7 @@ describe("addresses of a Gateway in a cluster", () => {
       identity: { proxySecretData: () => Promise.resolve({ "tls.crt": "" }) },
       isLeader: () => true,
       controllerName,
+      crdHasRoutability: () => Promise.resolve(true),
       ads: { name: "gatewright.example", port: 18_000 },
       logger: silentLogger,
     });

@@ -22,6 +22,7 @@ describe("createProxies()", () => {
       identity: { proxySecretData: () => Promise.reject(new Error("not asked")) },
       isLeader: () => true,
       controllerName: "gatewright.dev/gateway-controller",
+      crdHasRoutability: () => Promise.resolve(true),
       ads: { name: "a.test", port: 1 },
       logger: silentLogger,
     });

@@ -11,6 +11,7 @@ export type ProxiesOptions = {
   readonly applier: Pick<Applier, "want" | "compareAll" | "secretData" | "service" | "synced">;
   readonly identity: Pick<Identity, "proxySecretData">;
   readonly isLeader: () => boolean;
+  readonly crdHasRoutability: () => Promise<boolean>;
   readonly controllerName: string;
   readonly ads: AdsLocation;
   /** Envoy's image, unless a MeshConfig sets one. */
@@ -60,11 +61,12 @@ export function createProxies(options: ProxiesOptions): Proxies {
     if (translated === undefined || !isLast()) return;
     issued.set(key, data);
     const serviceOf = (name: string) => applier.service(`${translated.namespace}/${name}`);
-    const proxy = keepInternal(translated, serviceOf(infraName(translated)));
+    const proxy = await keepInternal(translated, serviceOf(infraName(translated)), options.crdHasRoutability);
+    if (!isLast()) return;
     if (!deepEqual(proxy.addresses, translated.addresses))
       logger.warn(
         { gateway: key },
-        "the Gateway's CRD has dropped routability, and the next edit exposes the Gateway: install the experimental channel and apply the Gateway again",
+        "the Gateway's CRD has dropped routability, so the Gateway stays internal: install the experimental channel and apply the Gateway again, or remove spec.addresses to expose it",
       );
     const services: ServiceSurroundings = {
       standing: (name) => serviceOf(name)?.spec,

@@ -75,6 +75,7 @@ export async function startOperator(
     applier,
     identity,
     isLeader: election.isLeader,
+    crdHasRoutability: () => discovery.hasField("Gateway.status.addresses.routability"),
     controllerName: options.controllerName,
     ads: {
       name: ground.adsName,
