@@ -1,5 +1,6 @@
 // Bugs reported for other gateways, tested in a real cluster under constant load: an invalid object affects only itself, valid ones follow
 // edits, and a restart changes nothing. It needs a lab: see test/lab/lab.test.ts.
+import { describeClientAuthorities } from "./cases/client-authorities.ts";
 import { describeLeading } from "./cases/leading.ts";
 import { describeLives } from "./cases/lives.ts";
 import { describeMany } from "./cases/many.ts";
@@ -28,6 +29,7 @@ function describeCases(): void {
   describe("idleness", () => describeQuiet(() => cases));
   describe("scale and conflicts", () => describeMany(() => cases));
   describe("changes under load", () => describeMoving(() => cases));
+  describe("CAs of clients", () => describeClientAuthorities(() => cases));
   describe("objects", () => describeObjects(() => cases));
   describe("configuration that Envoy rejects", () => describeRefused(() => cases));
   describe("security", () => describeSecurity(() => cases));

@@ -21,12 +21,39 @@ const gateway = `
 apiVersion: gateway.networking.k8s.io/v1
 kind: GatewayClass
 metadata: {name: gatewright}
-spec: {controllerName: gatewright.dev/gateway-controller}
+spec:
+  controllerName: gatewright.dev/gateway-controller
+  parametersRef: {group: config.aether.io, kind: MeshConfig, name: default, namespace: gatewright-system}
+---
+apiVersion: config.aether.io/v1
+kind: MeshConfig
+metadata: {name: default, namespace: gatewright-system}
+spec: {extensionFilters: {allowed: [envoy.filters.http.health_check]}}
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata: {name: gw, namespace: infra}
 spec: {gatewayClassName: gatewright, listeners: [{name: web, port: 80, protocol: HTTP}]}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: health, namespace: infra}
+spec:
+  parentRefs: [{name: gw}]
+  rules:
+  - matches: [{path: {value: /healthz}}]
+    filters:
+    - {type: ExtensionRef, extensionRef: {group: config.aether.io, kind: HTTPFilter, name: health}}
+    - {type: RequestRedirect, requestRedirect: {hostname: unused.example}}
+---
+apiVersion: config.aether.io/v1
+kind: HTTPFilter
+metadata: {name: health, namespace: infra}
+spec:
+  filter: envoy.filters.http.health_check
+  typedConfig:
+    "@type": type.googleapis.com/envoy.extensions.filters.http.health_check.v3.HealthCheck
+    passThroughMode: false
 `;
 
 const drain = { path: "/drain-7b0c", seconds: 2 };
@@ -85,7 +112,7 @@ describe("the shutdown of a proxy", function () {
       drain,
     });
     await writeFile(join(folder, "bootstrap.json"), JSON.stringify(bootstrap));
-    const flags = ["--disable-hot-restart", "--concurrency", "1", "--drain-time-s", "1", "--log-level", "off"];
+    const flags = ["--disable-hot-restart", "--concurrency", "1", "--log-level", "off"];
     envoy = spawn(await envoyBinary(), ["-c", join(folder, "bootstrap.json"), ...flags], { stdio: "ignore" });
     for (const deadline = Date.now() + 30_000; (await ask(port, "/", false).catch(() => undefined)) === undefined; ) {
       assert.ok(Date.now() < deadline, "Envoy does not serve");
@@ -127,6 +154,13 @@ describe("the shutdown of a proxy", function () {
     envoy.kill("SIGTERM");
     const [code]: unknown[] = await once(envoy, "exit");
     assert.equal(code, 0);
+  });
+
+  it("fails the health checks of load balancers, and stays ready for kube-proxy", async () => {
+    assert.equal((await ask(port, "/healthz")).status, 200);
+    await ask(probePort, drain.path);
+    assert.equal((await ask(port, "/healthz")).status, 503);
+    assert.equal((await ask(probePort, "/ready")).status, 200);
   });
 
   it("closes idle connections at the end without a reset", async () => {
@@ -183,6 +217,7 @@ describe("the shutdown of a proxy", function () {
     for (const path of [
       "/quitquitquit",
       "/runtime_modify?a=b",
+      "/healthcheck/fail",
       "/drain_listeners?graceful&skip_exit",
       "/logging?level=trace",
     ])

@@ -16,6 +16,9 @@ const user = 65_532;
 const defaultRequests: Readonly<Record<string, string>> = { cpu: "100m", memory: "256Mi" };
 const defaultConcurrency = 2;
 
+/** Time for running requests when a listener changes, even if pods are set to terminate faster. */
+const minDrainSeconds = 30;
+
 /** Time for Envoy to exit after draining. */
 const graceSeconds = 10;
 
@@ -97,7 +100,9 @@ function envoy(proxy: Proxy, { image = defaultImage, agent }: InfraSettings): Co
         "--config-path": `${configFolder}/${bootstrapFile}`,
         "--service-node": "$(POD_NAMESPACE)/$(POD_NAME)",
         "--concurrency": String(concurrencyOf(proxy)),
-        "--drain-time-s": String(drainTimeSeconds(drain)),
+        "--drain-time-s": String(Math.max(minDrainSeconds, drain?.seconds ?? 0)),
+        // Envoy's default closes connections at random, so a request could start just before the drain time ends.
+        "--drain-strategy": "immediate",
         "--log-level": "warning",
         // Suppresses warnings about deprecated and new fields in every configuration.
         "--component-log-level": "misc:error",
@@ -129,10 +134,6 @@ function envoy(proxy: Proxy, { image = defaultImage, agent }: InfraSettings): Co
     ],
   };
 }
-
-/** Envoy closes connections gradually during this time, and the remaining ones at its end. */
-const drainTimeSeconds = (drain: { readonly seconds: number } | undefined): number =>
-  Math.max(1, Math.floor(((drain?.seconds ?? 0) * 2) / 3));
 
 function concurrencyOf({ deployment: { concurrency, resources } }: Proxy): number {
   if (concurrency !== undefined) return concurrency;

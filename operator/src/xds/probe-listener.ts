@@ -22,13 +22,13 @@ const name = "gatewright-probes";
 const openPaths = ["/ready", "/stats/prometheus"];
 
 /**
- * Listeners stay open until the end: load balancers may not know yet. Clients are asked to close their connections,
- * over the time of `--drain-time-s`.
- * https://www.envoyproxy.io/docs/envoy/v1.40.2/operations/admin#post--drain_listeners
+ * Listeners stay open until the end: load balancers may not know yet. Each response asks its client to reconnect, and
+ * `health_check` filters answer 503.
+ * https://www.envoyproxy.io/docs/envoy/v1.40.2/operations/admin#post--healthcheck-fail
  *
  * Envoy ignores unknown query parameters. Including the hook's path makes this path equally hard to guess.
  */
-const drainPath = ({ path }: DrainHook): string => `/drain_listeners?graceful&skip_exit&${encodeURIComponent(path)}`;
+const drainPath = ({ path }: DrainHook): string => `/healthcheck/fail?${encodeURIComponent(path)}`;
 
 /** The admin interface serves only these paths, because users' code and filters run in the Envoy that has its cluster. */
 export const adminPaths = (drain: DrainHook | undefined): Init<typeof StringMatcherSchema>[] => [
@@ -54,14 +54,29 @@ function envoy_on_request(handle)
 end
 `;
 
+/** kube-proxy falls back to terminating pods only while they are ready. */
+const stayReady = `
+function envoy_on_response(handle)
+  local body = handle:body(true)
+  if body:getBytes(0, body:length()) == "DRAINING\\n" then
+    handle:headers():replace(":status", "200")
+  end
+end
+`;
+
+const script = (source: string) => ({
+  [luaFilter]: packAny(LuaPerRouteSchema, {
+    override: { case: "sourceCode", value: { specifier: { case: "inlineString", value: source } } },
+  }),
+});
+
 function drainRoute(hook: DrainHook): Init<typeof RouteSchema> {
   const { path, seconds } = hook;
-  const script = { sourceCode: { specifier: { case: "inlineString", value: beginToDrain(hook) } as const } };
   return {
     match: { pathSpecifier: { case: "path", value: path } },
     action: { case: "directResponse", value: { status: 200 } },
     typedPerFilterConfig: {
-      [luaFilter]: packAny(LuaPerRouteSchema, { override: { case: "sourceCode", value: script.sourceCode } }),
+      ...script(beginToDrain(hook)),
       [faultFilter]: packAny(HTTPFaultSchema, {
         delay: {
           faultDelaySecifier: { case: "fixedDelay", value: durationFromMs(seconds * 1_000) },
@@ -86,6 +101,7 @@ export function probeListener(
   const route = (path: string): Init<typeof RouteSchema> => ({
     match: { pathSpecifier: { case: "path", value: path } },
     action: { case: "route", value: { clusterSpecifier: { case: "cluster", value: adminCluster } } },
+    ...(drain !== undefined && path === "/ready" && { typedPerFilterConfig: script(stayReady) }),
   });
   const manager = packAny(HttpConnectionManagerSchema, {
     statPrefix: name,

@@ -190,7 +190,9 @@ Deployment both-gatewright:
               - --concurrency
               - "2"
               - --drain-time-s
-              - "20"
+              - "30"
+              - --drain-strategy
+              - immediate
               - --log-level
               - warning
               - --component-log-level
@@ -511,7 +513,9 @@ Deployment inside-gatewright:
               - --concurrency
               - "2"
               - --drain-time-s
-              - "20"
+              - "30"
+              - --drain-strategy
+              - immediate
               - --log-level
               - warning
               - --component-log-level
@@ -765,7 +769,9 @@ Deployment never-exposed-gatewright:
               - --concurrency
               - "2"
               - --drain-time-s
-              - "20"
+              - "30"
+              - --drain-strategy
+              - immediate
               - --log-level
               - warning
               - --component-log-level
@@ -1022,7 +1028,9 @@ Deployment nodes-gatewright:
               - --concurrency
               - "2"
               - --drain-time-s
-              - "20"
+              - "30"
+              - --drain-strategy
+              - immediate
               - --log-level
               - warning
               - --component-log-level

@@ -155,7 +155,9 @@ Deployment web-edge:
               - --concurrency
               - "2"
               - --drain-time-s
-              - "20"
+              - "30"
+              - --drain-strategy
+              - immediate
               - --log-level
               - warning
               - --component-log-level

@@ -218,7 +218,9 @@ Deployment web-edge:
               - --concurrency
               - "2"
               - --drain-time-s
-              - "60"
+              - "90"
+              - --drain-strategy
+              - immediate
               - --log-level
               - warning
               - --component-log-level

@@ -163,7 +163,9 @@ Deployment web-gatewright:
               - --concurrency
               - "2"
               - --drain-time-s
-              - "20"
+              - "30"
+              - --drain-strategy
+              - immediate
               - --log-level
               - warning
               - --component-log-level

@@ -189,7 +189,9 @@ Deployment inner-gatewright:
               - --concurrency
               - "4"
               - --drain-time-s
-              - "1"
+              - "30"
+              - --drain-strategy
+              - immediate
               - --log-level
               - warning
               - --component-log-level
