@@ -16,7 +16,12 @@ export type CapturedConnections = {
 };
 
 /** An IP address of a pod on some node. */
-export type PodAddress = { readonly address: string; readonly namespace: string; readonly uid: string };
+export type PodAddress = {
+  readonly address: string;
+  readonly namespace: string;
+  /** Changes whenever the address may have moved to another network interface. */
+  readonly incarnation: string;
+};
 
 /** The name of the filter chain for the pods of a namespace with consumer routes. */
 export const consumerChain = (namespace: string): string => `clients of ${namespace}`;

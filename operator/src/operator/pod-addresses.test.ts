@@ -51,7 +51,7 @@ describe("createPodAddresses()", () => {
 
   it("reports a pod as a new one when a container restarts", () => {
     const ids = new Set<unknown>();
-    const observe = createPodAddresses((_, addresses) => ids.add(addresses?.[0]?.uid));
+    const observe = createPodAddresses((_, addresses) => ids.add(addresses?.[0]?.incarnation));
     for (const restartCount of [0, 0, 1]) observe([pod("a/x", ["10.1.0.1"], { restartCount })]);
     assert.equal(ids.size, 2);
   });

@@ -66,6 +66,6 @@ function readPod({ metadata: { namespace = "", uid }, spec, status }: RawObject)
     addresses: podIPs
       .map((each) => fieldOf(each, "ip"))
       .filter((ip): ip is string => typeof ip === "string" && isIP(ip) !== 0)
-      .map((address) => ({ address, namespace, uid: `${String(uid)}/${restartsOf(status)}` })),
+      .map((address) => ({ address, namespace, incarnation: `${String(uid)}/${restartsOf(status)}` })),
   };
 }

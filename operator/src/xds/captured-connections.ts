@@ -45,9 +45,9 @@ export function withPods(listener: Resource, pods: readonly PodAddress[]): Resou
   if (pods.length === 0 || !chains.some((chain) => consumerOf(chain) !== undefined)) return listener;
   const others = chains.find((chain) => consumerOf(chain) === undefined) ?? passedOnChain;
   const map = Object.fromEntries(
-    pods.map(({ address, namespace, uid }) => {
+    pods.map(({ address, namespace, incarnation }) => {
       const own = consumerChain(namespace);
-      return [address, toChain(chains.includes(own) ? own : others, `pod ${uid}`)];
+      return [address, toChain(chains.includes(own) ? own : others, `pod ${incarnation}`)];
     }),
   );
   const input = { name: "source-ip", typedConfig: packAny(SourceIPInputSchema, {}) };

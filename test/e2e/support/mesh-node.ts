@@ -94,7 +94,7 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
         [network.pod(name).address, network.pod(name).address6].map((address) => ({
           address,
           namespace,
-          uid: `${namespace}-${name}`,
+          incarnation: `${namespace}-${name}`,
         })),
       );
       ads.tailor(nodesConfiguration, "node-1", (listener) => withPods(listener, addresses));
