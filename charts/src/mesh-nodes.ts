@@ -3,15 +3,18 @@ import type { Container, PodSpec } from "@gatewright/crd-types/core/v1";
 import { ApiObject, Chart } from "cdk8s";
 import type { Construct } from "constructs";
 import { meshNamespace, name as product, ofPod, type OperatorOptions, ports } from "./operator-options.ts";
-import { probes } from "./probes.ts";
+import { probesAt } from "./probes.ts";
 
 /** Also the name of the Secret that the operator writes for the nodes. */
 const name = "gatewright-node";
 const selector = { "app.kubernetes.io/name": product, "app.kubernetes.io/component": "node" };
 const labels = { ...selector, "app.kubernetes.io/part-of": product };
 
-/** The defaults of `gatewright node`. They are ports of the node itself. */
-const hostPorts = { capture: 15_001, health: 15_020, metrics: 15_090 };
+/** The defaults of `gatewright node`. The pod does not declare them, or the scheduler would keep its successor off the node. */
+const hostPorts = { health: 15_020, metrics: 15_090 };
+
+/** How long a replaced pod keeps its open connections. */
+const handoverSeconds = 300;
 
 export const meshDefaults = {
   /** Not the distroless variant, which has no `cp`. */
@@ -37,6 +40,7 @@ export class MeshNodes extends Chart {
       metadata: { name, namespace, labels },
       spec: {
         revisionHistoryLimit: 2,
+        updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } },
         selector: { matchLabels: selector },
         template: { metadata: { labels, annotations }, spec: pod(options) },
       },
@@ -53,6 +57,7 @@ function pod(options: OperatorOptions): PodSpec {
     dnsPolicy: "ClusterFirstWithHostNet",
     automountServiceAccountToken: false,
     enableServiceLinks: false,
+    terminationGracePeriodSeconds: handoverSeconds + 10,
     nodeSelector: { "kubernetes.io/os": "linux" },
     // Pods on a node without it would bypass all routes.
     tolerations: [{ operator: "Exists" }],
@@ -88,14 +93,21 @@ const agent = (options: OperatorOptions): Container => ({
       "--envoy": "/opt/envoy/envoy",
       "--ads-name": `${product}.${options.namespace}.svc`,
       "--ads-port": ports.ads,
+      "--handover-seconds": handoverSeconds,
       "--source-address": options.meshSourceAddress,
       "--log-level": options.logLevel,
       "--log-format": options.logFormat,
     }).flatMap(([option, value]) => (value === undefined ? [] : `${option}=${value}`)),
   ],
   env: [ofPod("NODE_NAME", "spec.nodeName"), ofPod("NODE_IPS", "status.hostIPs")],
-  ports: Object.entries(hostPorts).map(([port, containerPort]) => ({ name: port, containerPort })),
-  ...probes,
+  // In an update, the old pod answers the other probes. The new one may wait for the operator, which a restart would not help.
+  startupProbe: {
+    exec: { command: ["node", "--eval", "process.exit(fs.existsSync('/tmp/gatewright-node/started') ? 0 : 1)"] },
+    periodSeconds: 2,
+    timeoutSeconds: 5,
+    failureThreshold: 1_800,
+  },
+  ...probesAt(hostPorts.health),
   resources: options.meshResources ?? meshDefaults.resources,
   securityContext: { ...confined, capabilities: { drop: ["ALL"], add: ["NET_ADMIN"] } },
   volumeMounts: [

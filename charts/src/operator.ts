@@ -3,7 +3,7 @@ import type { Container } from "@gatewright/crd-types/core/v1";
 import { Chart } from "cdk8s";
 import type { Construct } from "constructs";
 import { labels, meshNamespace, name, ofPod, type OperatorOptions, ports, selectorLabels } from "./operator-options.ts";
-import { probes } from "./probes.ts";
+import { probesAt } from "./probes.ts";
 
 const user = 65_532;
 
@@ -129,7 +129,7 @@ const operator = (options: OperatorOptions): Container => ({
     { name: "metrics", containerPort: ports.metrics },
     { name: "webhook", containerPort: ports.webhook },
   ],
-  ...probes,
+  ...probesAt("health"),
   resources: options.resources ?? defaultResources,
   securityContext: {
     allowPrivilegeEscalation: false,

@@ -117,6 +117,10 @@ function describeMesh(): void {
   };
   const rolledOut = (namespace: string, kind: string) =>
     kubectl(namespace, "rollout", "status", kind, "--timeout=180s");
+  const nodesReplaced = async () => {
+    await rolledOut(nodes, "daemonset");
+    await matches(field(nodes, "pods", ".items[*].status.containerStatuses[0].ready"), /^true true$/);
+  };
   const stopOperator = async () => {
     await kubectl(systemNamespace, "scale", "deployment/gatewright", "--replicas=0");
     await matches(field(systemNamespace, "pods", ".items[*].metadata.name"), /^$/);
@@ -287,17 +291,17 @@ function describeMesh(): void {
     assert.deepEqual(outcomes, ["200 consumer"]);
   });
 
-  it("restores the nodes' Secret, and loses no request while the DaemonSet restarts", async () => {
+  it("restores the nodes' Secret, and neither loses a request nor skips a route while the DaemonSet restarts", async () => {
     await kubectl(nodes, "delete", "secret/gatewright-node");
     const outcomes = await outcomesDuring(async () => {
       await kubectl(nodes, "rollout", "restart", "daemonset");
-      await rolledOut(nodes, "daemonset");
+      await nodesReplaced();
     });
-    assert.deepEqual(outcomes, ["200", "200 consumer"]);
+    assert.deepEqual(outcomes, ["200 consumer"]);
     assert.doesNotMatch(await kubectl(nodes, "logs", "daemonset/gatewright-node"), /cannot/);
   });
 
-  it("neither loses a request nor skips a route in such a restart if the mesh fails closed", async () => {
+  it("neither loses a request nor skips a route while pods are deleted, if the mesh fails closed", async () => {
     const setMode = (failureMode: string) =>
       kubectl(
         systemNamespace,
@@ -308,10 +312,10 @@ function describeMesh(): void {
       );
     const captures = () => onNode("node-2", "nft", "list", "set", "inet", "gatewright", "services4");
     await setMode("Closed");
-    await matches(captures, /^(?!.*timeout 6s).* 80 timeout 10m expires/s);
+    await matches(captures, /^(?!.*timeout 6s).* \. 80\b/s);
     const outcomes = await outcomesDuring(async () => {
-      await kubectl(nodes, "rollout", "restart", "daemonset");
-      await rolledOut(nodes, "daemonset");
+      await kubectl(nodes, "delete", "pods", "--all");
+      await nodesReplaced();
     }, 60);
     assert.deepEqual(outcomes, ["200 consumer"]);
     await setMode("Open");

@@ -1,29 +1,31 @@
-// What a dual-stack mesh node does while it is updated, and while it does not know a pod.
+// What a dual-stack mesh node does while it boots or restarts, and while it does not know a pod.
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { canMakeNetworks, type Pod, type PodAnswer } from "../../operator/src/node/testing/index.ts";
+import { canMakeNetworks, type Pod } from "../../operator/src/node/testing/index.ts";
 import { until } from "../lab/testing/until.ts";
 import { guard, httpFilter } from "./support/filters.ts";
 import { eventually, type MeshNode } from "./support/mesh-node.ts";
-import { clusterIPs, clusterIPv6, hasMark, openShop, route, settings, startLoad, url } from "./support/mesh-shop.ts";
+import {
+  clusterIPs,
+  clusterIPv6,
+  hasMark,
+  openShop,
+  outcomeOf,
+  route,
+  settings,
+  startLoad,
+  tcpRoute,
+  url,
+} from "./support/mesh-shop.ts";
 
 const closed = settings("{ enabled: true, consumerRoutes: Allow, failureMode: Closed }");
 const producer = route("shop", "cart", "producer");
 const consumer = route("blog", "cart", "consumer");
 const guarded = httpFilter("owner", guard("x-owner"), { targets: ["cart"] }).replace("team-a", "shop");
-const tcpRoute = `
-apiVersion: gateway.networking.k8s.io/v1
-kind: TCPRoute
-metadata: { name: cart, namespace: shop }
-spec:
-  parentRefs: [{ group: "", kind: Service, name: cart, port: 9090 }]
-  rules: [{ backendRefs: [{ name: tax, port: 80 }] }]
-`;
 
 const url6 = `http://[${clusterIPv6}]/`;
+const withoutExpiry = `{ ${clusterIPs.cart} . 80 }`;
 const allowed = { headers: { "x-owner": "1" }, timeoutMs: 50_000 };
-const outcomeOf = (answer: PodAnswer) =>
-  answer.kind === "failed" ? answer.message : `${answer.status} ${String(answer.headers["x-route"] ?? "direct")}`;
 const overBoth = async ({ send }: Pod, order: object = allowed) =>
   (await Promise.all([url, url6].map((target) => send({ url: target, ...order })))).map(outcomeOf);
 
@@ -46,6 +48,19 @@ describe("failure modes of a mesh node", function () {
     run("ip", "neigh", "flush", "all");
   }
 
+  /** Some network plugins derive the MAC address from the IP address. Only the node's end of the link is new then. */
+  function relink({ address, address6 }: Pod): void {
+    const ip = (command: string) => node.network.run("ip", ...command.split(" "));
+    const link = /dev (\S+)/.exec(ip(`route get ${address}`))?.[1];
+    // An interface can get another index only when it enters a namespace.
+    const { namespace } = node.network.pod("tax");
+    ip(`link set ${link} netns ${namespace}`);
+    ip(`-n ${namespace} link set ${link} netns ${ip("netns identify").trim()} index ${++lastMac}00`);
+    ip(`address add fe80::1/64 dev ${link} nodad`);
+    ip(`link set ${link} up`);
+    for (const each of [address, address6]) ip(`route add ${each} dev ${link}`);
+  }
+
   /** Waits until the pod is held, and skips the 4.5 s. */
   async function expireHold({ address, address6 }: Pod): Promise<void> {
     await untilIn("held4", address);
@@ -53,7 +68,7 @@ describe("failure modes of a mesh node", function () {
     nft("flush set inet gatewright holding4; flush set inet gatewright holding6");
   }
 
-  async function update(): Promise<void> {
+  async function restart(): Promise<void> {
     await node.endAgent();
     await node.startAgent();
     await node.untilLogged("capturing connections");
@@ -62,7 +77,7 @@ describe("failure modes of a mesh node", function () {
   before(async function () {
     if (!canMakeNetworks()) return this.skip();
     node = await openShop();
-    await update();
+    await restart();
   });
   beforeEach(async () => {
     for (const kind of ["HTTPRoute", "TCPRoute", "HTTPFilter"] as const)
@@ -82,16 +97,16 @@ describe("failure modes of a mesh node", function () {
     assert.match(outcomeOf(await shop().send(kept)), /^403/);
   });
 
-  it("keeps a consumer's routes from an unreported pod with its address, even if the consumer only served", async () => {
-    apply(producer, consumer);
-    await untilIn("clients4", blog().address);
-    for (const host of [blog().address, `[${blog().address6}]`])
-      await eventually(() => shop().send(`http://${host}:8080/`), hasMark(undefined));
-    reuseAddressOf(blog());
-    const first = overBoth(blog());
-    await expireHold(blog());
-    assert.deepEqual(await first, ["200 direct", "200 direct"]);
-  });
+  for (const [what, reuse] of Object.entries({ address: reuseAddressOf, "address and MAC address": relink }))
+    it(`keeps the routes of a consumer that never had a connection from an unreported pod with its ${what}`, async () => {
+      apply(producer, consumer);
+      await untilIn("seen4", blog().address);
+      await untilIn("seen6", blog().address6);
+      reuse(blog());
+      const first = overBoth(blog());
+      await expireHold(blog());
+      assert.deepEqual(await first, ["200 direct", "200 direct"]);
+    });
 
   for (const [when, manifest, change] of [
     ["reuses a consumer's address, if the port has filters", guarded, reuseAddressOf],
@@ -112,9 +127,9 @@ describe("failure modes of a mesh node", function () {
     });
 
   for (const [mode, manifests] of Object.entries({ Open: [], Closed: [closed, guarded] }))
-    it(`loses no request in an update with failureMode ${mode}`, async () => {
+    it(`loses no request in a restart with failureMode ${mode}`, async () => {
       apply(producer, tcpRoute, ...manifests);
-      for (const port of [80, 9090]) await untilIn("services4", `. ${port} `);
+      for (const port of [80, 9090]) await untilIn("services4", `. ${port}`);
       const { send } = mode === "Open" ? shop() : blog();
       const loads = [{ url }, { url: url6 }, { url, keepAlive: true }].map((order) =>
         startLoad(() => send({ ...allowed, ...order })),
@@ -125,23 +140,57 @@ describe("failure modes of a mesh node", function () {
         "the slow request",
         async () => node.network.run("ss", "-Htn", "dst", node.network.pod("tax").address) || undefined,
       );
-      await update();
+      await restart();
       const [denied, ...results] = await Promise.all([withoutKey, ...loads].map(({ stop }) => stop()));
       assert.deepEqual([...new Set(results.flatMap(({ failures }) => failures))], []);
       assert.equal(outcomeOf(await slow), "200 direct");
       assert.equal(denied?.answered === 0, mode === "Closed");
     });
 
-  it("stays closed after a restart without the operator, until the cleanup of docs/mesh.md", async () => {
+  it("holds connections from the boot until filters apply, except those that the mesh needs to start", async () => {
     apply(closed, guarded);
-    await untilIn("filtered4", "timeout 10m");
+    await node.killAgent();
+    nft("delete table inet gatewright");
+    assert.deepEqual(await overBoth(shop(), {}), ["200 direct", "200 direct"]);
+
+    const shipped = await readFile(new URL("../../charts/host/gatewright-mesh.nft", import.meta.url), "utf8");
+    const load = (rules: string) => node.network.run("sh", "-c", 'printf %s "$0" | nft -f -', rules);
+    assert.throws(() => load(shipped), /unknown identifier 'services4'/);
+    load(shipped.replaceAll("# define", "define"));
+    const [apiServer, dns] = ["10.96.0.1:443", "10.96.0.2:53"];
+    for (const needed of [apiServer, dns]) {
+      nft(
+        `add rule inet kube prerouting ip daddr ${needed.replace(":", " tcp dport ")} dnat to ${blog().address}:8080`,
+      );
+      assert.equal(outcomeOf(await shop().send(`http://${needed}/`)), "200 direct");
+    }
+    // The mesh's pod reaches the operator from the node's own network.
+    node.network.run("bash", "-c", `: < /dev/tcp/${clusterIPs.tax}/80`);
+    const held = [overBoth(shop()), overBoth(shop(), { ...allowed, headers: {} })];
+    const unrouted = shop().send({ ...allowed, url: `http://${clusterIPs.tax}/` });
+    await node.startAgent();
+    assert.deepEqual((await Promise.all(held)).flat(), ["200 direct", "200 direct", "403 direct", "403 direct"]);
+    assert.equal(outcomeOf(await unrouted), "200 direct");
+
+    await node.endAgent();
+    await untilIn("services4", withoutExpiry);
+    const unit = await readFile(new URL("../../charts/host/gatewright-mesh.service", import.meta.url), "utf8");
+    nft(/(?<=ExecStop=-nft ).*/.exec(unit)?.[0] ?? "");
+    await restart();
+  });
+
+  it("stays closed when it is killed or restarts without the operator, until the cleanup of docs/mesh.md", async () => {
+    apply(closed, guarded);
+    await untilIn("filtered4", withoutExpiry);
     await node.stopOperator();
     await node.killAgent();
+    await untilIn("services4", withoutExpiry);
     const element = `${clusterIPs.cart} . 80 timeout 10m`;
     nft(`flush set inet gatewright services4; add element inet gatewright services4 { ${element} expires 2m }`);
     await node.startAgent();
-    await untilIn("services4", `${element} expires 9m`);
+    await untilIn("services4", withoutExpiry);
     await node.endAgent();
+    await untilIn("services4", element);
     for (const outcome of await overBoth(shop())) assert.match(outcome, /ECONNREFUSED/);
 
     const manual = await readFile(new URL("../../docs/mesh.md", import.meta.url), "utf8");

@@ -305,6 +305,10 @@ describe("a mesh node whose pods share a bridge", function () {
       await node.startAgent(`--node-address=${addresses[0]}`);
       node.apply(route("shop", "cart", "producer"));
       assert.equal(clientOf(await eventually(() => pod("blog-client").send(url), hasMark("producer"))), addresses[0]);
+      // The node recognizes a pod on the bridge by its reply to the probe.
+      node.apply(route("blog", "cart", "consumer"));
+      await node.untilRules((rules) => rules.includes(`${pod("blog-client").address} . "pods"`));
+      assert.ok(hasMark("consumer")(await pod("blog-client").send(url)));
       assert.equal(run("ip", "rule").match(/fwmark/g)?.length, 1);
       await node.endAgent();
       assert.doesNotMatch(run("ip", "rule"), /fwmark/);

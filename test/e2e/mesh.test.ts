@@ -159,7 +159,7 @@ describe("a mesh node", function () {
 
   it("refuses connections without Envoy if the mesh fails closed", async () => {
     node.apply(settings("{ enabled: true, failureMode: Closed }"));
-    await node.untilRules((rules) => rules.includes("timeout 10m"));
+    await node.untilRules((rules) => rules.includes(`${clusterIPs.cart} . 80 }`));
     await node.killAgent();
     await eventually(
       () => shopClient().send(url),
@@ -168,7 +168,7 @@ describe("a mesh node", function () {
     node.apply(settings());
     await node.startAgent();
     await eventually(() => shopClient().send(url), hasMark("late"));
-    await node.untilRules((rules) => !rules.includes("timeout 10m"));
+    await node.untilRules((rules) => rules.includes("timeout 6s"));
   });
 
   it("keeps its routes while the operator is gone", async () => {

@@ -20,6 +20,7 @@ type Options = {
   readonly folder: string;
   readonly concurrency: number;
   readonly drainSeconds: number;
+  readonly handoverSeconds?: number;
   readonly logLevel?: LogLevel;
   readonly logFormat: LogFormat;
 };
@@ -57,6 +58,12 @@ export function nodeCommand(io: Io, finish: Finish): Command {
       new Option("--drain-seconds <seconds>", "how long requests in flight may take after a stop signal")
         .argParser(wholeNumber(0, 3600))
         .default(20),
+    )
+    .addOption(
+      new Option(
+        "--handover-seconds <seconds>",
+        "take over from a running process, and drain this long after handing over to the next",
+      ).argParser(wholeNumber(0, 86_400)),
     )
     .addOption(logLevelOption())
     .addOption(logFormatOption())

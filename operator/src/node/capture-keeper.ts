@@ -1,10 +1,12 @@
 import { deepEqual, type Logger, messageOf } from "../lib/index.ts";
 import type { CapturePoint } from "../xds/index.ts";
 import type { Capture } from "./captures.ts";
-import { table } from "./nft.ts";
+import { formatFlag } from "./flags.ts";
+import { applyRules, listTable } from "./nft.ts";
 import { removeReplyRouting, routeReplies } from "./reply-routing.ts";
-import { formatCaptures, formatPause, formatRemoval, formatRenewal, formatTable, renewalMs } from "./ruleset.ts";
+import { formatCaptures, formatClosedExpiry, formatPause, formatRemoval, formatTable, renewalMs } from "./ruleset.ts";
 import type { RunProgram } from "./run-program.ts";
+import { upgradeHoldRemoval } from "./upgrade-hold.ts";
 
 /** Keeps the kernel's rules as they should be: each change is one transaction. */
 export type CaptureKeeper = {
@@ -16,9 +18,17 @@ export type CaptureKeeper = {
   readonly wanted: () => readonly Capture[] | undefined;
   /** Why the last write failed; undefined if it succeeded. */
   readonly problem: () => string | undefined;
+  /** Stops renewing, and leaves the rules to another process. */
+  readonly leave: () => Promise<void>;
   /** Stops renewing, and removes all rules unless captures remain. */
   readonly close: () => Promise<void>;
 };
+
+/** A process that is asked to end may be being uninstalled, so its closed captures expire. */
+const uninstallTimeout = "10m";
+
+/** They never do while this table of charts/host/gatewright-mesh.nft exists. */
+const stayClosedTable = "inet gatewright_stay_closed";
 
 /** `onChange` gets the captures once the kernel has them. */
 export function createCaptureKeeper(
@@ -33,27 +43,26 @@ export function createCaptureKeeper(
   let problem: string | undefined;
   let isPaused = false;
 
-  async function apply(commands: string): Promise<void> {
-    const { code, err } = await run("nft", ["-f", "-"], commands);
-    if (code !== 0) throw new Error(err.trim() || `nft exited with code ${code}`);
-  }
-
-  /** Keeps a mesh closed while Envoy waits for its first configuration. */
-  async function renewInherited(): Promise<void> {
-    const { code, out } = await run("nft", [`list table ${table}`]);
-    if (code === 0) await apply(formatRenewal(out));
+  async function expireClosed(timeout: string | undefined): Promise<void> {
+    await applyRules(run, formatClosedExpiry(await listTable(run), timeout));
   }
 
   /** Writes until the kernel has what was wanted last. */
   async function write(): Promise<void> {
-    if (wanted === undefined) await renewInherited();
+    // A mesh stays closed while Envoy waits for its first configuration.
+    if (wanted === undefined) await expireClosed(undefined);
     for (let done = false; !done; ) {
       const [captures, wasPaused] = [wanted, isPaused];
       if (captures === undefined) return;
       if (captures.length > 0) await routeReplies(point, run);
       // The table is written as well: somebody may have deleted it, or all rules of the node.
-      await apply(
-        formatTable(point) + formatCaptures(captures, inEffect ?? []) + formatPause(wasPaused ? point.addresses : []),
+      await applyRules(
+        run,
+        formatTable(point) +
+          formatCaptures(captures, inEffect ?? []) +
+          formatPause(wasPaused ? point.addresses : []) +
+          formatFlag("owner", point.port, !wasPaused) +
+          (inEffect === undefined ? upgradeHoldRemoval : ""),
       );
       if (problem !== undefined) logger.info({}, "the node's rules can be written again");
       problem = undefined;
@@ -76,6 +85,11 @@ export function createCaptureKeeper(
 
   const renewing = setInterval(() => void update(), renewalMs);
 
+  async function leave(): Promise<void> {
+    clearInterval(renewing);
+    await writing;
+  }
+
   return {
     set: (captures) => {
       wanted = captures;
@@ -86,12 +100,16 @@ export function createCaptureKeeper(
     },
     wanted: () => wanted,
     problem: () => problem,
+    leave,
     close: async () => {
-      clearInterval(renewing);
-      await writing;
-      if (inEffect?.length !== 0) return;
-      await run("nft", ["-f", "-"], formatRemoval());
-      await removeReplyRouting(point, run);
+      await leave();
+      if (inEffect?.length === 0) {
+        await run("nft", ["-f", "-"], formatRemoval());
+        await removeReplyRouting(point, run);
+      } else if ((await run("nft", [`list table ${stayClosedTable}`])).code !== 0)
+        await expireClosed(uninstallTimeout).catch((error: unknown) =>
+          logger.error({ err: messageOf(error) }, "the node's rules cannot be written, and will not expire"),
+        );
     },
   };
 }

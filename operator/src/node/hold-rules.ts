@@ -6,6 +6,18 @@ import { addDynamicSet, addSet, deleteElements, elementOf, type Family, replaceC
 /** In a mesh that fails open, the hold ends after this: the operator may be down, or the client may be no pod. */
 const maxHold = "4s500ms";
 
+/** The discard port. A pod's kernel replies to the node's probe whether or not a program listens there. */
+export const probePort = 9;
+
+/**
+ * What tells two pods with one address apart: on a bridge the MAC address, and otherwise also the node's interface to the pod. The set
+ * `seen` has the addresses whose trait is known, and `values` has it.
+ */
+const traits = [
+  { seen: "seen", values: "macs", field: "ether saddr", type: "ether_addr" },
+  { seen: "linked", values: "links", field: "iif", type: "iface_index" },
+] as const;
+
 /** The sets and chains that the rules below use. */
 export const holdObjects = (family: Family): readonly string[] => {
   const { suffix, type } = family;
@@ -14,10 +26,11 @@ export const holdObjects = (family: Family): readonly string[] => {
     addSet(`consumed${suffix}`, `${type} . inet_service`),
     addSet(`closed${suffix}`, `${type} . inet_service`),
     addSet(`pods${suffix}`, type),
-    // Pods that have had a connection, and the MAC address that they had then. A set must be declared as in earlier versions, whose
-    // table may still exist, so the rules set longer timeouts.
-    addDynamicSet(`seen${suffix}`, type, "1h"),
-    addDynamicSet(`macs${suffix}`, `${type} . ether_addr`, "2h"),
+    // A set must be declared as in earlier versions, whose table may still exist, so the rules set longer timeouts.
+    ...traits.flatMap((trait) => [
+      addDynamicSet(`${trait.seen}${suffix}`, type, "1h"),
+      addDynamicSet(`${trait.values}${suffix}`, `${type} . ${trait.type}`, "2h"),
+    ]),
     // Clients that are held now, and those that were held and are not held again.
     addDynamicSet(`holding${suffix}`, type, maxHold),
     addDynamicSet(`held${suffix}`, type, "1h"),
@@ -26,11 +39,12 @@ export const holdObjects = (family: Family): readonly string[] => {
   ];
 };
 
-function learnChain({ suffix, ip }: Family): readonly string[] {
-  const [source, link] = [`${ip} saddr`, `${ip} saddr . ether saddr`];
-  const remember = `update @macs${suffix} { ${link} timeout 8d } update @seen${suffix} { ${source} timeout 7d }`;
-  return [`${link} @macs${suffix} ${remember}`, `${source} != @seen${suffix} ${remember}`];
-}
+const learnChain = ({ suffix, ip }: Family): readonly string[] =>
+  traits.flatMap(({ seen, values, field }) => {
+    const [source, pair] = [`${ip} saddr`, `${ip} saddr . ${field}`];
+    const remember = `update @${values}${suffix} { ${pair} timeout 8d } update @${seen}${suffix} { ${source} timeout 7d }`;
+    return [`${pair} @${values}${suffix} ${remember}`, `${source} != @${seen}${suffix} ${remember}`];
+  });
 
 function holdChain({ suffix, ip }: Family): readonly string[] {
   const [source, port] = [`${ip} saddr`, `${ip} daddr . tcp dport`];
@@ -46,7 +60,7 @@ function holdChain({ suffix, ip }: Family): readonly string[] {
   ];
 }
 
-/** Notes the MAC address of the pod that has sent a packet. */
+/** Notes the traits of the pod that has sent a packet. */
 export const learnRule = ({ suffix, ip }: Family): string => `${ip} saddr @pods${suffix} jump learn${suffix}`;
 
 /** For the start of the NAT chain that captures, which sees only the first packet of a connection. */
@@ -55,7 +69,10 @@ export function holdRules({ suffix, ip }: Family): readonly string[] {
   return [
     `${consumed} ${ip} saddr != @pods${suffix} jump hold${suffix}`,
     // A new pod has got the address of one whose end is not reported yet.
-    `${consumed} ${ip} saddr @seen${suffix} ${ip} saddr . ether saddr != @macs${suffix} jump hold${suffix}`,
+    ...traits.map(
+      ({ seen, values, field }) =>
+        `${consumed} ${ip} saddr @${seen}${suffix} ${ip} saddr . ${field} != @${values}${suffix} jump hold${suffix}`,
+    ),
   ];
 }
 
@@ -72,16 +89,16 @@ export function holdElements(
     ...replaceElements(`consumed${suffix}`, consumed.map(elementOf)),
     ...replaceElements(`closed${suffix}`, consumed.filter(({ isClosed }) => isClosed).map(elementOf)),
     ...replaceElements(`pods${suffix}`, [...known].map(addressOf)),
-    ...["seen", "held"].flatMap((set) => deleteElements(`${set}${suffix}`, changed)),
+    ...[...traits.map(({ seen }) => seen), "held"].flatMap((set) => deleteElements(`${set}${suffix}`, changed)),
   ];
 }
 
 /** The pods that all listeners with consumer routes know, as `address id`. */
-function knownPods(captures: readonly Capture[]): ReadonlySet<string> {
+export function knownPods(captures: readonly Capture[]): ReadonlySet<string> {
   const [first = new Set<string>(), ...others] = captures.flatMap(({ pods }) =>
     pods === undefined ? [] : new Set(pods.map(({ address, id }) => `${address} ${id}`)),
   );
   return new Set([...first].filter((pod) => others.every((pods) => pods.has(pod))));
 }
 
-const addressOf = (pod: string): string => pod.slice(0, pod.indexOf(" "));
+export const addressOf = (pod: string): string => pod.slice(0, pod.indexOf(" "));

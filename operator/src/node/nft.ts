@@ -1,5 +1,6 @@
 // Commands for `nft -f`, about our table.
 import { type Capture, isIPv6 } from "./captures.ts";
+import type { RunProgram } from "./run-program.ts";
 
 export const table = "inet gatewright";
 
@@ -48,11 +49,28 @@ export const replaceElements = (set: string, elements: readonly string[]): reado
 export const deleteElements = (set: string, elements: readonly string[]): readonly string[] =>
   ["add", "delete"].flatMap((verb) => elementsIn(verb, set, elements));
 
-export const closedTimeout = "10m";
+export const openTimeout = "6s";
 
-/**
- * Captures expire unless they are renewed: if this process is killed, connections go to Services directly again. In a mesh that fails
- * closed they are refused for much longer, but not forever: the process may have been uninstalled.
- */
+/** In a mesh that fails open, captures expire unless they are renewed: if this process is killed, connections go to Services directly. */
 export const elementOf = ({ address, port, isClosed }: Capture): string =>
-  `${address} . ${port} timeout ${isClosed ? closedTimeout : "6s"}`;
+  `${address} . ${port}${isClosed ? "" : ` timeout ${openTimeout}`}`;
+
+/** Empty if the table does not exist. */
+export const listTable = async (run: RunProgram): Promise<string> => (await run("nft", [`list table ${table}`])).out;
+
+type ListedElement = { readonly key: string; readonly timeout: string | undefined };
+
+/** The elements of a set in the output of `listTable`. */
+export const listedElements = (listing: string, set: string): readonly ListedElement[] =>
+  (new RegExp(`set ${set} {[^}]*elements = {([^}]*)}`).exec(listing)?.[1]?.split(",") ?? []).map((element) => {
+    const [key = "", timeout] = element.trim().split(/ (?:timeout|expires) /);
+    return { key, timeout };
+  });
+
+export const lines = (...text: readonly string[]): string => `${text.join("\n")}\n`;
+
+/** Runs commands as one transaction. Throws if it fails. */
+export async function applyRules(run: RunProgram, commands: string): Promise<void> {
+  const { code, err } = await run("nft", ["-f", "-"], commands);
+  if (code !== 0) throw new Error(err.trim() || `nft exited with code ${code}`);
+}

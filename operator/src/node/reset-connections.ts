@@ -1,8 +1,8 @@
-import { connect } from "node:net";
 import { isIPv6 } from "./captures.ts";
 import { deleteConnection, type TrackedConnection } from "./conntrack.ts";
 import { replaceChain, table } from "./nft.ts";
 import type { RunProgram } from "./run-program.ts";
+import { sendSyn } from "./send-syn.ts";
 
 /** The client is on this node, so its kernel replies at once or never. */
 const timeoutMs = 200;
@@ -21,7 +21,7 @@ export async function resetConnections(run: RunProgram, connections: readonly Tr
   const sent: Promise<unknown>[] = [];
   for (const connection of connections) {
     await deleteConnection(run, connection);
-    if (code === 0) sent.push(sendSyn(connection));
+    if (code === 0) sent.push(sendSyn(connection.source, connection.sourcePort, timeoutMs));
   }
   await Promise.all(sent);
   await run("nft", [`flush chain ${table} resets`]);
@@ -31,9 +31,3 @@ function fromService({ source, sourcePort, destination, port }: TrackedConnectio
   const [ip, service] = isIPv6(source) ? ["ip6", `[${destination}]`] : ["ip", destination];
   return `${ip} daddr ${source} tcp dport ${sourcePort} fib saddr type local snat ${ip} to ${service}:${port}`;
 }
-
-const sendSyn = ({ source, sourcePort }: TrackedConnection): Promise<unknown> =>
-  new Promise((resolve) => {
-    const socket = connect({ host: source, port: sourcePort, timeout: timeoutMs }).on("close", resolve);
-    for (const event of ["connect", "error", "timeout"]) socket.on(event, () => socket.destroy());
-  });

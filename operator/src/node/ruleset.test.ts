@@ -37,8 +37,8 @@ describe("formatCaptures()", () => {
       "clients4 { 10.1.0.3 . 10.96.0.1 . 81 timeout 6s }",
       "consumed4 { 10.96.0.1 . 81 timeout 6s }",
       "pods4 { 10.1.0.3, 10.1.0.4 }",
-      "services6 { fd00::1 . 80 timeout 10m }",
-      "filtered6 { fd00::1 . 80 timeout 10m }",
+      "services6 { fd00::1 . 80 }",
+      "filtered6 { fd00::1 . 80 }",
     ]);
   });
 

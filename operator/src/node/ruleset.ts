@@ -1,14 +1,17 @@
 import type { CapturePoint } from "../xds/index.ts";
 import type { Capture } from "./captures.ts";
-import { holdElements, holdObjects, holdRules, learnRule } from "./hold-rules.ts";
+import { flagSets } from "./flags.ts";
+import { holdElements, holdObjects, holdRules, learnRule, probePort } from "./hold-rules.ts";
 import {
   addDynamicSet,
   addSet,
-  closedTimeout,
   elementOf,
   families,
   type Family,
   isOf,
+  lines,
+  listedElements,
+  openTimeout,
   replaceChain,
   replaceElements,
   table,
@@ -45,18 +48,24 @@ export function formatTable({ addresses, port, transparentMark }: CapturePoint):
       addSet(`filtered${suffix}`, `${type} . inet_service`),
       addSet(`paused${suffix}`, type),
     ]),
+    ...flagSets,
     ...families.flatMap(holdObjects),
     ...replaceChain("newcomers", "nat hook prerouting priority -106", receiving.map(learnRule)),
-    // For pods that only accept connections.
+    // For pods that only accept connections, or only refuse the node's probe.
     ...replaceChain(
       "servers",
       "filter hook prerouting priority -106",
-      receiving.map((family) => `tcp flags & (syn | ack) == syn | ack ${learnRule(family)}`),
+      receiving.flatMap((family) =>
+        ["tcp flags & (syn | ack) == syn | ack", `tcp sport ${probePort}`].map(
+          (reply) => `${reply} ${learnRule(family)}`,
+        ),
+      ),
     ),
     // The input hook is for backends in the node's own network.
     ...["forward", "input"].flatMap((hook) =>
       replaceChain(`bypass_${hook}`, `filter hook ${hook} priority -5`, receiving.map(bypassRule)),
     ),
+    // This also ends the hold of charts/host/gatewright-mesh.nft, which declares the same chain.
     ...replaceChain(
       "capture",
       "nat hook prerouting priority -105",
@@ -81,6 +90,7 @@ export function formatTable({ addresses, port, transparentMark }: CapturePoint):
           // A stale connection whose conntrack entry was deleted must not resume.
           "ct state new tcp flags & syn == 0 reject with tcp reset",
           `ct state new ${ip} daddr @paused${suffix} counter drop`,
+          "ct state new tcp dport @closing counter drop",
         ].map((rule) => `${ip} daddr ${address} tcp dport ${port} ${rule}`),
       ),
     ),
@@ -154,19 +164,20 @@ export const formatPause = (addresses: readonly string[]): string =>
     ),
   );
 
-/** Renews the captures that fail closed in the output of `nft list table`. */
-export const formatRenewal = (listing: string): string =>
+const captureSets = ["services", "clients", "filtered", "consumed", "closed"].flatMap((name) =>
+  families.map(({ suffix }) => `${name}${suffix}`),
+);
+
+/** Sets when the captures that fail closed in the output of `nft list table` expire. Without a timeout, they never do. */
+export const formatClosedExpiry = (listing: string, timeout?: string): string =>
   lines(
-    ...[...listing.matchAll(/set (\w+) {[^}]*elements = {([^}]*)}/g)].flatMap(([, set = "", elements = ""]) => {
-      const closed = elements
-        .split(",")
-        .map((element) => element.replace(/ expires .*/s, "").trim())
-        .filter((element) => element.endsWith(` timeout ${closedTimeout}`));
+    ...captureSets.flatMap((set) => {
+      const closed = listedElements(listing, set)
+        .filter((element) => element.timeout !== openTimeout)
+        .map(({ key }) => (timeout === undefined ? key : `${key} timeout ${timeout}`));
       return closed.length === 0 ? [] : replaceElements(set, closed);
     }),
   );
 
 /** Removes everything. */
 export const formatRemoval = (): string => lines(`add table ${table}`, `delete table ${table}`);
-
-const lines = (...text: readonly string[]): string => `${text.join("\n")}\n`;

@@ -1,11 +1,10 @@
 import { isIP } from "node:net";
 import { resolveEnvoy } from "../envoy/index.ts";
 import { type Logger, messageOf } from "../lib/index.ts";
-import { type Endpoints, serveHealth, serveMetrics } from "../telemetry/index.ts";
 import type { SocketLocation } from "../xds/index.ts";
 import { marks } from "./ruleset.ts";
 import { runProgram } from "./run-program.ts";
-import { startNode } from "./start-node.ts";
+import { serveNode } from "./serve-node.ts";
 
 export type RunNodeOptions = {
   /** Envoy's program. Default: as for the standalone mode. */
@@ -24,6 +23,8 @@ export type RunNodeOptions = {
   readonly folder: string;
   readonly concurrency: number;
   readonly drainSeconds: number;
+  /** The drain time after a handover. Without it, the process does not start beside another one. */
+  readonly handoverSeconds?: number;
   readonly logger: Logger;
   readonly env: NodeJS.ProcessEnv;
   readonly onEndRequest: (listener: () => void) => () => void;
@@ -35,7 +36,7 @@ const failed = (message: string): NodeEnd => ({ kind: "failed", message });
 
 /** Handles requests to Services on this node until it is asked to end. */
 export async function runNode(options: RunNodeOptions): Promise<NodeEnd> {
-  const { logger, ads, identityFolder } = options;
+  const { logger, ads, identityFolder, handoverSeconds } = options;
   const [first, ...others] = oneOfEachFamily(options.addresses);
   if (first === undefined) return failed("the node has no IP address: set --node-address");
   const resolution = await resolveEnvoy({
@@ -54,7 +55,7 @@ export async function runNode(options: RunNodeOptions): Promise<NodeEnd> {
 
   const ending = Promise.withResolvers<void>();
   const stopListening = options.onEndRequest(ending.resolve);
-  const node = await startNode({
+  const problem = await serveNode({
     envoy: resolution.path,
     nodeName: options.nodeName,
     point: {
@@ -70,24 +71,13 @@ export async function runNode(options: RunNodeOptions): Promise<NodeEnd> {
     concurrency: options.concurrency,
     logger,
     run: runProgram,
-  });
-  let health: Endpoints | undefined;
-  let metrics: Endpoints | undefined;
-  try {
-    health = await serveHealth(options.healthPort, [{ name: "envoy", problem: node.problem }]);
-    metrics = await serveMetrics(options.metricsPort, { contentType: "text/plain; version=0.0.4", text: node.metrics });
-    await ending.promise;
-    logger.info({}, "shutting down");
-    return { kind: "ended" };
-  } catch (error) {
-    const port = health === undefined ? `--health-port ${options.healthPort}` : `--metrics-port ${options.metricsPort}`;
-    return failed(`${port} cannot be opened: ${messageOf(error)}`);
-  } finally {
-    await node.stop(options.drainSeconds * 1000);
-    await health?.close();
-    await metrics?.close();
-    stopListening();
-  }
+    healthPort: options.healthPort,
+    metricsPort: options.metricsPort,
+    drainMs: options.drainSeconds * 1000,
+    handoverMs: handoverSeconds === undefined ? undefined : handoverSeconds * 1000,
+    ending: ending.promise,
+  }).finally(stopListening);
+  return problem === undefined ? { kind: "ended" } : failed(problem);
 }
 
 const oneOfEachFamily = (addresses: readonly string[]): readonly string[] =>

@@ -1,5 +1,5 @@
 import type { ChildProcess } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -29,12 +29,14 @@ export type MeshNode = {
   readonly locate: (pod: string, namespace: string | undefined) => void;
   /** Starts `gatewright node`, with further options. */
   readonly startAgent: (...more: readonly string[]) => Promise<ChildProcess>;
+  /** Waits until the last agent's startup probe would succeed. */
+  readonly untilStarted: () => Promise<unknown>;
   /** Waits until the agent's nftables rules are as expected. */
   readonly untilRules: (isExpected: (rules: string) => boolean) => Promise<unknown>;
   /** Waits until the agent logs a line with all these texts. */
   readonly untilLogged: (...texts: readonly string[]) => Promise<unknown>;
-  /** Asks it to end, and waits. */
-  readonly endAgent: () => Promise<void>;
+  /** Asks an agent to end, by default the last one, and waits. */
+  readonly endAgent: (agent?: ChildProcess) => Promise<void>;
   /** Kills it and its Envoy, as the kernel does with the processes of a container. */
   readonly killAgent: () => Promise<void>;
   /** Process IDs of the agent's Envoy. */
@@ -59,7 +61,7 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
     modules,
   });
   reconciler.synced();
-  let agent: ChildProcess | undefined;
+  const agents: ChildProcess[] = [];
   const namespaces = new Map<string, string>();
   let log = "";
   let isServing = true;
@@ -71,9 +73,8 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
     await ads.close(0);
   };
   const envoy = await envoyBinary();
-  const envoys = () => childrenOf(agent?.pid).filter((pid) => programOf(pid) === "envoy");
-  async function end(signal: "SIGTERM" | "SIGKILL"): Promise<void> {
-    const child = agent;
+  const envoys = () => childrenOf(agents.at(-1)?.pid).filter((pid) => programOf(pid) === "envoy");
+  async function end(signal: "SIGTERM" | "SIGKILL", child = agents.at(-1)): Promise<void> {
     if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
     const ended = new Promise((resolve) => child.once("exit", resolve));
     child.kill(signal);
@@ -120,17 +121,19 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
         "--envoy",
         envoy,
         "--folder",
-        join(folder, "node"),
+        join(folder, `node-${agents.length + 1}`),
         "--drain-seconds=5",
         ...more,
       ];
       const child = network.start(process.execPath, ["--conditions=source", main, "node", ...options]);
-      agent = child;
+      agents.push(child);
       if (process.env["SHOW_AGENT"]) child.stderr?.pipe(process.stderr);
       child.stderr?.on("data", (chunk: Buffer) => (log += chunk.toString()));
       return child;
     },
-    endAgent: () => end("SIGTERM"),
+    untilStarted: () =>
+      until("the startup probe", async () => existsSync(join(folder, `node-${agents.length}`, "started")) || undefined),
+    endAgent: (agent) => end("SIGTERM", agent),
     killAgent: async () => {
       const running = envoys();
       await end("SIGKILL");
@@ -139,7 +142,7 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
     envoys,
     stopOperator,
     close: async () => {
-      await end("SIGTERM");
+      for (const agent of agents) await end("SIGTERM", agent);
       await stopOperator();
       network.close();
       await rm(folder, { recursive: true, force: true });

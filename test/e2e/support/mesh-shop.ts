@@ -49,9 +49,20 @@ spec:
       backendRefs: [{ name: cart, namespace: shop, port: 80 }]
 `;
 
+export const tcpRoute = `
+apiVersion: gateway.networking.k8s.io/v1
+kind: TCPRoute
+metadata: { name: cart, namespace: shop }
+spec:
+  parentRefs: [{ group: "", kind: Service, name: cart, port: 9090 }]
+  rules: [{ backendRefs: [{ name: tax, port: 80 }] }]
+`;
+
 export const url = `http://${clusterIPs.cart}/`;
 export const hasMark = (mark: string | undefined) => (answer: PodAnswer) =>
   answer.kind === "response" && answer.headers["x-route"] === mark;
+export const outcomeOf = (answer: PodAnswer): string =>
+  answer.kind === "failed" ? answer.message : `${answer.status} ${String(answer.headers["x-route"] ?? "direct")}`;
 export const bodyOf = (answer: PodAnswer): Readonly<Record<string, unknown>> =>
   answer.kind === "response" ? JSON.parse(answer.body) : assert.fail(answer.message);
 

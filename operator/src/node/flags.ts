@@ -1,0 +1,38 @@
+// In an update, two processes run on a node. They signal to each other through sets of the table, which only NET_ADMIN can write.
+import { applyRules, lines, replaceElements, table } from "./nft.ts";
+import type { RunProgram } from "./run-program.ts";
+
+/** Each flag expires, since its process may be killed. */
+const timeouts = {
+  /** The process that writes the rules can hand them over. Earlier versions cannot. */
+  owner: "30s",
+  /** Another process has a ready Envoy, and waits to take over. */
+  successor: "10s",
+  /** An Envoy is closing its listening sockets, so new connections wait. */
+  closing: "3s",
+} as const;
+
+type Flag = keyof typeof timeouts;
+
+export const flagSets: readonly string[] = Object.keys(timeouts).map(
+  (flag) => `add set ${table} ${flag} { typeof tcp dport; flags timeout; }`,
+);
+
+/** A raised flag holds the capture port. */
+export const formatFlag = (flag: Flag, port: number, isRaised: boolean): string =>
+  lines(...replaceElements(flag, isRaised ? [`${port} timeout ${timeouts[flag]}`] : []));
+
+export type Flags = {
+  readonly has: (flag: Flag) => Promise<boolean>;
+  /** Resolves to whether it succeeded. */
+  readonly set: (flag: Flag, isRaised: boolean) => Promise<boolean>;
+};
+
+export const flagsOf = (port: number, run: RunProgram): Flags => ({
+  has: async (flag) => (await run("nft", [`list set ${table} ${flag}`])).out.includes(`{ ${port} timeout`),
+  set: (flag, isRaised) =>
+    applyRules(run, formatFlag(flag, port, isRaised)).then(
+      () => true,
+      () => false,
+    ),
+});

@@ -1,0 +1,35 @@
+import type { Capture } from "./captures.ts";
+import { addressOf, knownPods, probePort } from "./hold-rules.ts";
+import { families, isOf } from "./nft.ts";
+import { sendSyn } from "./send-syn.ts";
+
+export type PodProbes = {
+  /** Takes the captures that the kernel has now. */
+  readonly update: (captures: readonly Capture[]) => void;
+  readonly close: () => void;
+};
+
+const timeoutMs = 4_000;
+
+/** The kernel forgets a pod after some days without a packet. */
+const repeatMs = 3_600_000;
+
+/** Makes each reported pod send a packet, from which the kernel learns to tell it from the next pod with its address. */
+export function createPodProbes(): PodProbes {
+  let known: ReadonlySet<string> = new Set();
+  const repeating = setInterval(() => probe(known), repeatMs);
+  return {
+    update: (captures) => {
+      const before = known;
+      known = new Set(
+        families.flatMap((family) => Array.from(knownPods(captures.filter(({ address }) => isOf(family, address))))),
+      );
+      probe(known.difference(before));
+    },
+    close: () => clearInterval(repeating),
+  };
+}
+
+function probe(pods: ReadonlySet<string>): void {
+  for (const pod of pods) void sendSyn(addressOf(pod), probePort, timeoutMs);
+}

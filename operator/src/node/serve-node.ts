@@ -1,0 +1,87 @@
+import { mkdir, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { flagsOf } from "./flags.ts";
+import { applyRules, listTable } from "./nft.ts";
+import { type NodePorts, openNodePorts } from "./node-ports.ts";
+import { routeReplies } from "./reply-routing.ts";
+import { formatTable, renewalMs } from "./ruleset.ts";
+import { type Node, type NodeOptions, startNode } from "./start-node.ts";
+import { formatUpgradeHold } from "./upgrade-hold.ts";
+
+export type ServeOptions = NodeOptions & {
+  readonly healthPort: number;
+  readonly metricsPort: number;
+  readonly drainMs: number;
+  /** The drain time after a handover. Undefined: this process does not start beside another one. */
+  readonly handoverMs: number | undefined;
+  /** Resolves when the process is asked to end. */
+  readonly ending: Promise<void>;
+};
+
+const pollMs = 100;
+
+/** Takes the node over from a running process, serves it, and hands it to the next one (ADR 37). Resolves to why it could not. */
+export async function serveNode(options: ServeOptions): Promise<string | undefined> {
+  const { point, folder, run, logger, drainMs, handoverMs, ending } = options;
+  const flags = flagsOf(point.port, run);
+  const isEnding = ending.then(() => true);
+  // For the startup probe, since the health port may still be the other process's. Kubernetes then stops that one.
+  const startedFile = join(folder, "started");
+  let node: Node | undefined;
+
+  const problem = () => (node === undefined ? "Envoy is starting" : node.problem());
+  const openPorts = () => openNodePorts(options, { problem, metrics: async () => (await node?.metrics()) ?? "" });
+
+  /** Undefined if this process is asked to end first. */
+  async function waitForPorts(): Promise<NodePorts | undefined> {
+    let announcedMs = -Infinity;
+    while (!(await Promise.race([isEnding, sleep(pollMs, false)]))) {
+      const opened = await openPorts();
+      if (opened.kind !== "taken") return opened;
+      if (problem() !== undefined || performance.now() - announcedMs < renewalMs) continue;
+      announcedMs = performance.now();
+      if (await flags.set("successor", true)) await writeFile(startedFile, "");
+    }
+    return undefined;
+  }
+
+  async function startBeside(): Promise<void> {
+    // An earlier version removes the rules when it ends, which would break the connections of a second Envoy.
+    if (!(await flags.has("owner"))) {
+      await applyRules(run, formatUpgradeHold(await listTable(run)));
+      return await writeFile(startedFile, "");
+    }
+    // This Envoy gets connections as soon as it listens, and may need a return path that the other one does not.
+    await routeReplies(point, run);
+    await applyRules(run, formatTable(point));
+    node = await startNode(options);
+  }
+
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  await rm(startedFile, { force: true });
+  let ports: NodePorts | undefined = await openPorts();
+  const closePorts = async () => ports?.kind === "open" && (await ports.close());
+  try {
+    if (ports.kind === "taken" && handoverMs !== undefined) {
+      logger.info(
+        { healthPort: options.healthPort, metricsPort: options.metricsPort },
+        "waiting to take over from the process that has these ports",
+      );
+      await startBeside();
+      ports = await waitForPorts();
+      await flags.set("successor", false);
+    }
+    if (ports?.kind !== "open") return ports?.message;
+    node ??= await startNode(options);
+    node.takeOver();
+    await writeFile(startedFile, "");
+    await ending;
+    return undefined;
+  } finally {
+    const isHandover = node !== undefined && (ports?.kind !== "open" || (await flags.has("successor")));
+    logger.info({}, isHandover ? "handing over to the node's other process" : "shutting down");
+    await (isHandover ? node?.handOver(handoverMs ?? drainMs, closePorts) : node?.stop(drainMs));
+    await closePorts();
+  }
+}

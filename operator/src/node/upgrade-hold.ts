@@ -1,0 +1,28 @@
+// A version that cannot hand over releases its captures when it ends, and deletes its table. A second table holds those connections until
+// the next process captures them.
+import { families, lines, listedElements, table } from "./nft.ts";
+
+const holdTable = `${table}_upgrade`;
+
+/** The hold ends by itself if the next process never gets ready. */
+const timeout = "1m";
+
+export const upgradeHoldRemoval = lines(`add table ${holdTable}`, `delete table ${holdTable}`);
+
+/** Takes the output of `nft list table`. The chain runs after ours and before kube-proxy's, so it sees only what is no longer captured. */
+export const formatUpgradeHold = (listing: string): string =>
+  upgradeHoldRemoval +
+  lines(
+    `add table ${holdTable}`,
+    `add chain ${holdTable} hold { type nat hook prerouting priority -104; policy accept; }`,
+    ...families.flatMap(({ suffix, type, ip }) =>
+      [
+        { set: `services${suffix}`, key: type, fields: `${ip} daddr` },
+        { set: `clients${suffix}`, key: `${type} . ${type}`, fields: `${ip} saddr . ${ip} daddr` },
+      ].flatMap(({ set, key, fields }) => [
+        `add set ${holdTable} ${set} { type ${key} . inet_service; timeout ${timeout}; }`,
+        ...listedElements(listing, set).map((element) => `add element ${holdTable} ${set} { ${element.key} }`),
+        `add rule ${holdTable} hold ${fields} . tcp dport @${set} counter drop`,
+      ]),
+    ),
+  );
