@@ -5,6 +5,7 @@ import { growingPause, type Logger, messageOf } from "../lib/index.ts";
 import { activeRequests, type AdminAddress, beginDrain, isReady } from "./admin.ts";
 import { forwardLog, logFormatFlags } from "./envoy-log.ts";
 import type { Guard } from "./guard.ts";
+import { type HeldSocket, holdSocket } from "./held-socket.ts";
 
 export type EnvoyProcessOptions = {
   readonly binary: string;
@@ -55,10 +56,17 @@ const healthyMs = 30_000;
 export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
   const { binary, folder, logger, guard, onState } = options;
   const pauses = options.backoff ?? { firstMs: 200, maxMs: 10_000 };
-  const admin: AdminAddress = { socketPath: join(folder, "admin.sock") };
+  const adminPath = join(folder, "admin.sock");
+  let held: HeldSocket | undefined;
+  const admin: AdminAddress = {
+    get socketPath() {
+      return held?.path ?? adminPath;
+    },
+  };
   const bootstrapPath = join(folder, "bootstrap.json");
   const stopping = new AbortController();
   let child: ChildProcess | undefined;
+  let isServing = false;
   let restarts = 0;
   const done = keepRunning();
 
@@ -83,9 +91,9 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
   async function writeFiles(): Promise<undefined> {
     await options.prepare?.();
     await mkdir(folder, { recursive: true, mode: 0o700 });
-    await writeFile(bootstrapPath, options.bootstrap(admin.socketPath), { mode: 0o600 });
+    await writeFile(bootstrapPath, options.bootstrap(adminPath), { mode: 0o600 });
     // Envoy does not replace the socket file of a killed process.
-    await rm(admin.socketPath, { force: true });
+    await rm(adminPath, { force: true });
   }
 
   /** Runs Envoy until it exits. Returns how it exited. */
@@ -111,6 +119,9 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
       const finish = (how: string) => {
         ended.abort();
         child = undefined;
+        isServing = false;
+        held?.release();
+        held = undefined;
         if (running.pid !== undefined) guard.remove(running.pid);
         resolve(how);
       };
@@ -124,6 +135,8 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
     while (!ended.aborted && !stopping.signal.aborted) {
       if (await isReady(admin)) {
         if (ended.aborted || stopping.signal.aborted) return;
+        isServing = true;
+        held = holdSocket(adminPath);
         logger.info({ envoyPid: child?.pid, ms: Math.round(performance.now() - startedMs) }, "Envoy is ready");
         return onState({ kind: "ready" });
       }
@@ -148,8 +161,9 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
     await beginDrain(admin);
     const deadline = performance.now() + drainMs;
     while (performance.now() < deadline) {
-      // No response means that Envoy has exited.
-      if (!(await activeRequests(admin))) return;
+      // An Envoy that was ready and does not respond may still have requests.
+      const active = await activeRequests(admin);
+      if (active === 0 || (active === undefined && !isServing)) return;
       await pause(drainPollMs, undefined);
     }
   }

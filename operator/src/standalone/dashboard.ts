@@ -9,7 +9,7 @@ import { askAdmin } from "../envoy/index.ts";
 import { gatewayOf } from "../ir/index.ts";
 import type { Logger } from "../lib/index.ts";
 import type { FileSource } from "../source/index.ts";
-import { openOutputPipe, requestPipe } from "./run-folder.ts";
+import { keepPipe, requestPipe } from "./run-folder.ts";
 import type { Session } from "./session.ts";
 
 export type LocalDashboardOptions = {
@@ -45,7 +45,8 @@ export async function startDashboard(session: Session, options: LocalDashboardOp
     // The server has checked the key.
     authenticate: async () => ownerOfFiles,
   });
-  const pipe = await openOutputPipe(options.folder, requests.add, requestPipe);
+  const pipe = keepPipe(options.folder, requests.add, requestPipe);
+  await session.keepFile(pipe.restore);
   const server = await serveOnLoopback(options.port, options.logger, handle);
   return {
     link: server.link,

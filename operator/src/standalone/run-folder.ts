@@ -15,7 +15,10 @@ const innerLength = 42;
 
 /** Creates a folder that only this user can access, which also protects the sockets in it. */
 export async function createRunFolder(env: NodeJS.ProcessEnv = process.env): Promise<string> {
-  const candidates = [env["XDG_RUNTIME_DIR"] ?? "", tmpdir(), "/tmp"].filter((folder) => folder !== "");
+  // A logout removes /run/user/UID, and only root can create it again.
+  const candidates = [env["XDG_RUNTIME_DIR"] ?? "", tmpdir(), "/tmp"].filter(
+    (folder) => folder !== "" && !folder.startsWith("/run/user/"),
+  );
   for (const parent of candidates) {
     if (Buffer.byteLength(parent) + innerLength > maxSocketPath) continue;
     try {
@@ -29,9 +32,42 @@ export async function createRunFolder(env: NodeJS.ProcessEnv = process.env): Pro
 }
 
 /** Creates the folder again if it was deleted. Throws if another user has taken its name. */
-export async function restoreRunFolder(folder: string): Promise<void> {
+async function restoreRunFolder(folder: string): Promise<void> {
   await mkdir(folder, { recursive: true, mode: 0o700 });
   if ((await lstat(folder)).uid !== process.geteuid?.()) throw new Error(`${folder} belongs to another user`);
+}
+
+export type FolderKeeper = {
+  /** Runs `restore` now and with each later check. It must create its file only if that is missing. */
+  readonly keep: (restore: () => Promise<void>) => Promise<void>;
+  readonly check: () => Promise<void>;
+  readonly close: () => Promise<void>;
+};
+
+const checkEveryMs = 2_000;
+
+/** Restores the folder and its files after a cleaner has deleted them. */
+export function createFolderKeeper(folder: string): FolderKeeper {
+  const steps = [() => restoreRunFolder(folder)];
+  let idle = Promise.resolve();
+  function check(): Promise<void> {
+    const checked = steps.reduce((before, step) => before.then(step), idle);
+    // The next start of an Envoy reports a lasting error.
+    idle = checked.catch(() => undefined);
+    return checked;
+  }
+  const timer = setInterval(() => void check(), checkEveryMs).unref();
+  return {
+    check,
+    keep: (restore) => {
+      steps.push(restore);
+      return check();
+    },
+    close: () => {
+      clearInterval(timer);
+      return idle;
+    },
+  };
 }
 
 /** The name of the pipe to which Envoys log requests for the dashboard. */
@@ -70,6 +106,20 @@ export async function openOutputPipe(
       reader.destroy();
       closeSync(fd);
     },
+  };
+}
+
+/** A pipe that Envoys open by its path. `restore` creates another if the file was deleted; running Envoys keep writing to theirs. */
+export function keepPipe(folder: string, onLine: (line: string) => void, name: string) {
+  const pipes: OutputPipe[] = [];
+  return {
+    restore: async (): Promise<void> => {
+      const path = join(folder, name);
+      if ((await lstat(path).catch(() => undefined))?.isFIFO()) return;
+      await rm(path, { force: true });
+      pipes.push(await openOutputPipe(folder, onLine, name));
+    },
+    close: () => pipes.forEach(({ close }) => close()),
   };
 }
 

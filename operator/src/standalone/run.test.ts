@@ -2,9 +2,11 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
+import { statSync } from "node:fs";
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { platform } from "node:process";
 import { fileURLToPath } from "node:url";
 import { backends, demoHost, filter, gateway, routes } from "../../../test/demo/manifests.ts";
 import { type EchoBackend, startEchoBackend } from "../../../test/support/echo-backend.ts";
@@ -116,6 +118,26 @@ describe("gatewright standalone", function () {
       assert.deepEqual(await leftovers(), []);
     });
   }
+
+  it("restores its socket and pipe, and still drains, after its folder was deleted", async () => {
+    const process = await start("--dashboard", "--drain-seconds", platform === "linux" ? "3600" : "2");
+    await printed(/Envoy is ready/);
+    await answers();
+    const folder = join(base, "run", ...(await leftovers()));
+    await rm(folder, { recursive: true, maxRetries: 3 });
+    const stat = (name: string) => statSync(join(folder, name), { throwIfNoEntry: false });
+    await eventually({ port, host: demoHost }, "/", () => stat("requests.pipe")?.isFIFO() === true, {
+      withinMs: 20_000,
+    });
+    assert.ok(stat("ads.sock")?.isSocket());
+    const seen = blue.seen();
+    const slow = send({ port, host: demoHost }, "/?delay=700");
+    await arrival(seen);
+    process.kill("SIGTERM");
+    assert.equal((await slow).status, 200);
+    assert.equal(await exitOf(process), 0);
+    assert.deepEqual(await leftovers(), []);
+  });
 
   it("exits at once after a second signal", async () => {
     const process = await start("--drain-seconds", "3600");

@@ -17,7 +17,7 @@ import { createFleet, type Fleet } from "./fleet.ts";
 import type { Guard } from "../envoy/index.ts";
 import { inspectHost } from "./host.ts";
 import type { Want } from "./placement.ts";
-import { restoreRunFolder } from "./run-folder.ts";
+import { createFolderKeeper, type FolderKeeper } from "./run-folder.ts";
 
 export type SessionOptions = {
   readonly settings: Settings;
@@ -49,6 +49,7 @@ export type Session = {
   /** The Gateways with their Envoys. */
   readonly members: Fleet["members"];
   readonly clients: AdsServer["clients"];
+  readonly keepFile: FolderKeeper["keep"];
   /** Shows problems with their new lines, after objects have moved in their files. */
   readonly refreshPlaces: () => void;
   /** Resolves when everything applied so far is published, and each new Envoy listens or has failed. */
@@ -64,7 +65,10 @@ export async function startSession(options: SessionOptions): Promise<Session> {
   const modules = createDelivery({ ...userStoreOptions(options.env ?? process.env), logger, sharesDisk: true });
   const ads = createAdsServer({ logger: quietly(logger), ...modules.serving });
   const adsPath = join(folder, "ads.sock");
-  await ads.listen(`unix:${adsPath}`);
+  const keeper = createFolderKeeper(folder);
+  await keeper.keep(async () => {
+    if (!existsSync(adsPath)) await ads.listen(`unix:${adsPath}`);
+  });
   const reconciler = createReconciler({ logger, settings, checkExtension, publisher: ads, modules });
   const board = createBoard(rowContext(reconciler, () => fleet, options.place));
   const display = options.display(board);
@@ -84,10 +88,7 @@ export async function startSession(options: SessionOptions): Promise<Session> {
       concurrency: options.concurrency,
       verbose: options.verbose,
       guard: options.guard,
-      prepare: async () => {
-        await restoreRunFolder(folder);
-        if (!existsSync(adsPath)) await ads.listen(`unix:${adsPath}`);
-      },
+      prepare: keeper.check,
       ...(options.stdout === undefined ? {} : { stdout: options.stdout }),
       bootstrap: (gateway, adminPath) =>
         JSON.stringify(
@@ -135,12 +136,14 @@ export async function startSession(options: SessionOptions): Promise<Session> {
     display,
     members: fleet.members,
     clients: ads.clients,
+    keepFile: keeper.keep,
     refreshPlaces: () => feed.push(board.troubled()),
     settled,
     close: async () => {
       stopRounds();
       adminPorts?.close();
       await fleet.close();
+      await keeper.close();
       await reconciler.close();
       await ads.close(0);
       await modules.close();
