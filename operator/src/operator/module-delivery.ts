@@ -44,9 +44,11 @@ export function createPeerCache(
     const { certificate, privateKey } = await identity.replicaCertificate();
     return { cert: Buffer.from(certificate), key: Buffer.from(privateKey.reveal()) };
   }
+  let earlier: ReturnType<Identity["proxySecretData"]> | undefined;
   /** Replicas of earlier versions know each other by this certificate. */
   async function asEarlierReplica() {
-    const { "tls.crt": cert = "", "tls.key": key = "" } = await identity.proxySecretData("replica", undefined);
+    earlier ??= identity.proxySecretData("replica", undefined);
+    const { "tls.crt": cert = "", "tls.key": key = "" } = await earlier;
     return { cert: Buffer.from(cert, "base64"), key: Buffer.from(key, "base64") };
   }
   return async (key: string, part: "record" | "file", signal: AbortSignal) => {
