@@ -13,6 +13,9 @@ enum { RESPONSE_HEADERS = 2 };
 extern bool envoy_dynamic_module_callback_http_set_header(void *filter, int where, text name, text value);
 extern const void *envoy_dynamic_module_callback_get_most_specific_route_config(void *filter);
 
+#ifndef HEADER
+#define HEADER "x-greeting"
+#endif
 #ifndef GREETING
 #define GREETING "hello"
 #endif
@@ -54,7 +57,7 @@ static void set(void *envoy, const char *name, const char *value) {
 }
 int ON(http_filter_response_headers)(void *envoy, const char *config, bool is_end) {
   const char *of_route = envoy_dynamic_module_callback_get_most_specific_route_config(envoy);
-  set(envoy, "x-greeting", GREETING);
+  set(envoy, HEADER, GREETING);
   set(envoy, "x-greeting-config", of_route ? of_route : config);
   return 0;  // Continue
 }

@@ -137,7 +137,7 @@ function downloadingProxy(id: string, onLoaded: (sha256: string) => void): Fleet
   const files = new Map<string, "downloading" | "cached" | "loaded">();
   const proxy: FleetProxy = new FleetProxy({
     id,
-    refuses: (_, { resources }) => {
+    refuses: (type, { resources }) => {
       const [path, sha256] =
         /\/modules\/\w{16}\/(\w{64})/.exec(Buffer.concat(resources.map(({ body }) => body)).toString("latin1")) ?? [];
       if (path === undefined || sha256 === undefined) return undefined;
@@ -146,6 +146,7 @@ function downloadingProxy(id: string, onLoaded: (sha256: string) => void): Fleet
         proxy.download(path, () => files.set(sha256, "cached"));
       }
       if (files.get(sha256) === "downloading") return `not cached; background fetch in progress. SHA256: ${sha256}`;
+      if (type === "listener") return "no filter download-complete";
       if (files.get(sha256) === "cached") onLoaded(sha256);
       files.set(sha256, "loaded");
       return undefined;

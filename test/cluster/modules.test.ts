@@ -99,6 +99,39 @@ function describeModules(): void {
     stopRegistry = await registry.serveAt(host, faults.lab.inside);
   });
 
+  it("keeps the module when all operators are lost while the registry is down", async () => {
+    const becomes = (condition: string) =>
+      system("wait", `--for=condition=${condition}`, "trafficextension/hello", "--timeout=120s");
+    await stopRegistry();
+    await faults.steadily(async () => {
+      const replicas = await system("get", "deployment/gatewright", "--output=jsonpath={.spec.replicas}");
+      await system("scale", "deployment/gatewright", "--replicas=0");
+      await until(
+        "no operator",
+        async () => (await system("get", "pods", "--output=name")).trim() === "" || undefined,
+        120_000,
+      );
+      await system("scale", "deployment/gatewright", `--replicas=${replicas}`);
+      await faults.rollout("deployment/gatewright", systemNamespace);
+      await becomes("Programmed=False");
+      // Replicas share the versions of the Envoys that have reconnected.
+      await until(
+        "an Envoy",
+        async () => (await system("get", "configmaps")).includes("gatewright-refusals-") || undefined,
+        120_000,
+      );
+      assert.match(
+        await system("get", "trafficextension/hello", "--output=json"),
+        /Envoys that have the code keep running it/,
+      );
+      assert.equal(await greetings(), "two".repeat(10));
+      stopRegistry = await registry.serveAt(host, faults.lab.inside);
+      await becomes("Programmed");
+      // The other replica may still pause between its attempts, and the next test starts new Envoys.
+      await ship("again");
+    });
+  });
+
   it("switches to agents, which hide the key from modules, reloads while the leader goes away, and switches back", () =>
     faults.steadily(async () => {
       const { bytes, sha256 } = await buildModule("reaching");

@@ -444,6 +444,14 @@ for (const delivery of ["Mirror", "Agent"] as const)
           await use(cold);
           await reports(/Programmed=False FetchFailed.*previous code keeps running/);
           await greets("warm");
+          // The stuck update must not hold back a new extension in its stage.
+          const inlineCode = 'function envoy_on_response(handle) handle:headers():add("x-script", "yes") end';
+          await operator.apply({ ...moduleExtension({}, "script"), spec: { lua: { inlineCode } } });
+          const { headers } = await eventually(target, "/", (answer) => "x-script" in answer.headers, {
+            withinMs: 30_000,
+          });
+          assert.equal(headers["x-greeting"], "warm");
+          await operator.removeExtension("script");
           await restartProxy();
           await denies();
           await reports(/Programmed=False FetchFailed.*traffic is denied/);

@@ -1,15 +1,18 @@
 // A real Envoy that downloads modules from the mirror slowly, cannot download them, or rejects them.
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { Agent, createServer } from "node:http";
+import { Agent, createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import fc from "fast-check";
 import { until } from "../../operator/src/ads/testing/until.ts";
 import { envoyFilter, extension, greeting } from "../support/extension-manifests.ts";
 import { freePort } from "../support/free-port.ts";
-import { eventually, send, type SendOptions, type Target } from "../support/http-client.ts";
+import { fuzzSettings } from "../support/fuzz.ts";
+import { type Answer, eventually, send, type SendOptions, type Target } from "../support/http-client.ts";
 import { openHttp1, openHttp2 } from "../support/kept-connections.ts";
 import { classWithModules } from "../support/module-manifests.ts";
 import { type ModuleProxy, startModuleProxy } from "../support/module-proxy.ts";
@@ -100,15 +103,13 @@ describe("an Envoy that gets modules from the mirror", function () {
       assert.equal(status, 418);
     });
 
-  it("applies a change of a listener that arrives during a download", async () => {
+  it("applies a change of a listener while it cannot download a module", async () => {
     await start();
     await answers(200);
     const module = await withheld("http", {});
     await use(module, "other");
     await until(() => misses(module) > 0, 20_000);
     await use(await build("network", { REPLY: "guarded" }));
-    await until(() => proxy.log().includes("Error adding/updating listener"), 20_000);
-    operator.withheld.clear();
     await answers(418);
   });
 
@@ -225,5 +226,162 @@ describe("an Envoy that gets modules from the mirror", function () {
       "x-greeting": "good",
       "x-greeting-config": '{"of":"route"}',
     });
+  });
+
+  const overridden = (text: string) => ({ "x-greeting": text, "x-greeting-config": '{"of":"route"}' });
+
+  /** Runs the extension `module` with an override. */
+  async function startWithOverride() {
+    const module = await build("http", { GREETING: "one" });
+    await operator.apply(envoyFilter("team-a/all", { of: "route" }));
+    await use(module, "module");
+    await start();
+    await greets("one");
+    return module;
+  }
+
+  it("applies the fail strategy of a new guard after a reconnect", async () => {
+    await start();
+    await answers(200);
+    const module = await withheld("http", {});
+    await use(module);
+    await until(() => misses(module) > 0, 20_000);
+    await operator.reconnect();
+    operator.skip(10_000);
+    await answers(403);
+  });
+
+  it("applies a new guard beside a stuck update, whose old build keeps its override", async () => {
+    await startWithOverride();
+    const update = await withheld("http", { GREETING: "two" });
+    await use(update, "module");
+    await failToDownload("http", {});
+    await answers(403);
+    await operator.reconnect();
+    await operator.removeExtension();
+    assert.partialDeepStrictEqual((await answers(200)).headers, overridden("one"));
+    operator.withheld.clear();
+    assert.partialDeepStrictEqual((await greets("two")).headers, overridden("two"));
+  });
+
+  it("drains connections when an overdue update of a network guard arrives", async () => {
+    await use(await build("network", {}));
+    await start();
+    await answers(200);
+    for (const change of [
+      () => failToDownload("network", { REPLY: "guarded" }),
+      async () => operator.withheld.clear(),
+    ]) {
+      const { ask, isKept, close } = openHttp1(target);
+      assert.equal(await ask("/", {}), 200);
+      await change();
+      while (isKept()) assert.equal(await ask("/", {}), 200);
+      close();
+    }
+    await answers(418);
+  });
+
+  it("serves new connections when it rejects a script during the first download of a network module", async () => {
+    await start();
+    await answers(200);
+    const module = await withheld("network", { REPLY: "guarded" });
+    await use(module, "guard");
+    await until(() => misses(module) > 0, 20_000);
+    await operator.apply(extension("hello", { lua: { inlineCode: "error('no')" } }));
+    await reports(/Programmed=False Rejected.*script load error/);
+    assert.equal((await send(target, "/")).status, 200);
+    operator.withheld.clear();
+    await answers(418);
+  });
+
+  it("keeps the overrides of all requests when it rejects new settings of a running build", async () => {
+    const module = await startWithOverride();
+    const held: ServerResponse[] = [];
+    backend.on("held", (response: ServerResponse) => held.push(response));
+    const requests: Promise<Answer>[] = [];
+    await use({ ...module, filterName: "reject" }, "module");
+    do requests.push(send(target, "/held", { timeoutMs: 60_000 }));
+    while (Array.isArray(await Promise.race([requests.at(-1), once(backend, "held")])));
+    backend.removeAllListeners("held");
+    await use(await build("http", { GREETING: "two" }), "module");
+    await greets("two");
+    for (const response of held) response.end();
+    for (const { status, headers } of await Promise.all(requests))
+      if (status !== 403) assert.partialDeepStrictEqual(headers, overridden("one"));
+  });
+
+  it("keeps its module and overrides when a new operator cannot get the file", async () => {
+    const module = await startWithOverride();
+    for (const name of ["cache", module.sha256]) await rm(join(folder, name), { recursive: true });
+    operator = await startModuleOperator(folder, {}, operator);
+    const inlineCode = 'function envoy_on_response(handle) handle:headers():add("x-script", "yes") end';
+    await operator.apply(extension("script", { phase: "AUTHZ", lua: { inlineCode } }));
+    for (let isApplied = false; !isApplied; ) {
+      const { headers } = await send(target, "/");
+      assert.partialDeepStrictEqual(headers, overridden("one"));
+      isApplied = "x-script" in headers;
+    }
+    // A new Envoy does not have the file.
+    await proxy.stop();
+    await start();
+    assert.equal((await eventually(target, "/", () => true)).status, 403);
+  });
+
+  it("runs each guard or denies requests, after any sequence of failed downloads, reconnects, edits and rejections", async function () {
+    const settings = { ...fuzzSettings(1), endOnFailure: true };
+    this.timeout(60_000 * settings.numRuns);
+    await start();
+    await answers(200);
+    const action = fc.constantFrom("ship", "withhold", "withhold", "reject", "remove", "reconnect", "repair");
+    const steps = fc.array(fc.tuple(action, fc.constantFrom("a", "b")), { minLength: 10, maxLength: 10 });
+    let serial = 0;
+    /** Each guard's latest build, and the one that must run. Undefined: the fail strategy. */
+    const guards = new Map<string, { wanted: string | undefined; runs: string | undefined }>();
+    const expected = () => {
+      const builds = [...guards].toSorted(([a], [b]) => a.localeCompare(b)).map(([, { runs }]) => runs);
+      return builds.includes(undefined) ? "403" : `200 ${builds.join(" ")}`;
+    };
+    const seen = ({ status, headers }: Answer) =>
+      status === 200 ? `200 ${[headers["x-a"], headers["x-b"]].filter(Boolean).join(" ")}` : String(status);
+
+    async function take(what: string, name: string): Promise<void> {
+      const GREETING = `${name}${serial++}`;
+      if (what === "reconnect") return operator.reconnect();
+      if (what === "repair") {
+        for (const guard of guards.values()) guard.runs = guard.wanted;
+        return operator.withheld.clear();
+      }
+      if (what === "remove") {
+        guards.delete(name);
+        return operator.removeExtension(name);
+      }
+      if (what === "reject") {
+        guards.set(name, { wanted: undefined, runs: undefined });
+        await operator.removeExtension(name);
+        return use({ ...(await build("http", { GREETING })), filterName: "reject" }, name);
+      }
+      guards.set(name, { wanted: GREETING, runs: what === "ship" ? GREETING : guards.get(name)?.runs });
+      const module = await (what === "ship" ? build : withheld)("http", { GREETING, HEADER: `x-${name}` });
+      await use(module, name);
+      const isDownloaded = () => existsSync(join(folder, "tmp", `envoy_dynamic_module_${module.sha256}.so`));
+      await until(() => misses(module) > 1 || isDownloaded(), 20_000);
+      if (what === "withhold") operator.skip(10_000);
+    }
+
+    const property = fc.asyncProperty(steps, async (sequence) => {
+      for (const [what, name] of sequence) {
+        const before = expected();
+        await take(what, name);
+        const mayDeny = before === "403" || expected() === "403";
+        const answer = await eventually(
+          target,
+          "/",
+          (each) => seen(each) === expected() || (!mayDeny && each.status !== 200),
+          { withinMs: 20_000 },
+        );
+        assert.equal(seen(answer), expected(), `after ${what} ${name}`);
+      }
+    });
+    await fc.assert(property, settings);
   });
 });

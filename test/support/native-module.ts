@@ -23,7 +23,7 @@ export function forArm64(bytes: Buffer): Buffer {
   return patched;
 }
 
-/** Compiles a module for Envoy, with macros that make it another one: `GREETING`, `ABI`, `NO_ROUTE_CONFIG`. */
+/** Compiles a module for Envoy, with macros that make it another one: `GREETING`, `HEADER`, `ABI`, `NO_ROUTE_CONFIG`. */
 export async function buildModule(
   use: keyof typeof sources = "http",
   macros: Readonly<Record<string, string>> = {},

@@ -25,6 +25,8 @@ export type Connection = {
   /** Handles the waiting requests and sends what is due. */
   readonly serve: () => void;
   readonly send: (bytes: Buffer) => void;
+  /** Sends past the relay. */
+  readonly write: (bytes: Buffer) => void;
   readonly end: Call["end"];
   /** Closes the connection of a client that no longer reads, and so would not receive a status. */
   readonly cut: (reason: string) => void;
@@ -57,6 +59,11 @@ export function createConnection(options: ConnectionOptions, pipe: Pipe): Connec
     call.end(code, details);
   };
 
+  function fail(error: unknown): void {
+    logger.error({ err: error }, "failed to serve an xDS client; this is a bug");
+    end(status.internal, "internal error");
+  }
+
   function take(bytes: Buffer): void {
     const decoded = decodeRequest(protocol, bytes);
     if (decoded.kind === "malformed") return end(status.invalidArgument, decoded.message);
@@ -68,7 +75,7 @@ export function createConnection(options: ConnectionOptions, pipe: Pipe): Connec
       admission = admitted;
     }
     const { stream, logger: own, relay } = admission;
-    for (const relayed of relay?.observe(bytes) ?? []) dispatch(relayed);
+    relay?.observe(bytes);
     switch (stream.receive(decoded.request)) {
       case "too many":
         return end(status.resourceExhausted, "too many requests before the first response");
@@ -87,8 +94,7 @@ export function createConnection(options: ConnectionOptions, pipe: Pipe): Connec
       for (const bytes of requests) if (!ended) take(bytes);
       admission?.stream.run();
     } catch (error) {
-      logger.error({ err: error }, "failed to serve an xDS client; this is a bug");
-      end(status.internal, "internal error");
+      fail(error);
     }
     if (ended || !isPaused) return;
     isPaused = false;
@@ -105,7 +111,9 @@ export function createConnection(options: ConnectionOptions, pipe: Pipe): Connec
     onRequest();
   }
 
-  function dispatch(relayed: Relayed): void {
+  function dispatch(relayed: Relayed | Promise<Relayed>): void {
+    if (relayed instanceof Promise) return void relayed.then(dispatch).catch(fail);
+    if (ended) return;
     // The stream expects an answer only after it has finished sending.
     if (relayed.kind === "reject") queueMicrotask(() => onMessage(relayed.request));
     if (relayed.kind !== "forward") return;
@@ -116,6 +124,7 @@ export function createConnection(options: ConnectionOptions, pipe: Pipe): Connec
   return {
     serve,
     send: (framed) => dispatch(admission?.relay?.pass(framed) ?? { kind: "forward", framed }),
+    write: (framed) => dispatch({ kind: "forward", framed }),
     end,
     cut: (reason) => {
       finish(reason);

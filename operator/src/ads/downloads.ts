@@ -1,4 +1,5 @@
 import { type Clock, growingPause } from "../lib/index.ts";
+import { contains } from "./marks.ts";
 import { withoutFiles } from "./partial-routes.ts";
 import type { Resource } from "./resource.ts";
 import { traits } from "./resource-types.ts";
@@ -46,7 +47,7 @@ export class Downloads {
   /** Pauses those of the rejected resources that wait for a download. Returns their names: empty if the rejection has another cause. */
   pause(error: string, rejected: readonly Resource[], isDispensable?: (file: string) => boolean): ReadonlySet<string> {
     const files = awaitedFiles(error, rejected[0]?.typeUrl === traits.extension.typeUrl);
-    const waiting = rejected.filter(({ body }) => files.some((sha256) => Buffer.from(body).includes(sha256)));
+    const waiting = rejected.filter((resource) => files.some((sha256) => contains(resource, sha256)));
     const dispensable = isDispensable && files.every(isDispensable) ? files : undefined;
     for (const resource of waiting) this.retry(resource, dispensable);
     return new Set(waiting.map(({ name }) => name));

@@ -17,4 +17,7 @@ export const inFlight: unique symbol = Symbol("inFlight");
 /** Envoy has the old or the new version: it may apply part of a response that it rejects. Equals no version. */
 export const uncertain = "";
 
+/** Ends the version of a resource for which a relay has sent a substitute. */
+export const substitutedSuffix = "-substituted";
+
 export type Have = string | typeof absent | typeof awaiting | typeof toldAbsent | typeof inFlight;

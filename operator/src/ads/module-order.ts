@@ -1,25 +1,28 @@
 import type { Clock } from "../lib/index.ts";
 import { awaitedFiles, Downloads, interimSuffix } from "./downloads.ts";
-import { awaiting, type Have } from "./have.ts";
-import { type Stages, withoutSuspects } from "./partial-routes.ts";
+import { awaiting, type Have, substitutedSuffix, uncertain } from "./have.ts";
+import { contains, hasCode, hasGuard, hasModule, hasNetworkModule } from "./marks.ts";
+import { slotsOf, type Stages, withoutSuspects } from "./partial-routes.ts";
 import type { Resource } from "./resource.ts";
 import type { ResourceType } from "./resource-types.ts";
 import type { StreamParts } from "./stream-parts.ts";
-import { contains, hasCode, hasModule, uniqueFilter } from "./varied-filter.ts";
+import { uniqueFilter } from "./varied-filter.ts";
 
 const routeTypes = ["route", "virtualHost"] as const;
 
 /** After about three seconds the download may have failed, and is started again. */
 const patientAttempts = 6;
+/** About 25 seconds. A relay sends a substitute before that. */
+const guardAttempts = 11;
 
 /**
  * Holds resources back on one stream so that no request meets half of a module:
  *
  * - A new listener gets its route table after its modules. Envoy would otherwise open it when it has rejected a filter
  *   for the download, and answer 500.
- * - A changed filter follows the routes, which carry the new build's per-route configuration beside the old one's. Only
- *   a filter can start a download, so one goes ahead, to be rejected, when routes lack a file. Meanwhile the client
- *   gets the routes without that build.
+ * - A filter with a new build follows the routes, which carry its per-route configuration beside the old one's. During the
+ *   download the client gets the routes without that build. Without a relay that probes, only a filter can start a
+ *   download, so one goes ahead, to be rejected.
  * - A listener that drains for a changed network guard follows that guard, so that clients reconnect to the new code.
  */
 export class ModuleOrder {
@@ -41,6 +44,8 @@ export class ModuleOrder {
   readonly #errors = new Map<string, string>();
   /** Rejected route tables without some modules, by name. If a module is the cause, its filter is rejected next. */
   readonly #reduced = new Map<string, Resource>();
+  /** Tables that the client has accepted in that form. They may have copies of running modules, and so follow changes of those. */
+  readonly #incomplete = new Set<string>();
 
   constructor(clock: Clock, parts: () => StreamParts, onPauseEnd: () => void) {
     this.#clock = clock;
@@ -74,14 +79,18 @@ export class ModuleOrder {
     return type === "extension" ? hasCode(resource) : type === "route" && this.#reduced.has(resource.name);
   }
 
-  /** Whether a change of this listener waits for the download of a network guard, which its metadata names. */
-  awaitsGuard(listener: Resource): boolean {
-    const downloads = this.#downloads.get("extension");
-    if (downloads === undefined) return false;
-    return downloads
-      .names()
-      .filter((name) => downloads.attempts(name) <= patientAttempts && this.#isNeeded("extension", name))
-      .some((name) => contains(listener, `guard ${name}`));
+  /** Whether a change of this listener waits for a network guard, which its metadata names. */
+  awaitsGuard(listener: Resource, have?: Have): boolean {
+    if (!hasGuard(listener)) return false;
+    const session = this.#parts().sessions.extension;
+    // After a reconnect Envoy subscribes to listeners before filters.
+    if (!session.asked) return typeof have === "string" && have.endsWith(substitutedSuffix);
+    const downloads = this.#downloadsOf("extension");
+    const queued = session.awaited === undefined ? [] : [...session.underWay(), ...session.behind()];
+    return [...downloads.names(), ...queued].some(
+      (name) =>
+        downloads.attempts(name) <= guardAttempts && this.#isNeeded("extension", name) && hasGuard(listener, name),
+    );
   }
 
   /** Returns the names of the rejected resources that get another attempt. */
@@ -92,6 +101,8 @@ export class ModuleOrder {
     const names = this.#downloadsOf(type).pause(error, rejected, (file) => !isFilter && this.#isUpcoming(file));
     if (names.size === 0 && type === "route") return this.#reduce(rejected);
     if (isFilter) for (const name of names) this.#retried.add(name);
+    // A relay has postponed these routes, and gets the file itself.
+    if (!isFilter && awaitedFiles(error, true).length > 0) return names;
     const isOverdue = names.values().some((name) => this.#downloadsOf(type).attempts(name) > patientAttempts);
     for (const file of awaitedFiles(error, isFilter))
       if (isFilter || isOverdue || !this.#files.has(file)) this.#files.set(file, isFilter ? "downloading" : "lacking");
@@ -102,8 +113,10 @@ export class ModuleOrder {
   done(type: ResourceType, resource: Resource, isAccepted: boolean): void {
     const { name } = resource;
     this.#downloads.get(type)?.answered(resource);
-    if (type === "route") this.#reduced.delete(name);
+    if (type === "route" && isAccepted) this.#incomplete.delete(name);
+    if (type === "route" && this.#reduced.delete(name) && isAccepted) this.#incomplete.add(name);
     if (type !== "extension") return;
+    if (isAccepted && hasModule(resource)) this.#resendIncomplete();
     if (isAccepted && hasModule(resource)) this.#running.set(name, resource);
     else if (isAccepted) this.#running.delete(name);
     if (isAccepted) for (const names of [this.#unknown, this.#errors]) names.delete(name);
@@ -140,6 +153,13 @@ export class ModuleOrder {
     const listeners = rejected.filter(({ name }) => words.has(`${name}:`));
     for (const listener of listeners) this.#downloadsOf("listener").retry(listener);
     return new Set(listeners.map(({ name }) => name));
+  }
+
+  #resendIncomplete(): void {
+    const session = this.#parts().sessions.route;
+    for (const name of this.#incomplete)
+      if (session.wants(name) && !session.awaits(name)) session.know(name, uncertain);
+    this.#incomplete.clear();
   }
 
   #isPostponed(type: ResourceType): boolean {
@@ -180,9 +200,16 @@ export class ModuleOrder {
   #followsRoutes(filter: Resource): boolean {
     return (
       !this.#missing.has(filter.name) &&
-      !contains(filter, ".DynamicModuleNetworkFilter") &&
+      !hasNetworkModule(filter) &&
+      this.#hasNewBuild(filter) &&
       !this.#startsDownload(filter)
     );
+  }
+
+  /** Other changes precede the routes, so that a module keeps its overrides until it is removed. */
+  #hasNewBuild(filter: Resource): boolean {
+    const running = this.#running.get(filter.name);
+    return running === undefined || slotsOf(filter).some(({ name }) => !contains(running, name));
   }
 
   #startsDownload(filter: Resource): boolean {

@@ -3,9 +3,9 @@ import type { Protocol } from "./stream.ts";
 
 /** Adapts the responses that all clients of a proxy share to one of them. */
 export type Relay = {
-  /** Sees each request of the client, and returns what follows from it. */
-  readonly observe: (request: Buffer) => readonly Relayed[];
-  readonly pass: (framed: Buffer) => Relayed;
+  /** Sees each request of the client. */
+  readonly observe: (request: Buffer) => void;
+  readonly pass: (framed: Buffer) => Relayed | Promise<Relayed>;
   readonly close: () => void;
 };
 
@@ -20,6 +20,8 @@ export type RelayClient = {
   readonly proxy: string;
   readonly node: Node;
   readonly protocol: Protocol;
+  /** Sends a response of the relay's own. */
+  readonly send: (framed: Buffer) => void;
   /** Ends the stream. Envoy keeps its configuration, reconnects, and gets the resources whose versions differ. */
   readonly reconnect: (reason: string) => void;
 };

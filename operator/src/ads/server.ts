@@ -253,7 +253,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       own.info({ protocol, peer: peer.address }, "Envoy connected");
       tellConnection("connected", proxy, from, protocol);
       const reconnect = (reason: string) => connection.end(status.unavailable, reason);
-      const relay = options.openRelay?.({ proxy: proxy.key, node: from, protocol, reconnect });
+      const relay = options.openRelay?.({ proxy: proxy.key, node: from, protocol, reconnect, send: connection.write });
       return { kind: "admitted", stream, logger: own, relay };
     }
 

@@ -126,7 +126,7 @@ export class Stream {
   #desired(type: ResourceType, view: View, name: string, have: Have): Desired {
     const desired = type === "virtualHost" ? this.#parts.hosts.desired(name, have) : view.desired(type, name, have);
     if (typeof desired !== "object") return desired;
-    if (type === "listener" && this.#canWait(type) && this.#modules.awaitsGuard(desired)) return "leave";
+    if (type === "listener" && this.#canWait(type) && this.#modules.awaitsGuard(desired, have)) return "leave";
     return this.#modules.due(type, desired, have) ?? "leave";
   }
 

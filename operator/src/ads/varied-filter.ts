@@ -7,6 +7,7 @@ import {
 import { ExtensionWithMatcherSchema } from "@gatewright/crd-types/proto/envoy/extensions/common/matching/v3/extension_matcher_pb";
 import { FilterChainConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
 import { DynamicModuleFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/dynamic_modules/v3/dynamic_modules_pb";
+import { hasModule } from "./marks.ts";
 import type { Resource } from "./resource.ts";
 import { traits } from "./resource-types.ts";
 
@@ -36,17 +37,6 @@ function vary(resource: Resource, nanos: number): Resource {
   const filter = varyFilter(fromBinary(TypedExtensionConfigSchema, resource.body), nanos);
   return filter === undefined ? resource : { ...resource, body: toBinary(TypedExtensionConfigSchema, filter) };
 }
-
-const moduleMark = ".dynamic_modules.v3.DynamicModule";
-
-export const contains = ({ body }: Resource, mark: string | Buffer): boolean =>
-  Buffer.from(body.buffer, body.byteOffset, body.length).includes(mark);
-
-export const hasModule = (resource: Resource): boolean => contains(resource, moduleMark);
-
-/** Whether a filter runs users' code, which Envoy may reject. */
-export const hasCode = (resource: Resource): boolean =>
-  [moduleMark, ".lua.v3.Lua", ".wasm.v3.Wasm"].some((mark) => contains(resource, mark));
 
 /** By the last part of the type URL. */
 const varyByType = new Map([

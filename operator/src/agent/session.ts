@@ -10,6 +10,7 @@ import {
   methodPaths,
   type Node,
   type Protocol,
+  type Relayed,
   status,
 } from "../ads/index.ts";
 import {
@@ -21,6 +22,8 @@ import {
   type OperatorAccess,
   ordersMethod,
   parseOrders,
+  Probes,
+  withProbes,
 } from "../delivery/index.ts";
 import { type Logger, messageOf } from "../lib/index.ts";
 import type { AgentModules } from "./agent-modules.ts";
@@ -42,19 +45,23 @@ export function openSession(
 ): CallHandlers {
   const reconnect = (reason: string) => call.end(status.unavailable, reason);
   const relay = createModuleRelay({ protocol, reconnect }, modules.resolve, conversions);
+  const send = (framed: Buffer) => call.send(framed, () => undefined);
+  const { observe, pass } = protocol === "delta" ? withProbes(relay, new Probes(send)) : relay;
   let operator: OperatorClient | undefined;
   let xds: ByteStream | undefined;
   let unsubscribe: (() => void) | undefined;
   let isOver = false;
 
   /** A message that cannot be handled ends the stream, not the process. */
-  const guarded = (handle: (message: Buffer) => void) => (message: Buffer) => {
-    try {
-      if (!isOver) handle(message);
-    } catch (error) {
-      call.end(status.internal, messageOf(error));
-    }
-  };
+  const guarded =
+    <T>(handle: (message: T) => void) =>
+    (message: T) => {
+      try {
+        if (!isOver) handle(message);
+      } catch (error) {
+        call.end(status.internal, messageOf(error));
+      }
+    };
 
   function connect(first: Buffer): void {
     const schema = protocol === "delta" ? DeltaDiscoveryRequestSchema : DiscoveryRequestSchema;
@@ -89,15 +96,17 @@ export function openSession(
   }
 
   // The operator sends one response of a type at a time, so nothing piles up here if Envoy is slow.
-  function onResponse(message: Buffer): void {
-    const relayed = relay.pass(frameMessage(message));
-    if (relayed.kind === "forward") call.send(relayed.framed, () => undefined);
+  const onResponse = (message: Buffer): void => dispatch(pass(frameMessage(message)));
+
+  function dispatch(relayed: Relayed | Promise<Relayed>): void {
+    if (relayed instanceof Promise) return void relayed.then(guarded(dispatch));
+    if (relayed.kind === "forward") send(relayed.framed);
     if (relayed.kind === "reject") xds?.write(relayed.request);
   }
 
   return {
     onMessage: guarded((request) => {
-      relay.observe(request);
+      observe(request);
       if (xds === undefined) connect(request);
       else xds.write(request);
     }),

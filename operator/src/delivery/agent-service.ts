@@ -35,7 +35,8 @@ export function serveAgent(call: Call, { store, orders, roster, authorize, watch
     const own = new Map<string, AgentOrder>();
     for (const order of orders.byProxy.get(agent.proxy)?.values() ?? []) {
       const forAgent = orderFor(order, agent.envoyVersion, store);
-      if (forAgent !== undefined) own.set(order.id, forAgent);
+      const { settings } = order.wanted;
+      if (forAgent !== undefined) own.set(order.id, { ...forAgent, ...(settings && { settings }) });
     }
     const message = encodeOrders(own);
     if (sent?.equals(message) !== true) call.send(frameMessage(message), () => undefined);

@@ -6,7 +6,7 @@ import {
   DiscoveryRequestSchema,
   DiscoveryResponseSchema,
 } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
-import { frameMessage, type Protocol, status, unframeMessage } from "../ads/index.ts";
+import { frameMessage, type Protocol, status, substitutedSuffix, unframeMessage } from "../ads/index.ts";
 import { messageOf } from "../lib/index.ts";
 import { mirrorPrefix, type ModuleReference } from "./reference.ts";
 import type { Resolution } from "./resolution.ts";
@@ -15,8 +15,7 @@ import { type Resolve, rewriteModules } from "./rewrite.ts";
 export const extensionType = "type.googleapis.com/envoy.config.core.v3.TypedExtensionConfig";
 
 /** Envoy's error when it rejects a filter for a download. */
-export const notCached = (sha256: string): string =>
-  `module not cached; background fetch in progress. SHA256: ${sha256}`;
+const notCached = (sha256: string): string => `module not cached; background fetch in progress. SHA256: ${sha256}`;
 
 export type Lookup = { readonly reference: ModuleReference; readonly resolution: Resolution };
 
@@ -58,7 +57,7 @@ export function convertResponse(protocol: Protocol, framed: Buffer, resolve: Res
       const before = lookups.length;
       if (entry.resource && rewriteModules(entry.resource, lookUp) === "changed") isChanged = true;
       // Envoy states its versions when it reconnects, and then gets this resource again.
-      if (lookups.slice(before).some(deviates)) entry.version += "-substituted";
+      if (lookups.slice(before).some(deviates)) entry.version += substitutedSuffix;
     }
   } catch (error) {
     return {

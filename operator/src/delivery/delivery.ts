@@ -4,13 +4,14 @@ import { createModuleStore, type ModuleState, type ModuleStore, type ModuleStore
 import type { MetricDefinition } from "../telemetry/index.ts";
 import { agentFeature, ordersMethod } from "./agent-protocol.ts";
 import { type DeliveryParts, serveAgent } from "./agent-service.ts";
-import { EnvoyDownloads } from "./envoy-downloads.ts";
 import { moduleMetrics } from "./metrics.ts";
 import { findMirrored } from "./mirror.ts";
+import { MirrorModules } from "./mirror-modules.ts";
 import { buildKey, Orders } from "./orders.ts";
-import { downloadName } from "./reference.ts";
+import { Probes } from "./probes.ts";
+import { withProbes } from "./probing-relay.ts";
 import { createConversionCounters, createModuleRelay } from "./relay.ts";
-import { resolveModule, usableOf } from "./resolution.ts";
+import { resolveModule } from "./resolution.ts";
 import type { Resolve } from "./rewrite.ts";
 import { envoyVersionOf, Roster, type Sighting } from "./roster.ts";
 
@@ -32,9 +33,11 @@ export type Delivery = ModuleStore & {
   readonly settled: () => Promise<void>;
   /** The Envoys with modules that are connected to this replica. */
   readonly sightings: () => readonly Sighting[];
-  /** Calls `listener` when `sightings` may have changed. */
+  /** Calls `listener` when `sightings` or `records` may have changed. */
   readonly onSightings: (listener: () => void) => void;
   readonly adopt: Roster["adopt"];
+  readonly records: Orders["records"];
+  readonly restore: Orders["restore"];
 };
 
 /** How long Envoys may take to switch to a new build. */
@@ -63,6 +66,7 @@ export function createDelivery(options: DeliveryOptions): Delivery {
   };
   const conversions = createConversionCounters();
   const listeners = new Set<(keys: readonly string[]) => void>();
+  const deadlines = new Map<string, ReadonlyMap<string, number>>();
   let announced: ReadonlyMap<string, ModuleState | undefined> = new Map();
   let isUsed = false;
   let isClosed = false;
@@ -82,60 +86,59 @@ export function createDelivery(options: DeliveryOptions): Delivery {
     for (const watcher of watchers) watcher();
   }
 
-  const followDownloads = (envoy: Sighting, resolve: Resolve) =>
-    new EnvoyDownloads({
-      clock,
-      resolve,
-      orders: () => orders.byProxy.get(envoy.proxy),
-      report: (failure) => {
-        const withdraw = roster.add({ ...envoy, failure });
-        return () => withdraw("now");
-      },
-    });
+  /** The downloads of an Envoy keep their deadlines when it reconnects. */
+  function keepDeadlines(envoy: string, sinceMs: Map<string, number>): void {
+    if (sinceMs.size === 0) return void deadlines.delete(envoy);
+    deadlines.set(envoy, sinceMs);
+    clock.after(switchMs, () => deadlines.get(envoy) === sinceMs && deadlines.delete(envoy));
+  }
+
+  /** For an Envoy that cannot be asked for its files, or reads ours. */
+  function resolveFromStore({ proxy, envoyVersion }: Sighting, downloadFolder: string | undefined): Resolve {
+    // A starting Envoy must not load a build that it will never run.
+    const obsolete = orders.replaced();
+    return ({ order }) => {
+      if (obsolete.has(order) && orders.replaced().has(order)) return { kind: "obsolete" };
+      const wanted = orders.byProxy.get(proxy)?.get(order)?.wanted;
+      return resolveModule(store, buildKey(order, envoyVersion), wanted, downloadFolder);
+    };
+  }
 
   function openRelay(client: RelayClient): Relay {
     const { proxy, node } = client;
     const envoyVersion = envoyVersionOf(node);
-    const leave = roster.add({ proxy, envoyVersion });
-    // A starting Envoy would reject its first routes for a build that it will never run.
-    const obsolete = new Set(orders.replaced());
+    const envoy = { proxy, envoyVersion };
+    const leave = roster.add(envoy);
     const downloadFolder = options.sharesDisk ? undefined : textOf(node.metadata?.["TMPDIR"]) || "/tmp";
-    const resolve: Resolve = ({ order }) => {
-      const known = orders.byProxy.get(proxy)?.get(order);
-      if (known !== undefined && obsolete.has(known)) return { kind: "obsolete" };
-      return resolveModule(store, buildKey(order, envoyVersion), known?.wanted, downloadFolder);
-    };
-    const relay = createModuleRelay(client, resolve, conversions);
     const hasAgent = node.clientFeatures.includes(agentFeature);
-    const isDownloading = !hasAgent && !options.sharesDisk && client.protocol === "delta";
-    const downloads = isDownloading ? followDownloads({ proxy, envoyVersion }, resolve) : undefined;
+    const probes = new Probes(client.send);
+    const id = `${proxy} ${node.id}`;
+    const sinceMs = new Map(deadlines.get(id));
+    const mirror =
+      !hasAgent && downloadFolder !== undefined && client.protocol === "delta"
+        ? new MirrorModules({ ...parts, clock, probes, envoy, downloadFolder, sinceMs, onChange: refresh })
+        : undefined;
+    const relay = createModuleRelay(client, mirror?.resolve ?? resolveFromStore(envoy, downloadFolder), conversions);
+    const { observe, pass } = mirror ? withProbes(relay, probes, mirror) : relay;
     // The published fail strategy was meant for another version; it must not replace a module that this Envoy runs.
     const isEarly = orders.isUndecided(proxy, envoyVersion);
-    const refresh = (): void => {
+    function refresh(): void {
+      mirror?.report();
       if (!isEarly) relay.refresh();
       else if (!orders.isUndecided(proxy, envoyVersion))
         client.reconnect(`modules were checked for Envoy ${envoyVersion}`);
-    };
+    }
     watchers.add(refresh);
     return {
-      observe: (request) => {
-        relay.observe(request);
-        // If Envoy says that it lacks the file of a replaced build, it has never run that build.
-        for (const order of isUsed ? orders.replaced() : []) {
-          const build = usableOf(store.state(buildKey(order.id, envoyVersion)));
-          if (build !== undefined && request.includes(downloadName(build.sha256))) obsolete.add(order);
-        }
-        return isUsed && downloads ? downloads.observe(request) : [];
-      },
+      observe: (request) => (isUsed ? observe(request) : relay.observe(request)),
       pass: (framed) => {
         if (isEarly) return { kind: "drop" };
-        if (!isUsed || hasAgent) return { kind: "forward", framed };
-        const relayed = relay.pass(framed);
-        return relayed.kind === "forward" && downloads ? downloads.pass(relayed.framed) : relayed;
+        return isUsed && !hasAgent ? pass(framed) : { kind: "forward", framed };
       },
       close: () => {
         watchers.delete(refresh);
-        downloads?.close();
+        mirror?.close();
+        keepDeadlines(id, sinceMs);
         leave("after reconnect");
       },
     };
@@ -176,6 +179,11 @@ export function createDelivery(options: DeliveryOptions): Delivery {
     },
     metrics: moduleMetrics(store, conversions),
     settled,
+    records: () => orders.records(),
+    restore: (records) => {
+      orders.restore(records);
+      update();
+    },
     sightings: () => [...orders.byProxy.keys()].flatMap((proxy) => roster.own(proxy)),
     onSightings: (listener) => void watchers.add(listener),
     adopt: (replica, sightings) => roster.adopt(replica, sightings),

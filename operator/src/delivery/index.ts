@@ -10,8 +10,12 @@ export { createDelivery, type Delivery, type DeliveryOptions } from "./delivery.
 export { moduleMetrics } from "./metrics.ts";
 export { cachePath } from "./mirror.ts";
 export { getFromMirror, type OperatorAccess } from "./mirror-client.ts";
-export { mirrorPrefix } from "./reference.ts";
+export { buildOf } from "./native-filter.ts";
+export type { ModuleRecord } from "./orders.ts";
+export { Probes } from "./probes.ts";
+export { withProbes } from "./probing-relay.ts";
+export { mirrorPrefix, type ModuleReference } from "./reference.ts";
 export { type ConversionCounters, createConversionCounters, createModuleRelay } from "./relay.ts";
-export { resolveModule } from "./resolution.ts";
+export { type Resolution, resolveModule } from "./resolution.ts";
 export type { Resolve } from "./rewrite.ts";
 export { envoyVersionOf, type OrderFailure, type Sighting } from "./roster.ts";

@@ -12,11 +12,23 @@ type Slot = {
   readonly current: Order;
   /** Serves until the current one is ready. */
   previous: Order | undefined;
-  /** Served until a short while ago; some Envoys may still run it. */
-  replaced: Order | undefined;
+  /** Served until a short while ago; some Envoys may still run them. The latest is first. */
+  replaced: readonly Order[];
   /** The versions of Envoy that the module is checked for. They stay while no Envoy is connected. */
   versions: readonly string[];
 };
+
+/** What translation needs to know of a verified file. */
+export type ModuleRecord = Pick<ReadyModule, "sha256" | "acceptsRouteConfig">;
+
+const ordersOf = ({ current, previous, replaced }: Slot): readonly Order[] =>
+  [current, previous ?? [], replaced].flat();
+
+/** A route table with overrides keeps each of these builds loaded. */
+const maxReplaced = { usual: 2, stuck: 8 };
+
+/** These say nothing against a file that was verified before. */
+const sourceFailures = new Set(["FetchFailed", "Unauthorized", "NotFound"]);
 
 /** The store's key for an order and a version of Envoy. */
 export const buildKey = (order: string, envoyVersion: string): string => `${order} ${envoyVersion}`;
@@ -28,6 +40,8 @@ export class Orders {
   readonly #afterSwitch: (action: () => void) => void;
   #slots = new Map<string, Slot>();
   #byProxy = new Map<string, Map<string, Order>>();
+  #replaced: ReadonlySet<string> = new Set();
+  #records: ReadonlyMap<string, ModuleRecord> = new Map();
 
   /** `afterSwitch` runs an action, and then `sync`, when all Envoys should have switched to a new build. */
   constructor(store: RunningModuleStore, roster: Roster, afterSwitch: (action: () => void) => void) {
@@ -45,13 +59,14 @@ export class Orders {
     const current = { id: idOf(key, wanted), wanted };
     const old = this.#slots.get(key);
     if (old === undefined)
-      return { current, previous: undefined, replaced: undefined, versions: [wanted.policy.envoyVersion] };
+      return { current, previous: undefined, replaced: [], versions: [wanted.policy.envoyVersion] };
     const serving = this.#usable(old.current, old) ? old.current : old.previous;
     // Code for another kind of filter cannot stand in.
-    const { kind, use } = serving?.wanted.request ?? {};
-    const fits = serving?.id !== current.id && kind === wanted.request.kind && use === wanted.request.use;
-    const replaced = old.replaced?.id === current.id ? undefined : old.replaced;
-    return { current, previous: fits ? serving : undefined, replaced, versions: old.versions };
+    const fits = ({ id, wanted: { request } }: Order) =>
+      id !== current.id && request.kind === wanted.request.kind && request.use === wanted.request.use;
+    const replaced = old.replaced.filter(fits);
+    if (replaced[0] !== undefined && replaced[0] !== old.replaced[0]) this.#expire(replaced[0]);
+    return { current, previous: serving && fits(serving) ? serving : undefined, replaced, versions: old.versions };
   }
 
   /** Tells the store what is needed now. */
@@ -63,7 +78,7 @@ export class Orders {
       const reported = new Set(proxies.flatMap((proxy) => this.#roster.versions(proxy)));
       if (reported.size > 0) slot.versions = this.#nextVersions(slot, reported);
       if (this.#usable(slot.current, slot)) this.#retirePrevious(slot);
-      for (const order of [slot.current, slot.previous ?? [], slot.replaced ?? []].flat()) {
+      for (const order of ordersOf(slot)) {
         const { id, wanted } = order;
         for (const envoyVersion of slot.versions)
           builds.set(buildKey(id, envoyVersion), { ...wanted, policy: { ...wanted.policy, envoyVersion } });
@@ -71,22 +86,69 @@ export class Orders {
           this.#byProxy.set(proxy, (this.#byProxy.get(proxy) ?? new Map<string, Order>()).set(id, order));
       }
     }
+    this.#replaced = new Set(this.#slots.values().flatMap(({ replaced }) => replaced.map(({ id }) => id)));
     this.#store.want(builds);
   }
 
   #retirePrevious(slot: Slot): void {
     const { previous } = slot;
     if (previous === undefined) return;
+    slot.replaced = [previous, ...slot.replaced].slice(0, this.#isStuck(slot) ? maxReplaced.stuck : maxReplaced.usual);
     slot.previous = undefined;
-    slot.replaced = previous;
+    this.#expire(previous);
+  }
+
+  #expire(latest: Order, wasStuck = false): void {
     this.#afterSwitch(() => {
-      for (const each of this.#slots.values()) if (each.replaced === previous) each.replaced = undefined;
+      const slot = this.#slots.values().find(({ replaced }) => replaced[0] === latest);
+      if (slot === undefined) return;
+      // An Envoy that moves to another replica is not reported as stuck for some seconds.
+      const isStuck = this.#isStuck(slot);
+      if (isStuck || wasStuck) this.#expire(latest, isStuck);
+      else slot.replaced = [];
     });
   }
 
-  /** The orders that Envoys are switching away from. */
-  replaced(): ReadonlySet<Order> {
-    return new Set(this.#slots.values().flatMap(({ replaced }) => (replaced ? [replaced] : [])));
+  /** Whether some Envoy runs a replaced build because it cannot get a later one. */
+  #isStuck(slot: Slot): boolean {
+    const ids = new Set(ordersOf(slot).map(({ id }) => id));
+    const sightings = (slot.current.wanted.proxies ?? []).flatMap((proxy) => this.#roster.all(proxy));
+    return sightings.some(({ failure }) => failure?.keepsPrevious === true && ids.has(failure.order));
+  }
+
+  /** The ids of the orders that Envoys are switching away from. */
+  replaced(): ReadonlySet<string> {
+    return this.#replaced;
+  }
+
+  /** The orders that this one has replaced, the latest first. */
+  before(id: string): readonly Order[] {
+    return (
+      this.#slots.values().find(({ current, previous }) => current.id === id || previous?.id === id)?.replaced ?? []
+    );
+  }
+
+  /** The verified file of each current order. */
+  records(): ReadonlyMap<string, ModuleRecord> {
+    const records = new Map<string, ModuleRecord>();
+    for (const slot of this.#slots.values()) {
+      const module = this.#usable(slot.current, slot);
+      if (module)
+        records.set(slot.current.id, { sha256: module.sha256, acceptsRouteConfig: module.acceptsRouteConfig });
+    }
+    return records;
+  }
+
+  /** Takes the `records` of an earlier operator. The caller then calls `sync`. */
+  restore(records: ReadonlyMap<string, ModuleRecord>): void {
+    this.#records = records;
+  }
+
+  /** An earlier operator's record, while the source does not deliver the file. */
+  recorded(id: string, envoyVersion: string): ModuleRecord | undefined {
+    const build = this.#build({ id }, envoyVersion);
+    const isMissing = build.kind === "pending" || (build.kind === "failed" && sourceFailures.has(build.reason));
+    return isMissing ? this.#records.get(id) : undefined;
   }
 
   /** Old versions stay until the new ones are checked, so that a ready module does not become pending in between. */
@@ -124,25 +186,29 @@ export class Orders {
     const proxies = this.#verdicts(current);
     const builds = slot.versions.map((version) => this.#build(current, version));
     const ready = builds.find((build) => build.kind === "ready");
-    const replaced = slot.replaced && this.#usable(slot.replaced, slot);
-    if (ready !== undefined)
-      return {
-        ...mirrored(current, ready),
-        ...(replaced && replaced.sha256 !== ready.sha256 && { replaced }),
-        proxies,
-      };
-    const previous = this.#usable(current, slot) ?? (slot.previous && this.#usable(slot.previous, slot));
+    if (ready !== undefined) return { ...this.#withReplaced(mirrored(current, ready), slot), proxies };
+    const serving = this.#usable(current, slot) ?? (slot.previous && this.#usable(slot.previous, slot));
+    const previous = serving && this.#withReplaced(serving, slot);
     const failed = builds.every((build) => build.kind === "failed") ? builds[0] : undefined;
     return { ...(failed ?? { kind: "pending" }), ...(previous && { previous }), proxies };
   }
 
-  #build({ id }: Order, envoyVersion: string): ModuleState {
+  #withReplaced(module: ReadyModule, slot: Slot): ReadyModule {
+    const builds = slot.replaced.flatMap((order) => this.#usable(order, slot) ?? []);
+    const replaced = builds.filter(({ sha256 }) => sha256 !== module.sha256);
+    return replaced.length === 0 ? module : { ...module, replaced };
+  }
+
+  #build({ id }: Pick<Order, "id">, envoyVersion: string): ModuleState {
     return this.#store.state(buildKey(id, envoyVersion)) ?? { kind: "pending" };
   }
 
   #usable(order: Order, { versions }: Slot): ReadyModule | undefined {
     const [module] = versions.flatMap((version) => usableOf(this.#build(order, version)) ?? []);
-    return module && mirrored(order, module);
+    if (module !== undefined) return mirrored(order, module);
+    const [record] = versions.flatMap((version) => this.recorded(order.id, version) ?? []);
+    const { settings } = order.wanted;
+    return record && mirrored(order, { kind: "ready", ...record, isLost: true, ...(settings && { settings }) });
   }
 
   #verdicts(order: Order): readonly ProxyVerdict[] {
@@ -164,7 +230,7 @@ export class Orders {
   }
 }
 
-const mirrored = ({ id }: Order, module: ReadyModule): ReadyModule => ({
+const mirrored = ({ id }: Order, module: Omit<ReadyModule, "source">): ReadyModule => ({
   ...module,
   source: { kind: "http", cluster: mirrorCluster, url: formatReference({ order: id, sha256: module.sha256 }) },
 });

@@ -1,4 +1,4 @@
-import type { Relay, RelayClient, Relayed } from "../ads/index.ts";
+import type { RelayClient, Relayed } from "../ads/index.ts";
 import { deepEqual } from "../lib/index.ts";
 import {
   type Conversion,
@@ -17,7 +17,8 @@ export type ConversionCounters = Record<"success" | "fallback" | "pending" | "in
 
 export const createConversionCounters = (): ConversionCounters => ({ success: 0, fallback: 0, pending: 0, invalid: 0 });
 
-export type ModuleRelay = Pick<Relay, "pass"> & {
+export type ModuleRelay = {
+  readonly pass: (framed: Buffer) => Relayed;
   readonly observe: (request: Buffer) => void;
   /** Call it when modules have changed: Envoy reconnects if it runs a substitute for one that is ready now. */
   readonly refresh: () => void;

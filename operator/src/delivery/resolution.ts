@@ -1,4 +1,5 @@
 import type { ModuleState, ReadyModule, RunningModuleStore, WantedModule } from "../modules/index.ts";
+import type { Build } from "./native-filter.ts";
 
 /** What one Envoy gets for a module. */
 export type Resolution =
@@ -6,9 +7,12 @@ export type Resolution =
   /** Routes lose their configuration for it; a filter waits for its next version. */
   | { readonly kind: "obsolete" }
   | { readonly kind: "failed"; readonly failOpen: boolean }
+  /** Envoy cannot get the file, and keeps a build that it has. */
+  | { readonly kind: "previous"; readonly build: Build }
   | {
       readonly kind: "ready";
       readonly sha256: string;
+      /** In the cache of this process. Empty for a file that Envoy is known to have. */
       readonly path: string;
       /** Where Envoy keeps what it downloads. Undefined if it reads `path` instead. */
       readonly downloadFolder: string | undefined;

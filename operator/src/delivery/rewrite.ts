@@ -27,8 +27,9 @@ import { DynamicModuleNetworkFilterSchema } from "@gatewright/crd-types/proto/en
 import { RBACSchema as NetworkRbacSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/rbac/v3/rbac_pb";
 import { WasmSchema as NetworkWasmSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/wasm/v3/wasm_pb";
 import type { PluginConfig } from "@gatewright/crd-types/proto/envoy/extensions/wasm/v3/wasm_pb";
-import { calloutsVariable } from "../ir/index.ts";
+import { buildSuffix, calloutsVariable } from "../ir/index.ts";
 import { restrictCalls } from "../modules/index.ts";
+import { buildNativeFilter } from "./native-filter.ts";
 import { downloadName, formatReference, type ModuleReference, parseReference } from "./reference.ts";
 import type { Resolution } from "./resolution.ts";
 
@@ -76,9 +77,10 @@ export function rewriteModules(any: Any, resolve: Resolve, isInRoutes = false): 
 function rewriteFields(value: unknown, resolve: Resolve, isInRoutes: boolean): Outcome {
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return "same";
   if (isMessage(value, AnySchema)) return rewriteModules(value, resolve, isInRoutes);
+  const inner = isMessage(value, TypedExtensionConfigSchema) ? renaming(value, resolve) : resolve;
   let result: Outcome = "same";
   for (const [name, field] of Object.entries(value)) {
-    const outcome = rewriteFields(field, resolve, isInRoutes);
+    const outcome = rewriteFields(field, inner, isInRoutes);
     if (outcome === "unusable") {
       // The entry of `typed_per_filter_config` is removed, with all that wraps the module.
       if (isMessage(value) || Array.isArray(value)) return outcome;
@@ -88,6 +90,16 @@ function rewriteFields(value: unknown, resolve: Resolve, isInRoutes: boolean): O
   }
   return result;
 }
+
+/** A filter that runs a previous build gets the name under which routes configure that build. */
+const renaming =
+  (filter: { name: string }, resolve: Resolve): Resolve =>
+  (reference) => {
+    const resolution = resolve(reference);
+    if (resolution.kind === "previous")
+      filter.name = filter.name.replace(buildSuffix(reference), buildSuffix(resolution.build));
+    return resolution;
+  };
 
 type Use = {
   readonly place: "http" | "network" | "route";
@@ -117,6 +129,11 @@ function rewriteUse(use: Use, resolve: Resolve): Outcome | Any {
     throw new Error("a remote module does not come from the operator");
   const resolution = resolve(reference);
   if (place === "route" && !(resolution.kind === "ready" && resolution.acceptsRouteConfig)) return "unusable";
+  if (resolution.kind === "previous") {
+    const filter = buildNativeFilter(resolution.build);
+    rewriteModules(filter, resolve);
+    return filter;
+  }
   if (resolution.kind !== "ready") return buildFallback(place, resolution.kind === "failed" && resolution.failOpen);
   const { sha256 } = resolution;
   const specifier = localSource(use, resolution);

@@ -111,6 +111,7 @@ export { tlsCiphers, type TlsParameters, type TlsVersion, tlsVersions } from "./
 export type { HashSource, HealthCheck, TrafficPolicy } from "./traffic-policy.ts";
 export {
   type ExtensionCode,
+  buildSuffix,
   calloutsVariable,
   extensionName,
   type HttpStage,

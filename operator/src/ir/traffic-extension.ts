@@ -71,6 +71,9 @@ const prefix = "extensions.istio.io/trafficextension/";
 export const extensionName = ({ namespace, name }: Pick<Origin, "namespace" | "name">): string =>
   `${prefix}${namespace}.${name}`;
 
+/** Ends the name of a dynamic module's filter. */
+export const buildSuffix = ({ sha256 }: Pick<ModuleFile, "sha256">): string => `@${sha256.slice(0, 12)}`;
+
 /** `namespace/name` of the TrafficExtension; undefined for the name of another filter. */
 export const parseExtensionName = (name: string): string | undefined =>
   name.startsWith(prefix) ? name.slice(prefix.length).replace(".", "/") : undefined;

@@ -63,7 +63,7 @@ export type FetchPolicy = {
 export type ModuleFailure = {
   readonly reason: ModuleFailureReason;
   readonly message: string;
-  /** An agent cannot get the module, and its Envoy runs the build before it. */
+  /** An Envoy or its agent cannot get the module, and Envoy runs an earlier build. */
   readonly keepsPrevious?: boolean;
 };
 
@@ -95,8 +95,10 @@ export type ReadyModule = {
   readonly source: ModuleSource;
   /** Whether a native module takes configuration of single routes. Without it Envoy rejects the whole route table. */
   readonly acceptsRouteConfig: boolean;
-  /** The build that served before. Routes keep their configuration for it while Envoys switch. */
-  readonly replaced?: ReadyModule;
+  /** The builds that served before, the latest first. Routes keep their configuration for them while Envoys switch. */
+  readonly replaced?: readonly ReadyModule[];
+  /** An earlier operator has verified the file, and this one lacks it. Only Envoys that have it can run it. */
+  readonly isLost?: boolean;
   /** Why it may still fail, such as a version mismatch that is not enforced. */
   readonly warning?: string;
 };

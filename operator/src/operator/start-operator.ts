@@ -36,6 +36,7 @@ import { createKeptClasses } from "./kept-classes.ts";
 import { listenForProxies } from "./listening.ts";
 import { defineMetrics } from "./metrics.ts";
 import { createOperatorDelivery, withSightings } from "./module-delivery.ts";
+import { createModuleRecords } from "./module-records.ts";
 import { createNodes } from "./nodes.ts";
 import type { OperatorOptions } from "./options.ts";
 import { createProxies } from "./proxies.ts";
@@ -102,6 +103,15 @@ export async function startOperator(
     clock: systemClock,
     now: () => new Date(),
   });
+  const records = createModuleRecords({
+    ...options,
+    api,
+    namespace,
+    modules,
+    isServing: () => isServing,
+    isLeader: election.isLeader,
+    clock: systemClock,
+  });
   const authority = createAuthorityKeeper({
     identity,
     secret: objectKey(namespace, options.identitySecret),
@@ -135,6 +145,7 @@ export async function startOperator(
     logger: options.logger,
     onChanges: (changes) => {
       refusals.observe(changes);
+      records.observe(changes);
       finalizers.observe(changes);
       reconciler.apply(keepClasses(changes));
       authority.observe(changes);
@@ -162,6 +173,7 @@ export async function startOperator(
       statuses.compareAll();
       finalizers.compareAll();
     }
+    records.update();
     authority.update();
     admission.update();
   });
@@ -173,6 +185,7 @@ export async function startOperator(
   defineMetrics(metrics, { version: options.version, reconciler, source, ads, election, ...writers });
   for (const definition of modules.metrics) metrics.define(definition);
   modules.onSightings(refusals.update);
+  modules.onSightings(records.update);
   availability.update();
   source.start();
 

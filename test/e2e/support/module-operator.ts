@@ -1,4 +1,5 @@
 // The operator without a cluster: translation, modules, and xDS with mTLS.
+import { EventEmitter, once } from "node:events";
 import { basename, join } from "node:path";
 import { createDelivery, type Delivery, type DeliveryOptions } from "../../../operator/src/delivery/index.ts";
 import { authorizeProxy, createIdentity, type Identity, isReplica } from "../../../operator/src/identity/index.ts";
@@ -22,7 +23,10 @@ export type ModuleOperator = {
   readonly skip: (ms: number) => void;
   /** Applies objects, or YAML. */
   readonly apply: (...objects: readonly (object | string)[]) => Promise<void>;
-  readonly removeExtension: () => Promise<void>;
+  readonly applied: readonly string[];
+  /** Ends all xDS streams, and resolves when one has opened again. */
+  readonly reconnect: () => Promise<void>;
+  readonly removeExtension: (name?: string) => Promise<void>;
   /** The conditions of the TrafficExtension `hello`, as lines of `Type=Status Reason: message`. */
   readonly status: () => string;
   /** The files of a configuration's Secret. */
@@ -36,17 +40,21 @@ export type ModuleOperator = {
 export async function startModuleOperator(
   folder: string,
   options: Partial<DeliveryOptions> = {},
+  /** An operator to close. This one takes over its port, CA, objects and records of modules. */
+  lost?: ModuleOperator,
 ): Promise<ModuleOperator> {
   let log = "";
-  let generation = 0;
+  const applied: string[] = [];
   const logger = createLogger({ level: "info", format: "text", write: (line) => (log += line) });
-  const identity = await createIdentity({
-    api: createFakeApiServer(),
-    logger,
-    namespace: "gatewright-system",
-    secretName: "gatewright-ca",
-    serverNames: [serverName],
-  });
+  const identity =
+    lost?.identity ??
+    (await createIdentity({
+      api: createFakeApiServer(),
+      logger,
+      namespace: "gatewright-system",
+      secretName: "gatewright-ca",
+      serverNames: [serverName],
+    }));
   let skippedMs = 0;
   const clock = { ...systemClock, now: () => performance.now() + skippedMs };
   const modules = createDelivery({
@@ -57,30 +65,48 @@ export async function startModuleOperator(
     isReplica,
     ...options,
   });
+  if (lost) modules.restore(lost.modules.records());
+  await lost?.close();
   const withheld = new Set<string>();
   const missed: string[] = [];
   const findFile: Delivery["serving"]["findFile"] = (path, peer) =>
     withheld.has(basename(path))
       ? Promise.resolve(void missed.push(basename(path)))
       : modules.serving.findFile(path, peer);
+  const streams = new EventEmitter();
+  const openRelay: Delivery["serving"]["openRelay"] = (client) => {
+    streams.setMaxListeners(0).once("end", client.reconnect).emit("open");
+    return modules.serving.openRelay(client);
+  };
   const plane = await startControlPlane(
     folder,
     { logger, modules },
-    { logger, authorize: authorizeProxy, ...modules.serving, findFile },
+    { logger, authorize: authorizeProxy, ...modules.serving, findFile, openRelay },
   );
+  const apply: ModuleOperator["apply"] = (...objects) => {
+    const yaml = joinDocuments(...objects.map((each) => (typeof each === "string" ? each : JSON.stringify(each))));
+    return plane.apply(yaml, applied.push(yaml));
+  };
+  if (lost) {
+    await apply(...lost.applied);
+    await modules.settled();
+    await plane.reconciler.settled();
+  }
   return {
-    port: await plane.ads.listen("127.0.0.1:0", identity.credentials),
+    port: await plane.ads.listen(`127.0.0.1:${lost?.port ?? 0}`, identity.credentials),
     modules,
     withheld,
     missed,
     skip: (ms) => void (skippedMs += ms),
-    apply: (...objects) =>
-      plane.apply(
-        joinDocuments(...objects.map((each) => (typeof each === "string" ? each : JSON.stringify(each)))),
-        ++generation,
-      ),
-    removeExtension: () => {
-      plane.reconciler.apply([{ kind: "TrafficExtension", key: "gatewright-system/hello", object: undefined }]);
+    apply,
+    applied,
+    reconnect: async () => {
+      const opened = once(streams, "open");
+      streams.emit("end", "the test ends it");
+      await opened;
+    },
+    removeExtension: (name = "hello") => {
+      plane.reconciler.apply([{ kind: "TrafficExtension", key: `gatewright-system/${name}`, object: undefined }]);
       return plane.reconciler.settled();
     },
     status: () => {

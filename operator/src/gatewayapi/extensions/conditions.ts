@@ -8,7 +8,7 @@ import { joinProblems, type Problem } from "../problem.ts";
 import type { DesiredCondition } from "../views.ts";
 import { specWarnings } from "./judge.ts";
 import type { ExtensionPlan } from "./plans.ts";
-import { fallbackOf, rejectionOf } from "./running.ts";
+import { fallbackOf, rejectionOf, servingModule } from "./running.ts";
 
 const effects = { allow: "traffic passes without it", deny: "traffic is denied", error: "requests are answered 500" };
 
@@ -58,10 +58,13 @@ function obstacleOf(
   const hasPrevious =
     states.some((state) => state.kind !== "ready" && state.previous !== undefined) ||
     states.flatMap(failuresOf).every(({ keepsPrevious }) => keepsPrevious);
+  const kept = states.some((state) => servingModule(state)?.isLost)
+    ? `Envoys that have the code keep running it, and elsewhere ${fallback}`
+    : "the previous code keeps running";
   if (failure !== undefined)
     return {
       reason: failure.reason,
-      message: `${failure.message}; ${hasPrevious ? "the previous code keeps running" : fallback}`,
+      message: `${failure.message}; ${hasPrevious ? kept : fallback}`,
     };
   return states.some(({ kind }) => kind === "pending")
     ? { reason: "Pending", message: "the code is being fetched" }

@@ -17,7 +17,7 @@ export type Running = {
   /** Its first download is running. `extension` has the fail strategy. */
   readonly isPending: boolean;
   readonly ports: readonly number[];
-  /** The builds that take a route's configuration: the current one and, while Envoys switch, the one before. */
+  /** The builds that take a route's configuration: the current one and, while Envoys switch, earlier ones. */
   readonly builds: readonly NativeCode[];
 };
 
@@ -73,7 +73,7 @@ export function createRunning(
     const state = inputs.modules?.get(keyOf(object))?.get(site.policy.className);
     const code = codeFor(object, plan, state) ?? { kind: fallbackOf(object.spec) };
     const module = code.kind === "native" ? servingModule(state) : undefined;
-    const builds = [module?.replaced, module]
+    const builds = [...(module?.replaced?.toReversed() ?? []), module]
       .map((build) => (build?.acceptsRouteConfig ? codeOf(build) : undefined))
       .filter((build) => build?.kind === "native");
     const origin = { kind: "TrafficExtension", namespace, name };

@@ -3,7 +3,7 @@ import {
   DynamicModuleFilterPerRouteSchema,
   DynamicModuleFilterSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/dynamic_modules/v3/dynamic_modules_pb";
-import type { NativeCode, Route } from "../../ir/index.ts";
+import { buildSuffix, type NativeCode, type Route } from "../../ir/index.ts";
 import { packAny } from "../proto/index.ts";
 import { buildModuleFile } from "./module-file.ts";
 
@@ -18,8 +18,7 @@ export const buildNative = ({ file, filterName, config, doNotClose, loadGlobally
 export const buildNativeFilter = (code: NativeCode): Any => packAny(DynamicModuleFilterSchema, buildNative(code));
 
 /** A module finds a route's configuration by its filter's name. With the hash in it, no build gets a pointer that another one made. */
-export const nativeName = (extension: string, { file }: NativeCode): string =>
-  `${extension}@${file.sha256.slice(0, 12)}`;
+export const nativeName = (extension: string, { file }: NativeCode): string => extension + buildSuffix(file);
 
 export const buildOverrides = ({ overrides }: Route): Readonly<Record<string, Any>> | undefined =>
   overrides &&

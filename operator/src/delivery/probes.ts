@@ -1,0 +1,70 @@
+import { create, toBinary } from "@bufbuild/protobuf";
+import { type Any, anyPack } from "@bufbuild/protobuf/wkt";
+import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
+import { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
+import {
+  type DeltaDiscoveryRequest,
+  DeltaDiscoveryResponseSchema,
+} from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
+import { frameMessage } from "../ads/index.ts";
+
+const probeName = "gatewright-download-probe";
+const lastFilter = "download-complete";
+
+/**
+ * Lets one Envoy load filters without any effect on traffic. A probe is a listener that Envoy always rejects: for the filter, or else for
+ * the next one, which has no type. The server ignores the rejection, because it does not know the nonce.
+ */
+export class Probes {
+  readonly #send: (framed: Buffer) => void;
+  readonly #byNonce = new Map<string, (error: string | undefined) => void>();
+  #count = 0;
+
+  constructor(send: (framed: Buffer) => void) {
+    this.#send = send;
+  }
+
+  /** Resolves with Envoy's error for an HTTP or network filter; undefined if it loads. Never resolves if the stream ends first. */
+  load(filter: Any): Promise<string | undefined> {
+    const nonce = `probe-${this.#count++}`;
+    this.#send(buildProbe(filter, nonce));
+    return new Promise((resolve) => this.#byNonce.set(nonce, resolve));
+  }
+
+  observe({ responseNonce, errorDetail }: DeltaDiscoveryRequest): void {
+    const error = errorDetail?.message.split(`${probeName}: `).at(-1)?.trim();
+    this.#byNonce.get(responseNonce)?.(error?.includes(lastFilter) ? undefined : error);
+    this.#byNonce.delete(responseNonce);
+  }
+}
+
+const filtersOf = (value: Any) => [
+  { name: probeName, configType: { case: "typedConfig" as const, value } },
+  { name: lastFilter },
+];
+
+const buildManager = (filter: Any): Any =>
+  anyPack(
+    HttpConnectionManagerSchema,
+    create(HttpConnectionManagerSchema, {
+      statPrefix: probeName,
+      routeSpecifier: { case: "routeConfig", value: {} },
+      httpFilters: filtersOf(filter),
+    }),
+  );
+
+function buildProbe(filter: Any, nonce: string): Buffer {
+  // The connection manager must be the last network filter.
+  const filters = filter.typeUrl.includes(".network.")
+    ? filtersOf(filter)
+    : filtersOf(buildManager(filter)).slice(0, 1);
+  const listener = create(ListenerSchema, {
+    name: probeName,
+    address: { address: { case: "pipe", value: { path: `/${probeName}` } } },
+    bindToPort: false,
+    filterChains: [{ filters }],
+  });
+  const resource = anyPack(ListenerSchema, listener);
+  const response = { typeUrl: resource.typeUrl, nonce, resources: [{ name: probeName, resource }] };
+  return frameMessage(toBinary(DeltaDiscoveryResponseSchema, create(DeltaDiscoveryResponseSchema, response)));
+}
