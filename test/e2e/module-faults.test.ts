@@ -17,6 +17,7 @@ import { openHttp1, openHttp2 } from "../support/kept-connections.ts";
 import { classWithModules } from "../support/module-manifests.ts";
 import { type ModuleProxy, startModuleProxy } from "../support/module-proxy.ts";
 import { buildModule } from "../support/native-module.ts";
+import { buildWasmPlugin } from "../support/wasm-plugin.ts";
 import { httpGateway, httpRoute, service } from "./support/manifests.ts";
 import { type ModuleOperator, startModuleOperator } from "./support/module-operator.ts";
 
@@ -327,8 +328,21 @@ describe("an Envoy that gets modules from the mirror", function () {
     assert.equal((await eventually(target, "/", () => true)).status, 403);
   });
 
+  it("keeps a wasm plugin when a new operator cannot get the file", async () => {
+    await writeFile(join(folder, "lost.wasm"), await buildWasmPlugin(folder));
+    await operator.apply(extension("hello", { wasm: { url: `file://${folder}/lost.wasm`, pluginConfig: { a: 1 } } }));
+    await start();
+    await eventually(target, "/", ({ status }) => status === 200, { withinMs: 60_000 });
+    for (const name of ["cache", "lost.wasm"]) await rm(join(folder, name), { recursive: true });
+    operator = await startModuleOperator(folder, {}, operator);
+    await operator.apply(httpRoute("new", "new.example", "  rules: [{backendRefs: [{name: app, port: 80}]}]"));
+    const { headers } = await eventually({ ...target, host: "new.example" }, "/", ({ status }) => status !== 404);
+    assert.equal(headers["x-plugin-config"], '{"a":1}');
+    await reports(/Programmed=False NotFound.*Envoys that have the code keep running it/);
+  }).timeout(240_000);
+
   it("runs each guard or denies requests, after any sequence of failed downloads, reconnects, edits and rejections", async function () {
-    const settings = { ...fuzzSettings(1), endOnFailure: true };
+    const settings = { ...fuzzSettings(3), endOnFailure: true };
     this.timeout(60_000 * settings.numRuns);
     await start();
     await answers(200);

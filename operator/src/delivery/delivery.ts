@@ -114,12 +114,13 @@ export function createDelivery(options: DeliveryOptions): Delivery {
     const probes = new Probes(client.send);
     const id = `${proxy} ${node.id}`;
     const sinceMs = new Map(deadlines.get(id));
+    const canProbe = !hasAgent && client.protocol === "delta";
     const mirror =
-      !hasAgent && downloadFolder !== undefined && client.protocol === "delta"
+      canProbe && downloadFolder !== undefined
         ? new MirrorModules({ ...parts, clock, probes, envoy, downloadFolder, sinceMs, onChange: refresh })
         : undefined;
     const relay = createModuleRelay(client, mirror?.resolve ?? resolveFromStore(envoy, downloadFolder), conversions);
-    const { observe, pass } = mirror ? withProbes(relay, probes, mirror) : relay;
+    const { observe, pass } = canProbe ? withProbes(relay, probes, mirror) : relay;
     // The published fail strategy was meant for another version; it must not replace a module that this Envoy runs.
     const isEarly = orders.isUndecided(proxy, envoyVersion);
     function refresh(): void {

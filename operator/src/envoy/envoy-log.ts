@@ -11,8 +11,8 @@ const expected = [
   "caught ENVOY_SIGTERM",
   "gRPC config for type.googleapis.com/",
   "AggregatedResources gRPC config stream to",
-  // The mirror's normal first step.
-  "not cached; background fetch in progress",
+  // Envoy always rejects this listener, which tries code before it serves.
+  "gatewright-download-probe",
   // The only field for this purpose that is not deprecated.
   "udp_proxy.v3.UdpProxyConfig.matcher\\' is marked as work-in-progress",
 ];
