@@ -13,7 +13,16 @@ const disguises = "/a/b;x /a;x/b /a;/b;/c /;x/a/b /a/;x/;y/b /%61;x;y=1/b?q /a/b
 
 describe("path parameters", function () {
   this.timeout(120_000);
-  const { add, ask, filter, listener, route } = useCaseGateway(["rbac", "jwt_authn", "ip_tagging", "local_ratelimit"]);
+  const { add, ask, filter, listener, route } = useCaseGateway([
+    "rbac",
+    "jwt_authn",
+    "ip_tagging",
+    "local_ratelimit",
+    "body_size_limit",
+    "buffer",
+    "fault",
+    "cdn_loop",
+  ]);
   add(httpFilter("guard", guard("x-key")));
   add(httpFilter("second", guard("x-second")));
   const withKey = { headers: { "x-key": "1" } };
@@ -104,6 +113,35 @@ describe("path parameters", function () {
     [{ ...regex("/a/.{1,900}"), ...guarded }, app],
     { 403: "/a/b", 400: "/a;x/b", 200: "/b /b?;" },
   );
+
+  filter("small", { bodyLimit: { maxSize: "10" } });
+  filter("large", { bodyLimit: { maxSize: "100" } });
+  add(httpFilter("buffer", ["buffer", "BufferPerRoute", { buffer: { maxRequestBytes: 10 } }]));
+  const bodyLimits = {
+    "above-none": [through("small"), app],
+    "above-larger": [through("small"), through("large")],
+    "above-smaller": [through("large"), through("small")],
+    buffered: [through("buffer"), through("large")],
+  } as const;
+  for (const [host, [own, other]] of Object.entries(bodyLimits)) {
+    route(host, [{ ...at, ...own }, other]);
+    it(`get the smaller body limit of both readings: ${host}`, async () => {
+      for (const path of disguises.split(" ")) {
+        const post = async (bytes: number) =>
+          (await ask(host, path, { method: "POST", body: "x".repeat(bytes) })).status;
+        assert.deepEqual([await post(10), await post(11)], [200, 413], path);
+      }
+    });
+  }
+
+  add(httpFilter("abort", ["fault", "HTTPFault", { abort: { httpStatus: 418, percentage: { numerator: 100 } } }]));
+  check("do not hide an injected fault", [{ ...at, ...through("abort") }, app], { 418: disguises });
+
+  add(httpFilter("loop", ["cdn_loop", "CdnLoopConfig", { cdnId: "edge" }]));
+  route("loop", [{ ...at, ...through("loop") }, app]);
+  it("do not hide the detection of loops", async () => {
+    assert.equal((await ask("loop", "/a;x/b", { headers: { "cdn-loop": "edge" } })).status, 502);
+  });
 
   filter("rewrite", { pathRewrite: { pattern: "^/a/b/(.*)", replacement: "/c/$1" } });
   check("cannot evade the pattern of a rewrite", [{ ...at, ...through("guard", "rewrite") }, app], { 400: disguises });

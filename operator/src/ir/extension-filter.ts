@@ -5,6 +5,8 @@ type ExtensionFilter = {
   readonly isInstant: boolean;
   /** It refuses or authenticates requests. Where its configuration is invalid, what it should guard is not served. */
   readonly isGuard?: true;
+  /** It is no guard, but can be configured to reject or throttle requests. */
+  readonly restricts?: true;
   /** It verifies credentials. */
   readonly authenticates?: true;
   /** It counts across requests, so all routes of a rule must share one instance. That takes a place of its own: it is never instant. */
@@ -23,11 +25,11 @@ type ExtensionFilter = {
 /** Envoy's HTTP filters that an HTTPFilter can name. */
 const extensionFilters = {
   "envoy.filters.http.api_key_auth": { byDefault: true, isInstant: true, isGuard: true, authenticates: true },
-  "envoy.filters.http.bandwidth_limit": { byDefault: true, isInstant: false, isLimit: true },
+  "envoy.filters.http.bandwidth_limit": { byDefault: true, isInstant: false, isLimit: true, restricts: true },
   "envoy.filters.http.basic_auth": { byDefault: true, isInstant: true, isGuard: true, authenticates: true },
   "envoy.filters.http.body_size_limit": { byDefault: true, isInstant: false },
   "envoy.filters.http.buffer": { byDefault: false, isInstant: false },
-  "envoy.filters.http.cdn_loop": { byDefault: true, isInstant: true },
+  "envoy.filters.http.cdn_loop": { byDefault: true, isInstant: true, restricts: true },
   "envoy.filters.http.compressor": { byDefault: true, isInstant: false, changesMessages: true },
   "envoy.filters.http.connect_grpc_bridge": {
     byDefault: false,
@@ -39,7 +41,7 @@ const extensionFilters = {
   "envoy.filters.http.csrf": { byDefault: true, isInstant: true, isGuard: true },
   "envoy.filters.http.custom_response": { byDefault: false, isInstant: false, changesMessages: true },
   "envoy.filters.http.decompressor": { byDefault: false, isInstant: false, changesMessages: true },
-  "envoy.filters.http.fault": { byDefault: false, isInstant: false },
+  "envoy.filters.http.fault": { byDefault: false, isInstant: false, restricts: true },
   "envoy.filters.http.grpc_http1_bridge": { byDefault: true, isInstant: false, changesMessages: true, isBridge: true },
   "envoy.filters.http.grpc_http1_reverse_bridge": {
     byDefault: true,
@@ -47,12 +49,17 @@ const extensionFilters = {
     changesMessages: true,
     isBridge: true,
   },
-  "envoy.filters.http.grpc_json_transcoder": { byDefault: false, isInstant: false, changesMessages: true },
+  "envoy.filters.http.grpc_json_transcoder": {
+    byDefault: false,
+    isInstant: false,
+    restricts: true,
+    changesMessages: true,
+  },
   "envoy.filters.http.grpc_stats": { byDefault: true, isInstant: true },
   "envoy.filters.http.grpc_web": { byDefault: true, isInstant: false, changesMessages: true },
   "envoy.filters.http.header_mutation": { byDefault: true, isInstant: true, changesMessages: true },
   "envoy.filters.http.header_to_metadata": { byDefault: true, isInstant: true },
-  "envoy.filters.http.health_check": { byDefault: false, isInstant: true },
+  "envoy.filters.http.health_check": { byDefault: false, isInstant: true, restricts: true },
   "envoy.filters.http.ip_tagging": { byDefault: true, isInstant: true, choosesRouteAnew: true },
   "envoy.filters.http.json_to_metadata": { byDefault: false, isInstant: false, choosesRouteAnew: true },
   "envoy.filters.http.jwt_authn": { byDefault: true, isInstant: true, isGuard: true, authenticates: true },
@@ -82,5 +89,7 @@ export const limitFilters = namesWhere(({ isLimit }) => isLimit === true);
 export const reselectingExtensionFilters = namesWhere(
   ({ choosesRouteAnew, isBridge }) => (choosesRouteAnew ?? isBridge) === true,
 );
+/** The filters that no spelling of a path may avoid, apart from body limits, which are compared by size. */
+export const restrictingFilters = namesWhere(({ isGuard, restricts }) => (isGuard ?? restricts) === true);
 /** Those included that an HTTPFilter cannot name. */
 export const guardFilters = [...namesWhere(({ isGuard }) => isGuard === true), ...otherGuards];

@@ -43,6 +43,7 @@ export {
   extensionFilterNames,
   guardFilters,
   instantExtensionFilters,
+  restrictingFilters,
   reselectingExtensionFilters,
   routeChoosingExtensionFilters,
 } from "./extension-filter.ts";

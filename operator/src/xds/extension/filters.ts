@@ -120,7 +120,7 @@ const table: Readonly<Record<ExtensionFilterName, Row>> = {
     checks: authenticationChecks,
   },
   "envoy.filters.http.body_size_limit": {
-    ...itself(BodySizeLimitSchema),
+    ...itself(BodySizeLimitSchema, ({ maxRequestBytes }) => ({ maxBodyBytes: Number(maxRequestBytes ?? Infinity) })),
     limitsBody: true,
     does: "answers 413 to requests with a body that is too long, without holding bodies back",
     reason: "can only refuse requests",
@@ -130,9 +130,11 @@ const table: Readonly<Record<ExtensionFilterName, Row>> = {
     prepare: (config) => {
       const { override } = fromBinary(BufferPerRouteSchema, config);
       // Envoy's buffer filter has no no-op configuration.
-      const typedConfig =
-        override.case === "buffer" ? packAny(BufferSchema, override.value) : packAny(HeaderToMetadataSchema, {});
-      return { typedConfig };
+      if (override.case !== "buffer") return { typedConfig: packAny(HeaderToMetadataSchema, {}) };
+      return {
+        typedConfig: packAny(BufferSchema, override.value),
+        maxBodyBytes: override.value.maxRequestBytes ?? Infinity,
+      };
     },
     limitsBody: true,
     // It does not count what has come while another filter waited, and a body beyond that filter's buffer would never be read to its end.

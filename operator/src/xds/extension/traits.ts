@@ -8,6 +8,8 @@ export type IdentityHeaders = { readonly sets: readonly string[]; readonly reads
 export type Prepared = {
   readonly typedConfig: Any;
   readonly identityHeaders?: IdentityHeaders;
+  /** It rejects requests with a larger body. */
+  readonly maxBodyBytes?: number;
   /** The query parameters that it removes because they hold credentials. */
   readonly hiddenParameters?: readonly string[];
   /** Changes of the query that `typedConfig` leaves to a script. */

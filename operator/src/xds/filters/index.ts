@@ -8,6 +8,7 @@ export {
   backendFilters,
   earlyPlace,
   type FilterConfigs,
+  filtersOfBackends,
   filtersOfRoute,
   filtersOfRule,
   hasLimits,

@@ -196,12 +196,16 @@ export const filtersOfRule = ({ filters = [], extensions }: Route): readonly Req
   ...extensions.map((extension) => ({ kind: "extension" as const, ...extension })),
 ];
 
+/** A list for each backend. */
+export const filtersOfBackends = ({ action }: Route): readonly (readonly RequestFilter[])[] =>
+  (action.kind === "forward" ? action.backends : []).map(({ filters }) =>
+    filters ? [...filters.first, ...filters.last] : [],
+  );
+
 /** Those of the rule and of all its backends. */
 export const filtersOfRoute = (route: Route): readonly RequestFilter[] => [
   ...filtersOfRule(route),
-  ...(route.action.kind === "forward" ? route.action.backends : []).flatMap(({ filters }) =>
-    filters ? [...filters.first, ...filters.last] : [],
-  ),
+  ...filtersOfBackends(route).flat(),
 ];
 
 const waitsFirst = (filter: RequestFilter): boolean => placementOf(filter).waitsFirst === true;

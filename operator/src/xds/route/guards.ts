@@ -1,17 +1,26 @@
-import { guardFilters, type RequestFilter, type Route } from "../../ir/index.ts";
-import { filtersOfRule } from "../filters/index.ts";
+import { type RequestFilter, restrictingFilters, type Route } from "../../ir/index.ts";
+import { knownFilters } from "../extension/index.ts";
+import { filtersOfBackends, filtersOfRule } from "../filters/index.ts";
 
-/** The guards of a route, each as a text that is the same for the same guard. */
+/** A body limit in bytes, or a text that is the same for the same guard. */
+type Guard = number | string;
+
+/** Everything that a route has in order to reject or throttle requests. */
 export type Guards = {
   /** Those that some of its requests pass. */
-  readonly some: readonly string[];
+  readonly some: readonly Guard[];
   /** Those that all of them pass. Undefined if it lets no request through. */
-  readonly all: readonly string[] | undefined;
+  readonly all: readonly Guard[] | undefined;
 };
 
 /** Whether a request that is meant for a route with `wanted` misses no guard in a route with `given`. */
 export const satisfies = ({ all: given }: Guards, { some: wanted }: Guards): boolean =>
-  given === undefined || wanted.every((guard) => given.includes(guard));
+  given === undefined || wanted.every((guard) => enforces(given, guard));
+
+const enforces = (given: readonly Guard[], wanted: Guard): boolean =>
+  typeof wanted === "string"
+    ? given.includes(wanted)
+    : given.some((guard) => typeof guard === "number" && guard <= wanted);
 
 /** `overridden` names the extensions that any route of the host overrides. Each configuration of these may be the stricter one. */
 export function guardsOf(route: Route, overridden: readonly string[]): Guards {
@@ -25,17 +34,18 @@ export function guardsOf(route: Route, overridden: readonly string[]): Guards {
       return JSON.stringify([name, override?.filterName, override?.config]);
     }),
   ];
-  const ofBackends = (action.kind === "forward" ? action.backends : []).map(({ filters }) =>
-    filters ? [...filters.first, ...filters.last].flatMap(identify) : [],
-  );
-  const shared = ofBackends[0]?.filter((guard) => ofBackends.every((guards) => guards.includes(guard))) ?? [];
+  const ofBackends = filtersOfBackends(route).map((filters) => filters.flatMap(identify));
+  const shared = ofBackends.flat().filter((guard) => ofBackends.every((guards) => enforces(guards, guard)));
   return { some: [...own, ...ofBackends.flat()], all: [...own, ...shared] };
 }
 
-function identify(filter: RequestFilter): readonly string[] {
+function identify(filter: RequestFilter): readonly Guard[] {
   switch (filter.kind) {
-    case "extension":
-      return guardFilters.includes(filter.filter) ? [`${filter.origin.namespace}/${filter.origin.name}`] : [];
+    case "extension": {
+      const known = knownFilters.get(filter.filter);
+      if (known?.limitsBody) return [known.prepare(filter.config.value).maxBodyBytes ?? []].flat();
+      return restrictingFilters.includes(filter.filter) ? [`${filter.origin.namespace}/${filter.origin.name}`] : [];
+    }
     case "external-auth":
     case "forward-auth":
     case "respond":
