@@ -1,4 +1,4 @@
-import { type Clock, type Logger, systemClock, refusalMessage } from "../lib/index.ts";
+import { type Clock, type Logger, systemClock, refusalMessage, type TableSubscriptions } from "../lib/index.ts";
 import { type Admission, type Connection, createConnection } from "./connection.ts";
 import { type AdsCounters, createCounters } from "./counters.ts";
 import {
@@ -97,6 +97,7 @@ export type AdsServer = {
   readonly retry: (proxy: string, type: ResourceType, name: string) => void;
   /** Calls `listener` asynchronously with every verdict of a client. Returns a function that unsubscribes. */
   readonly onVerdict: (listener: (verdict: Verdict) => void) => () => void;
+  readonly tableSubscriptions: TableSubscriptions;
   readonly onConnection: (listener: (event: ConnectionEvent) => void) => () => void;
   /**
    * Listens on `unix:/path` or `host:port`, in plain text without credentials. Resolves to the port, 0 for a Unix
@@ -128,6 +129,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
   const identities = new WeakMap<Stream, Pick<AdsClient, "nodeId" | "address">>();
   const counters = createCounters();
   const verdictListeners = new Set<(verdict: Verdict) => void>();
+  const tableListeners = new Set<Parameters<TableSubscriptions["onUnknown"]>[0]>();
   const connectionListeners = new Set<(event: ConnectionEvent) => void>();
   const limits = { ...defaultLimits, ...options.limits };
   const outflow = new Outflow({
@@ -210,6 +212,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
           message: "",
         });
       },
+      onUnknownTable: (name) => tell(tableListeners, { proxy: proxy.key, name }),
       onRejected: (type, message) => {
         counters.types[type].nacks++;
         own.debug({ type, envoy: refusalMessage(message) }, "Envoy rejected a response");
@@ -330,6 +333,10 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       takeTurns(proxy);
     },
     onVerdict: (listener) => subscribe(verdictListeners, listener),
+    tableSubscriptions: {
+      has: (key, name) => [...(proxies.get(key)?.streams ?? [])].some((stream) => stream.usesTable(name)),
+      onUnknown: (listener) => subscribe(tableListeners, listener),
+    },
     onConnection: (listener) => subscribe(connectionListeners, listener),
     listen: async (address, credentials) => {
       if (address.startsWith("unix:")) await removeStaleSocket(address.slice("unix:".length));

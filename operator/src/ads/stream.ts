@@ -38,6 +38,8 @@ export type StreamOptions = {
   readonly onAccepted: (type: ResourceType, resources: readonly Resource[], news: readonly Resource[]) => void;
   /** The client rejected a response; which of its resources is bad may not be known yet. */
   readonly onRejected: (type: ResourceType, message: string) => void;
+  /** The client has connected with a route table that is not published. */
+  readonly onUnknownTable?: (name: string) => void;
   /** This resource is the one that the client rejects. */
   readonly onRefused: (type: ResourceType, resource: Resource, message: string) => void;
 };
@@ -77,7 +79,7 @@ export class Stream {
       {
         contentOf: (type, name) => snapshot.get(type, name),
         reveal: (type, name, content) => this.#reveal(type, name, content),
-        isNew: (type, name) => view.isHidden(type, name) && view.hidden(type, name) === undefined,
+        isNew: (type, name) => view.isHidden(type, name) && isUnused(view.hidden(type, name)),
         removeClusters: (clusters) => this.#removeClusters(clusters),
         sendDue: () => this.#sendDue(),
         lastDue: (type) => sessions[type].lastDue(),
@@ -158,7 +160,7 @@ export class Stream {
     if (first || !answers || request.error !== undefined) this.#expect(type);
     if (answers) this.#answer(type, session, request.error);
     if ("subscribe" in request) {
-      if (first) this.#modules.claimed(type, request.initialVersions.keys());
+      if (first) this.#claimed(type, request.initialVersions);
       const held = subscribeDelta(this.#parts, type, request, first);
       if (held.length > 0) this.#accept(type, held);
     } else {
@@ -168,6 +170,17 @@ export class Stream {
     if (first && type === "listener" && hasVariant) this.resendListeners(hasVariant);
     this.#parts.rollouts.asked(type);
     return "taken";
+  }
+
+  #claimed(type: ResourceType, versions: ReadonlyMap<string, string>): void {
+    this.#modules.claimed(type, versions.keys());
+    if (type !== "route") return;
+    const { snapshot, onUnknownTable } = this.#options;
+    for (const name of versions.keys()) if (snapshot.get("route", name) === undefined) onUnknownTable?.(name);
+  }
+
+  usesTable(name: string): boolean {
+    return this.#parts.sessions.route.names.has(name);
   }
 
   #catchUp(): void {
@@ -374,6 +387,9 @@ export class Stream {
     this.#options.logger.debug({ type }, message);
   }
 }
+
+/** Whether no new connection can be using this version of a route table. */
+const isUnused = (table: Resource | undefined): boolean => table === undefined || table.isDraining === true;
 
 function formOf(protocol: Protocol, type: ResourceType): Form {
   if (protocol === "delta") return "delta";

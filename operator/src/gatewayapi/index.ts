@@ -1,10 +1,12 @@
 export {
+  anyHost,
   compareSpecificity,
   covers,
   type GatewayListener,
   hostsOwnedByOthers,
   listenersOfGateway,
   ownerOfHost,
+  widerHostnames,
 } from "./attach/index.ts";
 export {
   contentOf,
@@ -32,7 +34,7 @@ export { addressRequest, assumedAddresses } from "./gateway/index.ts";
 export { problemsIn } from "./conditions.ts";
 export { describeProblem, type Problem, type Subject } from "./problem.ts";
 export { parentKey, parseParentKey } from "./listener-parents.ts";
-export { comparePrecedence, decidingCriterion, disallowancesOf, type Standing } from "./routes/index.ts";
+export { comparePrecedence, decidingCriterion, disallowancesOf, type Standing, misdirected } from "./routes/index.ts";
 export { parseRouteKey, routeKey, type RouteKindName } from "./route-objects.ts";
 export { statusKey, withInvalidObjects } from "./status/index.ts";
 export { createTranslation, type Translation } from "./translate.ts";

@@ -16,6 +16,7 @@ export {
 /** Programs that were written against release 0.1 know it by this name. */
 export type { ConfigurationKey as ProxyKey } from "./configuration.ts";
 export {
+  discoveryOf,
   listenerKey,
   parseListenerKey,
   parseRouteTableKey,

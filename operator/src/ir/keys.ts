@@ -23,6 +23,8 @@ const vhdsMark = "+vhds";
 export const routeTableName = (key: string, discovery: "inline" | "vhds"): string =>
   discovery === "vhds" ? key + vhdsMark : key;
 
+export const discoveryOf = (name: string): "inline" | "vhds" => (name.endsWith(vhdsMark) ? "vhds" : "inline");
+
 export const routeTableKeyOf = (name: string): string =>
   name.endsWith(vhdsMark) ? name.slice(0, -vhdsMark.length) : name;
 

@@ -38,7 +38,7 @@ export { embedRegex, literalPrefix, mapEncoded, regexTokens } from "./regex-text
 export { Sensitive } from "./sensitive.ts";
 export { type FormatPlace, type FormatProblem, formatProblem } from "./substitution.ts";
 export { maxTrustBundleBytes, readTrustBundle, type TrustBundleReading } from "./trust-bundle.ts";
-export type { Resource, ResourceChange, ResourceType, Verdict } from "./xds-resource.ts";
+export type { Resource, ResourceChange, ResourceType, TableSubscriptions, Verdict } from "./xds-resource.ts";
 export { mentions, refusalMessage } from "./refusal-message.ts";
 export { trimmed } from "./few.ts";
 export { normalizeHtpasswd } from "./htpasswd.ts";

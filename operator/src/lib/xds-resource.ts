@@ -11,6 +11,15 @@ export type Resource = {
   readonly typeUrl: string;
   /** The encoded message, as the value of an `Any`. */
   readonly body: Uint8Array;
+  /** A route table that only draining connections use. */
+  readonly isDraining?: true;
+};
+
+/** The route tables that Envoys subscribe to. */
+export type TableSubscriptions = {
+  readonly has: (proxy: string, name: string) => boolean;
+  /** Calls `listener` if an Envoy connects with a table that is not published. Returns a function that unsubscribes. */
+  readonly onUnknown: (listener: (table: { readonly proxy: string; readonly name: string }) => void) => () => void;
 };
 
 export type ResourceChange = {

@@ -1,5 +1,5 @@
 import type { ConfigurationKey } from "../ir/index.ts";
-import type { ResourceChange, ResourceType, Verdict } from "../lib/index.ts";
+import type { ResourceChange, ResourceType, TableSubscriptions, Verdict } from "../lib/index.ts";
 
 /** The interface to the xDS server. `ads` implements it without depending on this folder. */
 export type Publisher = {
@@ -11,4 +11,6 @@ export type Publisher = {
   readonly retry: (proxy: ConfigurationKey, type: ResourceType, name: string) => void;
   /** Calls `listener` for every answer of an Envoy. Returns a function that unsubscribes. */
   readonly onVerdict: (listener: (verdict: Verdict) => void) => () => void;
+  /** Without it, removed route tables are not kept up to date for draining connections. */
+  readonly tableSubscriptions?: TableSubscriptions;
 };

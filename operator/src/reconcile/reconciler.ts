@@ -55,6 +55,7 @@ import { createModuleFeed } from "./module-feed.ts";
 import type { Publisher } from "./publisher.ts";
 import { createQuarantine } from "./quarantine.ts";
 import { createRefusals, type SharedRefusal } from "./refusals.ts";
+import { createRemovedTables } from "./removed-tables.ts";
 
 export type ReconcilerOptions = {
   readonly logger: Logger;
@@ -194,7 +195,13 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
       options.clock ?? systemClock,
       enqueue,
     );
-  const published = new Map(resourceTypes.map((type) => [type, xds[type].watch()]));
+  const removedTables = createRemovedTables(graph, ir, xds, {
+    subscriptions: publisher?.tableSubscriptions,
+    clock: options.clock ?? systemClock,
+    enqueue,
+  });
+  const draining = createDrainingTables(graph, { ir, xds, placements, removed: removedTables.table });
+  const published = new Map(resourceTypes.map((type) => [type, [xds[type].watch(), draining[type]?.watch()]]));
   const changedProxies = ir.proxies.watch();
   const changedClaims = [unclaimed.watch(), waiting.watch()];
   const changedPlacements = placements.watch();
@@ -203,7 +210,6 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
   const changedProblems = xds.problems.watch();
   const listeners = new Set<(round: Round) => void>();
   const removed = new Set<ConfigurationKey>();
-  const draining = createDrainingTables(xds, publisher, options.clock ?? systemClock);
   const inbox = createInbox(store);
   let sequence = 0;
 
@@ -271,6 +277,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
       quarantine.forget(fetched.map((key) => `TrafficExtension ${key}`));
       await graph.settleInSlices(sliceMs);
     }
+    if (removedTables.sync()) await graph.settleInSlices(sliceMs);
     noteInEffect();
     const wanted = new Set([...changedProxies.take(), ...changedClaims.flatMap((changed) => [...changed.take()])]);
     const proxies = publishChanges(wanted);
@@ -298,16 +305,16 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     );
     if ([...changedMesh.take()].some((key) => translation.mesh.get(key))) byProxy.set(nodesConfiguration, []);
     for (const [type, changed] of published) {
-      for (const key of changed.take()) {
+      for (const key of new Set(changed.flatMap((each) => [...(each?.take() ?? [])]))) {
         const { proxy, name } = parseUseKey(key);
         const changes = byProxy.get(proxy) ?? [];
         const resource = xds[type].get(key);
         if (resource === undefined) quarantine.gone({ proxy, type, name });
-        changes.push({ type, name, resource });
+        changes.push({ type, name, resource: resource ?? draining[type]?.get(key) });
         byProxy.set(proxy, changes);
       }
     }
-    for (const [proxy, changes] of byProxy) draining.publish(proxy, changes);
+    for (const [proxy, changes] of byProxy) publisher?.publish(proxy, changes);
     // Last, since a publication for a removed proxy would create it again.
     for (const proxy of removed) publisher?.remove(proxy);
     removed.clear();
@@ -407,7 +414,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
       listenerVerdicts.close();
       clearInterval(ticking);
       await loop.stop();
-      draining.close();
+      removedTables.close();
     },
   };
 }

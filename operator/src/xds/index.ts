@@ -19,6 +19,6 @@ export {
 } from "./resource.ts";
 export type { ExtensionProblem, ExtensionSpec, ExtensionVerdict as ExtensionCheck } from "../ir/index.ts";
 export { buildRequestFilter, dotSegmentsFilter, filtersOfRoute } from "./filters/index.ts";
-export { ambiguousPathRoute, buildMatch } from "./route/index.ts";
+export { ambiguousPathRoute, buildMatch, buildRouteTable, buildVirtualHost } from "./route/index.ts";
 export { dumpByType, staticConfig } from "./static-config.ts";
 export { createXdsTables, type XdsTables } from "./tables.ts";

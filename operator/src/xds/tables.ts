@@ -42,6 +42,7 @@ export type XdsTables = { readonly [type in ResourceType]: Table<ProxyResource> 
   /** What was left out or answers 500 instead, since Envoy would refuse it. */
   readonly problems: Table<XdsProblem>;
   readonly limitsIn: TableLimits;
+  readonly modulesIn: ReturnType<typeof createTableModules>;
   /** The TrafficExtensions in each resource of type `extension`. */
   readonly extensionGroups: Table<ExtensionGroup>;
 };
@@ -173,6 +174,7 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
     route: resources("route", [routeUses], (name) => routeTables.get(routeTableKeyOf(name))?.encoded),
     virtualHost: resources("virtualHost", [hostUses], (name) => virtualHosts.get(virtualHostKeyOf(name))?.encoded),
     limitsIn,
+    modulesIn,
     extensionGroups,
     problems: createProblems(graph, {
       cluster: clusters,

@@ -274,8 +274,7 @@ type AccessLog struct {
 // host. See https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_conn_man/vhds.
 type VirtualHostDiscovery struct {
 	// Threshold is the number of virtual hosts of a listener from which on Envoys fetch each by itself. 0 means always.
-	// When a listener crosses the threshold, its open connections do not get later changes of routes; new connections
-	// do.
+	// When a listener crosses the threshold, Envoy drains its open connections.
 	//
 	// +optional
 	// +kubebuilder:default=0

@@ -3,5 +3,5 @@ export { createRouteClusters } from "./client-certificate.ts";
 export { backendKeysOf } from "./references.ts";
 export { createLiveTables, createRouteTables, type RouteTables } from "./tables.ts";
 export { createRules } from "./translated-rules.ts";
-export { createVirtualHosts } from "./virtual-hosts.ts";
+export { createVirtualHosts, misdirected } from "./virtual-hosts.ts";
 export { comparePrecedence, decidingCriterion, type Standing } from "./precedence.ts";

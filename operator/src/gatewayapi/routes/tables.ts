@@ -14,7 +14,7 @@ import { clusterNamesOf, serversAskedBy } from "./clusters-of.ts";
 
 /**
  * The number of hosts from which a table uses VHDS, unless the class overrides it. To Envoy, a table that switches mode
- * is a new table, and open connections keep the stale one. So by default no table switches.
+ * is a new table, which drains open connections. So by default no table switches.
  */
 const defaultVhdsThreshold = 0;
 

@@ -116,7 +116,7 @@ function mostSpecific({ parents }: AttachmentView, routeTable: string, host: str
 }
 
 /** The request arrived on a connection that another listener of the port should have handled. */
-function misdirected(proxy: ConfigurationKey): Route {
+export function misdirected(proxy: ConfigurationKey): Route {
   return {
     name: `${proxy}/misdirected`,
     origin: parseConfigurationKey(proxy),
