@@ -301,7 +301,9 @@ spec: {telemetry: {accessLog: ${accessLog}}}`,
     });
 
     it("reports a UDP port in use, and serves it as soon as it is free", async () => {
-      const taken = createSocket("udp4").bind(0, "127.0.0.1");
+      const taken = createSocket("udp4")
+        .bind(await freePort(), "127.0.0.1")
+        .unref();
       await once(taken, "listening");
       const shared = taken.address().port;
       // The same number on TCP is another port.
