@@ -10,8 +10,8 @@ const name = "gatewright-node";
 const selector = { "app.kubernetes.io/name": product, "app.kubernetes.io/component": "node" };
 const labels = { ...selector, "app.kubernetes.io/part-of": product };
 
-/** The defaults of `gatewright node`. The pod does not declare them, or the scheduler would keep its successor off the node. */
-const hostPorts = { health: 15_020, metrics: 15_090 };
+/** The defaults of `gatewright node`. They are ports of the node itself. */
+const hostPorts = { capture: 15_001, health: 15_020, metrics: 15_090 };
 
 /** How long a replaced pod keeps its open connections. */
 const handoverSeconds = 300;
@@ -70,6 +70,8 @@ function pod(options: OperatorOptions): PodSpec {
         name: "copy-envoy",
         image: meshEnvoyImage,
         command: ["cp", "/usr/local/bin/envoy", "/opt/envoy/envoy"],
+        // Prometheus finds ports here too. Those of a running container would keep the pod's successor off the node.
+        ports: Object.entries(hostPorts).map(([port, containerPort]) => ({ name: port, containerPort })),
         securityContext: confined,
         volumeMounts: [{ name: "envoy", mountPath: "/opt/envoy" }],
       },

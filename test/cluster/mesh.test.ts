@@ -301,6 +301,12 @@ function describeMesh(): void {
     assert.doesNotMatch(await kubectl(nodes, "logs", "daemonset/gatewright-node"), /cannot/);
   });
 
+  it("names the metrics port for PodMonitors", () =>
+    matches(
+      field(nodes, "daemonset/gatewright-node", ".spec.template..ports[?(@.name=='metrics')].containerPort"),
+      /^15090$/,
+    ));
+
   it("neither loses a request nor skips a route while pods are deleted, if the mesh fails closed", async () => {
     const setMode = (failureMode: string) =>
       kubectl(
