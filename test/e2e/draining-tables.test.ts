@@ -8,7 +8,7 @@ import { until } from "../../operator/src/ads/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
-import { eventually } from "../support/http-client.ts";
+import { eventually, startLoad } from "../support/http-client.ts";
 import { type ControlPlane, type DataPlane, startControlPlane, startDataPlane } from "./support/control-plane.ts";
 import { allowingClass, atPath, filterRef, guard, httpFilter, rules } from "./support/filters.ts";
 import { httpRoute, joinDocuments, service } from "./support/manifests.ts";
@@ -128,6 +128,13 @@ describe("a connection whose route table is removed", function () {
       assert.equal(await guarded(await apply(later.at(-1) ?? first)), 403);
       assert.equal(await unguarded("/"), 200);
     });
+
+  it("loses no request while such edits follow each other", async () => {
+    await start({});
+    const load = startLoad({ port, host, tls: { ca } }, "/");
+    for (const state of [renamed, wider, inline, {}, wider, renamed]) await apply(state);
+    assert.deepEqual([...(await load.stop()).keys()], ["200"]);
+  });
 
   it("gets new guards from an operator that has never served that table", async () => {
     await start({});

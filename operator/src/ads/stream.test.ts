@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { makeResource } from "./testing/content.ts";
 import { drop, graceMs, Ground, Scripted, set, stepTimeoutMs, versionOf } from "./testing/scripted.ts";
 
 // In these tests the test plays the client. stream.property.test.ts covers clients that do anything in any order.
@@ -346,6 +347,16 @@ describe("make before break", () => {
     assert.deepEqual(client.take(), []);
     client.ground.clock.advance(graceMs);
     assert.deepEqual(client.take(), ["cluster -a"]);
+  });
+
+  it("restores a draining route table before the listener that uses it again", () => {
+    const client = settled();
+    const resource = { ...makeResource("route", "t", { edition: 1 }), isDraining: true } as const;
+    client.publish({ type: "route", name: "t", resource });
+    client.ack("route");
+    client.take();
+    client.publish(set("listener", "l", { edition: 2 }), set("route", "t"));
+    assert.deepEqual(client.take(), ["route t", "listener l"]);
   });
 
   it("sends a new route table before the listener that switches to it", () => {
