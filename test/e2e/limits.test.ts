@@ -21,6 +21,7 @@ describe("a limit of requests", function () {
   this.timeout(120_000);
   let gateway: Standalone;
   let port: number;
+  let otherPort: number;
   let backend: EchoBackend;
 
   /** How many of 12 requests to each of these URLs pass. The others must be answered 429. */
@@ -39,6 +40,7 @@ describe("a limit of requests", function () {
   before(async () => {
     backend = await startEchoBackend("one");
     port = await freePort();
+    otherPort = await freePort();
     const shop = rules(
       {
         matches: [{ path: { value: "/a" } }, { path: { value: "/b" }, method: "GET" }],
@@ -56,6 +58,7 @@ describe("a limit of requests", function () {
         "all.yaml": joinDocuments(
           gatewayClass,
           `${httpGateway(port)}
+  - {name: other, port: ${otherPort}, protocol: HTTP, hostname: other.test}
   - ${JSON.stringify({ name: "door", port, protocol: "HTTP", hostname: "*.door.test", filters: { requests: [filterRef("seven")] } })}`,
           service("one", [backend]),
           service("limited", [backend]),
@@ -97,6 +100,14 @@ describe("a limit of requests", function () {
 
   it("counts once for all hosts of its listener", async () => {
     assert.equal(await passing("a.door.test/", "b.door.test/both"), 7);
+  });
+
+  it("is not refilled by a new route on another port", async () => {
+    await passing("shop.test/second");
+    const route = httpRoute("other", "other.test", rules({ ...five, ...to("one") }));
+    await gateway.write("other.yaml", route.replace("name: gw", "$&, sectionName: other"));
+    await eventually({ port: otherPort, host: "other.test" }, "/", ({ status }) => status === 200);
+    assert.equal(await passing("shop.test/second"), 0);
   });
 
   it("follows an edit", async () => {
