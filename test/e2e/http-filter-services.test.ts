@@ -265,6 +265,20 @@ describe("HTTPFilters of Services, with real traffic", function () {
     await gateway.remove("filter.yaml");
   });
 
+  it("let mirrored requests past a body limit, and answer 500 if it is invalid", async () => {
+    const limit = (config: object) =>
+      httpFilter("limit", ["body_size_limit", "BodySizeLimit", config], { targets: ["one"] });
+    const mirror = { type: "RequestMirror", requestMirror: { backendRef: to("one") } };
+    await gateway.write("filter.yaml", limit({ maxRequestBytes: 1 }));
+    await until("plain", "/one", ({ status }) => status === 413, { method: "POST", body: "too long" });
+    const before = one.seen();
+    await gateway.write("own.yaml", route("own", { filters: [mirror], backendRefs: [to("two")] }));
+    await until("own", "/", () => one.seen() > before);
+    await gateway.write("filter.yaml", limit({ nonsense: true }));
+    await until("plain", "/one", ({ status }) => status === 500);
+    await gateway.remove("filter.yaml");
+  });
+
   it("apply to gRPC, with gRPC status codes", async () => {
     const backend = await startGrpcBackend("calls");
     const broken = ["rbac", "RBACPerRoute", { nonsense: true }] as const;

@@ -27,7 +27,7 @@ const extensionFilters = {
   "envoy.filters.http.api_key_auth": { byDefault: true, isInstant: true, isGuard: true, authenticates: true },
   "envoy.filters.http.bandwidth_limit": { byDefault: true, isInstant: false, isLimit: true, restricts: true },
   "envoy.filters.http.basic_auth": { byDefault: true, isInstant: true, isGuard: true, authenticates: true },
-  "envoy.filters.http.body_size_limit": { byDefault: true, isInstant: false },
+  "envoy.filters.http.body_size_limit": { byDefault: true, isInstant: false, isGuard: true },
   "envoy.filters.http.buffer": { byDefault: false, isInstant: false },
   "envoy.filters.http.cdn_loop": { byDefault: true, isInstant: true, restricts: true },
   "envoy.filters.http.compressor": { byDefault: true, isInstant: false, changesMessages: true },
@@ -89,7 +89,9 @@ export const limitFilters = namesWhere(({ isLimit }) => isLimit === true);
 export const reselectingExtensionFilters = namesWhere(
   ({ choosesRouteAnew, isBridge }) => (choosesRouteAnew ?? isBridge) === true,
 );
-/** The filters that no spelling of a path may avoid, apart from body limits, which are compared by size. */
+/** The filters that no spelling of a path may avoid. Body limits are compared by size instead. */
 export const restrictingFilters = namesWhere(({ isGuard, restricts }) => (isGuard ?? restricts) === true);
 /** Those included that an HTTPFilter cannot name. */
 export const guardFilters = [...namesWhere(({ isGuard }) => isGuard === true), ...otherGuards];
+/** A Service with one of these gets no requests that skip filters, such as mirrored ones. A body limit keeps no client out. */
+export const accessGuards = guardFilters.filter((name) => name !== "envoy.filters.http.body_size_limit");

@@ -41,6 +41,7 @@ export {
   changingExtensionFilters,
   defaultExtensionFilters,
   type ExtensionFilterName,
+  accessGuards,
   extensionFilterNames,
   guardFilters,
   instantExtensionFilters,

@@ -1,4 +1,5 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
+import { accessGuards } from "../../ir/index.ts";
 import type { Graph, Table } from "../../lib/index.ts";
 import { objectKey, type Store } from "../../store/index.ts";
 import { backendKey } from "../backends/index.ts";
@@ -35,7 +36,7 @@ export function createServerCheck(
   grants: Grants,
 ): (filter: HTTPFilter) => Problem | undefined {
   const guarded = graph.index("guardedServices", objects.HTTPFilter, (filter) =>
-    isMeantToGuard(filter.spec) ? targetsOf(filter).map(({ service }) => service) : [],
+    isMeantToGuard(filter.spec, accessGuards) ? targetsOf(filter).map(({ service }) => service) : [],
   );
   return (filter) => {
     const server = serverOf(filter);

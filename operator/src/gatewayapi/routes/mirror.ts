@@ -1,5 +1,5 @@
 import type { HTTPRequestMirrorFilter } from "@gatewright/crd-types/gateway/v1";
-import type { Mirror } from "../../ir/index.ts";
+import { accessGuards, type Mirror } from "../../ir/index.ts";
 import type { References } from "./references.ts";
 import type { RuleReport } from "./report.ts";
 
@@ -21,7 +21,9 @@ export function translateMirror(
     report.unresolve(`${field}.backendRef`, target);
     return undefined;
   }
-  const guard = target.filters?.find(({ isGuard }) => isGuard)?.key;
+  const guard = target.filters?.find(({ isGuard, extension }) =>
+    extension ? accessGuards.includes(extension.filter) : isGuard,
+  )?.key;
   // Mirrored requests bypass filters, so anyone who may refer to a Service could reach it unguarded.
   if (guard !== undefined) {
     report.remark(
