@@ -66,10 +66,15 @@ describe("an Envoy that gets modules from the mirror", function () {
     proxy = await startModuleProxy({ folder, cluster, adsPort: operator.port, identity, hasAgent: false });
   }
 
-  async function build(use: "http" | "network", macros: Record<string, string>) {
+  async function build(use: "http" | "network" | "threaded", macros: Record<string, string>) {
     const { bytes, sha256 } = await buildModule(use, macros);
     await writeFile(join(folder, sha256), bytes);
-    return { url: `file://${join(folder, sha256)}`, sha256, filterName: "hello", type: use.toUpperCase() };
+    return {
+      url: `file://${join(folder, sha256)}`,
+      sha256,
+      filterName: "hello",
+      type: use === "network" ? "NETWORK" : "HTTP",
+    };
   }
 
   async function withheld(...how: Parameters<typeof build>) {
@@ -103,6 +108,15 @@ describe("an Envoy that gets modules from the mirror", function () {
       }
       assert.equal(status, 418);
     });
+
+  it("never unloads a module that starts threads", async () => {
+    await start();
+    for (const text of ["one", "two", "three"]) {
+      await use(await build("threaded", { GREETING: text }));
+      await greets(text);
+    }
+    assert.match(await proxy.admin("/config_dump"), /"do_not_close": true/);
+  });
 
   it("applies a change of a listener while it cannot download a module", async () => {
     await start();

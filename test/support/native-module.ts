@@ -11,6 +11,7 @@ export type NativeModule = { readonly bytes: Buffer; readonly sha256: string };
 const sources = {
   http: fileURLToPath(new URL("../../docs/modules/hello.c", import.meta.url)),
   reaching: fileURLToPath(new URL("reaching-module.c", import.meta.url)),
+  threaded: fileURLToPath(new URL("threaded-module.c", import.meta.url)),
   network: fileURLToPath(new URL("network-module.c", import.meta.url)),
 };
 

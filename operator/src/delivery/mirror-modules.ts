@@ -109,7 +109,8 @@ export class MirrorModules {
     if (this.#neverRun.has(order) && this.#options.orders.replaced().has(order)) return undefined;
     const wanted = this.#orders()?.get(order)?.wanted;
     const file = this.#fileOf(order);
-    return file && wanted?.request.kind === "native" ? buildOf({ order, sha256: file.sha256 }, wanted) : undefined;
+    if (file === undefined || wanted?.request.kind !== "native") return undefined;
+    return { ...buildOf({ order, sha256: file.sha256 }, wanted), startsThreads: file.startsThreads === true };
   }
 
   #earlier({ order }: Build): readonly Build[] {

@@ -3,11 +3,12 @@ import { type Any, anyPack, StringValueSchema } from "@bufbuild/protobuf/wkt";
 import { DynamicModuleFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/dynamic_modules/v3/dynamic_modules_pb";
 import { DynamicModuleNetworkFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/dynamic_modules/v3/dynamic_modules_pb";
 import type { NativeCode } from "../ir/index.ts";
-import type { WantedModule } from "../modules/index.ts";
+import type { ReadyModule, WantedModule } from "../modules/index.ts";
 import { formatReference, mirrorCluster, type ModuleReference } from "./reference.ts";
 
 /** A dynamic module with the settings of its order. */
-export type Build = ModuleReference & { readonly use: "http" | "network"; readonly settings: string };
+export type Build = ModuleReference &
+  Pick<ReadyModule, "startsThreads"> & { readonly use: "http" | "network"; readonly settings: string };
 
 export const buildOf = (reference: ModuleReference, { request, settings = "{}" }: WantedModule): Build => ({
   ...reference,
@@ -22,7 +23,12 @@ export function buildNativeFilter(build: Build): Any {
   const httpUri = { uri: formatReference(build), httpUpstreamType, timeout: { seconds: 30n } };
   const specifier = { case: "remote", value: { httpUri, sha256: build.sha256 } } as const;
   const fields = {
-    dynamicModuleConfig: { module: { specifier }, nackOnCacheMiss: true, doNotClose, loadGlobally },
+    dynamicModuleConfig: {
+      module: { specifier },
+      nackOnCacheMiss: true,
+      doNotClose: doNotClose || build.startsThreads === true,
+      loadGlobally,
+    },
     filterName,
     filterConfig: anyPack(StringValueSchema, create(StringValueSchema, { value: config })),
   };

@@ -19,7 +19,7 @@ type Slot = {
 };
 
 /** What translation needs to know of a verified file. */
-export type ModuleRecord = Pick<ReadyModule, "sha256" | "acceptsRouteConfig">;
+export type ModuleRecord = Pick<ReadyModule, "sha256" | "acceptsRouteConfig" | "startsThreads">;
 
 const ordersOf = ({ current, previous, replaced }: Slot): readonly Order[] =>
   [current, previous ?? [], replaced].flat();
@@ -133,8 +133,9 @@ export class Orders {
     const records = new Map<string, ModuleRecord>();
     for (const slot of this.#slots.values()) {
       const module = this.#usable(slot.current, slot);
-      if (module)
-        records.set(slot.current.id, { sha256: module.sha256, acceptsRouteConfig: module.acceptsRouteConfig });
+      if (module === undefined) continue;
+      const { sha256, acceptsRouteConfig, startsThreads } = module;
+      records.set(slot.current.id, { sha256, acceptsRouteConfig, ...(startsThreads && { startsThreads }) });
     }
     return records;
   }

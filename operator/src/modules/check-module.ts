@@ -1,7 +1,7 @@
 import { open, stat } from "node:fs/promises";
 import { ModuleFault } from "./fault.ts";
 import { expectHooks, readNativeModule, takesRouteConfig } from "./native.ts";
-import type { ModulePolicy, ModuleRequest } from "./types.ts";
+import type { ModulePolicy, ModuleRequest, ReadyModule } from "./types.ts";
 import { builtFor, closeRange, fromAbi, judgeClaim, parseEnvoyVersion, type VersionClaim } from "./version/index.ts";
 
 export type ModuleFile = {
@@ -11,7 +11,7 @@ export type ModuleFile = {
   readonly claim: VersionClaim | undefined;
 };
 
-export type CheckedModule = { readonly acceptsRouteConfig: boolean; readonly warning?: string };
+export type CheckedModule = Pick<ReadyModule, "acceptsRouteConfig" | "startsThreads" | "warning">;
 
 /** Throws a `ModuleFault` if Envoy cannot or must not use the file. Never executes it. */
 export async function checkModule(
@@ -47,16 +47,19 @@ async function checkNative(
       `the module is for ${native.architecture}, the proxies are ${architecture}`,
     );
   expectHooks(native, use);
-  const acceptsRouteConfig = takesRouteConfig(native);
+  const checked = {
+    acceptsRouteConfig: takesRouteConfig(native),
+    ...(native.startsThreads && { startsThreads: true }),
+  };
   const running = parseEnvoyVersion(envoyVersion);
   if (running === undefined) throw new TypeError(`"${envoyVersion}" is no version of Envoy`);
   const ofExtension = builtForEnvoy === undefined ? undefined : builtFor(builtForEnvoy);
   const ofAbi = native.abiVersion === undefined ? undefined : fromAbi(native.abiVersion);
   const stated = closeRange(claim, ofAbi) ?? ofExtension ?? ofAbi;
   const problem = judgeClaim(stated, running);
-  if (problem === undefined) return { acceptsRouteConfig };
+  if (problem === undefined) return checked;
   if (enforceEnvoyVersion) throw new ModuleFault("IncompatibleVersion", problem);
-  return { acceptsRouteConfig, warning: `${problem}; it is loaded all the same, since versions are not enforced` };
+  return { ...checked, warning: `${problem}; it is loaded all the same, since versions are not enforced` };
 }
 
 const wasmMark = Buffer.from("0061736d01000000", "hex");

@@ -76,6 +76,7 @@ export function createModuleStore(options: ModuleStoreOptions): RunningModuleSto
       sha256: module.sha256,
       source: { kind: "file", path: module.path },
       acceptsRouteConfig: module.acceptsRouteConfig,
+      ...(module.startsThreads && { startsThreads: true }),
       ...(wanted.settings !== undefined && { settings: wanted.settings }),
       ...(module.warning !== undefined && { warning: module.warning }),
     };

@@ -10,9 +10,13 @@ export type NativeModule = {
   /** The Envoy hooks that it exports, without their common prefix. */
   readonly hooks: ReadonlySet<string>;
   readonly abiVersion: string | undefined;
+  readonly startsThreads: boolean;
 };
 
 const hookPrefix = "envoy_dynamic_module_on_";
+
+/** Those of POSIX (also used by Rust and Go), of C11, and of `std::thread` in libstdc++. */
+const threadFunctions = /^(?:pthread_create$|thrd_create$|_ZNSt6thread15_M_start_thread)/;
 
 /** The hooks that Envoy 1.40 requires for each use. */
 const requiredHooks: Readonly<Record<ModuleRequest["use"], readonly string[]>> = {
@@ -54,13 +58,14 @@ const requiredHooks: Readonly<Record<ModuleRequest["use"], readonly string[]>> =
 export async function readNativeModule(path: string): Promise<NativeModule> {
   const file = await open(path);
   try {
-    const { architecture, exports } = await readSharedLibrary(file);
+    const { architecture, exports, imports } = await readSharedLibrary(file);
     const hooks = [...exports]
       .filter((name) => name.startsWith(hookPrefix))
       .map((name) => name.slice(hookPrefix.length));
     if (!hooks.includes("program_init"))
       throw new ModuleFault("InvalidModule", `it is no module for Envoy: it has no function ${hookPrefix}program_init`);
-    return { architecture, hooks: new Set(hooks), abiVersion: await findAbiVersion(file) };
+    const startsThreads = imports.values().some((name) => threadFunctions.test(name));
+    return { architecture, hooks: new Set(hooks), abiVersion: await findAbiVersion(file), startsThreads };
   } finally {
     await file.close();
   }

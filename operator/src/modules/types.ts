@@ -95,6 +95,8 @@ export type ReadyModule = {
   readonly source: ModuleSource;
   /** Whether a native module takes configuration of single routes. Without it Envoy rejects the whole route table. */
   readonly acceptsRouteConfig: boolean;
+  /** Envoy must not unload it: a thread that still runs its code would crash the process. */
+  readonly startsThreads?: boolean;
   /** The builds that served before, the latest first. Routes keep their configuration for them while Envoys switch. */
   readonly replaced?: readonly ReadyModule[];
   /** An earlier operator has verified the file, and this one lacks it. Only Envoys that have it can run it. */

@@ -84,7 +84,11 @@ export function createModuleRecords(options: ModuleRecordsOptions): ModuleRecord
 }
 
 function parseRecord([order, text]: readonly [string, string]): readonly [string, ModuleRecord][] {
-  const { sha256, acceptsRouteConfig } = fieldsOf(parseJson(text));
-  const record = { sha256: textOf(sha256), acceptsRouteConfig: acceptsRouteConfig === true };
+  const { sha256, acceptsRouteConfig, startsThreads } = fieldsOf(parseJson(text));
+  const record = {
+    sha256: textOf(sha256),
+    acceptsRouteConfig: acceptsRouteConfig === true,
+    ...(startsThreads === true && { startsThreads }),
+  };
   return /^[a-f0-9]{64}$/.test(record.sha256) ? [[order, record]] : [];
 }

@@ -47,10 +47,14 @@ export function wantedModule(
   };
 }
 
-export function codeOf({ settings, source, sha256 }: ReadyModule): NativeCode | WasmCode | undefined {
+export function codeOf({ settings, source, sha256, startsThreads }: ReadyModule): NativeCode | WasmCode | undefined {
   if (settings === undefined || source.kind !== "http") return undefined;
   const parsed: CodeSettings = JSON.parse(settings);
-  return { ...parsed, file: { url: source.url, cluster: source.cluster, sha256 } };
+  return {
+    ...parsed,
+    ...(startsThreads && { doNotClose: true }),
+    file: { url: source.url, cluster: source.cluster, sha256 },
+  };
 }
 
 function wasmSource({ metadata }: TrafficExtension, wasm: WasmConfig, { rootNamespace }: ExtensionPolicy): Source {

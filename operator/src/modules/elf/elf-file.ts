@@ -7,6 +7,8 @@ export type SharedLibrary = {
   readonly architecture: string;
   /** Exported functions and data. */
   readonly exports: ReadonlySet<string>;
+  /** Those that it needs from other libraries. */
+  readonly imports: ReadonlySet<string>;
 };
 
 /** https://refspecs.linuxfoundation.org/elf/gabi4+/ch4.eheader.html */
@@ -91,7 +93,7 @@ export async function readSharedLibrary(file: FileHandle): Promise<SharedLibrary
   if (symbolCount > maxSymbols || namesBytes > maxNamesBytes) throw invalid("it has too many symbols");
   const symbols = await read(offsetOf(tags.symbols, "symbols"), symbolCount * symbolBytes, "the list of symbols");
   const names = await read(offsetOf(tags.strings, "names of symbols"), namesBytes, "the list of names");
-  return { architecture, exports: exportsIn(symbols, names) };
+  return { architecture, ...parseSymbols(symbols, names) };
 }
 
 type Segment = { readonly type: number; readonly offset: number; readonly address: number; readonly bytes: number };
@@ -121,17 +123,17 @@ function parseDynamic(section: Buffer): ReadonlyMap<number, number> {
   return places;
 }
 
-function exportsIn(symbols: Buffer, names: Buffer): ReadonlySet<string> {
-  const exports = new Set<string>();
+function parseSymbols(symbols: Buffer, names: Buffer): Pick<SharedLibrary, "exports" | "imports"> {
+  const [exports, imports] = [new Set<string>(), new Set<string>()];
   for (let at = 0; at < symbols.length; at += symbolBytes) {
     const binding = (symbols[at + 4] ?? 0) >> 4;
     const isDefined = symbols.readUInt16LE(at + 6) !== 0;
     // Local symbols are not exported.
-    if (binding === 0 || !isDefined) continue;
+    if (binding === 0) continue;
     const start = symbols.readUInt32LE(at);
     const end = names.indexOf(0, start);
     if (start >= names.length || end < 0) throw invalid("a symbol has no name");
-    exports.add(names.toString("latin1", start, end));
+    (isDefined ? exports : imports).add(names.toString("latin1", start, end));
   }
-  return exports;
+  return { exports, imports };
 }
