@@ -168,7 +168,7 @@ describe("a mesh node", function () {
     node.apply(settings());
     await node.startAgent();
     await eventually(() => shopClient().send(url), hasMark("late"));
-    await node.untilRules((rules) => rules.includes("timeout 6s"));
+    await node.untilRules((rules) => rules.includes("timeout 6s") && !rules.includes(`${clusterIPs.cart} . 80 }`));
   });
 
   it("keeps its routes while the operator is gone", async () => {

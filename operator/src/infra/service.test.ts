@@ -133,6 +133,17 @@ describe("an internal Gateway whose addresses lose their routability", () => {
   const dropped = { addresses: [usual] };
   const edited = { addresses: [usual], generation: 2 };
 
+  it("keeps all its Services, with their static addresses", async () => {
+    const hasField = () => Promise.resolve(true);
+    const internal = await keepInternal(proxyOf([inner, { ...inner, value: "198.51.100.9" }]), undefined, hasField);
+    const annotations = { ...internal.deployment.service?.annotations };
+    const pruned = proxyOf([usual, { ...usual, value: "198.51.100.9" }]);
+    assert.deepEqual(await keepInternal(pruned, { metadata: { annotations } }, hasField), {
+      ...internal,
+      deployment: { service: { annotations: { ...annotations, "gatewright.dev/routability-dropped": "true" } } },
+    });
+  });
+
   for (const [when, steps] of Object.entries<Step[]>({
     "nobody has edited it": [dropped],
     "it was edited before the operator saw the CRD": [{ ...edited, crd: "standard" }],
