@@ -13,48 +13,19 @@ import { silentLogger } from "../../operator/src/lib/index.ts";
 import { createReconciler, type Reconciler } from "../../operator/src/reconcile/index.ts";
 import { buildBootstrap, checkExtension } from "../../operator/src/xds/index.ts";
 import { changesOf } from "../e2e/support/control-plane.ts";
+import { allowingClass, atPath, filterRef, httpFilter, rules } from "../e2e/support/filters.ts";
+import { httpGateway, httpRoute, joinDocuments } from "../e2e/support/manifests.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { freePort } from "../support/free-port.ts";
 import { placed } from "../support/translation.ts";
 
-const gateway = `
-apiVersion: gateway.networking.k8s.io/v1
-kind: GatewayClass
-metadata: {name: gatewright}
-spec:
-  controllerName: gatewright.dev/gateway-controller
-  parametersRef: {group: config.aether.io, kind: MeshConfig, name: default, namespace: gatewright-system}
----
-apiVersion: config.aether.io/v1
-kind: MeshConfig
-metadata: {name: default, namespace: gatewright-system}
-spec: {extensionFilters: {allowed: [envoy.filters.http.health_check]}}
----
-apiVersion: gateway.networking.k8s.io/v1
-kind: Gateway
-metadata: {name: gw, namespace: infra}
-spec: {gatewayClassName: gatewright, listeners: [{name: web, port: 80, protocol: HTTP}]}
----
-apiVersion: gateway.networking.k8s.io/v1
-kind: HTTPRoute
-metadata: {name: health, namespace: infra}
-spec:
-  parentRefs: [{name: gw}]
-  rules:
-  - matches: [{path: {value: /healthz}}]
-    filters:
-    - {type: ExtensionRef, extensionRef: {group: config.aether.io, kind: HTTPFilter, name: health}}
-    - {type: RequestRedirect, requestRedirect: {hostname: unused.example}}
----
-apiVersion: config.aether.io/v1
-kind: HTTPFilter
-metadata: {name: health, namespace: infra}
-spec:
-  filter: envoy.filters.http.health_check
-  typedConfig:
-    "@type": type.googleapis.com/envoy.extensions.filters.http.health_check.v3.HealthCheck
-    passThroughMode: false
-`;
+const redirect = { type: "RequestRedirect", requestRedirect: { hostname: "unused.example" } };
+const gateway = joinDocuments(
+  allowingClass(["envoy.filters.http.health_check"]),
+  httpGateway(80),
+  httpRoute("health", undefined, rules({ ...atPath("/healthz"), filters: [filterRef("health"), redirect] })),
+  httpFilter("health", ["health_check", "HealthCheck", { passThroughMode: false }]),
+);
 
 const drain = { path: "/drain-7b0c", seconds: 2 };
 
@@ -94,7 +65,7 @@ describe("the shutdown of a proxy", function () {
       checkExtension,
       publisher: ads,
     });
-    reconciler.place("infra/gw", { ...placed("127.0.0.1"), bind: () => ({ address: "127.0.0.1", port }) });
+    reconciler.place("team-a/gw", { ...placed("127.0.0.1"), bind: () => ({ address: "127.0.0.1", port }) });
     reconciler.apply(changesOf(gateway));
     reconciler.synced();
     await reconciler.settled();
@@ -105,7 +76,7 @@ describe("the shutdown of a proxy", function () {
     const bootstrap = buildBootstrap({
       ...limits,
       nodeId: "pod-1",
-      nodeCluster: "infra/gw",
+      nodeCluster: "team-a/gw",
       ads: { path: join(folder, "ads.sock") },
       admin: { path: join(folder, "admin.sock") },
       probePort,

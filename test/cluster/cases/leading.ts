@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { until } from "../../lab/testing/until.ts";
 import { makePlace, patienceMs, type Place, says } from "../support/case-places.ts";
 import type { FaultLab } from "../support/fault-lab.ts";
-import { backend, gateway, route, systemNamespace } from "../support/manifests.ts";
+import { backend, gateway, route } from "../support/manifests.ts";
 
 export function describeLeading(lab: () => FaultLab): void {
   let place: Place;
@@ -22,14 +22,6 @@ export function describeLeading(lab: () => FaultLab): void {
     }
     return found;
   };
-  /** The pod's name and an ID of its process. */
-  const holder = () =>
-    lab().lab.kubectl([
-      "get",
-      "lease/gatewright",
-      `--namespace=${systemNamespace}`,
-      "--output=jsonpath={.spec.holderIdentity}",
-    ]);
   const toBackend = (name: string) => route("led", { gateway: "led", backend: name });
   /** The number of writes, from a replica's own metrics. */
   const writesOf = async (pod: string) => {
@@ -54,7 +46,7 @@ export function describeLeading(lab: () => FaultLab): void {
     it(`keeps serving and writing when the leader gets ${signal}, and never has two leaders`, () =>
       lab().steadily(async () => {
         const leader = await lab().leader();
-        const formerHolder = await holder();
+        const formerHolder = await lab().leaseHolder();
         const address = await place.serves("led");
         const seen: (readonly string[])[] = [];
         await lab().signalProcesses(leader, signal);
@@ -70,7 +62,7 @@ export function describeLeading(lab: () => FaultLab): void {
               const found = await leaders();
               seen.push(found);
               // A killed container restarts long before the Lease expires, and may win it again.
-              const now = await holder();
+              const now = await lab().leaseHolder();
               return now !== formerHolder && found.some((pod) => now.startsWith(`${pod}_`)) ? true : undefined;
             },
             patienceMs,

@@ -71,6 +71,8 @@ export type FaultLab = {
   /** Returns the last known list if the API server is down. */
   readonly operators: () => Promise<readonly Operator[]>;
   readonly leader: () => Promise<string>;
+  /** The identity in the Lease: the pod's name and an ID of its process. */
+  readonly leaseHolder: () => Promise<string>;
   /** The sum of a metric over all operators, of those samples whose labels match. */
   readonly metric: (name: string, labels?: RegExp) => Promise<number>;
   /** The logs of all running operators. */
@@ -150,6 +152,13 @@ async function openIn(lab: Lab, folder: string): Promise<FaultLab> {
   await rollout("deployment/steady-gatewright");
   const address = await field("gateway/steady", ".status.addresses[0].value");
 
+  const leaseHolder = () =>
+    lab.kubectl([
+      "get",
+      "lease/gatewright",
+      `--namespace=${systemNamespace}`,
+      "--output=jsonpath={.spec.holderIdentity}",
+    ]);
   const ask = async (host: string, options: AskOptions = {}): Promise<string> => {
     const [scheme, port] = options.tls === true ? ["https", 443] : ["http", 80];
     const { stdout } = await lab.run([
@@ -253,17 +262,12 @@ async function openIn(lab: Lab, folder: string): Promise<FaultLab> {
       await kubectl("delete", "httproute", routeName);
       await answers(`${routeName}.example`, "404");
     },
+    leaseHolder,
     leader: () =>
       until(
         "a leader that runs",
         async () => {
-          const holder = await lab.kubectl([
-            "get",
-            "lease",
-            "gatewright",
-            `--namespace=${systemNamespace}`,
-            "--output=jsonpath={.spec.holderIdentity}",
-          ]);
+          const holder = await leaseHolder();
           return (await operators()).find(({ pod }) => holder.startsWith(pod))?.pod;
         },
         patienceMs,
