@@ -70,7 +70,7 @@ function pod(options: OperatorOptions): PodSpec {
         name: "copy-envoy",
         image: meshEnvoyImage,
         command: ["cp", "/usr/local/bin/envoy", "/opt/envoy/envoy"],
-        // Prometheus finds ports here too. Those of a running container would keep the pod's successor off the node.
+        // The scheduler reserves host ports of the main container, which would block a surge. Prometheus finds them here too.
         ports: Object.entries(hostPorts).map(([port, containerPort]) => ({ name: port, containerPort })),
         securityContext: confined,
         volumeMounts: [{ name: "envoy", mountPath: "/opt/envoy" }],

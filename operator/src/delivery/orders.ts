@@ -27,7 +27,7 @@ const ordersOf = ({ current, previous, replaced }: Slot): readonly Order[] =>
 /** A route table with overrides keeps each of these builds loaded. */
 const maxReplaced = { usual: 2, stuck: 8 };
 
-/** These say nothing against a file that was verified before. */
+/** Failures of the source. A file that was verified earlier stays valid. */
 const sourceFailures = new Set(["FetchFailed", "Unauthorized", "NotFound"]);
 
 /** The store's key for an order and a version of Envoy. */

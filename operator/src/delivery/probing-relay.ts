@@ -7,7 +7,7 @@ import type { Probes } from "./probes.ts";
 import { findReferences } from "./reference.ts";
 import type { ModuleRelay } from "./relay.ts";
 
-/** Extends the relay of a delta stream by all that needs probes. Without `mirror`, Envoy downloads nothing. */
+/** Adds probes for downloads and network filters to the relay of a delta stream. Without `mirror`, Envoy downloads nothing. */
 export function withProbes(relay: ModuleRelay, probes: Probes, mirror?: MirrorModules): Omit<Relay, "close"> {
   const filters = new NetworkFilters(probes);
   return {

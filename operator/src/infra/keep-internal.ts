@@ -3,7 +3,7 @@ import type { Proxy } from "../ir/index.ts";
 
 /** On the Services of a Gateway that requests only cluster-internal addresses: its `uid/generation`. */
 const internalAnnotation = "gatewright.dev/internal-generation";
-/** Beside it while the Gateway lacks the `routability` that it had. */
+/** Marks the same Services after the CRD has dropped `routability`, until the Gateway has the field again. */
 const droppedAnnotation = "gatewright.dev/routability-dropped";
 
 /**
@@ -22,7 +22,7 @@ export async function keepInternal(
   const external = addresses.filter(({ routability }) => routability === "").length;
   const isInternal = external === 0;
   const hasLostField = !isInternal && external === addresses.length && internalAt.startsWith(`${proxy.uid}/`);
-  // A user's removal of the field needs a new generation, and a CRD that has the field.
+  // A user has removed the field only if the generation has changed and the CRD still has it.
   const isDropped =
     hasLostField && (dropped !== undefined || internalAt === generation || !(await crdHasRoutability()));
   if (!isInternal && !isDropped) return proxy;

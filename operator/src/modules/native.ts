@@ -15,7 +15,7 @@ export type NativeModule = {
 
 const hookPrefix = "envoy_dynamic_module_on_";
 
-/** Those of POSIX (also used by Rust and Go), of C11, and of `std::thread` in libstdc++. */
+/** The functions that start a thread in POSIX (also used by Rust and Go), C11 and libstdc++. */
 const threadFunctions = /^(?:pthread_create$|thrd_create$|_ZNSt6thread15_M_start_thread)/;
 
 /** The hooks that Envoy 1.40 requires for each use. */

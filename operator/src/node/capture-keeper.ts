@@ -24,10 +24,10 @@ export type CaptureKeeper = {
   readonly close: () => Promise<void>;
 };
 
-/** A process that is asked to end may be being uninstalled, so its closed captures expire. */
+/** SIGTERM may mean an uninstall, so closed captures expire after it. */
 const uninstallTimeout = "10m";
 
-/** They never do while this table of charts/host/gatewright-mesh.nft exists. */
+/** Closed captures never expire while this table of charts/host/gatewright-mesh.nft exists. */
 const stayClosedTable = "inet gatewright_stay_closed";
 
 /** `onChange` gets the captures once the kernel has them. */

@@ -11,7 +11,7 @@ export const probePort = 9;
 
 /**
  * What tells two pods with one address apart: on a bridge the MAC address, and otherwise also the node's interface to the pod. The set
- * `seen` has the addresses whose trait is known, and `values` has it.
+ * `seen` lists the addresses whose trait is known, and the set `values` pairs each address with that trait.
  */
 const traits = [
   { seen: "seen", values: "macs", field: "ether saddr", type: "ether_addr" },

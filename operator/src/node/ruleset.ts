@@ -168,7 +168,7 @@ const captureSets = ["services", "clients", "filtered", "consumed", "closed"].fl
   families.map(({ suffix }) => `${name}${suffix}`),
 );
 
-/** Sets when the captures that fail closed in the output of `nft list table` expire. Without a timeout, they never do. */
+/** Gives the captures that fail closed a new timeout, or none. `listing` is the output of `nft list table`. */
 export const formatClosedExpiry = (listing: string, timeout?: string): string =>
   lines(
     ...captureSets.flatMap((set) => {
