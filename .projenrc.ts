@@ -1,8 +1,9 @@
 // The single place for packages, scripts, compiler flags, lint rules and the import table.
 // `npm run projen` writes the files; a test fails when what it would write differs from what is committed.
 import { IgnoreFile, JsonFile, Project, TextFile } from "projen";
-import { boundaries } from "./import-table.ts";
-import { pick } from "./versions.ts";
+import { lintSettings } from "./projenrc/lint.ts";
+import { releasedPaths } from "./projenrc/released-paths.ts";
+import { pick } from "./projenrc/versions.ts";
 
 const nodeVersion = "24.22.3";
 
@@ -43,8 +44,7 @@ new JsonFile(project, "tsconfig.json", {
     compilerOptions: { ...compilerOptions, noEmit: true, declaration: true },
     include: [
       ".projenrc.ts",
-      "import-table.ts",
-      "versions.ts",
+      "projenrc/*.ts",
       "operator/bundle.ts",
       "*/src/**/*.ts",
       "constructs/examples/*.ts",
@@ -244,7 +244,15 @@ const packages: readonly Package[] = [
       bin: { gatewright: "./dist/main.js" },
       // A bundler leaves out what is not used: whoever takes `check` alone needs neither logs nor a cluster.
       sideEffects: ["./dist/main.js", "./dist/run.js", "./src/main.ts", "./src/run.ts"],
-      exports: { "./package.json": "./package.json", "./*": entry("./src/*/index.ts", "./dist/*/index.js") },
+      exports: {
+        "./package.json": "./package.json",
+        ...Object.fromEntries(
+          Object.entries(releasedPaths).map(([path, folder]) => [
+            `./${path}`,
+            entry(`./src/${folder}/index.ts`, `./dist/${folder}/index.js`),
+          ]),
+        ),
+      },
       dependencies: {
         "@gatewright/constructs": common.version,
         "@gatewright/crd-types": common.version,
@@ -394,83 +402,7 @@ new JsonFile(project, "packaging/package.json", {
 
 // ---------------------------------------------------------------- lint
 
-new JsonFile(project, ".oxlintrc.json", {
-  marker: false,
-  obj: {
-    plugins: ["typescript", "import", "unicorn", "oxc", "node"],
-    categories: { correctness: "error", suspicious: "error" },
-    ignorePatterns: ["**/generated/**", "**/dist/**"],
-    rules: {
-      // Types too: who reads one file should not have to read both.
-      "import/no-cycle": ["error", { ignoreTypes: false }],
-      "import/no-default-export": "error",
-      "typescript/no-explicit-any": "error",
-      "typescript/no-floating-promises": "error",
-      "typescript/no-misused-promises": "error",
-      "typescript/await-thenable": "error",
-      "typescript/switch-exhaustiveness-check": ["error", { considerDefaultExhaustiveForUnions: true }],
-      "typescript/consistent-type-imports": "error",
-      "no-console": "error",
-      "max-lines": ["error", { max: 450, skipBlankLines: true, skipComments: true }],
-      complexity: ["error", { max: 20 }],
-      // Style that the formatter or the project's conventions settle otherwise.
-      "no-underscore-dangle": "off",
-      "import/no-unassigned-import": "off",
-      "import/no-named-as-default-member": "off",
-      "import/no-named-as-default": "off",
-      "unicorn/consistent-function-scoping": "off",
-      "unicorn/no-array-sort": "off",
-      "unicorn/no-array-reverse": "off",
-      // noImplicitReturns knows when a switch is exhaustive.
-      "typescript/consistent-return": "off",
-      // Reports true instances too: classes made of mixins (ts-morph), and the socket of an HTTPS request.
-      "typescript/no-unsafe-class-instance-assignment": "off",
-    },
-    overrides: [
-      ...boundaries,
-      {
-        files: [
-          "test/demo/**",
-          "test/bench/**",
-          "test/lab/**",
-          "test/conformance/**",
-          "image/src/main.ts",
-          "codegen/src/cli.ts",
-          "codegen/src/main.ts",
-          ".projenrc.ts",
-          "test/support/**",
-        ],
-        rules: { "no-console": "off" },
-      },
-      { files: ["test/support/reporter.ts"], rules: { "import/no-default-export": "off" } },
-      // A construct belongs to its scope from the moment it is made.
-      {
-        files: [".projenrc.ts", "constructs/**", "charts/**", "operator/src/infra/**", "test/packages/apps/**"],
-        rules: { "no-new": "off" },
-      },
-      // Tables of different types stand in one list there: their types are erased inside, and kept at the door.
-      {
-        files: ["operator/src/lib/incremental.ts", "operator/src/lib/sharing.ts", "operator/src/store/*.ts"],
-        rules: { "typescript/no-unsafe-type-assertion": "off" },
-      },
-      // A schema has said of what type an object is.
-      {
-        files: [
-          "operator/src/source/files/catalog.ts",
-          "operator/src/source/files/read-object.ts",
-          "operator/src/xds/validate/*.ts",
-        ],
-        rules: { "typescript/no-unsafe-type-assertion": "off" },
-      },
-      // Tests take what a process or a server answered at its word; a wrong word fails them.
-      { files: ["**/*.test.ts", "test/**"], rules: { "typescript/no-unsafe-type-assertion": "off" } },
-      {
-        files: ["**/*.test.ts"],
-        rules: { "max-lines": ["error", { max: 900, skipBlankLines: true, skipComments: true }] },
-      },
-    ],
-  },
-});
+new JsonFile(project, ".oxlintrc.json", { marker: false, obj: lintSettings });
 
 // ---------------------------------------------------------------- the rest
 

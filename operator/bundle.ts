@@ -3,7 +3,7 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { build, type Plugin } from "esbuild";
-import { bundlePage } from "./src/dashboard/page.ts";
+import { bundlePage } from "./src/inspect/dashboard/page.ts";
 
 const sources = path.join(import.meta.dirname, "src");
 
@@ -66,6 +66,6 @@ await build({
   logLevel: "warning",
 });
 
-const pageFolder = path.join(import.meta.dirname, "dist/dashboard/page");
+const pageFolder = path.join(import.meta.dirname, "dist/inspect/dashboard/page");
 await mkdir(pageFolder, { recursive: true });
 for (const [name, content] of await bundlePage()) await writeFile(path.join(pageFolder, name), content);

@@ -1,6 +1,6 @@
 // Collects the inputs of the image and assembles it.
 import path from "node:path";
-import { userCacheFolder } from "../../operator/src/lib/index.ts";
+import { userCacheFolder } from "../../operator/src/core/lib/index.ts";
 import { assembleImage, type BuiltImage, type Contents } from "./assemble.ts";
 import { compileCacheEntries } from "./compile-cache.ts";
 import { debianEntries } from "./debian/debian-layer.ts";

@@ -1,4 +1,4 @@
-import type { CertificateItem } from "../src/dashboard/items.ts";
+import type { CertificateItem } from "../src/inspect/dashboard/items.ts";
 import { State, Table } from "./controls.tsx";
 import type { Tables } from "./live.ts";
 import { about, AskButton } from "./question.tsx";

@@ -1,5 +1,5 @@
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { Explanation, Step } from "../src/explain/explanation.ts";
+import type { Explanation, Step } from "../src/inspect/explain/explanation.ts";
 import { describeFailure, get } from "./api.ts";
 import { Filter, Paged, State } from "./controls.tsx";
 import type { Tables } from "./live.ts";

@@ -1,5 +1,5 @@
 import { useLayoutEffect, useState } from "preact/hooks";
-import type { Item, Update } from "../src/dashboard/items.ts";
+import type { Item, Update } from "../src/inspect/dashboard/items.ts";
 import { describeFailure, get } from "./api.ts";
 
 /** Items by type and id. A table stays the same object until one of its items changes. */

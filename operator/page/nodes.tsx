@@ -1,5 +1,5 @@
 import type { ComponentChildren } from "preact";
-import type { ProblemItem, RouteItem, RuleBackend, Traffic } from "../src/dashboard/items.ts";
+import type { ProblemItem, RouteItem, RuleBackend, Traffic } from "../src/inspect/dashboard/items.ts";
 import { State } from "./controls.tsx";
 import type { Tables } from "./live.ts";
 import { mesh, type Path, type RuleEnd, ruleId } from "./paths.ts";

@@ -1,5 +1,5 @@
 // The map as a list of paths from a Gateway to a rule. The tree and the table show the same list.
-import type { Attachment, RouteItem, Rule } from "../src/dashboard/items.ts";
+import type { Attachment, RouteItem, Rule } from "../src/inspect/dashboard/items.ts";
 import type { Tables } from "./live.ts";
 import { count, keyOf, sortedBy } from "./words.ts";
 

@@ -1,6 +1,6 @@
 import { type ComponentChildren, createContext } from "preact";
 import { useContext } from "preact/hooks";
-import type { ObjectName } from "../src/dashboard/items.ts";
+import type { ObjectName } from "../src/inspect/dashboard/items.ts";
 import { keyOf } from "./words.ts";
 
 export type Question = {

@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import type { RequestItem } from "../src/dashboard/items.ts";
+import type { RequestItem } from "../src/inspect/dashboard/items.ts";
 import { State, Table } from "./controls.tsx";
 import type { Tables } from "./live.ts";
 import { AskButton, type Question } from "./question.tsx";

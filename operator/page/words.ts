@@ -1,4 +1,4 @@
-import type { ObjectName } from "../src/dashboard/items.ts";
+import type { ObjectName } from "../src/inspect/dashboard/items.ts";
 
 export const hidden = "another namespace";
 

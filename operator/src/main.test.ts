@@ -25,7 +25,7 @@ describe("the command", function () {
     it(`runs on Node ${version}`, () => assert.equal(runOn(version).status, 0));
 
   it("exits with npx, which signals only the intermediate shell", async () => {
-    const signals = new URL("cli/end-signals.ts", import.meta.url).href;
+    const signals = new URL("commands/cli/end-signals.ts", import.meta.url).href;
     const server = `
       const { endWithNpx } = await import("${signals}");
       endWithNpx(process.env);

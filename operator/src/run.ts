@@ -1,8 +1,8 @@
 // The composition root: the command line in this process.
 import { enableCompileCache } from "node:module";
 import { join } from "node:path";
-import { userCacheFolder } from "./lib/cache-folder.ts";
-import { endEarly, endWithNpx } from "./cli/end-signals.ts";
+import { userCacheFolder } from "./core/lib/cache-folder.ts";
+import { endEarly, endWithNpx } from "./commands/cli/end-signals.ts";
 
 // Before the slow imports: a server may get a signal at any moment.
 endEarly(process.argv[2]);
@@ -16,5 +16,5 @@ process.stdout.on("error", (error: NodeJS.ErrnoException) => {
 
 // Compiling takes more than half of a start. In the user's own folder: whoever can write there can run code as the user anyhow.
 enableCompileCache(join(userCacheFolder(), "compiled"));
-const { processIo, runCli } = await import("./cli/index.ts");
+const { processIo, runCli } = await import("./commands/cli/index.ts");
 process.exitCode = await runCli(process.argv.slice(2), processIo);

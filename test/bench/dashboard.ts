@@ -1,7 +1,7 @@
 import { setTimeout } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
 import type { Page } from "playwright-core";
-import { bundlePage } from "../../operator/src/dashboard/page.ts";
+import { bundlePage } from "../../operator/src/inspect/dashboard/page.ts";
 import { launchBrowser } from "../dashboard/support/browser.ts";
 import { manyRoutes, openShop, route, rule } from "../dashboard/support/shop.ts";
 import { cpuMs } from "./process-usage.ts";

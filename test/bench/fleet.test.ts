@@ -1,7 +1,7 @@
 // Counts messages: each proxy gets a change once, nothing after an up-to-date reconnect, and rejected content at most once.
 import assert from "node:assert/strict";
 import path from "node:path";
-import { resourceTypes } from "../../operator/src/ads/index.ts";
+import { resourceTypes } from "../../operator/src/serve/ads/index.ts";
 import { type Child, startChild } from "./cluster/fleet-child.ts";
 import type { ClientCalls } from "./cluster/fleet-clients.ts";
 import type { ControlPlaneCalls } from "./cluster/fleet-control-plane.ts";

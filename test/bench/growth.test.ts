@@ -1,9 +1,9 @@
 // The benchmark's claim without its clock: what a change costs does not depend on how much else there is. Work, bytes and statuses are
 // counted, which is the same on every machine.
 import assert from "node:assert/strict";
-import { silentLogger } from "../../operator/src/lib/index.ts";
-import { createReconciler } from "../../operator/src/reconcile/index.ts";
-import type { Change } from "../../operator/src/store/index.ts";
+import { silentLogger } from "../../operator/src/core/lib/index.ts";
+import { createReconciler } from "../../operator/src/serve/reconcile/index.ts";
+import type { Change } from "../../operator/src/core/store/index.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { admit, checkExtension, controllerName, placed, rootNamespace, toChange } from "../support/translation.ts";
 import {

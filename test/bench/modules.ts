@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { until } from "../../operator/src/ads/testing/until.ts";
+import { until } from "../../operator/src/serve/ads/testing/until.ts";
 import { httpGateway } from "../e2e/support/manifests.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually } from "../support/http-client.ts";

@@ -1,5 +1,5 @@
 // Many tenants on one Gateway: each has a ListenerSet with a host name, a certificate and 16 routes.
-import { fieldsOf } from "../../operator/src/lib/index.ts";
+import { fieldsOf } from "../../operator/src/core/lib/index.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import {
   gateway,

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { filterWith, mutation } from "../../operator/src/admission/testing/reviews.ts";
+import { filterWith, mutation } from "../../operator/src/serve/admission/testing/reviews.ts";
 import { release, writeRelease } from "../../charts/src/release.ts";
 import { imageName, loadImage } from "../conformance/installation.ts";
 import { openLab } from "../lab/index.ts";

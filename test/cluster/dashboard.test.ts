@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { parse } from "yaml";
-import { extensionFilterNames } from "../../operator/src/ir/index.ts";
+import { extensionFilterNames } from "../../operator/src/core/ir/index.ts";
 import { charts, imageName, loadImage } from "../conformance/installation.ts";
 import { findChromium, launchBrowser, openTab, visit } from "../dashboard/support/browser.ts";
 import { allowingClass, badTemplate, filterRef, httpFilter } from "../e2e/support/filters.ts";

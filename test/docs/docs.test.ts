@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
-import { rules } from "../../operator/src/check/rules.ts";
-import { runCli } from "../../operator/src/cli/index.ts";
+import { rules } from "../../operator/src/inspect/check/rules.ts";
+import { runCli } from "../../operator/src/commands/cli/index.ts";
 import { captureIo } from "../support/capture-io.ts";
 import { type Block, blocksOf, fileOf } from "./examples.ts";
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { rejectedFilters } from "../../operator/src/operator/filter-metrics.ts";
+import { rejectedFilters } from "../../operator/src/commands/operator/filter-metrics.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually, send, startLoad } from "../support/http-client.ts";

@@ -4,7 +4,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { Agent, get } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { until } from "../../operator/src/ads/testing/until.ts";
+import { until } from "../../operator/src/serve/ads/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createServer } from "node:http2";
 import { buffer } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
-import { extensionFilterNames, routeChoosingExtensionFilters } from "../../operator/src/ir/index.ts";
+import { extensionFilterNames, routeChoosingExtensionFilters } from "../../operator/src/core/ir/index.ts";
 import { blocksOf } from "../docs/examples.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually, send } from "../support/http-client.ts";

@@ -1,6 +1,6 @@
 // `tls.options` of listeners, and the settings of a MeshConfig for TLS and headers, on a real Envoy.
 import assert from "node:assert/strict";
-import { tlsCiphers } from "../../operator/src/ir/index.ts";
+import { tlsCiphers } from "../../operator/src/core/ir/index.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";

@@ -1,7 +1,7 @@
 // What a dual-stack mesh node does while it boots or restarts, and while it does not know a pod.
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { canMakeNetworks, type Pod } from "../../operator/src/node/testing/index.ts";
+import { canMakeNetworks, type Pod } from "../../operator/src/commands/node/testing/index.ts";
 import { until } from "../lab/testing/until.ts";
 import { guard, httpFilter } from "./support/filters.ts";
 import { eventually, type MeshNode } from "./support/mesh-node.ts";

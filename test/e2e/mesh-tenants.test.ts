@@ -1,6 +1,6 @@
 // Who a request in the mesh comes from, and whose routes and filters apply to it. The node has one IP family, so backends see the client.
 import assert from "node:assert/strict";
-import { canMakeNetworks, type PodAnswer } from "../../operator/src/node/testing/index.ts";
+import { canMakeNetworks, type PodAnswer } from "../../operator/src/commands/node/testing/index.ts";
 import { filterRef, guard, httpFilter, stamp } from "./support/filters.ts";
 import { eventually, type MeshNode } from "./support/mesh-node.ts";
 import { bodyOf, clusterIPs, hasMark, openShop, route, service, settings, url } from "./support/mesh-shop.ts";

@@ -7,7 +7,7 @@ import { type ClientHttp2Session, connect } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { until } from "../../operator/src/ads/testing/until.ts";
+import { until } from "../../operator/src/serve/ads/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually, send, startLoad, type Target } from "../support/http-client.ts";

@@ -8,7 +8,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
-import { until } from "../../operator/src/ads/testing/until.ts";
+import { until } from "../../operator/src/serve/ads/testing/until.ts";
 import { envoyFilter, extension, greeting } from "../support/extension-manifests.ts";
 import { freePort } from "../support/free-port.ts";
 import { fuzzSettings } from "../support/fuzz.ts";

@@ -6,11 +6,16 @@ import { mkdir, mkdtemp, rename, rm, symlink, writeFile } from "node:fs/promises
 import { request } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type AdsServer, createAdsServer } from "../../operator/src/ads/index.ts";
-import { createIdentity, type Identity, authorizeProxy, type SecretData } from "../../operator/src/identity/index.ts";
-import { createFakeApiServer } from "../../operator/src/kubernetes/testing/index.ts";
-import { silentLogger } from "../../operator/src/lib/index.ts";
-import { createReconciler, type Reconciler } from "../../operator/src/reconcile/index.ts";
+import { type AdsServer, createAdsServer } from "../../operator/src/serve/ads/index.ts";
+import {
+  createIdentity,
+  type Identity,
+  authorizeProxy,
+  type SecretData,
+} from "../../operator/src/cluster/identity/index.ts";
+import { createFakeApiServer } from "../../operator/src/cluster/kubernetes/testing/index.ts";
+import { silentLogger } from "../../operator/src/core/lib/index.ts";
+import { createReconciler, type Reconciler } from "../../operator/src/serve/reconcile/index.ts";
 import { adsIdentityFiles, buildBootstrap, checkExtension } from "../../operator/src/xds/index.ts";
 import { changesOf } from "../e2e/support/control-plane.ts";
 import { envoyBinary } from "../support/envoy.ts";

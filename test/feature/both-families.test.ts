@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { get } from "node:http";
 import { isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
-import { placementOf } from "../../operator/src/writer/kubernetes/observed/proxy-placement.ts";
+import { placementOf } from "../../operator/src/cluster/writer/kubernetes/observed/proxy-placement.ts";
 import { type ServedGateway, serveGateway, serviceAt } from "../support/served-gateway.ts";
 
 const objects = `

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { createInterface } from "node:readline";
 import { kinds } from "@gatewright/crd-types";
-import { isStoredKind, type StoredKind, storedKinds } from "../../operator/src/store/index.ts";
+import { isStoredKind, type StoredKind, storedKinds } from "../../operator/src/core/store/index.ts";
 import { gatewayApiCrds } from "../lab/gateway-api.ts";
 import { addresses, type Lab, openLab } from "../lab/index.ts";
 import { until } from "../lab/testing/until.ts";

@@ -1,6 +1,6 @@
 // Mistakes that published manifests have.
 import assert from "node:assert/strict";
-import { runCli } from "../../operator/src/cli/index.ts";
+import { runCli } from "../../operator/src/commands/cli/index.ts";
 import { captureIo } from "../support/capture-io.ts";
 
 const object = (kind: string, spec: string, metadata = "") =>

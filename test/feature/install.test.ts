@@ -11,10 +11,10 @@ import {
 } from "@gatewright/charts";
 import { kinds } from "@gatewright/crd-types";
 import { Testing } from "cdk8s";
-import { configurationName, service } from "../../operator/src/admission/index.ts";
+import { configurationName, service } from "../../operator/src/serve/admission/index.ts";
 import type { DesiredStatus } from "../../operator/src/gatewayapi/index.ts";
-import { infraKinds } from "../../operator/src/infra/index.ts";
-import { storedKinds } from "../../operator/src/store/index.ts";
+import { infraKinds } from "../../operator/src/cluster/infra/index.ts";
+import { storedKinds } from "../../operator/src/core/store/index.ts";
 
 type Rule = {
   readonly apiGroups: readonly string[];

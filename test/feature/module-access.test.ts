@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createManualClock } from "../../operator/src/ads/testing/manual-clock.ts";
-import { connectToOperator } from "../../operator/src/agent/operator-client.ts";
+import { createManualClock } from "../../operator/src/serve/ads/testing/manual-clock.ts";
+import { connectToOperator } from "../../operator/src/serve/agent/operator-client.ts";
 import {
   cachePath,
   createDelivery,
@@ -12,11 +12,11 @@ import {
   getFromMirror,
   type OperatorAccess,
   ordersMethod,
-} from "../../operator/src/delivery/index.ts";
-import { isReplica } from "../../operator/src/identity/index.ts";
-import { Sensitive, silentLogger } from "../../operator/src/lib/index.ts";
+} from "../../operator/src/serve/delivery/index.ts";
+import { isReplica } from "../../operator/src/cluster/identity/index.ts";
+import { Sensitive, silentLogger } from "../../operator/src/core/lib/index.ts";
 import type { WantedModule } from "../../operator/src/modules/index.ts";
-import { createPeerCache } from "../../operator/src/operator/module-delivery.ts";
+import { createPeerCache } from "../../operator/src/commands/operator/module-delivery.ts";
 import { type ModuleOperator, startModuleOperator } from "../e2e/support/module-operator.ts";
 import { serverName } from "../support/module-proxy.ts";
 import { buildModule } from "../support/native-module.ts";

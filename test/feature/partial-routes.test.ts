@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { create, fromBinary } from "@bufbuild/protobuf";
 import { RouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_pb";
-import { type Stages, withoutSuspects } from "../../operator/src/ads/partial-routes.ts";
-import { uniqueFilter } from "../../operator/src/ads/varied-filter.ts";
-import { extensionName, type NativeCode } from "../../operator/src/ir/index.ts";
+import { type Stages, withoutSuspects } from "../../operator/src/serve/ads/partial-routes.ts";
+import { uniqueFilter } from "../../operator/src/serve/ads/varied-filter.ts";
+import { extensionName, type NativeCode } from "../../operator/src/core/ir/index.ts";
 import { encodeResource } from "../../operator/src/xds/resource.ts";
 import { buildNativeFilter, nativeName } from "../../operator/src/xds/traffic-extension/native.ts";
 import { buildExtensionGroup } from "../../operator/src/xds/traffic-extension/resources.ts";

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { changesOf } from "../e2e/support/control-plane.ts";
 import { gatewayClass, httpGateway, joinDocuments } from "../e2e/support/manifests.ts";
 import { checkExtension, controllerName, placed, rootNamespace } from "../support/translation.ts";
-import { createManualClock } from "../../operator/src/ads/testing/manual-clock.ts";
-import { silentLogger } from "../../operator/src/lib/index.ts";
-import { createReconciler, type Publisher } from "../../operator/src/reconcile/index.ts";
+import { createManualClock } from "../../operator/src/serve/ads/testing/manual-clock.ts";
+import { silentLogger } from "../../operator/src/core/lib/index.ts";
+import { createReconciler, type Publisher } from "../../operator/src/serve/reconcile/index.ts";
 
 const proxy = "team-a/gw";
 

@@ -1,7 +1,7 @@
 // Commands give the same result for a file however it was saved.
 import assert from "node:assert/strict";
 import { createPublicKey, X509Certificate } from "node:crypto";
-import { runCli } from "../../operator/src/cli/index.ts";
+import { runCli } from "../../operator/src/commands/cli/index.ts";
 import { shop, shopFile } from "../explain/support/command.ts";
 import { captureIo } from "../support/capture-io.ts";
 import { makeCertificate } from "../support/certificates.ts";

@@ -6,8 +6,8 @@ import type { ReferenceGrant } from "@gatewright/crd-types/gateway/v1beta1";
 import { createFilters } from "../../operator/src/gatewayapi/filters/index.ts";
 import { createGrants } from "../../operator/src/gatewayapi/refs/index.ts";
 import { describeProblems } from "../../operator/src/gatewayapi/problem.ts";
-import { createGraph } from "../../operator/src/lib/index.ts";
-import { createStore, objectKey } from "../../operator/src/store/index.ts";
+import { createGraph } from "../../operator/src/core/lib/index.ts";
+import { createStore, objectKey } from "../../operator/src/core/store/index.ts";
 import { checkExtension } from "../../operator/src/xds/index.ts";
 
 const hash = "{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=";

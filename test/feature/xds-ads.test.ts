@@ -16,8 +16,8 @@ import {
   type RouteExtension,
   routeTableKey,
   routeTableName,
-} from "../../operator/src/ir/index.ts";
-import { Sensitive } from "../../operator/src/lib/index.ts";
+} from "../../operator/src/core/ir/index.ts";
+import { Sensitive } from "../../operator/src/core/lib/index.ts";
 import { packAny } from "../../operator/src/xds/proto/index.ts";
 import { type Certificate, makeCertificate } from "../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";

@@ -1,7 +1,7 @@
 // Envoy accepts the configuration for any IR, even an IR that translation should never produce.
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { createGraph, Sensitive } from "../../operator/src/lib/index.ts";
+import { createGraph, Sensitive } from "../../operator/src/core/lib/index.ts";
 import { createXdsTables, staticConfig } from "../../operator/src/xds/index.ts";
 import { arbitraryIr } from "../support/arbitrary-ir.ts";
 import { makeCertificate } from "../support/certificates.ts";

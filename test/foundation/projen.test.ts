@@ -21,7 +21,7 @@ describe("project files", function () {
   afterEach(() => rm(folder, { recursive: true }));
 
   it("are what .projenrc.ts writes", async () => {
-    const sources = [".projenrc.ts", "import-table.ts", "versions.ts"];
+    const sources = [".projenrc.ts", ...(await readdir(join(root, "projenrc"))).map((name) => `projenrc/${name}`)];
     for (const source of sources) await cp(join(root, source), join(folder, source));
     await symlink(join(root, "node_modules"), join(folder, "node_modules"));
     await writeFile(join(folder, "package.json"), '{"type":"module"}');
@@ -40,20 +40,20 @@ describe("project files", function () {
   const forbidden: readonly [string, string][] = [
     ["operator/src/xds/a.ts", "../gatewayapi/index.ts"],
     ["operator/src/gatewayapi/a.ts", "../xds/index.ts"],
-    ["operator/src/gatewayapi/deep/a.ts", "../../ads/index.ts"],
-    ["operator/src/ads/a.ts", "../ir/index.ts"],
-    ["operator/src/ir/a.ts", "../store/index.ts"],
-    ["operator/src/reconcile/a.ts", "../xds/tables.ts"],
+    ["operator/src/gatewayapi/deep/a.ts", "../../serve/ads/index.ts"],
+    ["operator/src/serve/ads/a.ts", "../../core/ir/index.ts"],
+    ["operator/src/core/ir/a.ts", "../store/index.ts"],
+    ["operator/src/serve/reconcile/a.ts", "../../xds/tables.ts"],
     ["operator/src/gatewayapi/a.ts", "yaml"],
     ["operator/src/xds/a.ts", "@grpc/grpc-js"],
     ["crd-types/src/a.ts", "@bufbuild/protobuf"],
   ];
   const allowed: readonly [string, string][] = [
-    ["operator/src/xds/a.ts", "../ir/index.ts"],
+    ["operator/src/xds/a.ts", "../core/ir/index.ts"],
     ["operator/src/xds/deep/a.ts", "./b.ts"],
-    ["operator/src/reconcile/a.ts", "../xds/index.ts"],
+    ["operator/src/serve/reconcile/a.ts", "../../xds/index.ts"],
     ["operator/src/main.ts", "./xds/index.ts"],
-    ["operator/src/ads/a.ts", "@grpc/grpc-js"],
+    ["operator/src/serve/ads/a.ts", "@grpc/grpc-js"],
   ];
 
   /** Whether the linter refuses that a file at `path` imports `from`. */

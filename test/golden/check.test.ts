@@ -4,7 +4,7 @@ import { existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Schema, validate } from "@gatewright/crd-types/schema";
-import { check, formatFindings, type Input, outputFormats, summarize } from "../../operator/src/check/index.ts";
+import { check, formatFindings, type Input, outputFormats, summarize } from "../../operator/src/inspect/check/index.ts";
 
 const folder = fileURLToPath(new URL("check", import.meta.url));
 const updates = process.env["UPDATE_GOLDEN"] === "1";

@@ -1,14 +1,14 @@
 // `npm run golden` writes the index of docs/filters, and each page down to its example, from the table of filters.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
-import { envoyVersion } from "../../operator/src/envoy/index.ts";
+import { envoyVersion } from "../../operator/src/serve/envoy/index.ts";
 import {
   changingExtensionFilters,
   defaultExtensionFilters,
   guardFilters,
   instantExtensionFilters,
   routeChoosingExtensionFilters,
-} from "../../operator/src/ir/index.ts";
+} from "../../operator/src/core/ir/index.ts";
 import { type KnownFilter, knownFilters, unavailableFilters } from "../../operator/src/xds/extension/index.ts";
 
 const short = (name: string) => name.slice(name.lastIndexOf(".") + 1);

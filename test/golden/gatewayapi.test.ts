@@ -1,6 +1,6 @@
 // Objects in (`gatewayapi/*.in.yaml`, and beside them a document of `kind: Case`), IR and statuses out (`gatewayapi/*.out.yaml`).
 import assert from "node:assert/strict";
-import { type Ir, nodesConfiguration, parseListenerKey, type RouteAction } from "../../operator/src/ir/index.ts";
+import { type Ir, nodesConfiguration, parseListenerKey, type RouteAction } from "../../operator/src/core/ir/index.ts";
 import { createXdsTables, staticConfig } from "../../operator/src/xds/index.ts";
 import { refusedByEnvoy, type StaticConfig } from "../support/envoy-validate.ts";
 import { checkGolden, checkOrphans, goldenCases } from "../support/golden.ts";

@@ -1,8 +1,8 @@
 // IR in (`xds/*.in.yaml`), Envoy's configuration out (`xds/*.out.yaml`), and Envoy itself accepts it.
 import assert from "node:assert/strict";
 import type { JsonObject, JsonValue } from "@bufbuild/protobuf";
-import type { ConfigurationKey } from "../../operator/src/ir/index.ts";
-import { createGraph } from "../../operator/src/lib/index.ts";
+import type { ConfigurationKey } from "../../operator/src/core/ir/index.ts";
+import { createGraph } from "../../operator/src/core/lib/index.ts";
 import {
   createXdsTables,
   dumpByType,

@@ -1,6 +1,6 @@
 // Each example runs on a real nginx and, imported, on a real Envoy. The model behind --prove is compared with that nginx too.
 import assert from "node:assert/strict";
-import { importObjects } from "../../operator/src/import/import.ts";
+import { importObjects } from "../../operator/src/commands/import/import.ts";
 import {
   differingAspects,
   type Expectation,
@@ -8,10 +8,10 @@ import {
   formatProbe,
   type Outcome,
   type Probe,
-} from "../../operator/src/import/prove/proof.ts";
-import { withRig } from "../../operator/src/import/prove/rig.ts";
-import { createCertificates } from "../../operator/src/import/prove/stand-ins.ts";
-import { type Plan, planProof } from "../../operator/src/import/prove/trials.ts";
+} from "../../operator/src/commands/import/prove/proof.ts";
+import { withRig } from "../../operator/src/commands/import/prove/rig.ts";
+import { createCertificates } from "../../operator/src/commands/import/prove/stand-ins.ts";
+import { type Plan, planProof } from "../../operator/src/commands/import/prove/trials.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { type Example, examples, forwardedExamples, users } from "./support/examples.ts";
 import { configMap, deployment, objectsOf, secret, service, toYaml, withSnippets } from "./support/ingresses.ts";

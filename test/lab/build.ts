@@ -5,7 +5,7 @@ import { access, mkdir, mkdtemp, readdir, rename, rm, stat, utimes } from "node:
 import path from "node:path";
 import { createInterface } from "node:readline";
 import { withLock } from "../../codegen/src/run/lock.ts";
-import { userCacheFolder } from "../../operator/src/lib/index.ts";
+import { userCacheFolder } from "../../operator/src/core/lib/index.ts";
 import { LabError } from "./lab-error.ts";
 import { programKey } from "./program-key.ts";
 import type { GoProgram } from "./programs.ts";

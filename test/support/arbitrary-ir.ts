@@ -18,7 +18,7 @@ import type {
   UpstreamTls,
   ValueMatch,
   VirtualHost,
-} from "../../operator/src/ir/index.ts";
+} from "../../operator/src/core/ir/index.ts";
 import type { IrFragment } from "./ir-fragment.ts";
 
 // Random IRs, valid and invalid, with unsanitized user strings.

@@ -1,4 +1,4 @@
-import type { Io } from "../../operator/src/cli/index.ts";
+import type { Io } from "../../operator/src/commands/cli/index.ts";
 
 export type CapturedIo = Io & { readonly written: () => string; readonly complaints: () => string };
 

@@ -1,10 +1,10 @@
 // Reads a cluster as the operator does, and prints its state as JSON lines. It is a separate program, because it runs in the lab's network.
 import { monitorEventLoopDelay } from "node:perf_hooks";
-import { checkApiServer, connectToCluster } from "../../operator/src/kubernetes/index.ts";
-import { createDiscovery } from "../../operator/src/discovery/index.ts";
-import { createKubernetesSource } from "../../operator/src/source/index.ts";
-import { isStoredKind, storedKinds } from "../../operator/src/store/index.ts";
-import { createLogger } from "../../operator/src/lib/index.ts";
+import { checkApiServer, connectToCluster } from "../../operator/src/cluster/kubernetes/index.ts";
+import { createDiscovery } from "../../operator/src/cluster/discovery/index.ts";
+import { createKubernetesSource } from "../../operator/src/cluster/source/index.ts";
+import { isStoredKind, storedKinds } from "../../operator/src/core/store/index.ts";
+import { createLogger } from "../../operator/src/core/lib/index.ts";
 
 /** The observer's messages. */
 export type Told =

@@ -1,14 +1,18 @@
 // Writes statuses as the operator does, and prints its actions as JSON lines. It runs in the lab's network, and treats proxies as ready at
 // once.
 import { setTimeout as sleep } from "node:timers/promises";
-import { createDiscovery } from "../../operator/src/discovery/index.ts";
-import { type ApiServer, connectToCluster } from "../../operator/src/kubernetes/index.ts";
-import { createLeaderElection, leaseIdentity } from "../../operator/src/lease/index.ts";
-import { createLogger, systemClock } from "../../operator/src/lib/index.ts";
-import { createReconciler } from "../../operator/src/reconcile/index.ts";
-import { createKubernetesSource } from "../../operator/src/source/index.ts";
-import { isStoredKind, storedKinds } from "../../operator/src/store/index.ts";
-import { createEventRecorder, createStatusWriter, type StatusWriterStats } from "../../operator/src/writer/index.ts";
+import { createDiscovery } from "../../operator/src/cluster/discovery/index.ts";
+import { type ApiServer, connectToCluster } from "../../operator/src/cluster/kubernetes/index.ts";
+import { createLeaderElection, leaseIdentity } from "../../operator/src/cluster/lease/index.ts";
+import { createLogger, systemClock } from "../../operator/src/core/lib/index.ts";
+import { createReconciler } from "../../operator/src/serve/reconcile/index.ts";
+import { createKubernetesSource } from "../../operator/src/cluster/source/index.ts";
+import { isStoredKind, storedKinds } from "../../operator/src/core/store/index.ts";
+import {
+  createEventRecorder,
+  createStatusWriter,
+  type StatusWriterStats,
+} from "../../operator/src/cluster/writer/index.ts";
 import { checkExtension } from "../../operator/src/xds/index.ts";
 
 /** The writer's messages. */

@@ -1,4 +1,4 @@
-import { validateConfig } from "../../operator/src/envoy/index.ts";
+import { validateConfig } from "../../operator/src/serve/envoy/index.ts";
 import { envoyBinary } from "./envoy.ts";
 
 /** As `envoy -c` reads it. */

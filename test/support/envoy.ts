@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { resolveEnvoy } from "../../operator/src/envoy/envoy-binary.ts";
+import { resolveEnvoy } from "../../operator/src/serve/envoy/envoy-binary.ts";
 
 const cacheDir = fileURLToPath(new URL("../../.cache", import.meta.url));
 let resolved: Promise<string> | undefined;

@@ -1,4 +1,4 @@
-import { isFields, textOf } from "../../operator/src/lib/index.ts";
+import { isFields, textOf } from "../../operator/src/core/lib/index.ts";
 
 /** A page with every field that a person writes in objects of these kinds, made from their CustomResourceDefinitions. */
 export function fieldReference(intro: string, definitions: readonly unknown[]): string {

@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
-import type { ExtensionConfig } from "../../operator/src/ir/index.ts";
+import type { ExtensionConfig } from "../../operator/src/core/ir/index.ts";
 import { knownFilters } from "../../operator/src/xds/extension/index.ts";
 import { listenerFilters, ruleFilters } from "../../operator/src/xds/filters/index.ts";
 import { messageToJson } from "../../operator/src/xds/proto/index.ts";

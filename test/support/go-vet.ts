@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { goBuildFlags, goEnvironment } from "../../codegen/src/go/go.ts";
-import { userCacheFolder } from "../../operator/src/lib/cache-folder.ts";
+import { userCacheFolder } from "../../operator/src/core/lib/cache-folder.ts";
 
 type Module = {
   readonly folder: string;

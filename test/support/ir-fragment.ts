@@ -16,10 +16,10 @@ import {
   useKey,
   type VirtualHost,
   virtualHostKey,
-} from "../../operator/src/ir/index.ts";
+} from "../../operator/src/core/ir/index.ts";
 import { createClusterUses } from "../../operator/src/gatewayapi/gateway/index.ts";
 import { clusterNamesOf, serversAskedBy } from "../../operator/src/gatewayapi/routes/clusters-of.ts";
-import { deepEqual, type Graph, Sensitive, type Source } from "../../operator/src/lib/index.ts";
+import { deepEqual, type Graph, Sensitive, type Source } from "../../operator/src/core/lib/index.ts";
 import { protoRegistry } from "../../operator/src/xds/proto/index.ts";
 
 /** The IR as plain lists, from which keys and uses are derived. */

@@ -18,9 +18,9 @@ import type {
   GatewayView,
   ListenerGroup,
 } from "../../operator/src/gatewayapi/views.ts";
-import { routeTableKey, virtualHostKey } from "../../operator/src/ir/index.ts";
-import { createGraph } from "../../operator/src/lib/index.ts";
-import { createStore, objectKey } from "../../operator/src/store/index.ts";
+import { routeTableKey, virtualHostKey } from "../../operator/src/core/ir/index.ts";
+import { createGraph } from "../../operator/src/core/lib/index.ts";
+import { createStore, objectKey } from "../../operator/src/core/store/index.ts";
 
 const namespace = "team-a";
 

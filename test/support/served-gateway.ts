@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { createTranslation, type Translation } from "../../operator/src/gatewayapi/index.ts";
-import type { Binding } from "../../operator/src/ir/index.ts";
+import type { Binding } from "../../operator/src/core/ir/index.ts";
 import { createXdsTables, staticConfig, type XdsTables } from "../../operator/src/xds/index.ts";
 import { freePort } from "./free-port.ts";
 import { type RunningEnvoy, runEnvoy } from "./running-envoy.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { DesiredStatus, Translation } from "../../operator/src/gatewayapi/index.ts";
-import { Sensitive, type Table } from "../../operator/src/lib/index.ts";
+import { Sensitive, type Table } from "../../operator/src/core/lib/index.ts";
 
 /** The result of translation as sorted plain data, without empty tables and secrets. */
 export function dumpTranslation({

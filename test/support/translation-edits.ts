@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import type { Placement, ProxyState, Refusal, Unavailability } from "../../operator/src/gatewayapi/inputs.ts";
 import type { Translation } from "../../operator/src/gatewayapi/index.ts";
-import type { Source } from "../../operator/src/lib/index.ts";
+import type { Source } from "../../operator/src/core/lib/index.ts";
 import { makeCertificate } from "./certificates.ts";
 import {
   bundleRef,

@@ -3,8 +3,8 @@ import { applyDefaults, unknownFields, validate } from "@gatewright/crd-types/sc
 import { schemas } from "@gatewright/crd-types/schemas";
 import { type ExtensionCheck, type Inputs, type Placement, proxyKeyOf } from "../../operator/src/gatewayapi/index.ts";
 import type { ProxyState, Refusal, Unavailability } from "../../operator/src/gatewayapi/inputs.ts";
-import { createGraph, deepEqual, type Graph, type Source } from "../../operator/src/lib/index.ts";
-import { overlaySchemaOf } from "../../operator/src/source/checks/index.ts";
+import { createGraph, deepEqual, type Graph, type Source } from "../../operator/src/core/lib/index.ts";
+import { overlaySchemaOf } from "../../operator/src/cluster/source/checks/index.ts";
 import {
   type Change,
   createStore,
@@ -12,7 +12,7 @@ import {
   keyOf,
   storedKindOf,
   storedKinds,
-} from "../../operator/src/store/index.ts";
+} from "../../operator/src/core/store/index.ts";
 import { parseDocuments } from "./golden.ts";
 
 /** An object as a file has it. */

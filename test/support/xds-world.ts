@@ -1,9 +1,9 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createAdsServer } from "../../operator/src/ads/index.ts";
-import { parseUseKey, type ConfigurationKey } from "../../operator/src/ir/index.ts";
-import { createGraph, silentLogger } from "../../operator/src/lib/index.ts";
+import { createAdsServer } from "../../operator/src/serve/ads/index.ts";
+import { parseUseKey, type ConfigurationKey } from "../../operator/src/core/ir/index.ts";
+import { createGraph, silentLogger } from "../../operator/src/core/lib/index.ts";
 import { buildBootstrap, createXdsTables, resourceTypes } from "../../operator/src/xds/index.ts";
 import { createIrSources, type IrFragment } from "./ir-fragment.ts";
 import { type RunningEnvoy, runEnvoy } from "./running-envoy.ts";

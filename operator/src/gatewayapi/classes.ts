@@ -8,8 +8,8 @@ import {
   GatewayClassReasonSupportedVersion,
   GatewayClassReasonUnsupportedVersion,
 } from "@gatewright/crd-types/gateway/v1";
-import { deepEqual, type Graph, type Table } from "../lib/index.ts";
-import { keyOf, objectKey, storedKinds } from "../store/index.ts";
+import { deepEqual, type Graph, type Table } from "../core/lib/index.ts";
+import { keyOf, objectKey, storedKinds } from "../core/store/index.ts";
 import { isFalse, isTrue } from "./conditions.ts";
 import type { Inputs, Refusal } from "./inputs.ts";
 import { effectivePart, meshConfigProblem, neglectedPart } from "./mesh-config.ts";

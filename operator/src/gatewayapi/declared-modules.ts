@@ -1,7 +1,7 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import type { WantedModule } from "../modules/index.ts";
-import { keyOf } from "../store/index.ts";
+import { keyOf } from "../core/store/index.ts";
 import { wantedModule } from "./extensions/index.ts";
 import type { Inputs } from "./inputs.ts";
 import { modulePolicyOf } from "./module-policy.ts";

@@ -10,10 +10,10 @@ import {
   parseConfigurationKey,
   type ProxyDeployment,
   type TrafficExtension,
-} from "../ir/index.ts";
-import type { Table } from "../lib/index.ts";
+} from "../core/ir/index.ts";
+import type { Table } from "../core/lib/index.ts";
 import type { ModuleState } from "../modules/index.ts";
-import type { Store } from "../store/index.ts";
+import type { Store } from "../core/store/index.ts";
 
 /** All inputs of translation. Equal inputs give the same IR and statuses, whatever the order of changes. */
 export type Inputs = {

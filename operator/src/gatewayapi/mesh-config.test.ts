@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
-import { createGraph } from "../lib/index.ts";
+import { createGraph } from "../core/lib/index.ts";
 import type { Refusal } from "./inputs.ts";
 import { neglectedPart } from "./mesh-config.ts";
 

@@ -1,6 +1,6 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
-import { maxModuleBytes } from "../ir/index.ts";
-import { parseQuantity } from "../lib/index.ts";
+import { maxModuleBytes } from "../core/ir/index.ts";
+import { parseQuantity } from "../core/lib/index.ts";
 import type { ModulePolicy } from "../modules/index.ts";
 
 /** That of the default image. It counts until a proxy reports its own. */

@@ -1,5 +1,5 @@
-import type { Graph, Table } from "../lib/index.ts";
-import type { Store, StoredKinds } from "../store/index.ts";
+import type { Graph, Table } from "../core/lib/index.ts";
+import type { Store, StoredKinds } from "../core/store/index.ts";
 
 const otherKinds = ["GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"] as const;
 

@@ -1,7 +1,16 @@
 // The order of translation: each step reads those before it.
 
-import type { ClientSettings, Cluster, Endpoints, GatewayKey, Ir, Listener, Proxy, VirtualHost } from "../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../lib/index.ts";
+import type {
+  ClientSettings,
+  Cluster,
+  Endpoints,
+  GatewayKey,
+  Ir,
+  Listener,
+  Proxy,
+  VirtualHost,
+} from "../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../core/lib/index.ts";
 import {
   createAttachments,
   createAttachPoints,

@@ -14,8 +14,8 @@ import type {
   TcpProxy,
   UdpProxy,
   TlsParameters,
-} from "../ir/index.ts";
-import type { Table } from "../lib/index.ts";
+} from "../core/ir/index.ts";
+import type { Table } from "../core/lib/index.ts";
 import type { AllowedNamespaces } from "./attach/namespaces.ts";
 import type { ClassFilters, FilterNeed } from "./filters/needs.ts";
 import type { BuiltIn } from "./filters/built-in.ts";

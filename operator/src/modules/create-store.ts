@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { type Clock, type Logger, systemClock } from "../lib/index.ts";
+import { type Clock, type Logger, systemClock } from "../core/lib/index.ts";
 import { createModuleCache, type ModuleCache } from "./cache/module-cache.ts";
 import { createFetcher, type FetcherOptions, type ModuleCounters } from "./fetcher.ts";
 import { Job } from "./job.ts";

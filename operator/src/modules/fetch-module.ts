@@ -1,8 +1,8 @@
 import { stat } from "node:fs/promises";
 import { basename, join } from "node:path";
-import type { Clock } from "../lib/index.ts";
+import type { Clock } from "../core/lib/index.ts";
 import { parse } from "yaml";
-import { fieldOf, textOf } from "../lib/index.ts";
+import { fieldOf, textOf } from "../core/lib/index.ts";
 import { download } from "./download.ts";
 import { ModuleFault } from "./fault.ts";
 import { expectOk, type HttpClient, retried } from "./http/index.ts";

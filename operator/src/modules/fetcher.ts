@@ -1,4 +1,4 @@
-import type { Clock, Sensitive } from "../lib/index.ts";
+import type { Clock, Sensitive } from "../core/lib/index.ts";
 import type { ModuleCache } from "./cache/module-cache.ts";
 import type { PeerCache } from "./cache/peer-cache.ts";
 import { ModuleFault } from "./fault.ts";

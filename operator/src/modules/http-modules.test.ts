@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { buildModule, type NativeModule, sha256Of } from "../../../test/support/native-module.ts";
 import { packLayer } from "../../../test/support/push-image.ts";
-import { type Clock, Sensitive, silentLogger, systemClock } from "../lib/index.ts";
+import { type Clock, Sensitive, silentLogger, systemClock } from "../core/lib/index.ts";
 import { createModuleStore, type RunningModuleStore } from "./create-store.ts";
 import type { ModulePolicy, ModuleRequest, WantedModule } from "./types.ts";
 

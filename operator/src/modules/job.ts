@@ -1,4 +1,4 @@
-import { type Clock, growingPause, type Logger, messageOf } from "../lib/index.ts";
+import { type Clock, growingPause, type Logger, messageOf } from "../core/lib/index.ts";
 import { ModuleFault } from "./fault.ts";
 import type { ObtainedModule, Obtaining } from "./obtain-module.ts";
 import type { ModuleFailureReason, WantedModule } from "./types.ts";

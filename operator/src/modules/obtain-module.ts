@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { type Clock, deepEqual } from "../lib/index.ts";
+import { type Clock, deepEqual } from "../core/lib/index.ts";
 import type { CachedModule, ModuleCache } from "./cache/module-cache.ts";
 import { copyFromPeer, type PeerCache } from "./cache/peer-cache.ts";
 import { type CheckedModule, checkModule } from "./check-module.ts";

@@ -6,7 +6,7 @@ import { gunzipSync, gzipSync, zstdCompressSync } from "node:zlib";
 import { buildModule, forArm64, type NativeModule, sha256Of } from "../../../test/support/native-module.ts";
 import { packLayer, pushImage, pushIndex, type TestImage } from "../../../test/support/push-image.ts";
 import { hasRegistry, type Registry, startRegistry } from "../../../test/support/registry.ts";
-import { Sensitive, silentLogger } from "../lib/index.ts";
+import { Sensitive, silentLogger } from "../core/lib/index.ts";
 import { createModuleStore, type RunningModuleStore } from "./create-store.ts";
 import type { ModulePolicy, ModuleRequest, ModuleState } from "./types.ts";
 

@@ -1,4 +1,4 @@
-import { type Clock, messageOf } from "../lib/index.ts";
+import { type Clock, messageOf } from "../core/lib/index.ts";
 import { createModuleCache } from "./cache/module-cache.ts";
 import { ModuleFault } from "./fault.ts";
 import { createFetcher, type FetcherOptions } from "./fetcher.ts";

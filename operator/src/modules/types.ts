@@ -1,4 +1,4 @@
-import type { Sensitive } from "../lib/index.ts";
+import type { Sensitive } from "../core/lib/index.ts";
 
 /** Code for Envoy that an extension needs. Equal requests share one download. */
 export type ModuleRequest = {

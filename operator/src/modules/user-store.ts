@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { fieldOf, isFields, Sensitive, userCacheFolder } from "../lib/index.ts";
+import { fieldOf, isFields, Sensitive, userCacheFolder } from "../core/lib/index.ts";
 import type { ModuleStoreOptions } from "./create-store.ts";
 
 /** How a store works on a user's own machine: with their cache, their `docker login`, and registries on localhost. */

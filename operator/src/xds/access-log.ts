@@ -2,8 +2,8 @@ import type { Any } from "@bufbuild/protobuf/wkt";
 import type { AccessLogSchema } from "@gatewright/crd-types/proto/envoy/config/accesslog/v3/accesslog_pb";
 import { FileAccessLogSchema } from "@gatewright/crd-types/proto/envoy/extensions/access_loggers/file/v3/file_pb";
 import { StdoutAccessLogSchema } from "@gatewright/crd-types/proto/envoy/extensions/access_loggers/stream/v3/stream_pb";
-import type { AccessLog } from "../ir/index.ts";
-import { compareText } from "../lib/index.ts";
+import type { AccessLog } from "../core/ir/index.ts";
+import { compareText } from "../core/lib/index.ts";
 import { packAny } from "./proto/index.ts";
 import type { Init } from "./init.ts";
 

@@ -5,7 +5,7 @@ import { type Bootstrap, BootstrapSchema } from "@gatewright/crd-types/proto/env
 import { Cluster_DiscoveryType } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import { ApiConfigSource_ApiType } from "@gatewright/crd-types/proto/envoy/config/core/v3/config_source_pb";
 import { FixedHeapConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/resource_monitors/fixed_heap/v3/fixed_heap_pb";
-import { maxRegexProgramSize } from "../ir/index.ts";
+import { maxRegexProgramSize } from "../core/ir/index.ts";
 import { type BootstrapOptions, buildBootstrap } from "./bootstrap.ts";
 import { protoRegistry } from "./proto/index.ts";
 import { violationsOf } from "./resource.ts";

@@ -12,7 +12,7 @@ import type { OverloadManagerSchema } from "@gatewright/crd-types/proto/envoy/co
 import { DownstreamConnectionsConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/resource_monitors/downstream_connections/v3/downstream_connections_pb";
 import { FixedHeapConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/resource_monitors/fixed_heap/v3/fixed_heap_pb";
 import { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
-import { defaultHeapBytes, maxModuleBytes, maxRegexProgramSize } from "../ir/index.ts";
+import { defaultHeapBytes, maxModuleBytes, maxRegexProgramSize } from "../core/ir/index.ts";
 import { type AdsIdentity, adsTransportSocket } from "./ads-identity.ts";
 import {
   type CapturePoint,

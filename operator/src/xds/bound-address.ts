@@ -1,5 +1,5 @@
 import type { SocketAddress_Protocol } from "@gatewright/crd-types/proto/envoy/config/core/v3/address_pb";
-import type { Binding } from "../ir/index.ts";
+import type { Binding } from "../core/ir/index.ts";
 
 /** Where a listener binds. */
 export const boundAddress = ({ address, port, ipv4Compat }: Binding, protocol?: SocketAddress_Protocol) =>

@@ -8,7 +8,7 @@ import type { BindConfigSchema } from "@gatewright/crd-types/proto/envoy/config/
 import type { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import { OriginalSrcSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/listener/original_src/v3/original_src_pb";
 import { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
-import { originalDestination, passedOnChain } from "../ir/index.ts";
+import { originalDestination, passedOnChain } from "../core/ir/index.ts";
 import { boundAddress } from "./bound-address.ts";
 import type { Init } from "./init.ts";
 import { packAny } from "./proto/index.ts";

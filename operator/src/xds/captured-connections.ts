@@ -11,8 +11,8 @@ import {
   type Listener,
   passedOnChain,
   type PodAddress,
-} from "../ir/index.ts";
-import type { Resource } from "../lib/index.ts";
+} from "../core/ir/index.ts";
+import type { Resource } from "../core/lib/index.ts";
 import { boundAddress } from "./bound-address.ts";
 import type { Init } from "./init.ts";
 import { encode, packAny } from "./proto/index.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { fromBinary } from "@bufbuild/protobuf";
 import { Cluster_DiscoveryType, ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
-import type { Cluster } from "../ir/index.ts";
+import type { Cluster } from "../core/ir/index.ts";
 import { buildCluster, withIdleTimeout } from "./cluster.ts";
 import { violationsOf } from "./resource.ts";
 

@@ -3,7 +3,7 @@ import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { Cluster_DiscoveryType, ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import { HealthStatus } from "@gatewright/crd-types/proto/envoy/config/core/v3/health_check_pb";
 import { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
-import { type Cluster, maxHeaders } from "../ir/index.ts";
+import { type Cluster, maxHeaders } from "../core/ir/index.ts";
 import { adsConfigSource } from "./config-source.ts";
 import { dnsDiscovery } from "./dns-discovery.ts";
 import { loadAssignment } from "./endpoints.ts";

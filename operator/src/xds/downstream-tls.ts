@@ -3,7 +3,7 @@ import {
   TlsParameters_TlsProtocol as TlsProtocol,
 } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
 import { DownstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
-import type { ClientValidation, DownstreamTls, TlsParameters } from "../ir/index.ts";
+import type { ClientValidation, DownstreamTls, TlsParameters } from "../core/ir/index.ts";
 import { adsConfigSource } from "./config-source.ts";
 import type { Init } from "./init.ts";
 import { packAny } from "./proto/index.ts";

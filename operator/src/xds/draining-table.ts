@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { RouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_pb";
-import { originalDestination } from "../ir/index.ts";
+import { originalDestination } from "../core/ir/index.ts";
 import type { Init } from "./init.ts";
 import { encode, typeUrl } from "./proto/index.ts";
 import { type Encoded, encodedBody } from "./resource.ts";

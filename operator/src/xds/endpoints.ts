@@ -6,7 +6,7 @@ import {
   ClusterLoadAssignmentSchema,
 } from "@gatewright/crd-types/proto/envoy/config/endpoint/v3/endpoint_pb";
 import type { LbEndpointSchema } from "@gatewright/crd-types/proto/envoy/config/endpoint/v3/endpoint_components_pb";
-import type { EndpointAddress, Endpoints } from "../ir/index.ts";
+import type { EndpointAddress, Endpoints } from "../core/ir/index.ts";
 import { type Build, encodeChecked } from "./resource.ts";
 import type { Init } from "./init.ts";
 

@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { FilterChainSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_components_pb";
 import { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
-import type { AddressRange, FilterChain, Listener } from "../ir/index.ts";
+import type { AddressRange, FilterChain, Listener } from "../core/ir/index.ts";
 import { downstreamTlsSocket } from "./downstream-tls.ts";
 import { buildHttpConnectionManager } from "./http-connection-manager.ts";
 import { cidrOf } from "./forwarding.ts";

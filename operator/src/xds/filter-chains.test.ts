@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { fromBinary } from "@bufbuild/protobuf";
 import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import { createIrSources } from "../../../test/support/ir-fragment.ts";
-import { type FilterChain, type Listener, routeTableName, useKey } from "../ir/index.ts";
-import { createGraph } from "../lib/index.ts";
+import { type FilterChain, type Listener, routeTableName, useKey } from "../core/ir/index.ts";
+import { createGraph } from "../core/lib/index.ts";
 import { createFilterChains } from "./filter-chains.ts";
 import { createXdsTables } from "./tables.ts";
 

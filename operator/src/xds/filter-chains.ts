@@ -1,5 +1,5 @@
-import type { Listener } from "../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../lib/index.ts";
+import type { Listener } from "../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../core/lib/index.ts";
 import { chainsOf, type ListenerChain } from "./listener-chains.ts";
 import { buildFilterChain, type ChainBuild, type ChainContext, type PlacedChain } from "./filter-chain.ts";
 import { networkUsesOf } from "./traffic-extension/index.ts";

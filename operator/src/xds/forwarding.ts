@@ -2,7 +2,7 @@ import type { HeaderMutationSchema as MutationSchema } from "@gatewright/crd-typ
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/early_header_mutation/header_mutation/v3/header_mutation_pb";
 import { XffConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/original_ip_detection/xff/v3/xff_pb";
 import type { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
-import type { AddressRange, ClientSettings } from "../ir/index.ts";
+import type { AddressRange, ClientSettings } from "../core/ir/index.ts";
 import type { Init } from "./init.ts";
 import { packAny } from "./proto/index.ts";
 

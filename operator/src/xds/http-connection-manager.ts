@@ -13,7 +13,7 @@ import {
   defaultIdleMs,
   type HttpConnectionManager,
   maxHeaders,
-} from "../ir/index.ts";
+} from "../core/ir/index.ts";
 import { buildAccessLog } from "./access-log.ts";
 import { adsConfigSource } from "./config-source.ts";
 import { forwarding } from "./forwarding.ts";

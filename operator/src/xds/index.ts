@@ -17,7 +17,7 @@ export {
   resourceTypes,
   type XdsProblem,
 } from "./resource.ts";
-export type { ExtensionProblem, ExtensionSpec, ExtensionVerdict as ExtensionCheck } from "../ir/index.ts";
+export type { ExtensionProblem, ExtensionSpec, ExtensionVerdict as ExtensionCheck } from "../core/ir/index.ts";
 export { buildRequestFilter, dotSegmentsFilter, filtersOfRoute } from "./filters/index.ts";
 export { ambiguousPathRoute, buildMatch, buildRouteTable, buildVirtualHost } from "./route/index.ts";
 export { dumpByType, staticConfig } from "./static-config.ts";

@@ -1,4 +1,4 @@
-import type { AddressRange, ClientSettings, FilterChain, Listener } from "../ir/index.ts";
+import type { AddressRange, ClientSettings, FilterChain, Listener } from "../core/ir/index.ts";
 
 /** One of Envoy's filter chains. */
 export type ListenerChain = FilterChain & {

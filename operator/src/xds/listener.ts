@@ -4,7 +4,7 @@ import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listene
 import type { ListenerFilterSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_components_pb";
 import { ProxyProtocolSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/listener/proxy_protocol/v3/proxy_protocol_pb";
 import { TlsInspectorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/listener/tls_inspector/v3/tls_inspector_pb";
-import { type ClientSettings, type FilterChain, type Listener, parseConfigurationKey } from "../ir/index.ts";
+import { type ClientSettings, type FilterChain, type Listener, parseConfigurationKey } from "../core/ir/index.ts";
 import { boundAddress } from "./bound-address.ts";
 import { type ChainBuild, isEncrypted, matchesOf } from "./filter-chain.ts";
 import type { Init } from "./init.ts";

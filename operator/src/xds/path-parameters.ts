@@ -1,6 +1,6 @@
 // Servlet containers remove `;…` from each segment of a path, and then merge slashes: they serve `/;a/admin;b/users` as `/admin/users`.
-import { maxRegexProgramSize } from "../ir/index.ts";
-import { parseRegex, regexProblem, regexTokens } from "../lib/index.ts";
+import { maxRegexProgramSize } from "../core/ir/index.ts";
+import { parseRegex, regexProblem, regexTokens } from "../core/lib/index.ts";
 import { escapeRegex } from "./route/regex.ts";
 
 const parameters = "(?:;[^/?]*)?";

@@ -1,4 +1,4 @@
-import type { Graph, Table } from "../lib/index.ts";
+import type { Graph, Table } from "../core/lib/index.ts";
 import type { Build, ResourceType, XdsProblem } from "./resource.ts";
 
 /** The problems of all builds, each by a key of its own: `<type> <number> <key of the build>`. */

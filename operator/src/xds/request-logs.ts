@@ -1,6 +1,6 @@
 import type { AccessLogSchema } from "@gatewright/crd-types/proto/envoy/config/accesslog/v3/accesslog_pb";
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/access_loggers/stats/v3/stats_pb";
-import type { HttpConnectionManager } from "../ir/index.ts";
+import type { HttpConnectionManager } from "../core/ir/index.ts";
 import { buildAccessLog } from "./access-log.ts";
 import type { Init } from "./init.ts";
 import { packAny } from "./proto/index.ts";

@@ -1,6 +1,6 @@
 import type { DescMessage, MessageShape } from "@bufbuild/protobuf";
-import type { ConfigurationKey, Origin } from "../ir/index.ts";
-import { deepEqual, type ResourceType } from "../lib/index.ts";
+import type { ConfigurationKey, Origin } from "../core/ir/index.ts";
+import { deepEqual, type ResourceType } from "../core/lib/index.ts";
 import { encode, typeUrl } from "./proto/index.ts";
 import { validateMessage } from "./validate/index.ts";
 import { contentVersion } from "./version.ts";

@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { SecretSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/secret_pb";
-import type { TlsCertificate } from "../ir/index.ts";
+import type { TlsCertificate } from "../core/ir/index.ts";
 import { type Build, encodeChecked } from "./resource.ts";
 
 /** One resource per Secret, so that an invalid one does not affect others. */

@@ -27,7 +27,7 @@ import {
   DownstreamTlsContextSchema,
   UpstreamTlsContextSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
-import { parseUseKey, type ConfigurationKey } from "../ir/index.ts";
+import { parseUseKey, type ConfigurationKey } from "../core/ir/index.ts";
 import { processSettings } from "./bootstrap.ts";
 import { withoutCredentials } from "./extension/index.ts";
 import { encode, messageToJson, packAny } from "./proto/index.ts";

@@ -1,5 +1,5 @@
-import { type Ir, parseVirtualHostKey } from "../ir/index.ts";
-import { deepEqual, type Graph } from "../lib/index.ts";
+import { type Ir, parseVirtualHostKey } from "../core/ir/index.ts";
+import { deepEqual, type Graph } from "../core/lib/index.ts";
 import { hasLimits, type Limit, limitsOf } from "./filters/index.ts";
 
 /** The limits of all hosts of a route table, by its key. */

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { arbitraryIr } from "../../../test/support/arbitrary-ir.ts";
 import { createIrSources, type IrFragment } from "../../../test/support/ir-fragment.ts";
-import { type Cluster, type Route, routeTableName, useKey, type VirtualHost } from "../ir/index.ts";
-import { createGraph, Sensitive } from "../lib/index.ts";
+import { type Cluster, type Route, routeTableName, useKey, type VirtualHost } from "../core/ir/index.ts";
+import { createGraph, Sensitive } from "../core/lib/index.ts";
 import { resourceTypes } from "./resource.ts";
 import { createXdsTables, type XdsTables } from "./tables.ts";
 

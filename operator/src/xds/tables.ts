@@ -9,8 +9,8 @@ import {
   useKey,
   virtualHostKeyOf,
   virtualHostName,
-} from "../ir/index.ts";
-import type { Graph, Table } from "../lib/index.ts";
+} from "../core/ir/index.ts";
+import type { Graph, Table } from "../core/lib/index.ts";
 import { buildCluster, withIdleTimeout } from "./cluster.ts";
 import { buildEndpoints } from "./endpoints.ts";
 import { chainKey, createFilterChains } from "./filter-chains.ts";

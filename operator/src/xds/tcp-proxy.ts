@@ -7,7 +7,7 @@ import {
   defaultIdleMs,
   originalDestination,
   type TcpProxy,
-} from "../ir/index.ts";
+} from "../core/ir/index.ts";
 import { buildAccessLog } from "./access-log.ts";
 import type { Init } from "./init.ts";
 import { packAny } from "./proto/index.ts";

@@ -4,7 +4,7 @@ import { Cluster_LbPolicy, type ClusterSchema } from "@gatewright/crd-types/prot
 import type { HealthCheckSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/health_check_pb";
 import type { RouteAction_HashPolicySchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { CodecClientType } from "@gatewright/crd-types/proto/envoy/type/v3/http_pb";
-import type { Cluster, HashSource, HealthCheck, TrafficPolicy } from "../ir/index.ts";
+import type { Cluster, HashSource, HealthCheck, TrafficPolicy } from "../core/ir/index.ts";
 import type { Init } from "./init.ts";
 
 type ClusterInit = Init<typeof ClusterSchema>;

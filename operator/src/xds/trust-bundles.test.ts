@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { createIrSources } from "../../../test/support/ir-fragment.ts";
-import type { Cluster, Listener } from "../ir/index.ts";
-import { createGraph } from "../lib/index.ts";
+import type { Cluster, Listener } from "../core/ir/index.ts";
+import { createGraph } from "../core/lib/index.ts";
 import { createXdsTables } from "./tables.ts";
 import { trustBundleName } from "./trust-bundle.ts";
 

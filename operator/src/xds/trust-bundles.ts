@@ -1,5 +1,5 @@
-import { type Cluster, type Ir, type Listener, parseUseKey, useKey } from "../ir/index.ts";
-import type { Graph, Table } from "../lib/index.ts";
+import { type Cluster, type Ir, type Listener, parseUseKey, useKey } from "../core/ir/index.ts";
+import type { Graph, Table } from "../core/lib/index.ts";
 import { trustBundleName } from "./trust-bundle.ts";
 
 export type TrustBundles = {

@@ -6,7 +6,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import { RouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/udp/udp_proxy/v3/route_pb";
 import { UdpProxyConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/udp/udp_proxy/v3/udp_proxy_pb";
-import type { Listener, UdpProxy } from "../ir/index.ts";
+import type { Listener, UdpProxy } from "../core/ir/index.ts";
 import { boundAddress } from "./bound-address.ts";
 import { buildAccessLog } from "./access-log.ts";
 import { packAny } from "./proto/index.ts";

@@ -2,7 +2,7 @@ import type { TransportSocketSchema } from "@gatewright/crd-types/proto/envoy/co
 import { ProxyProtocolConfig_Version } from "@gatewright/crd-types/proto/envoy/config/core/v3/proxy_protocol_pb";
 import { ProxyProtocolUpstreamTransportSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/proxy_protocol/v3/upstream_proxy_protocol_pb";
 import { RawBufferSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/raw_buffer/v3/raw_buffer_pb";
-import type { Cluster } from "../ir/index.ts";
+import type { Cluster } from "../core/ir/index.ts";
 import type { Init } from "./init.ts";
 import { packAny } from "./proto/index.ts";
 import { upstreamTlsSocket } from "./upstream-tls.ts";

@@ -4,7 +4,7 @@ import {
   TlsParameters_TlsProtocol as TlsProtocol,
 } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
 import { UpstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
-import type { Cluster, UpstreamTls } from "../ir/index.ts";
+import type { Cluster, UpstreamTls } from "../core/ir/index.ts";
 import { adsConfigSource } from "./config-source.ts";
 import type { Init } from "./init.ts";
 import { packAny } from "./proto/index.ts";

@@ -1,8 +1,8 @@
 // Only etcd and an API server. Without controllers, every write comes from the benchmark or the measured implementation.
 import { cp, mkdir, rename, rm } from "node:fs/promises";
 import path from "node:path";
-import { silentLogger } from "../../../operator/src/lib/index.ts";
-import { type ApiServer, connectToCluster } from "../../../operator/src/kubernetes/index.ts";
+import { silentLogger } from "../../../operator/src/core/lib/index.ts";
+import { type ApiServer, connectToCluster } from "../../../operator/src/cluster/kubernetes/index.ts";
 import { buildPrograms } from "../../lab/build.ts";
 import { makePki, pkiFiles } from "../../lab/pki.ts";
 import { labPrograms } from "../../lab/programs.ts";

@@ -1,4 +1,4 @@
-import type { ApiResponse, ApiServer } from "../../../operator/src/kubernetes/index.ts";
+import type { ApiResponse, ApiServer } from "../../../operator/src/cluster/kubernetes/index.ts";
 import type { KubernetesObject } from "./objects.ts";
 
 export const pluralOf = (kind: string): string =>

@@ -1,5 +1,5 @@
 // The proxies of a fleet, in a process of their own: its CPU and memory are not the control plane's.
-import { type ResourceType, resourceTypes } from "../../../operator/src/ads/index.ts";
+import { type ResourceType, resourceTypes } from "../../../operator/src/serve/ads/index.ts";
 import { serveParent } from "./fleet-child.ts";
 import { type Counts, FleetProxy, type FleetTarget, type Manner } from "./fleet-proxy.ts";
 

@@ -1,11 +1,11 @@
 // Translation and ADS over mTLS without a cluster, with reports of their resource usage.
 import { monitorEventLoopDelay } from "node:perf_hooks";
-import { createAdsServer } from "../../../operator/src/ads/index.ts";
-import { authorizeProxy, createIdentity } from "../../../operator/src/identity/index.ts";
-import { createFakeApiServer } from "../../../operator/src/kubernetes/testing/index.ts";
-import { silentLogger } from "../../../operator/src/lib/index.ts";
-import { createReconciler } from "../../../operator/src/reconcile/index.ts";
-import type { Change } from "../../../operator/src/store/index.ts";
+import { createAdsServer } from "../../../operator/src/serve/ads/index.ts";
+import { authorizeProxy, createIdentity } from "../../../operator/src/cluster/identity/index.ts";
+import { createFakeApiServer } from "../../../operator/src/cluster/kubernetes/testing/index.ts";
+import { silentLogger } from "../../../operator/src/core/lib/index.ts";
+import { createReconciler } from "../../../operator/src/serve/reconcile/index.ts";
+import type { Change } from "../../../operator/src/core/store/index.ts";
 import { makeCertificate } from "../../support/certificates.ts";
 import { admit, checkExtension, controllerName, placed, rootNamespace, toChange } from "../../support/translation.ts";
 import { serveParent } from "./fleet-child.ts";

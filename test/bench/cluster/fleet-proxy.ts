@@ -1,6 +1,6 @@
 // A simulated Envoy: it subscribes to the resources that its configuration refers to, and answers every response.
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, type IncomingHttpHeaders } from "node:http2";
-import { type ResourceType, resourceTypes } from "../../../operator/src/ads/index.ts";
+import { type ResourceType, resourceTypes } from "../../../operator/src/serve/ads/index.ts";
 import { readReferences, referencesOf } from "./fleet-references.ts";
 import { decodeResponse, Deframer, encodeRequest, type WireResponse } from "./fleet-wire.ts";
 

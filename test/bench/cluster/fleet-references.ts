@@ -9,7 +9,7 @@ import {
   DownstreamTlsContextSchema,
   UpstreamTlsContextSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
-import type { ResourceType } from "../../../operator/src/ads/index.ts";
+import type { ResourceType } from "../../../operator/src/serve/ads/index.ts";
 
 export type References = {
   /** Names of resources by type. */

@@ -1,5 +1,5 @@
-import { type ApiServer, createListWatch } from "../../../operator/src/kubernetes/index.ts";
-import { silentLogger } from "../../../operator/src/lib/index.ts";
+import { type ApiServer, createListWatch } from "../../../operator/src/cluster/kubernetes/index.ts";
+import { silentLogger } from "../../../operator/src/core/lib/index.ts";
 import { namespace } from "./objects.ts";
 
 /** Observes statuses through a watch. */

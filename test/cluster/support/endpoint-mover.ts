@@ -2,8 +2,8 @@
 import { Agent, get } from "node:http";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { connectToCluster } from "../../../operator/src/kubernetes/index.ts";
-import { silentLogger } from "../../../operator/src/lib/index.ts";
+import { connectToCluster } from "../../../operator/src/cluster/kubernetes/index.ts";
+import { silentLogger } from "../../../operator/src/core/lib/index.ts";
 
 export type MoverOptions = {
   readonly kubeconfig: string;

@@ -2,9 +2,9 @@
 // results since the last one.
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { connectToCluster } from "../../../operator/src/kubernetes/index.ts";
-import { messageOf, silentLogger } from "../../../operator/src/lib/index.ts";
-import { filterWith, mutation } from "../../../operator/src/admission/testing/reviews.ts";
+import { connectToCluster } from "../../../operator/src/cluster/kubernetes/index.ts";
+import { messageOf, silentLogger } from "../../../operator/src/core/lib/index.ts";
+import { filterWith, mutation } from "../../../operator/src/serve/admission/testing/reviews.ts";
 
 export type WriterOptions = { readonly kubeconfig: string; readonly namespace: string };
 

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { mkdir, rename, rm } from "node:fs/promises";
 import path from "node:path";
 import { withLock } from "../../../codegen/src/run/lock.ts";
-import { userCacheFolder } from "../../../operator/src/lib/index.ts";
+import { userCacheFolder } from "../../../operator/src/core/lib/index.ts";
 import { mustRun } from "../../lab/index.ts";
 
 const commit = "e5c5bc8004f117a72d34093ebd75a67e127b1a16";

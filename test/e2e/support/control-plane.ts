@@ -4,10 +4,14 @@ import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { JsonObject } from "@bufbuild/protobuf";
-import { type AdsServer, type AdsServerOptions, createAdsServer } from "../../../operator/src/ads/index.ts";
-import { silentLogger } from "../../../operator/src/lib/index.ts";
-import { createReconciler, type Reconciler, type ReconcilerOptions } from "../../../operator/src/reconcile/index.ts";
-import { type Change, keyOf, storedKindOf } from "../../../operator/src/store/index.ts";
+import { type AdsServer, type AdsServerOptions, createAdsServer } from "../../../operator/src/serve/ads/index.ts";
+import { silentLogger } from "../../../operator/src/core/lib/index.ts";
+import {
+  createReconciler,
+  type Reconciler,
+  type ReconcilerOptions,
+} from "../../../operator/src/serve/reconcile/index.ts";
+import { type Change, keyOf, storedKindOf } from "../../../operator/src/core/store/index.ts";
 import { buildBootstrap, checkExtension } from "../../../operator/src/xds/index.ts";
 import { envoyBinary } from "../../support/envoy.ts";
 import { parseDocuments } from "../../support/golden.ts";

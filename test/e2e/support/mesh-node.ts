@@ -4,12 +4,16 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type AdsServer, createAdsServer } from "../../../operator/src/ads/index.ts";
-import { createDelivery } from "../../../operator/src/delivery/index.ts";
-import { nodesConfiguration } from "../../../operator/src/ir/index.ts";
-import { silentLogger } from "../../../operator/src/lib/index.ts";
-import { createNodeNetwork, type NodeNetwork, type PodAnswer } from "../../../operator/src/node/testing/index.ts";
-import { createReconciler, type Reconciler } from "../../../operator/src/reconcile/index.ts";
+import { type AdsServer, createAdsServer } from "../../../operator/src/serve/ads/index.ts";
+import { createDelivery } from "../../../operator/src/serve/delivery/index.ts";
+import { nodesConfiguration } from "../../../operator/src/core/ir/index.ts";
+import { silentLogger } from "../../../operator/src/core/lib/index.ts";
+import {
+  createNodeNetwork,
+  type NodeNetwork,
+  type PodAnswer,
+} from "../../../operator/src/commands/node/testing/index.ts";
+import { createReconciler, type Reconciler } from "../../../operator/src/serve/reconcile/index.ts";
 import { checkExtension, withPods } from "../../../operator/src/xds/index.ts";
 import { until } from "../../lab/testing/until.ts";
 import { envoyBinary } from "../../support/envoy.ts";

@@ -1,6 +1,6 @@
 // The Services `cart` and `tax` of the namespace `shop`, and requests to them.
 import assert from "node:assert/strict";
-import type { PodAnswer } from "../../../operator/src/node/testing/index.ts";
+import type { PodAnswer } from "../../../operator/src/commands/node/testing/index.ts";
 import { type MeshNode, openMeshNode } from "./mesh-node.ts";
 
 export const settings = (mesh = "{ enabled: true, consumerRoutes: Allow }") => `

@@ -1,11 +1,16 @@
 // The operator without a cluster: translation, modules, and xDS with mTLS.
 import { EventEmitter, once } from "node:events";
 import { basename, join } from "node:path";
-import { createDelivery, type Delivery, type DeliveryOptions } from "../../../operator/src/delivery/index.ts";
-import { authorizeProxy, createIdentity, type Identity, isReplica } from "../../../operator/src/identity/index.ts";
-import { createFakeApiServer } from "../../../operator/src/kubernetes/testing/index.ts";
-import { createLogger, systemClock } from "../../../operator/src/lib/index.ts";
-import { createMetrics, serveMetrics } from "../../../operator/src/telemetry/index.ts";
+import { createDelivery, type Delivery, type DeliveryOptions } from "../../../operator/src/serve/delivery/index.ts";
+import {
+  authorizeProxy,
+  createIdentity,
+  type Identity,
+  isReplica,
+} from "../../../operator/src/cluster/identity/index.ts";
+import { createFakeApiServer } from "../../../operator/src/cluster/kubernetes/testing/index.ts";
+import { createLogger, systemClock } from "../../../operator/src/core/lib/index.ts";
+import { createMetrics, serveMetrics } from "../../../operator/src/core/telemetry/index.ts";
 import { freePort } from "../../support/free-port.ts";
 import { serverName } from "../../support/module-proxy.ts";
 import { startControlPlane } from "./control-plane.ts";

@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Ajv } from "ajv";
-import { runCli } from "../../../operator/src/cli/index.ts";
-import type { RequestExplanation } from "../../../operator/src/explain/index.ts";
+import { runCli } from "../../../operator/src/commands/cli/index.ts";
+import type { RequestExplanation } from "../../../operator/src/inspect/explain/index.ts";
 import { captureIo } from "../../support/capture-io.ts";
 
 export const shopFile = relative(".", fileURLToPath(new URL("../shop.yaml", import.meta.url)));

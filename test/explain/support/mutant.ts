@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { registerHooks } from "node:module";
-import type { explain } from "../../../operator/src/explain/index.ts";
+import type { explain } from "../../../operator/src/inspect/explain/index.ts";
 
-const folder = new URL("../../../operator/src/explain/", import.meta.url).href;
+const folder = new URL("../../../operator/src/inspect/explain/", import.meta.url).href;
 
 /** Loads a copy of `explain` in which one piece of source is replaced. */
 export async function loadMutant(file: string, original: string, replacement: string): Promise<typeof explain> {

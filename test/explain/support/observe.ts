@@ -5,7 +5,7 @@ import { Agent as TlsAgent, request as httpsRequest } from "node:https";
 import { text } from "node:stream/consumers";
 import { setTimeout } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import type { Backend, RequestExplanation, RequestQuestion } from "../../../operator/src/explain/index.ts";
+import type { Backend, RequestExplanation, RequestQuestion } from "../../../operator/src/inspect/explain/index.ts";
 import type { Echo } from "../../support/echo-backend.ts";
 
 /** The JSON format of the access log. */

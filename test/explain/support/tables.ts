@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { translateObjects } from "../../../operator/src/cli/translation.ts";
+import { translateObjects } from "../../../operator/src/commands/cli/translation.ts";
 import {
   explain,
   type ExplainOptions,
@@ -8,10 +8,10 @@ import {
   type QuestionOptions,
   type RequestExplanation,
   type Tables,
-} from "../../../operator/src/explain/index.ts";
-import { silentLogger } from "../../../operator/src/lib/index.ts";
-import { withDefaultClass } from "../../../operator/src/overview/index.ts";
-import { loadText } from "../../../operator/src/source/index.ts";
+} from "../../../operator/src/inspect/explain/index.ts";
+import { silentLogger } from "../../../operator/src/core/lib/index.ts";
+import { withDefaultClass } from "../../../operator/src/inspect/overview/index.ts";
+import { loadText } from "../../../operator/src/cluster/source/index.ts";
 
 const settings = { controllerName: "gatewright.dev/gateway-controller", rootNamespace: "gatewright-system" };
 

@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { type Expectation, login, type Probe } from "../../../operator/src/import/prove/proof.ts";
+import { type Expectation, login, type Probe } from "../../../operator/src/commands/import/prove/proof.ts";
 import type { TestIngress } from "./ingresses.ts";
 
 /** A path on the example's first host, or a URL. */

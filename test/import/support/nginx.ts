@@ -6,10 +6,10 @@ import { rmSync } from "node:fs";
 import { chmod, mkdtemp, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { sendAll } from "../../../operator/src/import/prove/client.ts";
-import { createEchoes, loopback } from "../../../operator/src/import/prove/echo.ts";
-import type { Probe } from "../../../operator/src/import/prove/proof.ts";
-import { createCertificates, freePorts } from "../../../operator/src/import/prove/stand-ins.ts";
+import { sendAll } from "../../../operator/src/commands/import/prove/client.ts";
+import { createEchoes, loopback } from "../../../operator/src/commands/import/prove/echo.ts";
+import type { Probe } from "../../../operator/src/commands/import/prove/proof.ts";
+import { createCertificates, freePorts } from "../../../operator/src/commands/import/prove/stand-ins.ts";
 import { type Installation, namespace, pathsOf, type TestIngress } from "./ingresses.ts";
 
 type Annotations = NonNullable<TestIngress["annotations"]>;

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { schemas } from "@gatewright/crd-types/schemas";
 import type { Schema } from "@gatewright/crd-types/schema";
-import { isStoredKind } from "../../../operator/src/store/index.ts";
+import { isStoredKind } from "../../../operator/src/core/store/index.ts";
 import type { Case } from "./corpus.ts";
 import { essence, isMeantToDiffer, ourVerdict, type Verdict } from "./verdict.ts";
 

@@ -1,7 +1,7 @@
 import { schemas } from "@gatewright/crd-types/schemas";
 import type { Schema } from "@gatewright/crd-types/schema";
 import fc from "fast-check";
-import { storedKinds } from "../../../operator/src/store/index.ts";
+import { storedKinds } from "../../../operator/src/core/store/index.ts";
 import { validValues } from "../structural-schema/values.ts";
 import type { Case } from "./corpus.ts";
 import { edgeCases } from "./edge-cases.ts";

@@ -1,5 +1,5 @@
-import { readContent } from "../../../operator/src/source/files/file-content.ts";
-import { parseText } from "../../../operator/src/source/files/parse.ts";
+import { readContent } from "../../../operator/src/cluster/source/files/file-content.ts";
+import { parseText } from "../../../operator/src/cluster/source/files/parse.ts";
 import type { Case } from "./corpus.ts";
 
 /** The result for a text: its JSON, the stored bytes, and any errors. */

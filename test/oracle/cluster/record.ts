@@ -8,7 +8,7 @@ import { setTimeout } from "node:timers/promises";
 import { findKind, kinds, versionOf } from "@gatewright/crd-types";
 import { schemas } from "@gatewright/crd-types/schemas";
 import { parse } from "yaml";
-import { type ApiResponse, type ApiServer, resourcePath } from "../../../operator/src/kubernetes/index.ts";
+import { type ApiResponse, type ApiServer, resourcePath } from "../../../operator/src/cluster/kubernetes/index.ts";
 import { gatewayApiFolder } from "../../lab/index.ts";
 import { type Case, cases, examples } from "./corpus.ts";
 import { startServer } from "./server.ts";

@@ -6,8 +6,8 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { type ApiServer, checkApiServer, connectToCluster } from "../../../operator/src/kubernetes/index.ts";
-import { silentLogger } from "../../../operator/src/lib/index.ts";
+import { type ApiServer, checkApiServer, connectToCluster } from "../../../operator/src/cluster/kubernetes/index.ts";
+import { silentLogger } from "../../../operator/src/core/lib/index.ts";
 import { buildPrograms, labPrograms } from "../../lab/index.ts";
 import { makeCertificate } from "../../support/certificates.ts";
 

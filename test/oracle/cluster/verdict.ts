@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
-import { check } from "../../../operator/src/check/index.ts";
-import type { ApiResponse } from "../../../operator/src/kubernetes/index.ts";
+import { check } from "../../../operator/src/inspect/check/index.ts";
+import type { ApiResponse } from "../../../operator/src/cluster/kubernetes/index.ts";
 import type { Case } from "./corpus.ts";
 
 /** `ok`, or which fields an object is refused for: sorted, each once. */

@@ -5,8 +5,8 @@ import fc from "fast-check";
 import { stringify, type ToStringOptions } from "yaml";
 import { goBuildFlags, goEnvironment } from "../../../codegen/src/go/go.ts";
 import { decode } from "@gatewright/crd-types/text";
-import { parseDocument } from "../../../operator/src/source/files/parse.ts";
-import { splitDocuments } from "../../../operator/src/source/files/split.ts";
+import { parseDocument } from "../../../operator/src/cluster/source/files/parse.ts";
+import { splitDocuments } from "../../../operator/src/cluster/source/files/split.ts";
 
 const binary = join(import.meta.dirname, "../../../.cache/manifest-files");
 

@@ -1,5 +1,5 @@
-import type { ConfigurationKey } from "../../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import type { ConfigurationKey } from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { parseParentKey } from "../listener-parents.ts";
 import type { ListenerGroup, ListenerView } from "../views.ts";
 import { anyHost } from "./hostnames.ts";

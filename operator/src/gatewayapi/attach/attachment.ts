@@ -7,9 +7,9 @@ import {
   RouteReasonNoMatchingParent,
   RouteReasonNotAllowedByListeners,
 } from "@gatewright/crd-types/gateway/v1";
-import type { ConfigurationKey } from "../../ir/index.ts";
-import { objectKey } from "../../store/index.ts";
-import { trimmed } from "../../lib/index.ts";
+import type { ConfigurationKey } from "../../core/ir/index.ts";
+import { objectKey } from "../../core/store/index.ts";
+import { trimmed } from "../../core/lib/index.ts";
 import { isFalse, isTrue } from "../conditions.ts";
 import { parentKey } from "../listener-parents.ts";
 import { listed } from "../messages.ts";

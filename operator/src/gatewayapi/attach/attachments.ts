@@ -1,4 +1,4 @@
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { ServiceParents } from "../mesh/service-parents.ts";
 import type { AttachmentView } from "../views.ts";
 import { attachRoute } from "./attachment.ts";

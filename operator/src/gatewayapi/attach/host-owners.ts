@@ -1,5 +1,5 @@
 // For reports, not for translation: these functions scan all listeners and record no dependencies.
-import type { Table } from "../../lib/index.ts";
+import type { Table } from "../../core/lib/index.ts";
 import type { AttachmentView, ListenerGroup, ListenerView } from "../views.ts";
 import { anyHost, compareSpecificity, covers, intersectHostnames } from "./hostnames.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { createGraph } from "../../lib/index.ts";
+import { createGraph } from "../../core/lib/index.ts";
 import type { ListenerGroup, ListenerView } from "../views.ts";
 import { createListenerHosts } from "./listener-hosts.ts";
 import { createServedHosts } from "./served-hosts.ts";

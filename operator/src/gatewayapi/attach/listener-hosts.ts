@@ -1,6 +1,6 @@
 import { HTTPSProtocolType } from "@gatewright/crd-types/gateway/v1";
-import { virtualHostKey } from "../../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { virtualHostKey } from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { ListenerGroup, ListenerView } from "../views.ts";
 import { isHttp } from "./kinds.ts";
 import { anyHost } from "./hostnames.ts";

@@ -1,6 +1,6 @@
 import type { Namespace } from "@gatewright/crd-types/core/v1";
 import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 
 export type AllowedNamespaces =
   | { readonly kind: "all" }

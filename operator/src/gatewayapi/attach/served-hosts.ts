@@ -1,5 +1,5 @@
 import { UDPProtocolType } from "@gatewright/crd-types/gateway/v1";
-import type { Graph, Table } from "../../lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import type { ListenerGroup } from "../views.ts";
 import { anyHost, widerHostnames } from "./hostnames.ts";
 

@@ -1,4 +1,4 @@
-import type { Cluster } from "../../ir/index.ts";
+import type { Cluster } from "../../core/ir/index.ts";
 
 /** A backend's protocol, and its marker in the cluster name. */
 export type BackendProtocol = { readonly protocol: Cluster["protocol"]; readonly mark?: string };

@@ -1,8 +1,8 @@
 import type { ServicePolicySpec } from "@gatewright/crd-types/config/v1";
 import type { Service, ServicePort } from "@gatewright/crd-types/core/v1";
 import type { EndpointSlice } from "@gatewright/crd-types/discovery/v1";
-import type { Cluster } from "../../ir/index.ts";
-import { compareText } from "../../lib/index.ts";
+import type { Cluster } from "../../core/ir/index.ts";
+import { compareText } from "../../core/lib/index.ts";
 import { type BackendProtocol, h2c, needsTls, parseAppProtocol } from "./app-protocol.ts";
 import { type BackendTransport, clusterName, parseBackendKey, unverified } from "./backend-key.ts";
 import { type BackendTls, type BackendTlsView, clusterSettings, type ServicePolicies } from "../policies/index.ts";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import type { Service, ServiceSpec } from "@gatewright/crd-types/core/v1";
 import type { Endpoint, EndpointPort, EndpointSlice } from "@gatewright/crd-types/discovery/v1";
-import type { Cluster } from "../../ir/index.ts";
-import { createGraph } from "../../lib/index.ts";
-import { createStore, objectKey } from "../../store/index.ts";
+import type { Cluster } from "../../core/ir/index.ts";
+import { createGraph } from "../../core/lib/index.ts";
+import { createStore, objectKey } from "../../core/store/index.ts";
 import { createBackendReader, createBackends, createClusters } from "./index.ts";
 
 const service = (spec: ServiceSpec, name = "app"): Service => ({

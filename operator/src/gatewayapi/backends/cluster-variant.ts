@@ -1,4 +1,4 @@
-import type { Cluster } from "../../ir/index.ts";
+import type { Cluster } from "../../core/ir/index.ts";
 import { parseVariant, presenting } from "./backend-key.ts";
 
 /** Derives the named variant from a backend's cluster. Undefined if the name belongs to another backend. */

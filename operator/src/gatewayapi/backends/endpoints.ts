@@ -1,7 +1,7 @@
 import { isIPv4, isIPv6 } from "node:net";
 import type { Endpoint, EndpointSlice } from "@gatewright/crd-types/discovery/v1";
-import type { EndpointAddress } from "../../ir/index.ts";
-import { compareText } from "../../lib/index.ts";
+import type { EndpointAddress } from "../../core/ir/index.ts";
+import { compareText } from "../../core/lib/index.ts";
 import type { EndpointsSource } from "./backend.ts";
 import { findPort } from "./endpoint-port.ts";
 import { isDraining, isReady } from "./readiness.ts";

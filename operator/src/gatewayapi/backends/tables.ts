@@ -1,7 +1,7 @@
 import { type EndpointSlice, LabelServiceName } from "@gatewright/crd-types/discovery/v1";
-import type { Cluster, Endpoints } from "../../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
-import { objectKey, type Store } from "../../store/index.ts";
+import type { Cluster, Endpoints } from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { objectKey, type Store } from "../../core/store/index.ts";
 import { type BackendSources, type BackendView, translateBackend } from "./backend.ts";
 import { backendsOfCluster, isWeighted, parseBackendKey } from "./backend-key.ts";
 import { backendOfCallout } from "./callout.ts";

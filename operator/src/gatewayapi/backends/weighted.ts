@@ -1,4 +1,4 @@
-import type { EndpointAddress } from "../../ir/index.ts";
+import type { EndpointAddress } from "../../core/ir/index.ts";
 import type { WeightedCluster } from "../views.ts";
 
 /** Limits rounding errors when many endpoints share a backend's weight. 16 maximal weights still fit in 32 bits. */

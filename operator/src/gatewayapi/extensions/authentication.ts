@@ -5,7 +5,7 @@ import {
   reselectingExtensionFilters,
   type Route,
   type RouteExtension,
-} from "../../ir/index.ts";
+} from "../../core/ir/index.ts";
 
 /**
  * Marks the filters that authenticate a route's requests before extensions of phase AUTHZ. A rule's filters never

@@ -1,6 +1,6 @@
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import type { ModuleFailure, ModuleState } from "../../modules/index.ts";
-import { keyOf } from "../../store/index.ts";
+import { keyOf } from "../../core/store/index.ts";
 import { isFalse, isTrue, repeats } from "../conditions.ts";
 import type { Inputs } from "../inputs.ts";
 import { listed } from "../messages.ts";

@@ -1,4 +1,4 @@
-import { compareText, isFields } from "../../lib/index.ts";
+import { compareText, isFields } from "../../core/lib/index.ts";
 import type { Problem } from "../problem.ts";
 
 const maxBytes = 65_536;

@@ -1,6 +1,6 @@
 import type { EnvoyFilter, PatchMatch } from "@gatewright/crd-types/networking/v1alpha3";
-import { type ModuleOverride, parseExtensionName } from "../../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { type ModuleOverride, parseExtensionName } from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { createdAt } from "../created-at.ts";
 import type { Inputs } from "../inputs.ts";
 import { below, type Problem } from "../problem.ts";

@@ -1,6 +1,6 @@
-import { type Listener, nodesConfiguration, type TrafficExtension, type VirtualHost } from "../../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
-import { objectKey } from "../../store/index.ts";
+import { type Listener, nodesConfiguration, type TrafficExtension, type VirtualHost } from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { objectKey } from "../../core/store/index.ts";
 import { backendOfCallout } from "../backends/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { createEnvoyFilters, type EnvoyFilterView } from "./envoy-filters.ts";

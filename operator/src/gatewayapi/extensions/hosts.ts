@@ -1,5 +1,5 @@
-import { extensionName, type HttpStage, type Route, type VirtualHost } from "../../ir/index.ts";
-import { compareText, deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { extensionName, type HttpStage, type Route, type VirtualHost } from "../../core/ir/index.ts";
+import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { withEarlyAuthentication } from "./authentication.ts";
 import type { EnvoyFilterView, RoutePatch } from "./envoy-filters.ts";
 import { matchesContext, matchesHost, matchesRoute } from "./patch.ts";

@@ -1,6 +1,6 @@
 import type { TrafficExtension, TrafficExtensionSpec } from "@gatewright/crd-types/extensions/v1alpha1";
 import luaparse from "luaparse";
-import { messageOf } from "../../lib/index.ts";
+import { messageOf } from "../../core/lib/index.ts";
 import { formatKind } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import { configText, sizeProblem } from "./config-text.ts";

@@ -1,4 +1,4 @@
-import { storedKinds } from "../../store/index.ts";
+import { storedKinds } from "../../core/store/index.ts";
 import type { Inputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import type { Grants } from "../refs/index.ts";

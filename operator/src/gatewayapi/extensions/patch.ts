@@ -1,6 +1,6 @@
 import type { ConfigPatch, PatchMatch } from "@gatewright/crd-types/networking/v1alpha3";
-import { type ModuleOverride, parseExtensionName, type Route } from "../../ir/index.ts";
-import { isFields } from "../../lib/index.ts";
+import { type ModuleOverride, parseExtensionName, type Route } from "../../core/ir/index.ts";
+import { isFields } from "../../core/lib/index.ts";
 import type { Problem } from "../problem.ts";
 import { configText, sizeProblem } from "./config-text.ts";
 

@@ -1,7 +1,7 @@
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { WantedModule } from "../../modules/index.ts";
-import { objectKey, storedKinds } from "../../store/index.ts";
+import { objectKey, storedKinds } from "../../core/store/index.ts";
 import { backendKey, type BackendReader, calloutCluster } from "../backends/index.ts";
 import type { Inputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";

@@ -1,9 +1,9 @@
 import { hash } from "node:crypto";
 import type { TrafficExtension as Stated, TrafficExtensionSpec } from "@gatewright/crd-types/extensions/v1alpha1";
-import type { ExtensionCode, NativeCode, TrafficExtension } from "../../ir/index.ts";
-import { compareText, deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import type { ExtensionCode, NativeCode, TrafficExtension } from "../../core/ir/index.ts";
+import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { ModuleState, ReadyModule } from "../../modules/index.ts";
-import { keyOf } from "../../store/index.ts";
+import { keyOf } from "../../core/store/index.ts";
 import { createdAt } from "../created-at.ts";
 import { contentOf, type Inputs } from "../inputs.ts";
 import type { ExtensionPlan, ExtensionPlans } from "./plans.ts";

@@ -1,6 +1,6 @@
 import type { PolicyTargetReference, TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import type { EnvoyFilter } from "@gatewright/crd-types/networking/v1alpha3";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { Site } from "./sites.ts";
 import { isSupportedTarget } from "./targets.ts";
 

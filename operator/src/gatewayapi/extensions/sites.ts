@@ -5,8 +5,8 @@ import {
   type GatewayKey,
   nodesConfiguration,
   type Proxy,
-} from "../../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+} from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { ModulePolicy } from "../../modules/index.ts";
 import type { Inputs } from "../inputs.ts";
 import type { MeshView } from "../mesh/index.ts";

@@ -1,4 +1,4 @@
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { isFalse, isTrue, observedAt, problemsIn } from "../conditions.ts";
 import type { Inputs } from "../inputs.ts";
 import { joinProblems } from "../problem.ts";

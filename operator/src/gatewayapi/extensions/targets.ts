@@ -1,5 +1,5 @@
 import type { PolicyTargetReference, TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
-import { objectKey, storedKinds } from "../../store/index.ts";
+import { objectKey, storedKinds } from "../../core/store/index.ts";
 
 export const isSupportedTarget = ({ group = "", kind }: PolicyTargetReference): boolean =>
   kind === "Service"

@@ -1,9 +1,9 @@
 import { hash } from "node:crypto";
 import type { DynamicModuleConfig, TrafficExtension, WasmConfig } from "@gatewright/crd-types/extensions/v1alpha1";
-import type { NativeCode, WasmCode } from "../../ir/index.ts";
-import { Sensitive } from "../../lib/index.ts";
+import type { NativeCode, WasmCode } from "../../core/ir/index.ts";
+import { Sensitive } from "../../core/lib/index.ts";
 import type { ModuleRequest, ReadyModule, WantedModule } from "../../modules/index.ts";
-import { keyOf, objectKey } from "../../store/index.ts";
+import { keyOf, objectKey } from "../../core/store/index.ts";
 import type { Inputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import { entryText } from "../entry-text.ts";

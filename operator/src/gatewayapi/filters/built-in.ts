@@ -1,5 +1,5 @@
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
-import type { PathChange } from "../../ir/index.ts";
+import type { PathChange } from "../../core/ir/index.ts";
 import { parseDurationMs } from "../duration.ts";
 import { configText, sizeProblem } from "../extensions/config-text.ts";
 import { translatePathRewrite } from "./forms/path-rewrite.ts";

@@ -1,5 +1,5 @@
 import { type HTTPFilter, HTTPFilterReasonConflicted } from "@gatewright/crd-types/config/v1";
-import { objectKey } from "../../store/index.ts";
+import { objectKey } from "../../core/store/index.ts";
 import type { Problem } from "../problem.ts";
 import { scopeOf } from "./form.ts";
 import { type FilterTarget, targetsOf } from "./targets.ts";

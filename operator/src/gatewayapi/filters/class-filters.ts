@@ -1,7 +1,7 @@
 import type { ClassFilters, FilterNeed } from "./needs.ts";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
-import { defaultExtensionFilters, extensionFilterNames } from "../../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { defaultExtensionFilters, extensionFilterNames } from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { describeClass } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import type { ClassView } from "../views.ts";

@@ -1,5 +1,5 @@
 import type { KeyReference } from "@gatewright/crd-types/config/v1";
-import { type Change, objectKey } from "../../store/index.ts";
+import { type Change, objectKey } from "../../core/store/index.ts";
 import { parseForm } from "./form.ts";
 
 /** The Secrets and ConfigMaps whose entries an HTTPFilter reads. None for other kinds. */

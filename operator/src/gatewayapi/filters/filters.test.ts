@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { HTTPFilter, HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
-import { createGraph } from "../../lib/index.ts";
-import { createStore, objectKey } from "../../store/index.ts";
+import { createGraph } from "../../core/lib/index.ts";
+import { createStore, objectKey } from "../../core/store/index.ts";
 import type { ExtensionCheck, Inputs, Refusal } from "../inputs.ts";
 import { quarantineKey } from "../inputs.ts";
 import { describeProblems } from "../problem.ts";

@@ -1,6 +1,6 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
-import { extensionFilterNames } from "../../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { extensionFilterNames } from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { overrideProblem } from "../extensions/override-target.ts";
 import type { ExtensionCheck, Inputs } from "../inputs.ts";
 import { type Grants, refusalOf } from "../refs/index.ts";

@@ -1,5 +1,5 @@
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
-import type { ExtensionSpec } from "../../ir/index.ts";
+import type { ExtensionSpec } from "../../core/ir/index.ts";
 import { type BuiltIn, builtInFields, builtInFieldsOf, translateBuiltIn } from "./built-in.ts";
 import { typedFormFields, typedForms } from "./forms/index.ts";
 import type { ValueReader } from "./values.ts";

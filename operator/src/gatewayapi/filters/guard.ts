@@ -1,5 +1,5 @@
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
-import { guardFilters } from "../../ir/index.ts";
+import { guardFilters } from "../../core/ir/index.ts";
 import { filterNameOf } from "./form.ts";
 
 const packageOfType = /envoy\.extensions\.filters\.http\.(\w+)\./i;

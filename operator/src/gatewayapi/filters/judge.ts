@@ -1,5 +1,5 @@
 import type { HTTPFilter, ValueFrom } from "@gatewright/crd-types/config/v1";
-import type { ExtensionConfig } from "../../ir/index.ts";
+import type { ExtensionConfig } from "../../core/ir/index.ts";
 import type { ExtensionCheck } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import { chainConflicts } from "./chain-conflicts.ts";

@@ -1,7 +1,7 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
-import { accessGuards } from "../../ir/index.ts";
-import type { Graph, Table } from "../../lib/index.ts";
-import { objectKey, type Store } from "../../store/index.ts";
+import { accessGuards } from "../../core/ir/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { objectKey, type Store } from "../../core/store/index.ts";
 import { backendKey } from "../backends/index.ts";
 import type { Problem, Subject } from "../problem.ts";
 import type { Grants } from "../refs/index.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { maxWaiting } from "../../ir/index.ts";
+import { maxWaiting } from "../../core/ir/index.ts";
 import { createWorld, type Manifest } from "../../../../test/support/translation.ts";
 import { createGrants } from "../refs/index.ts";
 import { createFilters } from "./filters.ts";

@@ -7,9 +7,9 @@ import {
   maxWaiting,
   routeChoosingExtensionFilters,
   type RouteExtension,
-} from "../../ir/index.ts";
-import { compareText, deepEqual, type Graph, type Table } from "../../lib/index.ts";
-import type { Store } from "../../store/index.ts";
+} from "../../core/ir/index.ts";
+import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Store } from "../../core/store/index.ts";
 import { createdAt } from "../created-at.ts";
 import type { FilterView } from "../views.ts";
 import { chainConflict, hasChainScope } from "./chain-conflicts.ts";

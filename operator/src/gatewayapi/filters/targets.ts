@@ -5,8 +5,8 @@ import {
   HTTPFilterReasonTargetNotFound,
 } from "@gatewright/crd-types/config/v1";
 import type { Service } from "@gatewright/crd-types/core/v1";
-import { routeChoosingExtensionFilters } from "../../ir/index.ts";
-import { objectKey } from "../../store/index.ts";
+import { routeChoosingExtensionFilters } from "../../core/ir/index.ts";
+import { objectKey } from "../../core/store/index.ts";
 import type { Problem } from "../problem.ts";
 import { filterNameOf, scopeOf } from "./form.ts";
 

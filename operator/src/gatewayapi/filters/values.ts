@@ -1,5 +1,5 @@
 import type { KeyReference, SecretReference } from "@gatewright/crd-types/config/v1";
-import { objectKey, type Store } from "../../store/index.ts";
+import { objectKey, type Store } from "../../core/store/index.ts";
 import { entryNames, entryText } from "../entry-text.ts";
 import type { Subject } from "../problem.ts";
 import type { Grants } from "../refs/index.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { AccessLog, MeshConfig } from "@gatewright/crd-types/config/v1";
-import { createGraph } from "../../lib/index.ts";
+import { createGraph } from "../../core/lib/index.ts";
 import type { Refusal } from "../inputs.ts";
 import { effectivePart } from "../mesh-config.ts";
 import { accessLogOf } from "./access-log.ts";

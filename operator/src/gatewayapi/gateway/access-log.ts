@@ -1,5 +1,5 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
-import type { AccessLog } from "../../ir/index.ts";
+import type { AccessLog } from "../../core/ir/index.ts";
 import type { Settings } from "../inputs.ts";
 import { accessLogProblem } from "../mesh-config.ts";
 

@@ -7,7 +7,7 @@ import {
   HostnameAddressType,
   IPAddressType,
 } from "@gatewright/crd-types/gateway/v1";
-import type { RequestedAddress } from "../../ir/index.ts";
+import type { RequestedAddress } from "../../core/ir/index.ts";
 import type { Problem } from "../problem.ts";
 import type { PlacedAddress, Placement } from "../inputs.ts";
 import { listed } from "../messages.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Gateway, GatewaySpecAddress } from "@gatewright/crd-types/gateway/v1";
-import { requestKey } from "../../ir/index.ts";
+import { requestKey } from "../../core/ir/index.ts";
 import type { Placement } from "../inputs.ts";
 import { addressOutcome } from "./addresses.ts";
 

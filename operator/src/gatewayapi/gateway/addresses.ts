@@ -9,7 +9,7 @@ import {
   type GatewaySpecAddress,
   IPAddressType,
 } from "@gatewright/crd-types/gateway/v1";
-import { requestKey } from "../../ir/index.ts";
+import { requestKey } from "../../core/ir/index.ts";
 import { isFalse, isTrue } from "../conditions.ts";
 import type { Problem } from "../problem.ts";
 import type { PlacedAddress, Placement } from "../inputs.ts";

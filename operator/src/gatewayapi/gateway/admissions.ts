@@ -4,8 +4,8 @@ import {
   ListenerSetReasonNotAllowed,
   type ParentGatewayReference,
 } from "@gatewright/crd-types/gateway/v1";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
-import { objectKey } from "../../store/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { objectKey } from "../../core/store/index.ts";
 import { allowsNamespace, type AllowedNamespaces, allowedNamespacesOf, type Labels } from "../attach/index.ts";
 import type { Problem } from "../problem.ts";
 import type { Inputs } from "../inputs.ts";

@@ -1,7 +1,7 @@
 import { type BackendPolicy, ExternalNamePolicyDeny } from "@gatewright/crd-types/config/v1";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
-import { type Cluster, formatOrigin, type GatewayKey, gatewayOf, parseUseKey } from "../../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { type Cluster, formatOrigin, type GatewayKey, gatewayOf, parseUseKey } from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { type BackendView, isUnverified } from "../backends/index.ts";
 import { describeClass } from "../messages.ts";
 import type { ClassView, RulesView } from "../views.ts";

@@ -1,8 +1,8 @@
 import { createPrivateKey, type KeyObject, type X509Certificate } from "node:crypto";
 import type { Secret } from "@gatewright/crd-types/core/v1";
-import type { TlsCertificate } from "../../ir/index.ts";
-import { parsePem, Sensitive } from "../../lib/index.ts";
-import { keyOf } from "../../store/index.ts";
+import type { TlsCertificate } from "../../core/ir/index.ts";
+import { parsePem, Sensitive } from "../../core/lib/index.ts";
+import { keyOf } from "../../core/store/index.ts";
 import { entryText } from "../entry-text.ts";
 import { describeMissingPem, readCertificates, strictPem } from "../trust/index.ts";
 

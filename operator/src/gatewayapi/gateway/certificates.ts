@@ -1,5 +1,5 @@
 import type { Gateway, ListenerSet } from "@gatewright/crd-types/gateway/v1";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { Inputs } from "../inputs.ts";
 import type { Admission } from "./admissions.ts";
 import { type CertificateView, parseTlsSecret } from "./certificate.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { createGraph } from "../../lib/index.ts";
+import { createGraph } from "../../core/lib/index.ts";
 import { createClaims } from "./claims.ts";
 import type { StatedListeners } from "./stated-listeners.ts";
 

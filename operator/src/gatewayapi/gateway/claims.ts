@@ -1,5 +1,5 @@
 import { ListenerReasonHostnameConflict, ListenerReasonProtocolConflict } from "@gatewright/crd-types/gateway/v1";
-import { compareText, deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { anyHost } from "../attach/index.ts";
 import type { Problem } from "../problem.ts";
 import { listed } from "../messages.ts";

@@ -5,8 +5,8 @@ import {
   type TrustedProxies,
 } from "@gatewright/crd-types/config/v1";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
-import type { ClientSettings } from "../../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import type { ClientSettings } from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { parseRanges } from "../address-ranges.ts";
 import type { Inputs } from "../inputs.ts";
 import { parseDurationMs } from "../duration.ts";

@@ -1,6 +1,6 @@
 import { TLSProtocolType, UDPProtocolType } from "@gatewright/crd-types/gateway/v1";
-import { type FilterChain, gatewayOf, parseRouteTableKey, type TcpProxy, type UdpProxy } from "../../ir/index.ts";
-import { compareText, type Graph, type Table } from "../../lib/index.ts";
+import { type FilterChain, gatewayOf, parseRouteTableKey, type TcpProxy, type UdpProxy } from "../../core/ir/index.ts";
+import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import { anyHost, compareSpecificity, isHttp } from "../attach/index.ts";
 import { presenting } from "../backends/index.ts";
 import { parseRouteKey } from "../route-objects.ts";

@@ -13,8 +13,8 @@ import {
   ListenerReasonRefNotPermitted,
   type TLSConfig,
 } from "@gatewright/crd-types/gateway/v1";
-import type { ClientValidation } from "../../ir/index.ts";
-import type { Graph, Table } from "../../lib/index.ts";
+import type { ClientValidation } from "../../core/ir/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { isTrue } from "../conditions.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 import type { Grants } from "../refs/index.ts";

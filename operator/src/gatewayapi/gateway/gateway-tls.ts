@@ -1,5 +1,5 @@
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { Problem } from "../problem.ts";
 import type { Grants } from "../refs/index.ts";
 import type { Authorities } from "../trust/index.ts";

@@ -10,8 +10,8 @@ import {
   GatewayReasonResolvedRefs,
   ListenerConditionResolvedRefs,
 } from "@gatewright/crd-types/gateway/v1";
-import { configurationOf, type ProxyDeployment } from "../../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { configurationOf, type ProxyDeployment } from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { isFalse, isTrue, reasonsOf, repeats } from "../conditions.ts";
 import type { Problem } from "../problem.ts";
 import { parentKey } from "../listener-parents.ts";

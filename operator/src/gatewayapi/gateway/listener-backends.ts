@@ -1,6 +1,6 @@
 import type { Gateway, Listener, ListenerEntry } from "@gatewright/crd-types/gateway/v1";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
-import type { Store } from "../../store/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Store } from "../../core/store/index.ts";
 import { type BackendReader, type BackendView, createBackends, presenting } from "../backends/index.ts";
 import { serverKeyOf } from "../filters/index.ts";
 import { serversAskedBy } from "../routes/clusters-of.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { ListenerFilter } from "@gatewright/crd-types/gateway/v1";
-import { createGraph } from "../../lib/index.ts";
+import { createGraph } from "../../core/lib/index.ts";
 import type { BackendView } from "../backends/index.ts";
 import type { ClassFilters } from "../filters/index.ts";
 import type { FilterView } from "../views.ts";

@@ -9,8 +9,8 @@ import {
   ListenerReasonUnsupportedValue,
   type LocalObjectReference,
 } from "@gatewright/crd-types/gateway/v1";
-import { countedFor, maxWaiting, mayWait, type RequestFilter } from "../../ir/index.ts";
-import type { Table } from "../../lib/index.ts";
+import { countedFor, maxWaiting, mayWait, type RequestFilter } from "../../core/ir/index.ts";
+import type { Table } from "../../core/lib/index.ts";
 import type { BackendView } from "../backends/index.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 import { type ClassFilters, disallowance } from "../filters/index.ts";

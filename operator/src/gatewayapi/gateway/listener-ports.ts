@@ -1,6 +1,6 @@
 import { ListenerReasonPortUnavailable, UDPProtocolType } from "@gatewright/crd-types/gateway/v1";
-import type { ProxyPort } from "../../ir/index.ts";
-import { compareText, deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import type { ProxyPort } from "../../core/ir/index.ts";
+import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { Problem } from "../problem.ts";
 import type { Placement } from "../inputs.ts";
 import type { ListenerGroup } from "../views.ts";

@@ -7,8 +7,8 @@ import {
   ListenerSetReasonListenersNotValid,
   ListenerSetReasonParentNotAccepted,
 } from "@gatewright/crd-types/gateway/v1";
-import { configurationOf } from "../../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { configurationOf } from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { isFalse, isTrue, reasonsOf, repeats } from "../conditions.ts";
 import type { Problem } from "../problem.ts";
 import type { Inputs } from "../inputs.ts";

@@ -5,8 +5,8 @@ import {
   ListenerReasonNoValidCACertificate,
   type ListenerSet,
 } from "@gatewright/crd-types/gateway/v1";
-import type { TlsParameters } from "../../ir/index.ts";
-import type { Graph, Table } from "../../lib/index.ts";
+import type { TlsParameters } from "../../core/ir/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 import type { Grants } from "../refs/index.ts";
 import { type Authorities, authorityKey } from "../trust/index.ts";

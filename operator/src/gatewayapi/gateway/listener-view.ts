@@ -12,7 +12,7 @@ import {
   TLSProtocolType,
   UDPProtocolType,
 } from "@gatewright/crd-types/gateway/v1";
-import { type ConfigurationKey, type DownstreamTls, routeTableKey } from "../../ir/index.ts";
+import { type ConfigurationKey, type DownstreamTls, routeTableKey } from "../../core/ir/index.ts";
 import { anyHost } from "../attach/index.ts";
 import { isFalse, isTrue, repeats } from "../conditions.ts";
 import type { Problem } from "../problem.ts";

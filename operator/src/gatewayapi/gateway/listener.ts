@@ -13,7 +13,7 @@ import {
   TLSProtocolType,
   UDPProtocolType,
 } from "@gatewright/crd-types/gateway/v1";
-import type { ClientValidation, TlsParameters } from "../../ir/index.ts";
+import type { ClientValidation, TlsParameters } from "../../core/ir/index.ts";
 import { allowedNamespacesOf, type GroupKind, isHttp, kindsOfProtocol, normalizeHostname } from "../attach/index.ts";
 import type { Problem } from "../problem.ts";
 import { formatKind, listed } from "../messages.ts";

@@ -8,8 +8,8 @@ import {
   type HttpConnectionManager,
   type Listener,
   listenerKey,
-} from "../../ir/index.ts";
-import { compareText, deepEqual, type Graph, type Table } from "../../lib/index.ts";
+} from "../../core/ir/index.ts";
+import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { isHttp } from "../attach/index.ts";
 import type { AttachmentView, ClassView, GatewayView, ListenerGroup, ListenerView, RulesView } from "../views.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { createGraph } from "../../lib/index.ts";
+import { createGraph } from "../../core/lib/index.ts";
 import { createServedHosts } from "../attach/index.ts";
 import type { ListenerGroup, ListenerView } from "../views.ts";
 import { createOverlaps } from "./overlaps.ts";

@@ -1,5 +1,5 @@
 import { HTTPSProtocolType } from "@gatewright/crd-types/gateway/v1";
-import type { Table } from "../../lib/index.ts";
+import type { Table } from "../../core/lib/index.ts";
 import { anyHost, type ServedHosts, widerHostnames } from "../attach/index.ts";
 import { parseParentKey } from "../listener-parents.ts";
 import type { ListenerGroup, ListenerView } from "../views.ts";

@@ -1,8 +1,8 @@
 import type { ClientPolicy, MeshConfig } from "@gatewright/crd-types/config/v1";
 import { type Gateway, GatewayReasonInvalidParameters } from "@gatewright/crd-types/gateway/v1";
-import type { ProxyDeployment } from "../../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
-import { objectKey, storedKinds } from "../../store/index.ts";
+import type { ProxyDeployment } from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { objectKey, storedKinds } from "../../core/store/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { meshConfigProblem } from "../mesh-config.ts";
 import { formatKind } from "../messages.ts";

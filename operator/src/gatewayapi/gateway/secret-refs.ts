@@ -1,5 +1,5 @@
 import type { SecretObjectReference } from "@gatewright/crd-types/gateway/v1";
-import { objectKey } from "../../store/index.ts";
+import { objectKey } from "../../core/store/index.ts";
 
 export const coreGroup = "";
 export const secretKind = "Secret";

@@ -1,5 +1,5 @@
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { createdAt } from "../created-at.ts";
 import type { Inputs } from "../inputs.ts";
 import { parentKey, parseParentKey } from "../listener-parents.ts";

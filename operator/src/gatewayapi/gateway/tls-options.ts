@@ -1,5 +1,5 @@
 import { type Listener, ListenerReasonUnsupportedValue } from "@gatewright/crd-types/gateway/v1";
-import { tlsCiphers, type TlsParameters, tlsVersions } from "../../ir/index.ts";
+import { tlsCiphers, type TlsParameters, tlsVersions } from "../../core/ir/index.ts";
 import { listed } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import { type AuthorityRef, bundleRefOf } from "../trust/index.ts";

@@ -9,8 +9,8 @@ import {
   nodesConfiguration,
   originalDestination,
   passedOnChain,
-} from "../../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+} from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { accessLogOf, managerOf } from "../gateway/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { parseRouteKey, type RouteObject, type RouteObjects } from "../route-objects.ts";

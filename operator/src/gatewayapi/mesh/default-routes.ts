@@ -1,7 +1,7 @@
 import type { ServicePort } from "@gatewright/crd-types/core/v1";
-import { nodesConfiguration } from "../../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
-import { keyOf, type Store } from "../../store/index.ts";
+import { nodesConfiguration } from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { keyOf, type Store } from "../../core/store/index.ts";
 import { targetedServices } from "../extensions/targets.ts";
 import { targetsOf } from "../filters/index.ts";
 import { routeKey, type RouteObject, type RouteObjects } from "../route-objects.ts";

@@ -1,6 +1,6 @@
-import { nodesConfiguration } from "../../ir/index.ts";
-import type { Table } from "../../lib/index.ts";
-import { objectKey } from "../../store/index.ts";
+import { nodesConfiguration } from "../../core/ir/index.ts";
+import type { Table } from "../../core/lib/index.ts";
+import { objectKey } from "../../core/store/index.ts";
 import type { Grants } from "../refs/index.ts";
 import type { RouteObject } from "../route-objects.ts";
 import type { MeshView } from "./mesh.ts";

@@ -1,6 +1,6 @@
 import type { ServicePort } from "@gatewright/crd-types/core/v1";
-import type { Graph, Table } from "../../lib/index.ts";
-import type { Store } from "../../store/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import type { Store } from "../../core/store/index.ts";
 import { createRouteObjects, type RouteObjects } from "../route-objects.ts";
 import { createFilteredPorts, withDefaultRoutes } from "./default-routes.ts";
 import type { MeshView } from "./mesh.ts";

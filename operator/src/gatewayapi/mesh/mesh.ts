@@ -4,8 +4,8 @@ import {
   defaultExtensionFilters,
   type GatewayKey,
   nodesConfiguration,
-} from "../../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+} from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { ClassFilters } from "../filters/index.ts";
 import type { ClassView } from "../views.ts";
 import type { XMeshView } from "./xmeshes.ts";

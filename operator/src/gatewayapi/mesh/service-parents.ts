@@ -7,9 +7,9 @@ import {
   RouteReasonNotAllowedByListeners,
   RouteReasonUnsupportedValue,
 } from "@gatewright/crd-types/gateway/v1";
-import { capturedRouteTable, gatewayOf, nodesConfiguration } from "../../ir/index.ts";
-import type { Table } from "../../lib/index.ts";
-import type { Store } from "../../store/index.ts";
+import { capturedRouteTable, gatewayOf, nodesConfiguration } from "../../core/ir/index.ts";
+import type { Table } from "../../core/lib/index.ts";
+import type { Store } from "../../core/store/index.ts";
 import { anyHost } from "../attach/hostnames.ts";
 import { isFalse, isTrue } from "../conditions.ts";
 import { describeClass, listed } from "../messages.ts";

@@ -1,8 +1,8 @@
 import type { Service, ServicePort } from "@gatewright/crd-types/core/v1";
 import type { ParentReference } from "@gatewright/crd-types/gateway/v1";
 import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
-import { compareText, type Graph } from "../../lib/index.ts";
-import { objectKey, type Store } from "../../store/index.ts";
+import { compareText, type Graph } from "../../core/lib/index.ts";
+import { objectKey, type Store } from "../../core/store/index.ts";
 import { createdAt } from "../created-at.ts";
 import type { RouteKindName } from "../route-objects.ts";
 import { carriesRequests, carriesTls } from "./port-protocol.ts";

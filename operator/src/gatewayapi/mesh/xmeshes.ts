@@ -1,6 +1,6 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import { MeshConditionAccepted, MeshReasonAccepted } from "@gatewright/crd-types/gateway-x/v1alpha1";
-import { compareText, deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { resolveParameters } from "../classes.ts";
 import { isFalse, isTrue } from "../conditions.ts";
 import { createdAt } from "../created-at.ts";

@@ -11,9 +11,9 @@ import {
   PolicyReasonAccepted,
   PolicyReasonInvalid,
 } from "@gatewright/crd-types/gateway/v1";
-import type { UpstreamTls } from "../../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
-import type { Store } from "../../store/index.ts";
+import type { UpstreamTls } from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Store } from "../../core/store/index.ts";
 import { isFalse, isTrue } from "../conditions.ts";
 import { describeProblems, joinProblems, type Problem } from "../problem.ts";
 import type { Authorities, AuthorityProblem, AuthorityRef, Trust } from "../trust/index.ts";

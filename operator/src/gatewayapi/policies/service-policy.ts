@@ -1,7 +1,7 @@
 import type { ServicePolicySpec } from "@gatewright/crd-types/config/v1";
 import { PolicyConditionAccepted, PolicyReasonAccepted } from "@gatewright/crd-types/gateway/v1";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
-import type { Store } from "../../store/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Store } from "../../core/store/index.ts";
 import { isFalse, isTrue } from "../conditions.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 import type { DesiredCondition } from "../views.ts";

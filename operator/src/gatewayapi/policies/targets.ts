@@ -5,8 +5,8 @@ import {
   PolicyReasonConflicted,
   PolicyReasonTargetNotFound,
 } from "@gatewright/crd-types/gateway/v1";
-import { compareText, type Graph, type Table } from "../../lib/index.ts";
-import { objectKey } from "../../store/index.ts";
+import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
+import { objectKey } from "../../core/store/index.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 
 // A target is a Service, or one of its ports by name: `namespace/name|port`, nothing after the bar for the whole Service.

@@ -1,5 +1,5 @@
 import type * as api from "@gatewright/crd-types/config/v1";
-import type { Cluster, HashSource, HealthCheck, TrafficPolicy } from "../../ir/index.ts";
+import type { Cluster, HashSource, HealthCheck, TrafficPolicy } from "../../core/ir/index.ts";
 import { parseDurationMs } from "../duration.ts";
 
 /** The schema has checked it. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { ReferenceGrant } from "@gatewright/crd-types/gateway/v1beta1";
-import { createGraph } from "../../lib/index.ts";
-import { createStore, objectKey } from "../../store/index.ts";
+import { createGraph } from "../../core/lib/index.ts";
+import { createStore, objectKey } from "../../core/store/index.ts";
 import { createGrants, type GrantTo } from "./grants.ts";
 
 const route = { group: "gateway.networking.k8s.io", kind: "HTTPRoute", namespace: "apps" };

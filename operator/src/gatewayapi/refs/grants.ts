@@ -1,6 +1,6 @@
 import type { ReferenceGrant } from "@gatewright/crd-types/gateway/v1beta1";
-import type { Graph } from "../../lib/index.ts";
-import type { Store } from "../../store/index.ts";
+import type { Graph } from "../../core/lib/index.ts";
+import type { Store } from "../../core/store/index.ts";
 
 /** The referrer's group, kind and namespace. */
 export type GrantFrom = { readonly group: string; readonly kind: string; readonly namespace: string };

@@ -1,4 +1,4 @@
-import type { Table } from "../../lib/index.ts";
+import type { Table } from "../../core/lib/index.ts";
 import { contentOf, quarantineKey, type Refusal } from "../inputs.ts";
 
 type Named = {

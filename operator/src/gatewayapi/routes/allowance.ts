@@ -4,8 +4,8 @@ import {
   type RouteAction,
   routeChoosingExtensionFilters,
   type RouteExtension,
-} from "../../ir/index.ts";
-import { compareText } from "../../lib/index.ts";
+} from "../../core/ir/index.ts";
+import { compareText } from "../../core/lib/index.ts";
 import { describeProblem, type Problem } from "../problem.ts";
 import { type ClassFilters, disallowance } from "../filters/index.ts";
 import { listed } from "../messages.ts";

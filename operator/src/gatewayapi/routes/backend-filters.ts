@@ -3,7 +3,7 @@ import {
   changingExtensionFilters,
   type ForwardAction,
   type RequestFilter,
-} from "../../ir/index.ts";
+} from "../../core/ir/index.ts";
 import type { ServiceFilter } from "../filters/index.ts";
 import type { Problem } from "../problem.ts";
 import type { RuleNeed } from "../views.ts";

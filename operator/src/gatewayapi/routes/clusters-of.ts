@@ -1,4 +1,4 @@
-import type { RequestFilter, Route } from "../../ir/index.ts";
+import type { RequestFilter, Route } from "../../core/ir/index.ts";
 
 /** Names of the clusters that a route sends requests to, and that its filters call. */
 export const clusterNamesOf = ({ action, filters = [] }: Route): readonly string[] => [

@@ -1,5 +1,5 @@
 import type { BackendRef } from "@gatewright/crd-types/gateway/v1";
-import type { Cluster, TcpProxy } from "../../ir/index.ts";
+import type { Cluster, TcpProxy } from "../../core/ir/index.ts";
 import { weightedClusterName } from "../backends/index.ts";
 import { createdAt } from "../created-at.ts";
 import type { RouteObject } from "../route-objects.ts";

@@ -1,6 +1,6 @@
 import type { HTTPExternalAuthFilter } from "@gatewright/crd-types/gateway/v1";
-import type { ExternalAuth } from "../../ir/index.ts";
-import { isToken } from "../../lib/index.ts";
+import type { ExternalAuth } from "../../core/ir/index.ts";
+import { isToken } from "../../core/lib/index.ts";
 import { type References, transportOfAuth, type Unresolved } from "./references.ts";
 
 /** `field` is relative to the filter. */

@@ -13,7 +13,7 @@ import {
   type ModuleOverride,
   countedFor,
   type RouteExtension,
-} from "../../ir/index.ts";
+} from "../../core/ir/index.ts";
 import type { RuleNeed } from "../views.ts";
 import { translateCors } from "./cors.ts";
 import { translateExternalAuth } from "./external-auth.ts";

@@ -1,6 +1,6 @@
 import type { HTTPBackendRef, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
-import type { ForwardAction, PathChange, RouteAction, WeightedBackend } from "../../ir/index.ts";
-import { deepEqual } from "../../lib/index.ts";
+import type { ForwardAction, PathChange, RouteAction, WeightedBackend } from "../../core/ir/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
 import { withRuleRetries } from "../backends/index.ts";
 import type { RuleNeed, WeightedCluster } from "../views.ts";
 import { brokenGuard, translateBackendFilters } from "./backend-filters.ts";

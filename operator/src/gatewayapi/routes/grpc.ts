@@ -6,8 +6,8 @@ import type {
   HTTPRouteMatch,
   HTTPRouteRule,
 } from "@gatewright/crd-types/gateway/v1";
-import { maxRegexProgramSize, type PathMatch } from "../../ir/index.ts";
-import { embedRegex, regexProblem } from "../../lib/index.ts";
+import { maxRegexProgramSize, type PathMatch } from "../../core/ir/index.ts";
+import { embedRegex, regexProblem } from "../../core/lib/index.ts";
 import type { MatchRank } from "../views.ts";
 import type { RuleReport } from "./report.ts";
 

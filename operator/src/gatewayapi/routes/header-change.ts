@@ -1,6 +1,6 @@
 import type { HTTPHeader, HTTPHeaderFilter } from "@gatewright/crd-types/gateway/v1";
-import type { Header, HeaderChange } from "../../ir/index.ts";
-import { isFraming, isHeaderValue, isToken } from "../../lib/index.ts";
+import type { Header, HeaderChange } from "../../core/ir/index.ts";
+import { isFraming, isHeaderValue, isToken } from "../../core/lib/index.ts";
 import type { RuleReport } from "./report.ts";
 
 /** A host, with a port or without. */

@@ -1,5 +1,5 @@
-import { type RequestFilter, virtualHostKey } from "../../ir/index.ts";
-import { deepEqual, type Graph } from "../../lib/index.ts";
+import { type RequestFilter, virtualHostKey } from "../../core/ir/index.ts";
+import { deepEqual, type Graph } from "../../core/lib/index.ts";
 import { anyHost, isHttp, widerHostnames } from "../attach/index.ts";
 import type { GatewaySide, ListenerView } from "../views.ts";
 import { presentingFilters } from "./client-certificate.ts";

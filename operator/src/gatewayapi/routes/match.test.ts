@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { HTTPRouteMatch } from "@gatewright/crd-types/gateway/v1";
-import type { RouteMatch } from "../../ir/index.ts";
+import type { RouteMatch } from "../../core/ir/index.ts";
 import { hasRegex, rankOf, translateMatch } from "./match.ts";
 import { createRuleReport } from "./report.ts";
 import { describeProblem } from "../problem.ts";

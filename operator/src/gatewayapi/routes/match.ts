@@ -1,6 +1,6 @@
 import type { HTTPHeaderMatch, HTTPPathMatch, HTTPQueryParamMatch } from "@gatewright/crd-types/gateway/v1";
-import { maxRegexProgramSize, type PathMatch, type RouteMatch, type ValueMatch } from "../../ir/index.ts";
-import { isHeaderValue, isToken, regexProblem } from "../../lib/index.ts";
+import { maxRegexProgramSize, type PathMatch, type RouteMatch, type ValueMatch } from "../../core/ir/index.ts";
+import { isHeaderValue, isToken, regexProblem } from "../../core/lib/index.ts";
 import type { MatchRank } from "../views.ts";
 import { type RequestMatch, translateGrpcMethod } from "./grpc.ts";
 import { normalPath, normalPathRegex } from "./normal-path.ts";

@@ -1,5 +1,5 @@
 import type { HTTPRequestMirrorFilter } from "@gatewright/crd-types/gateway/v1";
-import { accessGuards, type Mirror } from "../../ir/index.ts";
+import { accessGuards, type Mirror } from "../../core/ir/index.ts";
 import type { References } from "./references.ts";
 import type { RuleReport } from "./report.ts";
 

@@ -1,4 +1,4 @@
-import { mapEncoded } from "../../lib/index.ts";
+import { mapEncoded } from "../../core/lib/index.ts";
 
 /**
  * The normal form for comparing paths: unreserved characters are decoded, and hexadecimal digits are in upper case.

@@ -1,5 +1,5 @@
-import { producerPortOf, type Route, type WeightedBackend } from "../../ir/index.ts";
-import { deepEqual, type Table } from "../../lib/index.ts";
+import { producerPortOf, type Route, type WeightedBackend } from "../../core/ir/index.ts";
+import { deepEqual, type Table } from "../../core/lib/index.ts";
 import type { ServiceFilter, ServiceFilters } from "../filters/index.ts";
 import type { RuleView } from "../views.ts";
 import { brokenGuard, translateBackendFilters } from "./backend-filters.ts";

@@ -1,5 +1,5 @@
 import type { HTTPPathModifier, HTTPRouteMatch } from "@gatewright/crd-types/gateway/v1";
-import type { PathChange } from "../../ir/index.ts";
+import type { PathChange } from "../../core/ir/index.ts";
 import { isAbsolutePath } from "./http-syntax.ts";
 import type { RuleReport } from "./report.ts";
 

@@ -1,5 +1,5 @@
-import type { Route } from "../../ir/index.ts";
-import { compareText } from "../../lib/index.ts";
+import type { Route } from "../../core/ir/index.ts";
+import { compareText } from "../../core/lib/index.ts";
 import { compareSpecificity } from "../attach/hostnames.ts";
 import type { MatchRank, RankedRoute } from "../views.ts";
 

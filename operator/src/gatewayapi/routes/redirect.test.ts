@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { HTTPRequestRedirectFilter } from "@gatewright/crd-types/gateway/v1";
-import type { RedirectAction, Route } from "../../ir/index.ts";
+import type { RedirectAction, Route } from "../../core/ir/index.ts";
 import { type ListenerFacts, settleRedirect, translateRedirect } from "./redirect.ts";
 import { createRuleReport } from "./report.ts";
 import { describeProblem } from "../problem.ts";

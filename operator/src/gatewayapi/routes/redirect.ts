@@ -1,5 +1,5 @@
 import type { HTTPRequestRedirectFilter, HTTPRouteMatch } from "@gatewright/crd-types/gateway/v1";
-import type { RedirectAction, Route } from "../../ir/index.ts";
+import type { RedirectAction, Route } from "../../core/ir/index.ts";
 import { isPreciseHostname } from "./http-syntax.ts";
 import { translatePathChange } from "./path-change.ts";
 import type { RuleReport } from "./report.ts";

@@ -4,9 +4,9 @@ import type {
   HTTPRouteFilter,
   LocalObjectReference,
 } from "@gatewright/crd-types/gateway/v1";
-import type { Cluster, RequestFilter, RouteExtension } from "../../ir/index.ts";
-import type { Table } from "../../lib/index.ts";
-import { objectKey } from "../../store/index.ts";
+import type { Cluster, RequestFilter, RouteExtension } from "../../core/ir/index.ts";
+import type { Table } from "../../core/lib/index.ts";
+import { objectKey } from "../../core/store/index.ts";
 import {
   backendKey,
   type BackendTransport,

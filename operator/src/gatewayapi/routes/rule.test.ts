@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
-import type { Cluster, ForwardAction, Route } from "../../ir/index.ts";
+import type { Cluster, ForwardAction, Route } from "../../core/ir/index.ts";
 import type { References } from "./references.ts";
 import { translateRule } from "./rule.ts";
 import { describeProblem } from "../problem.ts";

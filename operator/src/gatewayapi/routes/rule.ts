@@ -1,6 +1,6 @@
 import type { HTTPRouteMatch, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
-import type { Origin, Route, RouteAction, SessionPersistence } from "../../ir/index.ts";
-import { trimmed } from "../../lib/index.ts";
+import type { Origin, Route, RouteAction, SessionPersistence } from "../../core/ir/index.ts";
+import { trimmed } from "../../core/lib/index.ts";
 import type { RankedRoute, RuleView, WeightedCluster } from "../views.ts";
 import { type Filters, translateFilters } from "./filters.ts";
 import { translateForward } from "./forward.ts";

@@ -1,6 +1,6 @@
 import type { HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
-import { trimmed } from "../../lib/index.ts";
+import { trimmed } from "../../core/lib/index.ts";
 import { createdAt } from "../created-at.ts";
 import { clusterVariant } from "../backends/index.ts";
 import type { RulesView, RuleView } from "../views.ts";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import { type Cluster, formatOrigin, type Origin, type WeightedBackend } from "../../ir/index.ts";
-import { deepEqual } from "../../lib/index.ts";
+import { type Cluster, formatOrigin, type Origin, type WeightedBackend } from "../../core/ir/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
 import { isUnverified, unverified, weightedClusterName } from "../backends/index.ts";
 import type { WeightedCluster } from "../views.ts";
 import type { References } from "./references.ts";

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
-import type { SessionPersistence } from "../../ir/index.ts";
-import { isFraming, isToken } from "../../lib/index.ts";
+import type { SessionPersistence } from "../../core/ir/index.ts";
+import { isFraming, isToken } from "../../core/lib/index.ts";
 import { parseDurationMs } from "../duration.ts";
 import type { RuleReport } from "./report.ts";
 

@@ -10,7 +10,7 @@ import {
   httpService,
   webTable,
 } from "../../../../test/support/route-side.ts";
-import { useKey, virtualHostKey } from "../../ir/index.ts";
+import { useKey, virtualHostKey } from "../../core/ir/index.ts";
 
 const extension = (name: string): HTTPRouteRule["filters"] => [
   { type: "ExtensionRef", extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name } },

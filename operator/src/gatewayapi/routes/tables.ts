@@ -6,8 +6,8 @@ import {
   type RouteTable,
   useKey,
   type VirtualHost,
-} from "../../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+} from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { isHttp } from "../attach/index.ts";
 import type { ClassView, GatewaySide, ListenerGroup } from "../views.ts";
 import { clusterNamesOf, serversAskedBy } from "./clusters-of.ts";

@@ -1,5 +1,5 @@
 import type { HTTPRouteRetry, HTTPRouteTimeouts } from "@gatewright/crd-types/gateway/v1";
-import type { RetryPolicy } from "../../ir/index.ts";
+import type { RetryPolicy } from "../../core/ir/index.ts";
 import { parseDurationMs } from "../duration.ts";
 import type { RuleReport } from "./report.ts";
 

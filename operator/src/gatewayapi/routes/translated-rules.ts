@@ -1,4 +1,4 @@
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { BackendTransport, BackendView } from "../backends/index.ts";
 import type { ServiceFilters } from "../filters/index.ts";
 import type { Inputs } from "../inputs.ts";

@@ -1,4 +1,4 @@
-import type { RouteAction } from "../../ir/index.ts";
+import type { RouteAction } from "../../core/ir/index.ts";
 
 /** Kinds of routes whose rules are about HTTP requests. */
 export type HttpRouteKind = "HTTPRoute" | "GRPCRoute";

@@ -7,7 +7,7 @@ import {
   httpService,
   webTable,
 } from "../../../../test/support/route-side.ts";
-import { routeTableKey, virtualHostKey } from "../../ir/index.ts";
+import { routeTableKey, virtualHostKey } from "../../core/ir/index.ts";
 
 const to = (path: string): HTTPRouteRule => ({
   matches: [{ path: { value: path } }],

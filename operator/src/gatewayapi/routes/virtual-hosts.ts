@@ -8,8 +8,8 @@ import {
   type Route,
   type VirtualHost,
   virtualHostKey,
-} from "../../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+} from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { compareSpecificity, widerHostnames } from "../attach/hostnames.ts";
 import type { ServiceFilters } from "../filters/index.ts";
 import { parseRouteKey } from "../route-objects.ts";

@@ -1,5 +1,5 @@
 import { GroupName, type PolicyAncestorStatus } from "@gatewright/crd-types/gateway/v1";
-import { nodesConfiguration } from "../../ir/index.ts";
+import { nodesConfiguration } from "../../core/ir/index.ts";
 import { observedAt } from "../conditions.ts";
 import type { DesiredCondition } from "../views.ts";
 

@@ -1,6 +1,6 @@
 import type { BackendTLSPolicy } from "@gatewright/crd-types/gateway/v1";
-import { nodesConfiguration, producerPortOf } from "../../ir/index.ts";
-import type { Graph, Table } from "../../lib/index.ts";
+import { nodesConfiguration, producerPortOf } from "../../core/ir/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { parseBackendKey, serviceOfBackend } from "../backends/index.ts";
 import type { BackendTlsView } from "../policies/index.ts";
 import { parseRouteKey, type RouteKindName } from "../route-objects.ts";

@@ -1,4 +1,4 @@
-import { isFields } from "../../lib/index.ts";
+import { isFields } from "../../core/lib/index.ts";
 
 const absence = /([A-Z]\w+ \S+) does not exist/g;
 

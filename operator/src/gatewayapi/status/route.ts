@@ -5,8 +5,8 @@ import {
   RouteConditionResolvedRefs,
   RouteReasonResolvedRefs,
 } from "@gatewright/crd-types/gateway/v1";
-import { formatOrigin } from "../../ir/index.ts";
-import type { Table } from "../../lib/index.ts";
+import { formatOrigin } from "../../core/ir/index.ts";
+import type { Table } from "../../core/lib/index.ts";
 import { isFalse, isTrue } from "../conditions.ts";
 import { listed } from "../messages.ts";
 import type { AttachmentView, DesiredCondition, ParentView, RulesView } from "../views.ts";

@@ -1,7 +1,7 @@
 import type { ServicePolicy } from "@gatewright/crd-types/config/v1";
 import { PolicyConditionAccepted } from "@gatewright/crd-types/gateway/v1";
-import type { Table } from "../../lib/index.ts";
-import { objectKey } from "../../store/index.ts";
+import type { Table } from "../../core/lib/index.ts";
+import { objectKey } from "../../core/store/index.ts";
 import { isFalse, observedAt, problemsIn } from "../conditions.ts";
 import type { BackendLimits } from "../gateway/index.ts";
 import type { ServicePolicyView } from "../policies/index.ts";

@@ -1,9 +1,9 @@
 import { MeshConfigConditionAccepted, MeshConfigReasonAccepted } from "@gatewright/crd-types/config/v1";
-import { configurationOf } from "../../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { configurationOf } from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { isFalse, isTrue, observedAt, problemsIn } from "../conditions.ts";
 import { type BackendLimits, listenerKeyOf, type OverlapsOf, rulesWithin } from "../gateway/index.ts";
-import type { OptionalField, StoredKind } from "../../store/index.ts";
+import type { OptionalField, StoredKind } from "../../core/store/index.ts";
 import { contentOf, type Inputs } from "../inputs.ts";
 import type { XMeshView } from "../mesh/index.ts";
 import type { ServicePolicies } from "../policies/index.ts";

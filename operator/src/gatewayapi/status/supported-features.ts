@@ -1,5 +1,5 @@
 import type { FeatureName } from "@gatewright/crd-types/gateway/features";
-import type { OptionalField, StoredKind } from "../../store/index.ts";
+import type { OptionalField, StoredKind } from "../../core/store/index.ts";
 
 /**
  * The features of the Gateway API that work here: a name is added when the tests of its feature pass. In ascending order of

@@ -1,5 +1,5 @@
 import type { XMesh } from "@gatewright/crd-types/gateway-x/v1alpha1";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { observedAt, problemsIn } from "../conditions.ts";
 import type { XMeshView } from "../mesh/index.ts";
 import type { DesiredStatus } from "../views.ts";

@@ -3,8 +3,8 @@ import { X509Certificate } from "node:crypto";
 import type { ClusterTrustBundle } from "@gatewright/crd-types/certificates/v1";
 import type { ConfigMap, Secret } from "@gatewright/crd-types/core/v1";
 import { makeCertificate } from "../../../../test/support/certificates.ts";
-import { createGraph } from "../../lib/index.ts";
-import { createStore, objectKey } from "../../store/index.ts";
+import { createGraph } from "../../core/lib/index.ts";
+import { createStore, objectKey } from "../../core/store/index.ts";
 import type { Unavailability } from "../inputs.ts";
 import { authorityKey, type AuthorityRef, createAuthorities, type Trust } from "./authorities.ts";
 

@@ -1,5 +1,5 @@
 import type { ClusterTrustBundleObjectRef } from "@gatewright/crd-types/cluster-trust-bundle-ref/gateway/v1";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { formatKind } from "../messages.ts";
 import type { Problem, Subject } from "../problem.ts";

@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { parsePem } from "../../lib/index.ts";
+import { parsePem } from "../../core/lib/index.ts";
 import { formProblem } from "./form.ts";
 import { describeMissingPem, strictPem } from "./pem-forms.ts";
 

@@ -1,5 +1,5 @@
 import type { X509Certificate } from "node:crypto";
-import { type DerElement, derElements } from "../../lib/index.ts";
+import { type DerElement, derElements } from "../../core/lib/index.ts";
 
 // Envoy parses certificates with BoringSSL, which is stricter than the OpenSSL of Node. One unreadable certificate fails the whole
 // resource, and its dependents never finish warming. Tried with Envoy 1.40.2. https://www.rfc-editor.org/rfc/rfc5280#section-4.1

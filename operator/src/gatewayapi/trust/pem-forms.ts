@@ -1,4 +1,4 @@
-import type { PemBlock } from "../../lib/index.ts";
+import type { PemBlock } from "../../core/lib/index.ts";
 
 /** Restores the lines of a block that a template has indented, or that YAML or a secret store has put on one line. */
 export function strictPem({ label, text }: PemBlock): string {

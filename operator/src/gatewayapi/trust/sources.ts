@@ -1,6 +1,6 @@
 import type { ConfigMap, Secret } from "@gatewright/crd-types/core/v1";
-import { readTrustBundle } from "../../lib/index.ts";
-import { objectKey, type Store, type StoredKind, storedKinds } from "../../store/index.ts";
+import { readTrustBundle } from "../../core/lib/index.ts";
+import { objectKey, type Store, type StoredKind, storedKinds } from "../../core/store/index.ts";
 import { entryText } from "../entry-text.ts";
 import { formatKind, listed } from "../messages.ts";
 import { type CertificatesReading, readCertificates } from "./certificates.ts";

@@ -1,4 +1,4 @@
-import { isFields, textOf } from "../../lib/index.ts";
+import { isFields, textOf } from "../../core/lib/index.ts";
 import { formatEnvoyVersion, supports, type VersionClaim } from "../version/index.ts";
 
 /** The JSON form of a claim. */

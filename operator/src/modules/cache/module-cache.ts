@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { createReadStream, statSync } from "node:fs";
 import { mkdir, mkdtemp, open, readdir, readFile, rename, rm, stat, utimes } from "node:fs/promises";
 import { join } from "node:path";
-import { fieldOf, listOf, parseJson, textOf } from "../../lib/index.ts";
+import { fieldOf, listOf, parseJson, textOf } from "../../core/lib/index.ts";
 import type { ModuleRequest } from "../types.ts";
 import type { VersionClaim } from "../version/index.ts";
 import { formatClaim, parseClaim } from "./claim-record.ts";

@@ -1,7 +1,7 @@
 // These tests use no network: DNS results and responses come from tables.
 import assert from "node:assert/strict";
 import { Readable } from "node:stream";
-import { Sensitive, systemClock } from "../../lib/index.ts";
+import { Sensitive, systemClock } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import { openRepository, parseReference } from "../oci/index.ts";
 import { createHttpClient, type HttpClientOptions } from "./client.ts";

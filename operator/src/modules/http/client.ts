@@ -1,7 +1,7 @@
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
 import { createSecureContext, getCACertificates } from "node:tls";
-import { messageOf, type Sensitive } from "../../lib/index.ts";
+import { messageOf, type Sensitive } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import { type AddressRules, createAddressGuard } from "./address-guard.ts";
 import { type HttpResponse, sendRequest, type Transport } from "./transport.ts";

@@ -1,4 +1,4 @@
-import { fieldOf, fieldsOf, listOf, messageOf, parseJson, textOf } from "../../lib/index.ts";
+import { fieldOf, fieldsOf, listOf, messageOf, parseJson, textOf } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import type { HttpResponse } from "./transport.ts";
 

@@ -1,4 +1,4 @@
-import { type Clock, growingPause } from "../../lib/index.ts";
+import { type Clock, growingPause } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 
 export type Retrying = { readonly clock: Clock; readonly signal: AbortSignal };

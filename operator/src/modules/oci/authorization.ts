@@ -1,4 +1,4 @@
-import { fieldOf, parseJson, Sensitive, textOf } from "../../lib/index.ts";
+import { fieldOf, parseJson, Sensitive, textOf } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import { expectOk, type HttpClient, readBody } from "../http/index.ts";
 import { type Challenge, parseChallenge } from "./challenge.ts";

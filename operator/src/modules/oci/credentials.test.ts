@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Sensitive } from "../../lib/index.ts";
+import { Sensitive } from "../../core/lib/index.ts";
 import { findCredentials } from "./credentials.ts";
 
 function loginFor(auths: object, registry = "eu-docker.example", repository = "team/v2/app"): string | undefined {

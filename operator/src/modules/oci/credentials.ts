@@ -1,4 +1,4 @@
-import { compareText, fieldsOf, isFields, Sensitive, textOf } from "../../lib/index.ts";
+import { compareText, fieldsOf, isFields, Sensitive, textOf } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 
 /** A user's credentials for a registry. */

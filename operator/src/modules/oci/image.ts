@@ -1,4 +1,4 @@
-import { fieldOf, fieldsOf, textOf } from "../../lib/index.ts";
+import { fieldOf, fieldsOf, textOf } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import { readBody } from "../http/index.ts";
 import { chooseManifest } from "./choose-manifest.ts";

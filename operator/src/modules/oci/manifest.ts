@@ -1,4 +1,4 @@
-import { fieldOf, type Fields, fieldsOf, isFields, listOf, textOf } from "../../lib/index.ts";
+import { fieldOf, type Fields, fieldsOf, isFields, listOf, textOf } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import type { Descriptor } from "./registry.ts";
 

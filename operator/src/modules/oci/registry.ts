@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { Sensitive } from "../../lib/index.ts";
+import type { Sensitive } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import {
   expectOk,

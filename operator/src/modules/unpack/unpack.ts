@@ -2,7 +2,7 @@ import { createReadStream } from "node:fs";
 import { pipeline, Readable, type Transform } from "node:stream";
 import { createGunzip, createZstdDecompress } from "node:zlib";
 import { createTarDecoder } from "modern-tar";
-import { messageOf } from "../../lib/index.ts";
+import { messageOf } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import type { Budget } from "./budget.ts";
 

@@ -7,7 +7,7 @@ import {
 import { CdnLoopConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/cdn_loop/v3/cdn_loop_pb";
 import { CustomResponseSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/custom_response/v3/custom_response_pb";
 import { HealthCheckSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/health_check/v3/health_check_pb";
-import { isToken } from "../../lib/index.ts";
+import { isToken } from "../../core/lib/index.ts";
 import { checkEach, type MessageCheck } from "./visit.ts";
 
 const noDictionary = "is not supported: an invalid dictionary crashes Envoy";

@@ -1,6 +1,6 @@
 import type { DescMessage, Message } from "@bufbuild/protobuf";
-import type { ExtensionProblem, ExtensionSpec, ExtensionVerdict } from "../../ir/index.ts";
-import { more } from "../../lib/index.ts";
+import type { ExtensionProblem, ExtensionSpec, ExtensionVerdict } from "../../core/ir/index.ts";
+import { more } from "../../core/lib/index.ts";
 import { encode, typeUrl } from "../proto/index.ts";
 import { validateMessage } from "../validate/index.ts";
 import { defaultFilters, type KnownFilter, knownFilters } from "./filters.ts";

@@ -1,6 +1,6 @@
 import { create, isFieldSet } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
-import type { ExtensionConfig } from "../../ir/index.ts";
+import type { ExtensionConfig } from "../../core/ir/index.ts";
 import { protoRegistry, unpackAny } from "../proto/index.ts";
 import { fieldAt, spellPlace } from "./place.ts";
 import { visitMessages } from "./visit.ts";

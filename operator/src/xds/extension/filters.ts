@@ -36,7 +36,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { ConfigSchema as SetFilterStateSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_filter_state/v3/set_filter_state_pb";
 import { ConfigSchema as SetMetadataSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_metadata/v3/set_metadata_pb";
-import { defaultExtensionFilters, type ExtensionFilterName } from "../../ir/index.ts";
+import { defaultExtensionFilters, type ExtensionFilterName } from "../../core/ir/index.ts";
 import { packAny } from "../proto/index.ts";
 import { authenticationChecks, inspectApiKeyAuth, inspectBasicAuth } from "./authentication.ts";
 import { bodyChecks } from "./bodies.ts";

@@ -8,7 +8,7 @@ import {
   type RequirementRule,
   RequirementRuleSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
-import { literalPrefix } from "../../lib/index.ts";
+import { literalPrefix } from "../../core/lib/index.ts";
 import { anyParameters, ignoringParameters } from "../path-parameters.ts";
 import { type MatchInit, whosePath, withSemicolon } from "../route/match.ts";
 import { escapeRegex } from "../route/regex.ts";

@@ -1,11 +1,11 @@
 import { type DescField, type DescMessage, fromJson, type JsonValue, type Message } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import { protoRegistry, typeNameOf, typeUrl } from "../proto/index.ts";
-import { messageOf } from "../../lib/index.ts";
+import { messageOf } from "../../core/lib/index.ts";
 import { isJson, isPlainObject, sortKeys } from "./json.ts";
 import { hasOwnForm, isLeaf, keyProblem, leafProblem } from "./leaf.ts";
 import { fieldAt, indexAt, keyAt, type Place, spellings } from "./place.ts";
-import type { ExtensionProblemReason } from "../../ir/index.ts";
+import type { ExtensionProblemReason } from "../../core/ir/index.ts";
 
 /** A problem whose path is not yet in the author's spelling. */
 export type Finding = { readonly reason: ExtensionProblemReason; readonly place: Place; readonly message: string };

@@ -3,8 +3,8 @@ import {
   RegexMatcherSchema,
 } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/regex_pb";
 import { RegexMatcherSchema as XdsRegexMatcherSchema } from "@gatewright/crd-types/proto/xds/type/matcher/v3/regex_pb";
-import { maxRegexProgramSize } from "../../ir/index.ts";
-import { parseRegex, type Regex } from "../../lib/index.ts";
+import { maxRegexProgramSize } from "../../core/ir/index.ts";
+import { parseRegex, type Regex } from "../../core/lib/index.ts";
 import { checkEach, type MessageCheck, type Report } from "./visit.ts";
 
 /** Parses each regular expression of a configuration once. Undefined if their total size exceeds the limit. */

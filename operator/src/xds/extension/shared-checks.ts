@@ -15,7 +15,7 @@ import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/config/c
 import { StringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import { CidrRangeSchema as XdsCidrRangeSchema } from "@gatewright/crd-types/proto/xds/core/v3/cidr_pb";
 import { StringMatcherSchema as XdsStringMatcherSchema } from "@gatewright/crd-types/proto/xds/type/matcher/v3/string_pb";
-import { formatProblem, isFraming, isHeaderValue, isToken } from "../../lib/index.ts";
+import { formatProblem, isFraming, isHeaderValue, isToken } from "../../core/lib/index.ts";
 import { dataSourceCheck, inlineText } from "./data-source.ts";
 import { checkEach, type MessageCheck, type Report } from "./visit.ts";
 

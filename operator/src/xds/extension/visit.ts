@@ -3,7 +3,7 @@ import { isReflectMessage, type ReflectMessage, reflect } from "@bufbuild/protob
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import { unpackAny } from "../proto/index.ts";
 import { fieldAt, indexAt, keyAt, type Place } from "./place.ts";
-import type { ExtensionProblemReason } from "../../ir/index.ts";
+import type { ExtensionProblemReason } from "../../core/ir/index.ts";
 
 /** Reports a problem at a field path in the current message. An empty path means the message itself. */
 export type Report = (fields: readonly (string | number)[], message: string, reason?: ExtensionProblemReason) => void;

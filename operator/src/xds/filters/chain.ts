@@ -1,6 +1,6 @@
 import type { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
 import type { HttpFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
-import type { HttpConnectionManager } from "../../ir/index.ts";
+import type { HttpConnectionManager } from "../../core/ir/index.ts";
 import type { Init } from "../init.ts";
 
 export type HttpFilterInit = Init<typeof HttpFilterSchema>;

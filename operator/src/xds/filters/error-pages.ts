@@ -1,6 +1,6 @@
 // One script fetches the page, and a second one replaces the body. A script that has waited can only replace a body by buffering it,
 // which fails for large ones.
-import type { ErrorPages } from "../../ir/index.ts";
+import type { ErrorPages } from "../../core/ir/index.ts";
 import type { NamedFilter } from "./chain.ts";
 import { buildScript, serverCallSource } from "./script.ts";
 

@@ -5,8 +5,8 @@ import { ApiVersion } from "@gatewright/crd-types/proto/envoy/config/core/v3/con
 import { ExtAuthzSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_authz/v3/ext_authz_pb";
 import type { ListStringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import { StatusCode } from "@gatewright/crd-types/proto/envoy/type/v3/http_status_pb";
-import type { ExternalAuth } from "../../ir/index.ts";
-import { framingHeaders } from "../../lib/index.ts";
+import type { ExternalAuth } from "../../core/ir/index.ts";
+import { framingHeaders } from "../../core/lib/index.ts";
 import type { Init } from "../init.ts";
 import { packAny } from "../proto/index.ts";
 import type { NamedFilter } from "./chain.ts";

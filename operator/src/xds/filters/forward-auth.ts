@@ -1,5 +1,5 @@
-import type { ForwardAuth } from "../../ir/index.ts";
-import { framingHeaders } from "../../lib/index.ts";
+import type { ForwardAuth } from "../../core/ir/index.ts";
+import { framingHeaders } from "../../core/lib/index.ts";
 import type { NamedFilter } from "./chain.ts";
 import { buildScript, serverCallSource } from "./script.ts";
 

@@ -1,6 +1,6 @@
 // Guards tell the backend in headers who the client is. A client must not be able to send these itself.
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
-import { framingHeaders } from "../../lib/index.ts";
+import { framingHeaders } from "../../core/lib/index.ts";
 import type { IdentityHeaders } from "../extension/index.ts";
 import { packAny } from "../proto/index.ts";
 import { escapeRegex } from "../route/regex.ts";

@@ -3,8 +3,8 @@
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { CompositePerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/composite/v3/composite_pb";
 import { FilterStateInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
-import type { Origin } from "../../ir/index.ts";
-import { compareText } from "../../lib/index.ts";
+import type { Origin } from "../../core/ir/index.ts";
+import { compareText } from "../../core/lib/index.ts";
 import { packAny } from "../proto/index.ts";
 
 /** One instance of a limit. `action` is the `ExecuteFilterAction` that runs it. */

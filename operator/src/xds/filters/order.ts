@@ -1,4 +1,4 @@
-import type { HttpConnectionManager } from "../../ir/index.ts";
+import type { HttpConnectionManager } from "../../core/ir/index.ts";
 import type { ChainBuilder, HttpFilterInit } from "./chain.ts";
 import { corsEntry } from "./cors.ts";
 import { dotSegmentsEntry } from "./dot-segments.ts";

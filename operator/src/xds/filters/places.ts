@@ -14,7 +14,7 @@ import {
   type RequestFilter,
   type Route,
   type VirtualHost,
-} from "../../ir/index.ts";
+} from "../../core/ir/index.ts";
 import { knownFilters, type Placement } from "../extension/index.ts";
 import { packAny } from "../proto/index.ts";
 import type { ChainBuilder, NamedFilter } from "./chain.ts";

@@ -5,7 +5,7 @@ import {
   KeyValueAppend_KeyValueAppendAction as Action,
   type KeyValueMutation,
 } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
-import { textOf } from "../../lib/index.ts";
+import { textOf } from "../../core/lib/index.ts";
 import type { Prepared } from "../extension/index.ts";
 import type { NamedFilter } from "./chain.ts";
 import { formatFilterState } from "./filter-state.ts";

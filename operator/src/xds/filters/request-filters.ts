@@ -1,4 +1,4 @@
-import type { RequestFilter } from "../../ir/index.ts";
+import type { RequestFilter } from "../../core/ir/index.ts";
 import { knownFilters } from "../extension/index.ts";
 import type { NamedFilter } from "./chain.ts";
 import { buildErrorPages } from "./error-pages.ts";

@@ -2,7 +2,7 @@ import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { StatefulSessionSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/stateful_session/v3/stateful_session_pb";
 import { CookieBasedSessionStateSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/stateful_session/cookie/v3/cookie_pb";
 import { HeaderBasedSessionStateSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/stateful_session/header/v3/header_pb";
-import type { SessionPersistence } from "../../ir/index.ts";
+import type { SessionPersistence } from "../../core/ir/index.ts";
 import { packAny } from "../proto/index.ts";
 import type { NamedFilter } from "./chain.ts";
 

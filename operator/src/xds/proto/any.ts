@@ -8,7 +8,7 @@ import {
   toBinary,
 } from "@bufbuild/protobuf";
 import { type Any, AnySchema } from "@bufbuild/protobuf/wkt";
-import { messageOf } from "../../lib/index.ts";
+import { messageOf } from "../../core/lib/index.ts";
 import { findMessage, registerSchema } from "./registry.ts";
 
 const prefix = "type.googleapis.com/";

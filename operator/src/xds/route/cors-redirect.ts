@@ -1,4 +1,4 @@
-import type { Route } from "../../ir/index.ts";
+import type { Route } from "../../core/ir/index.ts";
 import { exposedHeaders, originMatch } from "./cors.ts";
 import { type HeaderOptionInit, literal } from "./headers.ts";
 import { buildMatch, ofOrigin } from "./match.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { anyUnpack } from "@bufbuild/protobuf/wkt";
 import { CorsPolicySchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/cors/v3/cors_pb";
-import type { CorsPolicy } from "../../ir/index.ts";
+import type { CorsPolicy } from "../../core/ir/index.ts";
 import { corsConfig } from "./cors.ts";
 
 const policy = (more: Partial<CorsPolicy>): CorsPolicy => ({

@@ -1,7 +1,7 @@
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { CorsPolicySchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/cors/v3/cors_pb";
 import type { StringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
-import type { CorsPolicy, RequestFilter } from "../../ir/index.ts";
+import type { CorsPolicy, RequestFilter } from "../../core/ir/index.ts";
 import { knownFilters } from "../extension/index.ts";
 import { packAny } from "../proto/index.ts";
 import { escapeRegex } from "./regex.ts";

@@ -1,4 +1,4 @@
-import type { VirtualHost } from "../../ir/index.ts";
+import type { VirtualHost } from "../../core/ir/index.ts";
 import { maxPageBytes } from "../filters/index.ts";
 import type { RouteInit } from "./route-init.ts";
 

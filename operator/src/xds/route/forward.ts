@@ -17,7 +17,7 @@ import {
   type Mirror,
   type Route,
   type WeightedBackend,
-} from "../../ir/index.ts";
+} from "../../core/ir/index.ts";
 import { backendFilters } from "../filters/index.ts";
 import { composeChanges, headerEdit, splitHost } from "./headers.ts";
 import { pathEdit } from "./path-edit.ts";

@@ -1,4 +1,4 @@
-import { type RequestFilter, restrictingFilters, type Route } from "../../ir/index.ts";
+import { type RequestFilter, restrictingFilters, type Route } from "../../core/ir/index.ts";
 import { knownFilters } from "../extension/index.ts";
 import { filtersOfBackends, filtersOfRule } from "../filters/index.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { HeaderChange } from "../../ir/index.ts";
+import type { HeaderChange } from "../../core/ir/index.ts";
 import { composeChanges, headerEdit, splitHost, untouchableHeader } from "./headers.ts";
 
 const change = (more: Partial<HeaderChange>): HeaderChange => ({ set: [], add: [], remove: [], ...more });

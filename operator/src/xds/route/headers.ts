@@ -2,7 +2,7 @@ import {
   HeaderValueOption_HeaderAppendAction,
   type HeaderValueOptionSchema,
 } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
-import type { Header, HeaderChange } from "../../ir/index.ts";
+import type { Header, HeaderChange } from "../../core/ir/index.ts";
 import type { Init } from "../init.ts";
 
 export type HeaderOptionInit = Init<typeof HeaderValueOptionSchema>;

@@ -1,4 +1,4 @@
-import type { Route, VirtualHost } from "../../ir/index.ts";
+import type { Route, VirtualHost } from "../../core/ir/index.ts";
 import {
   corsFilter,
   earlyPlace,

@@ -10,8 +10,8 @@ import {
   type RouteMatch,
   type SessionPersistence,
   type ValueMatch,
-} from "../../ir/index.ts";
-import { regexProblem } from "../../lib/index.ts";
+} from "../../core/ir/index.ts";
+import { regexProblem } from "../../core/lib/index.ts";
 import type { ProblemDetail } from "../resource.ts";
 import type { Init } from "../init.ts";
 import { hasLetteredCode, wholePathPattern } from "./regex.ts";

@@ -1,6 +1,6 @@
 // Path parameters must not lead a request past the guards of a rule: docs/adr/0033-gaps-in-envoys-guards.md.
-import type { PathChange, PathMatch, Route, RouteAction, RouteMatch } from "../../ir/index.ts";
-import { literalPrefix } from "../../lib/index.ts";
+import type { PathChange, PathMatch, Route, RouteAction, RouteMatch } from "../../core/ir/index.ts";
+import { literalPrefix } from "../../core/lib/index.ts";
 import { anyParameters, ignoringParameters, skippingParameters } from "../path-parameters.ts";
 import { type Guards, guardsOf, mayHaveGuards, satisfies } from "./guards.ts";
 import { buildMatch, type MatchInit, whosePath, withSemicolon } from "./match.ts";

@@ -1,4 +1,4 @@
-import type { PathChange, PathMatch } from "../../ir/index.ts";
+import type { PathChange, PathMatch } from "../../core/ir/index.ts";
 import { hasLetteredCode, pathPattern } from "./regex.ts";
 
 /** A path change in Envoy's terms. Every kind keeps the query. */

@@ -3,7 +3,7 @@ import {
   RedirectAction_RedirectResponseCode,
   type RedirectActionSchema,
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import type { RedirectAction, Route } from "../../ir/index.ts";
+import type { RedirectAction, Route } from "../../core/ir/index.ts";
 import type { HeaderOptionInit } from "./headers.ts";
 import { pathEdit } from "./path-edit.ts";
 import type { Init } from "../init.ts";

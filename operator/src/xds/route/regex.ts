@@ -1,4 +1,4 @@
-import type { PathMatch } from "../../ir/index.ts";
+import type { PathMatch } from "../../core/ir/index.ts";
 
 /** A pattern that matches `text` and nothing else. */
 export const escapeRegex = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`);

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import { RouteSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import type { HeaderChange, Route } from "../../ir/index.ts";
+import type { HeaderChange, Route } from "../../core/ir/index.ts";
 import { knownFilters } from "../extension/index.ts";
 import { corsFilter, type FilterConfigs, filtersOfRoute, filtersOfRule, ruleFilters } from "../filters/index.ts";
 import { type ProblemDetail, violationsOf } from "../resource.ts";

@@ -1,4 +1,4 @@
-import type { Route } from "../../ir/index.ts";
+import type { Route } from "../../core/ir/index.ts";
 import { buildForward } from "./forward.ts";
 import { buildMatch, ofSession } from "./match.ts";
 import type { RouteInit } from "./route-init.ts";

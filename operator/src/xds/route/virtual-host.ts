@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import { type Route, type VirtualHost, virtualHostName } from "../../ir/index.ts";
+import { type Route, type VirtualHost, virtualHostName } from "../../core/ir/index.ts";
 import { type Build, encodeResource, type ProblemDetail, violationsOf, type XdsProblem } from "../resource.ts";
 import { variesByOrigin, varyByOrigin } from "./cors.ts";
 import { withRoomForPages } from "./error-pages.ts";

@@ -4,7 +4,7 @@ import { WasmSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters
 import { DynamicModuleNetworkFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/dynamic_modules/v3/dynamic_modules_pb";
 import { RBACSchema as NetworkRbacSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/rbac/v3/rbac_pb";
 import { WasmSchema as NetworkWasmSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/wasm/v3/wasm_pb";
-import { extensionName, type TrafficExtension } from "../../ir/index.ts";
+import { extensionName, type TrafficExtension } from "../../core/ir/index.ts";
 import { buildRespond, type NamedFilter } from "../filters/index.ts";
 import { packAny } from "../proto/index.ts";
 import { buildLua } from "./lua.ts";

@@ -1,6 +1,6 @@
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
-import type { TrafficExtension } from "../../ir/index.ts";
+import type { TrafficExtension } from "../../core/ir/index.ts";
 import { packAny } from "../proto/index.ts";
 
 /**

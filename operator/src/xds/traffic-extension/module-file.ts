@@ -1,6 +1,6 @@
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { AsyncDataSourceSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
-import type { ModuleFile } from "../../ir/index.ts";
+import type { ModuleFile } from "../../core/ir/index.ts";
 import type { Init } from "../init.ts";
 
 /** The delivery replaces this with a local file for Envoys that have an agent. */

@@ -3,7 +3,7 @@ import {
   DynamicModuleFilterPerRouteSchema,
   DynamicModuleFilterSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/dynamic_modules/v3/dynamic_modules_pb";
-import { buildSuffix, type NativeCode, type Route } from "../../ir/index.ts";
+import { buildSuffix, type NativeCode, type Route } from "../../core/ir/index.ts";
 import { packAny } from "../proto/index.ts";
 import { buildModuleFile } from "./module-file.ts";
 

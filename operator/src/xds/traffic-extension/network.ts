@@ -3,7 +3,7 @@ import type { FilterSchema } from "@gatewright/crd-types/proto/envoy/config/list
 import { DynamicModuleNetworkFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/dynamic_modules/v3/dynamic_modules_pb";
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/rbac/v3/rbac_pb";
 import { WasmSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/wasm/v3/wasm_pb";
-import { type ExtensionCode, extensionName, type Listener } from "../../ir/index.ts";
+import { type ExtensionCode, extensionName, type Listener } from "../../core/ir/index.ts";
 import { adsConfigSource } from "../config-source.ts";
 import type { Init } from "../init.ts";
 import { packAny, typeUrl } from "../proto/index.ts";

@@ -2,7 +2,7 @@
 // one denies it if it has moved to a place with filters. The check reads the route's metadata, because a stage's own filters cannot rely on
 // per-route configuration. docs/adr/0020-extensions-run-in-fixed-stages.md
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
-import type { Route, VirtualHost } from "../../ir/index.ts";
+import type { Route, VirtualHost } from "../../core/ir/index.ts";
 import { filtersOfRule, formatFilterState, type NamedFilter, needsEarlyPlace } from "../filters/index.ts";
 import { packAny } from "../proto/index.ts";
 

@@ -10,8 +10,8 @@ import {
   parseUseKey,
   type TrafficExtension,
   useKey,
-} from "../../ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../lib/index.ts";
+} from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { stageName } from "../filters/index.ts";
 import { packAny } from "../proto/index.ts";
 import { type Encoded, encodeResource } from "../resource.ts";

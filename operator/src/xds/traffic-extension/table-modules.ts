@@ -1,5 +1,5 @@
-import type { Ir } from "../../ir/index.ts";
-import type { Graph } from "../../lib/index.ts";
+import type { Ir } from "../../core/ir/index.ts";
+import type { Graph } from "../../core/lib/index.ts";
 import type { FilterConfigs } from "../filters/index.ts";
 import { buildNativeFilter, nativeName } from "./native.ts";
 import { fillSlot } from "./slot.ts";

@@ -1,6 +1,6 @@
 import { StringValueSchema } from "@bufbuild/protobuf/wkt";
 import { FailurePolicy, type PluginConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/wasm/v3/wasm_pb";
-import { calloutsVariable, type TrafficExtension, type WasmCode } from "../../ir/index.ts";
+import { calloutsVariable, type TrafficExtension, type WasmCode } from "../../core/ir/index.ts";
 import type { Init } from "../init.ts";
 import { packAny } from "../proto/index.ts";
 import { buildModuleFile } from "./module-file.ts";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
 import { goEnvironment } from "../../../../codegen/src/go/go.ts";
-import { isSuccess } from "../../../../operator/src/kubernetes/index.ts";
+import { isSuccess } from "../../../../operator/src/cluster/kubernetes/index.ts";
 import { adsIdentityFiles, buildBootstrap } from "../../../../operator/src/xds/index.ts";
 import { defaultCacheFolder } from "../../../lab/build.ts";
 import { mustRun, runCommand } from "../../../lab/run-command.ts";

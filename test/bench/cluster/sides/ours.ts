@@ -1,8 +1,8 @@
 import { copyFile, mkdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { environment } from "../../../../image/src/places.ts";
-import { proxyFolders } from "../../../../operator/src/infra/index.ts";
-import { isSuccess, serviceAccountFolder } from "../../../../operator/src/kubernetes/index.ts";
+import { proxyFolders } from "../../../../operator/src/cluster/infra/index.ts";
+import { isSuccess, serviceAccountFolder } from "../../../../operator/src/cluster/kubernetes/index.ts";
 import { pkiFiles } from "../../../lab/pki.ts";
 import { mustRun } from "../../../lab/run-command.ts";
 import type { ApiBed } from "../api-bed.ts";

@@ -1,5 +1,5 @@
 import type { APIKeyAuth } from "@gatewright/crd-types/config/v1";
-import { compareText } from "../../../lib/index.ts";
+import { compareText } from "../../../core/lib/index.ts";
 import type { TypedForm } from "./typed-form.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/api_key_auth_filter */

@@ -1,5 +1,5 @@
 import type { BasicAuth } from "@gatewright/crd-types/config/v1";
-import { normalizeHtpasswd } from "../../../lib/index.ts";
+import { normalizeHtpasswd } from "../../../core/lib/index.ts";
 import type { TypedForm } from "./typed-form.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/basic_auth_filter */

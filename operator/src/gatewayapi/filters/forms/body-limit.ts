@@ -1,5 +1,5 @@
 import type { BodyLimit } from "@gatewright/crd-types/config/v1";
-import { parseQuantity } from "../../../lib/index.ts";
+import { parseQuantity } from "../../../core/lib/index.ts";
 import type { TypedForm } from "./typed-form.ts";
 
 /** A quantity may be written as a number. */

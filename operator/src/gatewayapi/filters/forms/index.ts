@@ -1,5 +1,5 @@
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
-import type { ExtensionSpec } from "../../../ir/index.ts";
+import type { ExtensionSpec } from "../../../core/ir/index.ts";
 import type { ValueReader } from "../values.ts";
 import { apiKeyAuth } from "./api-key-auth.ts";
 import { basicAuth } from "./basic-auth.ts";

@@ -1,6 +1,6 @@
 import type * as api from "@gatewright/crd-types/config/v1";
-import type { ErrorPages, ForwardAuth } from "../../../ir/index.ts";
-import { isFraming } from "../../../lib/index.ts";
+import type { ErrorPages, ForwardAuth } from "../../../core/ir/index.ts";
+import { isFraming } from "../../../core/lib/index.ts";
 import { parseDurationMs } from "../../duration.ts";
 import type { FormProblem } from "./typed-form.ts";
 

@@ -1,4 +1,4 @@
-import type { ExtensionSpec } from "../../../ir/index.ts";
+import type { ExtensionSpec } from "../../../core/ir/index.ts";
 
 /** A configuration that our checks and Envoy must judge alike. */
 export type ExtensionCase = ExtensionSpec & { readonly title: string };

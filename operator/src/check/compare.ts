@@ -1,9 +1,0 @@
-import type { ApiServer } from "../kubernetes/index.ts";
-import type { Verdict } from "./check.ts";
-import type { Finding } from "./finding.ts";
-
-/** Reports where a cluster's verdicts differ from ours. Loads the client lazily, because offline checks do not need it. */
-export async function compareWithCluster(verdict: Verdict, api: ApiServer): Promise<readonly Finding[]> {
-  const { askCluster } = await import("./against.ts");
-  return askCluster(verdict, api);
-}

@@ -1,0 +1,72 @@
+import { type ApiServer, createListWatch, type ListWatch, resourcePath } from "../kubernetes/index.ts";
+import type { Clock, Logger } from "../../core/lib/index.ts";
+import { createBundleVersions } from "./bundle-versions.ts";
+
+export type DefinitionsOptions = {
+  readonly api: ApiServer;
+  readonly logger: Logger;
+  readonly clock: Clock;
+  readonly random?: () => number;
+  /** The API groups whose CRDs matter. */
+  readonly groups: ReadonlySet<string>;
+  /** When to call `onChange` after a change; several times, because discovery lags behind. */
+  readonly delaysMs: readonly number[];
+  readonly onChange: () => void;
+  /** Called when the watch works: from then on no change is missed. */
+  readonly onListed: () => void;
+  /** Called when the result of `versionProblem` has changed. */
+  readonly onVersions: () => void;
+};
+
+/**
+ * Watches the metadata of CustomResourceDefinitions and calls `onChange` after they change, so that new kinds are found
+ * before the next regular probe. Without permission to read them, only the regular probes remain.
+ */
+export function watchDefinitions(options: DefinitionsOptions): {
+  readonly start: () => void;
+  /** Why the installed release of the Gateway API is unsupported; undefined if it is supported or unknown. */
+  readonly versionProblem: () => string | undefined;
+  readonly close: () => void;
+} {
+  const versions = createBundleVersions();
+  let watch: ListWatch | undefined;
+  let cancel: (() => void)[] = [];
+
+  function soon(): void {
+    stop();
+    cancel = options.delaysMs.map((delayMs) => options.clock.after(delayMs, options.onChange));
+  }
+
+  function stop(): void {
+    for (const one of cancel) one();
+    cancel = [];
+  }
+
+  return {
+    start: () => {
+      let isListed = false;
+      watch = createListWatch({
+        ...options,
+        path: resourcePath({ group: "apiextensions.k8s.io", version: "v1", plural: "customresourcedefinitions" }),
+        name: "CustomResourceDefinition",
+        metadataOnly: true,
+        isOptional: true,
+        onEvents: (events) => {
+          if (versions.take(events)) options.onVersions();
+          // The group of `httproutes.gateway.networking.k8s.io`. CRDs in the first list are not changes.
+          if (isListed && events.some(({ key }) => options.groups.has(key.slice(key.indexOf(".") + 1)))) soon();
+        },
+        onState: () => {
+          const wasListed = isListed;
+          isListed = watch?.state().isListed === true;
+          if (isListed && !wasListed) options.onListed();
+        },
+      });
+    },
+    versionProblem: versions.problem,
+    close: () => {
+      stop();
+      watch?.close();
+    },
+  };
+}

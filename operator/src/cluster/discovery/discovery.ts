@@ -1,0 +1,278 @@
+import { type KindName, kinds } from "@gatewright/crd-types";
+import {
+  type ApiServer,
+  ApiUnreachableError,
+  createBackoff,
+  isSuccess,
+  resourcePath,
+  type ServedKind,
+  type ServedKinds,
+  stayAlive,
+} from "../kubernetes/index.ts";
+import { type Clock, deepEqual, type Logger, systemClock } from "../../core/lib/index.ts";
+import type { OptionalField } from "../../core/store/index.ts";
+import { watchDefinitions } from "./definitions.ts";
+import { createFieldReading } from "./fields.ts";
+import { type GroupVersion, groupVersionPlurals, type Offer, offerKey, readOffer } from "./group-documents.ts";
+
+export type DiscoveryOptions = {
+  readonly api: ApiServer;
+  /** The kinds to look for. */
+  readonly kinds: readonly KindName[];
+  readonly logger: Logger;
+  /** How often to probe, with 10 % jitter. Default: 30,000. */
+  readonly intervalMs?: number;
+  readonly clock?: Clock;
+  /** In [0, 1). */
+  readonly random?: () => number;
+};
+
+export type Discovery = ServedKinds & {
+  /** Resolves after the first successful probe. */
+  readonly start: () => Promise<void>;
+  /** Probes now. Resolves when the probe is over, successful or not. */
+  readonly probe: () => Promise<void>;
+  /** Optional fields that the installed CRDs do not have. */
+  readonly absentFields: () => ReadonlySet<OptionalField>;
+  /** Reads the CRD again, for a decision that must not lag behind it. If that fails, the last result applies. */
+  readonly hasField: (field: OptionalField) => Promise<boolean>;
+  /** Why the installed release of the Gateway API is unsupported; undefined if it is supported or unknown. */
+  readonly versionProblem: () => string | undefined;
+  readonly state: () => DiscoveryState;
+  readonly close: () => void;
+};
+
+export type DiscoveryState = {
+  /** When the last successful probe ended, in milliseconds since 1970. */
+  readonly lastProbe?: number;
+  /** Why the probes since then have failed. */
+  readonly problem?: string;
+};
+
+/** How many consecutive probes must miss a kind before it may count as removed, and the short pauses between them. */
+const missesToGo = 3;
+const afterMissMs = [1_000, 4_000];
+/** Discovery lags behind changes of CRDs. */
+const afterChangeMs = [200, 1_000, 5_000];
+
+/**
+ * Finds out which kinds the API server serves, in the newest version that we can read. A starting or partly unavailable
+ * server removes nothing: a kind counts as removed only after several probes have missed it and its own path returns
+ * 404.
+ */
+export function createDiscovery(options: DiscoveryOptions): Discovery {
+  const { api, logger, intervalMs = 30_000, clock = systemClock, random = Math.random } = options;
+  const closing = new AbortController();
+  const backoff = createBackoff({ firstMs: 250, maxMs: intervalMs, random });
+  const listeners = new Set<() => void>();
+  const misses = new Map<KindName, number>();
+  const fieldReading = createFieldReading(api, options.kinds);
+  let served: ReadonlyMap<KindName, ServedKind> = new Map();
+  let probing: Promise<void> | undefined;
+  let following: Promise<void> | undefined;
+  let lastProbe: number | undefined;
+  let problem: string | undefined;
+  let cancelNext: (() => void) | undefined;
+  let started: (() => void) | undefined;
+  let isRunning = false;
+  let release: (() => void) | undefined;
+
+  /** Runs one probe at a time. A caller during a probe waits for the next one, which sees all changes. */
+  function probe(): Promise<void> {
+    if (probing === undefined) {
+      probing = look().finally(() => {
+        probing = undefined;
+        if (isRunning) schedule();
+      });
+      return probing;
+    }
+    following ??= probing.then(() => {
+      following = undefined;
+      return probe();
+    });
+    return following;
+  }
+
+  async function look(): Promise<void> {
+    try {
+      const reading = await readOffer(api, versionsOf(options.kinds), closing.signal);
+      const found = reading.kind === "offer" ? await judge(reading.offer) : reading.message;
+      if (typeof found === "string") return fail(found);
+      const hasOtherFields = await fieldReading.look(closing.signal);
+      lastProbe = Date.now();
+      problem = undefined;
+      backoff.reset();
+      take(found, hasOtherFields);
+    } catch (error) {
+      if (!(error instanceof ApiUnreachableError)) throw error;
+      fail(error.message);
+    }
+  }
+
+  function fail(message: string): void {
+    if (closing.signal.aborted) return;
+    const fields = { problem: message };
+    if (problem === undefined) logger.warn(fields, "API discovery failed; trying again");
+    else logger.debug(fields, "API discovery failed");
+    problem = message;
+  }
+
+  /** The served kinds according to this response, or why they cannot be determined. */
+  async function judge({ plurals, stale }: Offer): Promise<ReadonlyMap<KindName, ServedKind> | string> {
+    const result = new Map<KindName, ServedKind>();
+    for (const name of options.kinds) {
+      const { group, kind, versions } = kinds[name];
+      const offered = versions.find((version) => plurals.has(offerKey(group, version.name, kind)));
+      if (offered !== undefined) {
+        misses.delete(name);
+        const plural = plurals.get(offerKey(group, offered.name, kind)) ?? kinds[name].plural;
+        result.set(name, { group, version: offered.name, plural });
+        continue;
+      }
+      const before = served.get(name);
+      const isUncertain = versions.some((version) => stale.has(`${group}/${version.name}`));
+      const kept = isUncertain ? before : await judgeMissing(name, before);
+      if (typeof kept === "string") return kept;
+      if (kept !== undefined) result.set(name, kept);
+    }
+    return result;
+  }
+
+  /** Decides about a kind that discovery does not list: the last state stays until its path returns 404. */
+  async function judgeMissing(
+    name: KindName,
+    before: ServedKind | undefined,
+  ): Promise<ServedKind | string | undefined> {
+    const times = (misses.get(name) ?? 0) + 1;
+    misses.set(name, times);
+    if (before === undefined) return lastProbe === undefined ? await confirmMissing(name) : undefined;
+    if (times < missesToGo) return before;
+    const isGone = isBuiltIn(name) ? (await offeredBuiltIn(name)) === undefined : (await statusOf(before)) === 404;
+    return isGone ? undefined : before;
+  }
+
+  /** A starting server lists fewer kinds than it has, so at first a kind is missing only if its path returns 404. */
+  async function confirmMissing(name: KindName): Promise<ServedKind | string | undefined> {
+    if (isBuiltIn(name)) return offeredBuiltIn(name);
+    const { group, version, plural } = kinds[name];
+    const status = await statusOf({ group, version, plural });
+    if (status === 404 || status === 403) return undefined;
+    return status === 200 ? { group, version, plural } : `${plural} are answered by ${status}`;
+  }
+
+  /**
+   * Looks up a built-in kind in the list of its group version, which is always complete. So objects of a kind that may
+   * not exist are never requested.
+   */
+  async function offeredBuiltIn(name: KindName): Promise<ServedKind | string | undefined> {
+    const { group, kind, versions } = kinds[name];
+    for (const { name: version } of versions) {
+      const plurals = await groupVersionPlurals(api, { group, version }, closing.signal);
+      if (typeof plurals === "string") return plurals;
+      const plural = plurals.get(kind);
+      if (plural !== undefined) return { group, version, plural };
+    }
+    return undefined;
+  }
+
+  async function statusOf(kind: ServedKind): Promise<number> {
+    const path = resourcePath(kind);
+    const response = await api.request({ method: "GET", path, query: { limit: 1 }, signal: closing.signal });
+    return isSuccess(response) ? 200 : response.status;
+  }
+
+  function take(found: ReadonlyMap<KindName, ServedKind>, hasOtherFields: boolean): void {
+    const before = served;
+    served = found;
+    const isFirst = started !== undefined;
+    started?.();
+    started = undefined;
+    if (deepEqual(before, found) && !hasOtherFields) return;
+    for (const name of options.kinds) tellChange(name, before.get(name), found.get(name), isFirst);
+    tellListeners();
+  }
+
+  function tellListeners(): void {
+    for (const listener of listeners) listener();
+  }
+
+  function tellChange(
+    name: KindName,
+    before: ServedKind | undefined,
+    now: ServedKind | undefined,
+    isFirst: boolean,
+  ): void {
+    if (isFirst || deepEqual(before, now)) return;
+    if (now === undefined) logger.warn({}, `the API server no longer serves ${name}`);
+    else if (before === undefined) logger.info({ version: now.version }, `the API server now serves ${name}`);
+    else logger.info({ before: before.version, now: now.version }, `reading ${name} in another version`);
+  }
+
+  /** Schedules the next probe. */
+  function schedule(): void {
+    cancelNext?.();
+    if (closing.signal.aborted) return;
+    cancelNext = clock.after(problem === undefined ? pauseMs() : backoff.next(), () => void probe());
+  }
+
+  /** Probes sooner while a kind may have been removed. */
+  function pauseMs(): number {
+    const doubts = [...served.keys()].flatMap((name) => misses.get(name) ?? []);
+    const doubt = afterMissMs[Math.max(0, ...doubts) - 1];
+    return Math.min(intervalMs, doubt ?? intervalMs) * (0.9 + 0.2 * random());
+  }
+
+  const definitions = watchDefinitions({
+    ...options,
+    clock,
+    groups: new Set(options.kinds.map((name) => kinds[name].group)),
+    delaysMs: afterChangeMs,
+    onChange: () => {
+      fieldReading.doubt();
+      void probe();
+    },
+    // Fields read before may be older than the list, so the next probe reads them again.
+    onListed: fieldReading.doubt,
+    onVersions: tellListeners,
+  });
+
+  return {
+    absentFields: fieldReading.absent,
+    hasField: async (field) => {
+      fieldReading.doubt();
+      await probe();
+      return !fieldReading.absent().has(field);
+    },
+    versionProblem: definitions.versionProblem,
+    served: () => served,
+    onChange: (listener) => {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+    start: () =>
+      new Promise((resolve) => {
+        started = resolve;
+        isRunning = true;
+        release = stayAlive();
+        definitions.start();
+        void probe();
+      }),
+    probe,
+    state: () => ({ ...(lastProbe !== undefined && { lastProbe }), ...(problem !== undefined && { problem }) }),
+    close: () => {
+      release?.();
+      closing.abort();
+      cancelNext?.();
+      definitions.close();
+    },
+  };
+}
+
+const isBuiltIn = (name: KindName): boolean => kinds[name].source === "kubernetes";
+
+function versionsOf(names: readonly KindName[]): readonly GroupVersion[] {
+  const all = names.flatMap((name) =>
+    kinds[name].versions.map((version) => ({ group: kinds[name].group, version: version.name })),
+  );
+  return [...new Map(all.map((one) => [`${one.group}/${one.version}`, one])).values()];
+}

@@ -1,0 +1,88 @@
+import { type KindName, kinds } from "@gatewright/crd-types";
+import { type ApiServer, isSuccess, resourcePath } from "../kubernetes/index.ts";
+import { isFields } from "../../core/lib/index.ts";
+import { type OptionalField, optionalFields } from "../../core/store/index.ts";
+
+/**
+ * Finds out which optional fields the installed CRDs lack. CRDs are large, so they are read again only after a change.
+ */
+export type FieldReading = {
+  /** Reads changed CRDs. Resolves to whether the result has changed. Rejects if a request fails. */
+  readonly look: (signal: AbortSignal) => Promise<boolean>;
+  /** Marks the CRDs as changed. */
+  readonly doubt: () => void;
+  readonly absent: () => ReadonlySet<OptionalField>;
+};
+
+type Finding = "there" | "absent" | "unknown";
+
+const isOptionalField = (name: string): name is OptionalField => name in optionalFields;
+
+/**
+ * Fields count as absent until their CRD was read, and if it may not be read: the API server drops values of unknown
+ * fields.
+ */
+export function createFieldReading(api: ApiServer, ofKinds: readonly KindName[]): FieldReading {
+  const names = Object.keys(optionalFields)
+    .filter(isOptionalField)
+    .filter((name) => ofKinds.includes(optionalFields[name].kind));
+  let absent: ReadonlySet<OptionalField> = new Set(names);
+  let doubts = 1;
+  let settled = 0;
+
+  async function read(kind: KindName, signal: AbortSignal): Promise<(name: OptionalField) => Finding> {
+    const { group, plural, version } = kinds[kind];
+    const definitions = resourcePath({
+      group: "apiextensions.k8s.io",
+      version: "v1",
+      plural: "customresourcedefinitions",
+    });
+    const response = await api.request({ method: "GET", path: `${definitions}/${plural}.${group}`, signal });
+    if (isSuccess(response))
+      return (name) => (hasField(response.body, version, optionalFields[name].path) ? "there" : "absent");
+    const finding = response.status === 403 || response.status === 404 ? "absent" : "unknown";
+    return () => finding;
+  }
+
+  return {
+    look: async (signal) => {
+      if (settled === doubts) return false;
+      const seen = doubts;
+      const found = new Map<OptionalField, Finding>();
+      for (const [kind, ofKind] of Map.groupBy(names, (name) => optionalFields[name].kind)) {
+        const findingOf = await read(kind, signal);
+        for (const name of ofKind) found.set(name, findingOf(name));
+      }
+      // If the server fails to answer, the last result stays.
+      const next = names.filter(
+        (name) => found.get(name) === "absent" || (found.get(name) === "unknown" && absent.has(name)),
+      );
+      if (![...found.values()].includes("unknown")) settled = seen;
+      const isNews = next.length !== absent.size || next.some((name) => !absent.has(name));
+      absent = new Set(next);
+      return isNews;
+    },
+    doubt: () => {
+      doubts++;
+    },
+    absent: () => absent,
+  };
+}
+
+/** Whether a version in a CustomResourceDefinition has a field; `path` skips list items. */
+function hasField(definition: unknown, version: string, path: readonly string[]): boolean {
+  const versions = at(definition, ["spec", "versions"]);
+  const found: unknown = Array.isArray(versions)
+    ? versions.find((each: unknown) => isFields(each) && each["name"] === version)
+    : undefined;
+  const steps = path.flatMap((step) => ["properties", step]);
+  let schema = at(found, ["schema", "openAPIV3Schema"]);
+  for (const step of steps) {
+    if (step === "properties" && isFields(schema) && "items" in schema) schema = schema["items"];
+    schema = at(schema, [step]);
+  }
+  return schema !== undefined;
+}
+
+const at = (value: unknown, path: readonly string[]): unknown =>
+  path.reduce<unknown>((each, step) => (isFields(each) ? each[step] : undefined), value);

@@ -1,0 +1,137 @@
+import "reflect-metadata";
+import { createPrivateKey, randomBytes, webcrypto } from "node:crypto";
+import {
+  AuthorityKeyIdentifierExtension,
+  BasicConstraintsExtension,
+  ExtendedKeyUsage,
+  ExtendedKeyUsageExtension,
+  KeyUsageFlags,
+  KeyUsagesExtension,
+  SubjectAlternativeNameExtension,
+  SubjectKeyIdentifierExtension,
+  X509Certificate,
+  X509CertificateGenerator,
+} from "@peculiar/x509";
+import { Sensitive } from "../../core/lib/index.ts";
+
+export type KeyPair = {
+  readonly certificate: string;
+  /** PKCS #8. */
+  readonly privateKey: Sensitive;
+};
+
+export type Lifetime = { readonly notBefore: Date; readonly notAfter: Date };
+
+export type Subject = {
+  readonly commonName: string;
+  readonly dnsNames?: readonly string[];
+  readonly uris?: readonly string[];
+  readonly use: "server" | "client";
+};
+
+const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
+
+/** Certificates are valid from a little earlier on, since clocks of different machines differ. */
+const skewMs = 300_000;
+
+export const lifetimeFrom = (now: number, durationMs: number): Lifetime => ({
+  notBefore: new Date(now - skewMs),
+  notAfter: new Date(now + durationMs),
+});
+
+/** Creates a self-signed CA that may sign end-entity certificates only. */
+export async function createAuthority(lifetime: Lifetime): Promise<KeyPair> {
+  const keys = await webcrypto.subtle.generateKey(algorithm, true, ["sign", "verify"]);
+  const certificate = await X509CertificateGenerator.createSelfSigned(
+    {
+      ...lifetime,
+      serialNumber: serialNumber(),
+      // Unique, since two CAs with the same name would be confused during a rotation.
+      name: `CN=gatewright-ca-${randomBytes(4).toString("hex")}`,
+      keys,
+      signingAlgorithm: algorithm,
+      extensions: [
+        new BasicConstraintsExtension(true, 0, true),
+        new KeyUsagesExtension(KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign, true),
+        await SubjectKeyIdentifierExtension.create(keys.publicKey),
+      ],
+    },
+    webcrypto,
+  );
+  return pairOf(certificate, keys.privateKey);
+}
+
+/** Issues a certificate with a new key. Throws if the CA's key cannot be read. */
+export async function issueCertificate(authority: KeyPair, subject: Subject, lifetime: Lifetime): Promise<KeyPair> {
+  const issuer = new X509Certificate(authority.certificate);
+  const { key: signingKey, algorithm: signingAlgorithm } = await importSigningKey(authority.privateKey);
+  const keys = await webcrypto.subtle.generateKey(algorithm, true, ["sign", "verify"]);
+  const names = [
+    ...(subject.dnsNames ?? []).map((value) => ({ type: "dns", value }) as const),
+    ...(subject.uris ?? []).map((value) => ({ type: "url", value }) as const),
+  ];
+  const use = subject.use === "server" ? ExtendedKeyUsage.serverAuth : ExtendedKeyUsage.clientAuth;
+  const certificate = await X509CertificateGenerator.create(
+    {
+      notBefore: lifetime.notBefore,
+      // A certificate that outlives its issuer is useless, and would be renewed too late.
+      notAfter: new Date(Math.min(lifetime.notAfter.getTime(), issuer.notAfter.getTime())),
+      serialNumber: serialNumber(),
+      // The common name holds 64 characters; the alternative names identify the subject.
+      subject: [{ CN: [subject.commonName.slice(0, 64)] }],
+      // Copied in its encoded form: a re-encoded name might no longer match.
+      issuer: issuer.subjectName,
+      publicKey: keys.publicKey,
+      signingKey,
+      signingAlgorithm,
+      extensions: [
+        new BasicConstraintsExtension(false, undefined, true),
+        new KeyUsagesExtension(KeyUsageFlags.digitalSignature, true),
+        new ExtendedKeyUsageExtension([use]),
+        new SubjectAlternativeNameExtension(names),
+        await AuthorityKeyIdentifierExtension.create(issuer, false),
+        await SubjectKeyIdentifierExtension.create(keys.publicKey),
+      ],
+    },
+    webcrypto,
+  );
+  return pairOf(certificate, keys.privateKey);
+}
+
+async function pairOf(certificate: X509Certificate, key: webcrypto.CryptoKey): Promise<KeyPair> {
+  const der = Buffer.from(await webcrypto.subtle.exportKey("pkcs8", key));
+  const privateKey = createPrivateKey({ key: der, format: "der", type: "pkcs8" });
+  return {
+    certificate: `${certificate.toString("pem").trim()}\n`,
+    privateKey: new Sensitive(privateKey.export({ format: "pem", type: "pkcs8" }).toString()),
+  };
+}
+
+/** Imports the key of a CA that an admin provides, which may have another type or format than ours. */
+async function importSigningKey(pem: Sensitive) {
+  const key = createPrivateKey(pem.reveal());
+  const der = key.export({ format: "der", type: "pkcs8" });
+  const signing = signingAlgorithmOf(key.asymmetricKeyType, key.asymmetricKeyDetails?.namedCurve);
+  return { key: await webcrypto.subtle.importKey("pkcs8", der, signing, false, ["sign"]), algorithm: signing };
+}
+
+const curves: Readonly<Record<string, { namedCurve: string; hash: string }>> = {
+  prime256v1: { namedCurve: "P-256", hash: "SHA-256" },
+  secp384r1: { namedCurve: "P-384", hash: "SHA-384" },
+  secp521r1: { namedCurve: "P-521", hash: "SHA-512" },
+};
+
+function signingAlgorithmOf(type: string | undefined, namedCurve: string | undefined) {
+  if (type === "rsa") return { name: "RSASSA-PKCS1-v1_5", hash: "SHA-256" };
+  if (type === "ed25519") return { name: "Ed25519" };
+  const curve = type === "ec" && namedCurve !== undefined ? curves[namedCurve] : undefined;
+  if (curve === undefined) throw new Error(`CA keys of type ${namedCurve ?? type} are not supported`);
+  return { name: "ECDSA", ...curve };
+}
+
+/** A positive random number of 127 bits, in hexadecimal. */
+function serialNumber(): string {
+  const bytes = randomBytes(16);
+  bytes[0] = ((bytes[0] ?? 0) & 0x7f) | 0x40;
+  return bytes.toString("hex");
+}

@@ -1,0 +1,45 @@
+import { X509Certificate } from "node:crypto";
+import { type ConfigurationKey, gatewayOf, nodesConfiguration } from "../../core/ir/index.ts";
+import { issueCertificate, lifetimeFrom } from "./authority.ts";
+import { ageOf, isIssuedBy, readPair, type SecretData, toBase64, type Trust } from "./trust.ts";
+
+const proxyCertificateMs = 30 * 86_400_000;
+
+const renewAt = 2 / 3;
+
+/** The SPIFFE ID of the proxies with this configuration. */
+const proxyUri = (configuration: ConfigurationKey): string =>
+  configuration === nodesConfiguration
+    ? "spiffe://gatewright.dev/nodes"
+    : `spiffe://gatewright.dev/gateway/${gatewayOf(configuration)}`;
+
+/** Whether a certificate was issued for this configuration's proxies. `subjectAltName` is in the format of node:tls. */
+export const isProxy = (configuration: ConfigurationKey, subjectAltName: string | undefined): boolean =>
+  subjectAltName === `URI:${proxyUri(configuration)}`;
+
+/** `data` for a proxy's Secret: its current certificate while that is valid, otherwise a new one. */
+export async function proxySecretData(
+  key: ConfigurationKey,
+  trust: Trust,
+  existing: SecretData | undefined,
+  now: number,
+  durationMs = proxyCertificateMs,
+): Promise<SecretData> {
+  const believed = { "ca.crt": toBase64(trust.bundle) };
+  const { "tls.crt": certificate, "tls.key": privateKey } = existing ?? {};
+  if (existing && certificate && privateKey && isGood(key, trust, existing, now))
+    return { ...believed, "tls.crt": certificate, "tls.key": privateKey };
+  const pair = await issueCertificate(
+    trust.authority,
+    { commonName: key, uris: [proxyUri(key)], use: "client" },
+    lifetimeFrom(now, durationMs),
+  );
+  return { ...believed, "tls.crt": toBase64(pair.certificate), "tls.key": toBase64(pair.privateKey.reveal()) };
+}
+
+function isGood(key: ConfigurationKey, trust: Trust, existing: SecretData, now: number): boolean {
+  const pair = readPair(existing, "tls");
+  if (typeof pair === "string" || ageOf(pair.certificate, now) >= renewAt) return false;
+  const { subjectAltName } = new X509Certificate(pair.certificate);
+  return isProxy(key, subjectAltName) && isIssuedBy(pair.certificate, trust.bundle);
+}

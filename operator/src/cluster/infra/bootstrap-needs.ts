@@ -1,0 +1,58 @@
+import { createHash } from "node:crypto";
+import { type ConfigurationKey, configurationKey, defaultHeapBytes, type Proxy } from "../../core/ir/index.ts";
+import { parseQuantity } from "../../core/lib/index.ts";
+
+/** The port for readiness, metrics and draining. It is the only one that Gateways cannot use. */
+export const managementPort = 19_001;
+
+/** Ports that listeners cannot use in a cluster, with the reason for the status. */
+export const reservedPorts: ReadonlyMap<number, string> = new Map([
+  [managementPort, "the proxy uses it for its readiness probe"],
+]);
+
+export const bootstrapFile = "bootstrap.json";
+export const configFolder = "/etc/envoy";
+export const secretFolder = "/etc/gatewright/identity";
+/** The only folder that Envoy can write to. */
+export const workFolder = "/tmp";
+
+const defaultDrainSeconds = 30;
+
+/** What an Envoy's bootstrap configuration must contain for the rest of the deployment to work. */
+export type BootstrapNeeds = {
+  /** The configuration that Envoy requests. `--service-node` identifies the pod. */
+  readonly nodeCluster: ConfigurationKey;
+  /** A Unix socket, reachable only within the container. */
+  readonly admin: { readonly path: string };
+  /** A listener on all addresses. GET `drain.path` starts draining and responds after `seconds`. */
+  readonly management: {
+    readonly port: number;
+    readonly drain?: { readonly path: string; readonly seconds: number };
+  };
+  readonly maxHeapBytes: number;
+};
+
+/** Where the proxy's ConfigMap and its Secret (`ca.crt`, `tls.crt`, `tls.key`, updated at run time) are mounted. */
+export const proxyFolders = { configFolder, secretFolder } as const;
+
+/** The part of the memory limit for Envoy's heap; it needs memory beyond that. */
+const heapShare = 0.85;
+
+/** Without a memory limit the heap may grow to twice the request, to leave room for bursts. */
+function maxHeapBytes({ resources }: Proxy["deployment"]): number {
+  const limit = parseQuantity(resources?.limits?.["memory"] ?? "") ?? 0;
+  if (limit > 0) return Math.floor(limit * heapShare);
+  return Math.max(defaultHeapBytes, 2 * (parseQuantity(resources?.requests?.["memory"] ?? "") ?? 0));
+}
+
+export function bootstrapNeeds({ namespace, name, uid, deployment }: Proxy): BootstrapNeeds {
+  const seconds = deployment.drainSeconds ?? defaultDrainSeconds;
+  // Other pods can reach this port too, so the path must not be guessable.
+  const path = `/drain/${createHash("sha256").update(uid).digest("hex").slice(0, 32)}`;
+  return {
+    nodeCluster: configurationKey({ namespace, name }),
+    admin: { path: `${workFolder}/admin.sock` },
+    management: { port: managementPort, ...(seconds > 0 && { drain: { path, seconds } }) },
+    maxHeapBytes: maxHeapBytes(deployment),
+  };
+}

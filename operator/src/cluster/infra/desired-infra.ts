@@ -1,0 +1,96 @@
+import {
+  ConfigMap,
+  Deployment,
+  HorizontalPodAutoscaler,
+  PodDisruptionBudget,
+  Secret,
+  Service,
+  ServiceAccount,
+} from "@gatewright/constructs/api";
+import { App, Chart } from "cdk8s";
+import type { Proxy } from "../../core/ir/index.ts";
+import type { DesiredObject } from "../../core/lib/index.ts";
+import { deploymentSpec } from "./deployment.ts";
+import { metadataOf, selectorLabels } from "./metadata.ts";
+import { infraName } from "./names.ts";
+import type { InfraSettings } from "./infra-settings.ts";
+import { proxyServices } from "./service.ts";
+
+/** The kinds of objects that `desiredInfra` returns. */
+export const infraKinds = [
+  { group: "", version: "v1", kind: "ConfigMap", plural: "configmaps" },
+  { group: "", version: "v1", kind: "Secret", plural: "secrets" },
+  { group: "", version: "v1", kind: "ServiceAccount", plural: "serviceaccounts" },
+  { group: "", version: "v1", kind: "Service", plural: "services" },
+  { group: "apps", version: "v1", kind: "Deployment", plural: "deployments" },
+  { group: "policy", version: "v1", kind: "PodDisruptionBudget", plural: "poddisruptionbudgets" },
+  { group: "autoscaling", version: "v2", kind: "HorizontalPodAutoscaler", plural: "horizontalpodautoscalers" },
+] as const;
+
+/** All objects that a Gateway needs in the cluster, in the order in which to apply them. Pure. */
+export function desiredInfra(proxy: Proxy, settings: InfraSettings): readonly DesiredObject[] {
+  const objects: unknown[] = new ProxyChart(proxy, settings).toJson();
+  return objects.filter(isObject);
+}
+
+const isObject = (value: unknown): value is DesiredObject =>
+  typeof value === "object" && value !== null && "kind" in value && "metadata" in value;
+
+type Metadata = ReturnType<typeof metadataOf>;
+
+class ProxyChart extends Chart {
+  constructor(proxy: Proxy, settings: InfraSettings) {
+    super(new App(), "proxy");
+    const metadata = metadataOf(proxy, settings.controllerName);
+    const { deployment } = proxy;
+    new ServiceAccount(this, "account", { metadata, automountServiceAccountToken: false });
+    new ConfigMap(this, "config", { metadata, data: settings.files });
+    new Secret(this, "identity", { metadata, type: "Opaque", data: settings.identity });
+    for (const { name, spec } of proxyServices(proxy, settings.services))
+      new Service(this, `service-${name}`, {
+        metadata: { ...metadataOf(proxy, settings.controllerName, deployment.service?.annotations), name },
+        spec,
+      });
+    new Deployment(this, "deployment", { metadata, spec: deploymentSpec(proxy, settings) });
+    this.addDisruptionBudget(proxy, metadata);
+    this.addAutoscaler(proxy, metadata);
+  }
+
+  private addDisruptionBudget(proxy: Proxy, metadata: Metadata): void {
+    const { replicas = 1, autoscaling, disruption } = proxy.deployment;
+    const least = autoscaling === undefined ? replicas : minReplicasOf(autoscaling);
+    // A budget for a single pod would block draining its node.
+    if (disruption === undefined && least < 2) return;
+    new PodDisruptionBudget(this, "disruption-budget", {
+      metadata,
+      spec: {
+        maxUnavailable: disruption?.maxUnavailable ?? 1,
+        selector: { matchLabels: selectorLabels(proxy) },
+        unhealthyPodEvictionPolicy: "AlwaysAllow",
+      },
+    });
+  }
+
+  private addAutoscaler(proxy: Proxy, metadata: Metadata): void {
+    const { autoscaling } = proxy.deployment;
+    if (autoscaling === undefined) return;
+    const { maxReplicas, targetCPUPercent = 80 } = autoscaling;
+    new HorizontalPodAutoscaler(this, "autoscaler", {
+      metadata,
+      spec: {
+        scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: infraName(proxy) },
+        minReplicas: minReplicasOf(autoscaling),
+        maxReplicas,
+        metrics: [
+          {
+            type: "Resource",
+            resource: { name: "cpu", target: { type: "Utilization", averageUtilization: targetCPUPercent } },
+          },
+        ],
+      },
+    });
+  }
+}
+
+const minReplicasOf = ({ minReplicas, maxReplicas }: NonNullable<Proxy["deployment"]["autoscaling"]>): number =>
+  minReplicas ?? Math.min(2, maxReplicas);

@@ -1,0 +1,39 @@
+import type { Service } from "@gatewright/crd-types/core/v1";
+import type { Proxy } from "../../core/ir/index.ts";
+
+/** On the Services of a Gateway that requests only cluster-internal addresses: its `uid/generation`. */
+const internalAnnotation = "gatewright.dev/internal-generation";
+/** Marks the same Services after the CRD has dropped `routability`, until the Gateway has the field again. */
+const droppedAnnotation = "gatewright.dev/routability-dropped";
+
+/**
+ * Keeps an internal Gateway internal unless a user exposes it. A CRD of the standard channel drops `routability` from existing
+ * Gateways, and the remaining entries would request load balancers. `service` is the current main Service.
+ */
+export async function keepInternal(
+  proxy: Proxy,
+  service: Pick<Service, "metadata"> | undefined,
+  crdHasRoutability: () => Promise<boolean>,
+): Promise<Proxy> {
+  const { addresses, deployment } = proxy;
+  if (addresses === undefined) return proxy;
+  const generation = `${proxy.uid}/${proxy.generation}`;
+  const { [internalAnnotation]: internalAt = "", [droppedAnnotation]: dropped } = service?.metadata.annotations ?? {};
+  const external = addresses.filter(({ routability }) => routability === "").length;
+  const isInternal = external === 0;
+  const hasLostField = !isInternal && external === addresses.length && internalAt.startsWith(`${proxy.uid}/`);
+  // A user has removed the field only if the generation has changed and the CRD still has it.
+  const isDropped =
+    hasLostField && (dropped !== undefined || internalAt === generation || !(await crdHasRoutability()));
+  if (!isInternal && !isDropped) return proxy;
+  const annotations = {
+    ...deployment.service?.annotations,
+    [internalAnnotation]: generation,
+    ...(isDropped && { [droppedAnnotation]: "true" }),
+  };
+  return {
+    ...proxy,
+    addresses: addresses.map((address) => ({ ...address, routability: "Cluster" })),
+    deployment: { ...deployment, service: { ...deployment.service, annotations } },
+  };
+}

@@ -1,0 +1,35 @@
+import { createHash } from "node:crypto";
+import type { Proxy } from "../../core/ir/index.ts";
+
+/** The maximum length of Service names and label values. */
+const maxLength = 63;
+
+type Owner = Pick<Proxy, "name" | "className">;
+
+/**
+ * The name of all objects of a Gateway: `<gateway>-<class>`, as in https://gateway-api.sigs.k8s.io/geps/gep-1762/. They
+ * share one name, which must be valid for a Service; if it has to be changed for that, a hash keeps it unique.
+ */
+export const infraName = (owner: Owner): string => nameOf(owner, "");
+
+/** The name of a further object of the same kind. `what` consists of letters, digits and dashes. */
+export const furtherName = (owner: Owner, what: string): string => nameOf(owner, `-${what}`);
+
+function nameOf({ name, className }: Owner, suffix: string): string {
+  const whole = `${name}-${className}${suffix}`;
+  const spelled = whole.replaceAll(".", "-").replace(/^(?=[^a-z])/, "gw-");
+  // `a-b` of class `c` and `a` of class `b-c` would share a name, so a class with a dash gets a hash.
+  return fit(spelled, whole, className.includes("-") ? `${name}/${className}${suffix}` : undefined);
+}
+
+/** Makes a name valid as a label value. */
+export const labelValue = (name: string): string => fit(name, name);
+
+function fit(text: string, whole: string, doubtful?: string): string {
+  if (text === whole && text.length <= maxLength && doubtful === undefined) return text;
+  const hash = createHash("sha256")
+    .update(doubtful ?? whole)
+    .digest("hex")
+    .slice(0, 8);
+  return `${text.slice(0, maxLength - hash.length - 1).replace(/[-.]+$/, "")}-${hash}`;
+}

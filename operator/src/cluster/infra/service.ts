@@ -1,0 +1,185 @@
+import { isIP } from "node:net";
+import type { ServiceSpec } from "@gatewright/crd-types/core/v1";
+import { type Proxy, type ProxyPort, type RequestedAddress, requestKey } from "../../core/ir/index.ts";
+import { selectorLabels } from "./metadata.ts";
+import { furtherName, infraName } from "./names.ts";
+
+/** A Service needs a port, and deleting the Service would release its address. Nothing listens on this port. */
+const placeholder: ProxyPort = { port: 65_535, protocol: "TCP" };
+
+export type ProxyService = {
+  readonly name: string;
+  readonly spec: ServiceSpec;
+  /**
+   * `requestKey` of the address that the Service exists for. The Gateway works without it if the cluster rejects it.
+   */
+  readonly request?: string;
+};
+
+type ServiceType = "LoadBalancer" | "NodePort" | "ClusterIP";
+
+type IPFamily = "IPv4" | "IPv6";
+
+/** The current state of the cluster. */
+export type ServiceSurroundings = {
+  /** `spec` of an existing Service in the Gateway's namespace, by name. */
+  readonly standing?: (name: string) => ServiceSpec | undefined;
+  /** The first IP family of Services that do not specify one. Default: IPv4. */
+  readonly clusterFamily?: IPFamily;
+};
+
+/**
+ * The Services of a Gateway: a main one that always exists, and another for each further address, because a Service can
+ * request only one. Each static cluster IP has its own Service, named after the address, so that a conflict or change
+ * affects no other address.
+ */
+export function proxyServices(
+  proxy: Proxy,
+  { standing = () => undefined, clusterFamily = "IPv4" }: ServiceSurroundings = {},
+): readonly ProxyService[] {
+  const own = standing(infraName(proxy));
+  const first = own?.ipFamilies?.[0] ?? proxy.deployment.service?.ipFamilies?.[0] ?? clusterFamily;
+  const plan = planServices(proxy, {
+    isServed: ({ value }) => own?.type === "LoadBalancer" && value === (own.loadBalancerIP ?? ""),
+    canServe: ({ value }) =>
+      (value === "" || familyOf(value) === first) &&
+      standing(furtherName(proxy, partFor("balancer", value, 1))) === undefined,
+  });
+  const further = plan.further.map(({ what, type, request }) => ({
+    name: furtherName(proxy, what),
+    spec: serviceSpec(proxy, type, request.value),
+    request: requestKey(request),
+  }));
+  const { served } = plan;
+  return [
+    {
+      name: infraName(proxy),
+      spec: serviceSpec(proxy, plan.type, served?.value ?? "", first),
+      ...(served !== undefined && served.value !== "" && { request: requestKey(served) }),
+    },
+    // A duplicate request needs only one Service.
+    ...new Map(further.map((service) => [service.name, service])).values(),
+  ];
+}
+
+/** The requested address by the name of its Service. */
+export const addressServices = (proxy: Proxy, around?: ServiceSurroundings): ReadonlyMap<string, string> =>
+  new Map(
+    proxyServices(proxy, around).flatMap(({ name, request }) => (request === undefined ? [] : [[name, request]])),
+  );
+
+type Plan = {
+  /** The type of the main Service. */
+  readonly type: ServiceType;
+  /** The address that the main Service requests. */
+  readonly served?: RequestedAddress;
+  readonly further: readonly {
+    readonly what: string;
+    readonly type: ServiceType;
+    readonly request: RequestedAddress;
+  }[];
+};
+
+/** The main Service's ability to serve an external address. Its first IP family is immutable. */
+type OwnService = {
+  /** The Service has the address already. */
+  readonly isServed: (request: RequestedAddress) => boolean;
+  /** The Service could get the address, and no other Service has it. */
+  readonly canServe: (request: RequestedAddress) => boolean;
+};
+
+function planServices({ addresses, deployment }: Proxy, own: OwnService): Plan {
+  const usualType = deployment.service?.type ?? "LoadBalancer";
+  // A Gateway that requests only cluster-internal addresses must not be exposed.
+  const type = addresses === undefined || addresses.some(isUsual) ? usualType : "ClusterIP";
+  const possible = (addresses ?? []).filter(
+    ({ type: kind, value }) => kind === "IPAddress" && (value === "" || isIP(value) !== 0),
+  );
+  // With NodePort, the addresses are those of the nodes.
+  const usual = type === "NodePort" ? [] : possible.filter(isUsual);
+  const inner = possible.filter((request) => !isUsual(request));
+  if (type !== "LoadBalancer")
+    return { type, further: furtherOf("cluster", "ClusterIP", [...usual, ...inner], anyOf([...usual, ...inner])) };
+  // Keep an assigned address. Load balancers cost money: if only static addresses are requested, the main Service takes
+  // the first one.
+  const possibly = usual.filter(own.canServe);
+  const served = usual.find(own.isServed) ?? possibly.find(({ value }) => value === "") ?? possibly[0];
+  const isBalanced = served !== undefined || usual.length === 0 || addresses?.some(isHostname);
+  return {
+    type: isBalanced ? type : "ClusterIP",
+    ...(served && { served }),
+    further: [
+      ...furtherOf("balancer", "LoadBalancer", usual, served),
+      // A Service of type LoadBalancer has a cluster IP, too.
+      ...furtherOf("cluster", "ClusterIP", inner, anyOf(inner)),
+    ],
+  };
+}
+
+const familyOf = (value: string): IPFamily => (isIP(value) === 6 ? "IPv6" : "IPv4");
+
+const isHostname = ({ type }: RequestedAddress): boolean => type === "Hostname";
+
+const isUsual = ({ routability }: RequestedAddress): boolean => routability === "";
+
+const anyOf = (requests: readonly RequestedAddress[]) => requests.find(({ value }) => value === "");
+
+/** The suffix of a Service for one address: the address, or a number if any address will do. */
+const partFor = (what: string, value: string, count: number): string =>
+  `${what}-${value === "" ? count : value.toLowerCase().replaceAll(/[.:]/g, "-")}`.replace(/-+$/, "");
+
+/** All requests except `served`, which the main Service covers. */
+function furtherOf(
+  what: string,
+  type: ServiceType,
+  requests: readonly RequestedAddress[],
+  served: RequestedAddress | undefined,
+): Plan["further"] {
+  let count = served?.value === "" ? 1 : 0;
+  return requests
+    .filter((request) => request !== served)
+    .map((request) => ({
+      what: partFor(what, request.value, request.value === "" ? ++count : count),
+      type,
+      request,
+    }));
+}
+
+function serviceSpec(proxy: Proxy, type: ServiceType, value: string, first?: string): ServiceSpec {
+  const { loadBalancerClass, externalTrafficPolicy } = proxy.deployment.service ?? {};
+  const ports = proxy.ports.length === 0 ? [placeholder] : proxy.ports;
+  return {
+    type,
+    selector: selectorLabels(proxy),
+    // Envoy listens on the same port as the listener: see `sysctls` of the pods.
+    ports: ports.map(({ port, protocol }) => ({
+      name: `${protocol.toLowerCase()}-${port}`,
+      port,
+      targetPort: port,
+      protocol,
+    })),
+    ...familiesOf(proxy, type, value, first),
+    ...(type === "LoadBalancer" && loadBalancerClass !== undefined && { loadBalancerClass }),
+    ...(type !== "ClusterIP" && externalTrafficPolicy !== undefined && { externalTrafficPolicy }),
+    // `externalIPs` would let authors of Gateways intercept traffic for other addresses (CVE-2020-8554).
+    ...(value !== "" && (type === "LoadBalancer" ? { loadBalancerIP: value } : { clusterIP: value })),
+  };
+}
+
+/**
+ * Requests both IP families if the cluster has both. A static address has one family, and load balancers reject it for
+ * two.
+ */
+function familiesOf(
+  { deployment: { service = {} } }: Proxy,
+  type: ServiceType,
+  value: string,
+  first?: string,
+): Pick<ServiceSpec, "ipFamilyPolicy" | "ipFamilies"> {
+  const { ipFamilyPolicy, ipFamilies } = service;
+  const isStated = type === "LoadBalancer" && (ipFamilyPolicy !== undefined || ipFamilies !== undefined);
+  if (value !== "" && !(isStated && ipFamilies?.includes(familyOf(value)) !== false))
+    return { ipFamilyPolicy: "SingleStack", ipFamilies: [familyOf(value)] };
+  const inOrder = ipFamilies?.toSorted((left, right) => Number(right === first) - Number(left === first));
+  return { ipFamilyPolicy: ipFamilyPolicy ?? "PreferDualStack", ...(inOrder && { ipFamilies: inOrder }) };
+}

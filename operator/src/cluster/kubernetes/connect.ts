@@ -1,0 +1,101 @@
+import { existsSync } from "node:fs";
+import { homedir } from "node:os";
+import { delimiter, join } from "node:path";
+import type { Logger } from "../../core/lib/index.ts";
+import { apiFailure, isSuccess } from "./api-failure.ts";
+import { type ApiServer, ApiUnreachableError } from "./api-server.ts";
+import { ClusterError } from "./cluster-error.ts";
+import { createCredentials, type Credentials } from "./credentials.ts";
+import { createHttpApiServer } from "./http-api-server.ts";
+import { readKubeconfig } from "./kubeconfig.ts";
+import { inClusterServer, readNamespace, readServiceAccount, serviceAccountFolder } from "./service-account.ts";
+
+export type ConnectOptions = {
+  /**
+   * A kubeconfig file. Default: the files of `KUBECONFIG`, the pod's service account, or `~/.kube/config`, in this
+   * order.
+   */
+  readonly kubeconfig?: string;
+  /** Default: the kubeconfig's current context. */
+  readonly context?: string;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly logger: Logger;
+  /** The folder of the pod's service account. */
+  readonly serviceAccountFolder?: string;
+};
+
+export type Cluster = {
+  readonly api: ApiServer;
+  /** For connections that `api` does not make, such as port forwarding. */
+  readonly credentials: Credentials;
+  /** `POD_NAMESPACE`, the pod's namespace, or that of the context. */
+  readonly namespace?: string;
+};
+
+/**
+ * Finds the cluster's API server without connecting to it; `checkApiServer` does that. Throws `ClusterError` if there
+ * is none.
+ */
+export async function connectToCluster(options: ConnectOptions): Promise<Cluster> {
+  const { env, logger } = options;
+  const folder = options.serviceAccountFolder ?? serviceAccountFolder;
+  const files = namedFiles(options);
+  const inCluster = files === undefined && options.context === undefined ? inClusterServer(env, folder) : undefined;
+  if (inCluster !== undefined) {
+    const credentials = createCredentials(() => readServiceAccount(folder));
+    const api = createHttpApiServer({ server: inCluster, credentials, logger });
+    return cluster(api, credentials, env["POD_NAMESPACE"] || (await readNamespace(folder)));
+  }
+  const { server, namespace, access } = await readKubeconfig(files ?? defaultFiles(env), options.context, env);
+  const credentials = createCredentials(access);
+  const api = createHttpApiServer({ server, credentials, logger });
+  return cluster(api, credentials, env["POD_NAMESPACE"] || namespace);
+}
+
+const cluster = (api: ApiServer, credentials: Credentials, namespace: string | undefined): Cluster => ({
+  api,
+  credentials,
+  ...(namespace !== undefined && { namespace }),
+});
+
+function namedFiles({ kubeconfig, env }: ConnectOptions): readonly string[] | undefined {
+  if (kubeconfig !== undefined) return [kubeconfig];
+  const named = (env["KUBECONFIG"] ?? "").split(delimiter).filter((file) => file !== "");
+  return named.length === 0 ? undefined : named;
+}
+
+function defaultFiles(env: ConnectOptions["env"]): readonly string[] {
+  const file = join(env["HOME"] || homedir(), ".kube", "config");
+  if (existsSync(file)) return [file];
+  throw new ClusterError(`no cluster: this is not a pod, KUBECONFIG is not set, and ${file} does not exist`);
+}
+
+export type ApiServerCheck =
+  | { readonly kind: "reachable" /** `v1.37.2` */; readonly version: string }
+  | { readonly kind: "refused" | "unreachable"; readonly message: string };
+
+/** Asks the server for its version, to find out whether it is reachable and accepts our credentials. */
+export async function checkApiServer(api: ApiServer): Promise<ApiServerCheck> {
+  try {
+    const response = await api.request({ method: "GET", path: "/version", timeoutMs: 10_000 });
+    if (isSuccess(response)) return { kind: "reachable", version: versionOf(response.body) };
+    return {
+      kind: "refused",
+      message: `the API server at ${api.address} answered ${apiFailure(response)}${hint(response.status)}`,
+    };
+  } catch (error) {
+    if (error instanceof ApiUnreachableError) return { kind: "unreachable", message: error.message };
+    throw error;
+  }
+}
+
+function versionOf(body: unknown): string {
+  const { gitVersion } = (typeof body === "object" && body !== null ? body : {}) as { readonly gitVersion?: unknown };
+  return typeof gitVersion === "string" ? gitVersion : "unknown";
+}
+
+function hint(status: number): string {
+  if (status === 401) return " (the token or client certificate is invalid or has expired)";
+  if (status === 403) return " (the user or service account lacks the right to do this)";
+  return "";
+}

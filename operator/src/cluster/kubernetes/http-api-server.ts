@@ -1,0 +1,252 @@
+import http, { type ClientRequest, type IncomingMessage } from "node:http";
+import https from "node:https";
+import { setImmediate } from "node:timers/promises";
+import { createSecureContext } from "node:tls";
+import { urlToHttpOptions } from "node:url";
+import { deepEqual, type Logger, messageOf } from "../../core/lib/index.ts";
+import { type ApiRequest, type ApiResponse, type ApiServer, ApiUnreachableError } from "./api-server.ts";
+import { type Access, type Credentials, type TlsSettings } from "./credentials.ts";
+import { createReachability } from "./reachability.ts";
+import { createLineSplitter } from "./split-lines.ts";
+import { unreachable } from "./unreachable.ts";
+
+export type HttpApiServerOptions = {
+  /** The server's URL; its path precedes that of each request. */
+  readonly server: string;
+  readonly credentials: Credentials;
+  readonly logger: Logger;
+};
+
+const defaultTimeoutMs = 30_000;
+/** Shorter than the idle timeouts of load balancers and API servers. */
+const idleMs = 30_000;
+/** How long lines of a stream may be processed before the event loop runs other work. */
+const sliceMs = 4;
+
+/** A pending request. It has no AbortController, whose listeners are costly for small requests. */
+type Call = {
+  sent?: ClientRequest;
+  /** Why the call was aborted. */
+  failure?: ApiUnreachableError;
+  /** Aborted by us, so the server does not count as unreachable. */
+  isCancelled?: boolean;
+  readonly timer: NodeJS.Timeout;
+};
+
+function abort(call: Call, failure: ApiUnreachableError): void {
+  call.failure ??= failure;
+  call.sent?.destroy(failure);
+}
+
+function cancel(call: Call, message: string): void {
+  call.isCancelled = true;
+  abort(call, new ApiUnreachableError(message));
+}
+
+/** Speaks HTTP/1.1 over keep-alive connections, one for each pending request, so that a watch does not block others. */
+export function createHttpApiServer({ server, credentials, logger }: HttpApiServerOptions): ApiServer {
+  const url = new URL(server);
+  const address = server.replace(/\/+$/, "");
+  const prefix = url.pathname.replace(/\/+$/, "");
+  const protocol = url.protocol === "http:" ? http : https;
+  const { hostname, port } = urlToHttpOptions(url);
+  const calls = new Set<Call>();
+  const reachability = createReachability(logger);
+  let agent: http.Agent | undefined;
+  let agentTls: TlsSettings | undefined;
+  let isClosed = false;
+
+  function agentFor(access: Access): http.Agent {
+    if (access.agent !== undefined) return access.agent;
+    // The previous agent finishes its requests; its idle connections time out.
+    if (agent === undefined || !deepEqual(agentTls, access.tls)) {
+      const options = { keepAlive: true, timeout: idleMs, scheduling: "lifo" as const };
+      agent =
+        url.protocol === "http:"
+          ? new http.Agent(options)
+          : new https.Agent({ ...options, ...withContext(access.tls) });
+    }
+    agentTls = access.tls;
+    return agent;
+  }
+
+  /** Runs one request; every failure rejects with `ApiUnreachableError`. */
+  async function run(
+    request: ApiRequest,
+    missing: "no data" | "no complete response",
+    consume: (response: IncomingMessage, call: Call) => Promise<ApiResponse>,
+  ): Promise<ApiResponse> {
+    if (isClosed) throw new ApiUnreachableError(`the connection to ${address} is closed`);
+    const { signal, timeoutMs = defaultTimeoutMs } = request;
+    const onTimeout = () => abort(call, unreachable(address, new Error(`${missing} for ${timeoutMs / 1_000} s`)));
+    const onAbort = () => cancel(call, `a request to ${address} was cancelled`);
+    const call: Call = { timer: setTimeout(onTimeout, timeoutMs) };
+    if (signal?.aborted) onAbort();
+    else signal?.addEventListener("abort", onAbort);
+    calls.add(call);
+    try {
+      const access = await credentials.current();
+      const response = await send(request, access, call);
+      if (response.statusCode !== 401) return await consume(response, call);
+      // The token may have been rotated meanwhile: try again if there is a newer one.
+      const refusal = await readWhole(response, call);
+      const renewed = await credentials.current(access);
+      if (deepEqual(renewed.headers, access.headers) && deepEqual(renewed.tls, access.tls)) return refusal;
+      return await consume(await send(request, renewed, call), call);
+    } catch (error) {
+      if (error instanceof ConsumerFailure) throw error.cause;
+      throw unreachable(address, call.failure ?? error);
+    } finally {
+      clearTimeout(call.timer);
+      signal?.removeEventListener("abort", onAbort);
+      calls.delete(call);
+    }
+  }
+
+  async function send(request: ApiRequest, access: Access, call: Call): Promise<IncomingMessage> {
+    const body = request.body === undefined ? undefined : JSON.stringify(request.body);
+    const attempt = () =>
+      new Promise<IncomingMessage>((resolve, reject) => {
+        if (call.failure !== undefined) throw call.failure;
+        const sent: ClientRequest = protocol.request({
+          hostname,
+          port,
+          method: request.method,
+          path: `${prefix}${request.path}${formatQuery(request.query)}`,
+          agent: agentFor(access),
+          headers: {
+            accept: request.accept ?? "application/json",
+            "user-agent": "gatewright",
+            ...(body !== undefined && {
+              "content-type": request.contentType ?? "application/json",
+              "content-length": Buffer.byteLength(body),
+            }),
+            ...access.headers,
+          },
+        });
+        call.sent = sent;
+        sent.on("response", resolve);
+        sent.on("error", (error) => {
+          const isStale = sent.reusedSocket && call.failure === undefined;
+          reject(isStale ? new StaleConnection(error.message, { cause: error }) : error);
+        });
+        sent.end(body);
+      });
+    try {
+      const response = await retryStale(attempt, request.method === "GET");
+      reachability.answered();
+      return response;
+    } catch (error) {
+      if (!call.isCancelled) reachability.failed(unreachable(address, call.failure ?? error).message);
+      throw error;
+    }
+  }
+
+  return {
+    address,
+    request: (request) =>
+      run(request, "no complete response", (response, call) => readWhole(response, call, request.parse)),
+    stream: (request, onLine, onOpen) =>
+      run(request, "no data", async (response, call) => {
+        if (!isOk(response)) return await readWhole(response, call);
+        onOpen?.();
+        await readLines(response, call, onLine);
+        return { status: response.statusCode ?? 0, body: undefined };
+      }),
+    close: () => {
+      isClosed = true;
+      for (const call of calls) cancel(call, `the connection to ${address} is closed`);
+      agent?.destroy();
+    },
+  };
+}
+
+/** Otherwise the agent parses the certificates for each connection, and copies them into a key for each request. */
+const withContext = ({ ca, cert, key, ...others }: TlsSettings): https.AgentOptions => ({
+  ...others,
+  secureContext: createSecureContext({ ca, cert, key }),
+});
+
+/** An error on a reused connection: the server may have closed it just before the request. */
+class StaleConnection extends Error {}
+
+/** Carries what `onLine` threw past the handling of connection errors. */
+class ConsumerFailure extends Error {}
+
+/** Repeats a read on a new connection. A write may have been processed, so its caller must check first. */
+async function retryStale<T>(attempt: () => Promise<T>, isRead: boolean): Promise<T> {
+  for (;;) {
+    try {
+      return await attempt();
+    } catch (error) {
+      if (!(error instanceof StaleConnection)) throw error;
+      if (!isRead) throw error.cause;
+    }
+  }
+}
+
+const isOk = ({ statusCode = 0 }: IncomingMessage): boolean => statusCode >= 200 && statusCode < 300;
+
+async function readWhole(response: IncomingMessage, call: Call, parse?: ApiRequest["parse"]): Promise<ApiResponse> {
+  const chunks: Buffer[] = [];
+  // Events cost much less than setting up an async iterator.
+  await new Promise((resolve, reject) => {
+    if (response.destroyed) reject(response.errored ?? new Error("aborted"));
+    response.on("data", (chunk: Buffer) => chunks.push(chunk));
+    response.on("end", resolve).on("error", reject);
+  });
+  // Aborting discards the rest of a response, which may still end normally.
+  if (call.failure !== undefined) throw call.failure;
+  const bytes = Buffer.concat(chunks);
+  const retryAfterMs = parseRetryAfter(response.headers["retry-after"]);
+  return {
+    status: response.statusCode ?? 0,
+    body: parseBody(bytes.toString(), parse),
+    bytes: bytes.length,
+    ...(retryAfterMs !== undefined && { retryAfterMs }),
+  };
+}
+
+async function readLines(response: AsyncIterable<Buffer>, call: Call, onLine: (line: string) => void): Promise<void> {
+  const split = createLineSplitter();
+  let busyMs = 0;
+  for await (const chunk of response) {
+    call.timer.refresh();
+    for (const line of split(chunk)) {
+      if (call.failure !== undefined) throw call.failure;
+      const began = performance.now();
+      try {
+        onLine(line);
+      } catch (error) {
+        throw new ConsumerFailure(messageOf(error), { cause: error });
+      }
+      busyMs += performance.now() - began;
+      if (busyMs < sliceMs) continue;
+      // During a burst, other work runs while the rest waits in the socket.
+      await setImmediate();
+      busyMs = 0;
+    }
+  }
+}
+
+function parseBody(text: string, parse: ApiRequest["parse"] = JSON.parse): unknown {
+  if (text === "") return undefined;
+  try {
+    return parse(text);
+  } catch {
+    return text;
+  }
+}
+
+/** A number of seconds or a date: https://www.rfc-editor.org/rfc/rfc9110#field.retry-after */
+function parseRetryAfter(value: string | undefined): number | undefined {
+  if (value === undefined) return undefined;
+  const ms = /^\d+$/.test(value) ? Number(value) * 1_000 : Date.parse(value) - Date.now();
+  return Number.isNaN(ms) ? undefined : Math.max(0, ms);
+}
+
+function formatQuery(query: ApiRequest["query"] = {}): string {
+  const parameters = new URLSearchParams();
+  for (const [name, value] of Object.entries(query)) if (value !== undefined) parameters.set(name, String(value));
+  return parameters.size === 0 ? "" : `?${parameters.toString()}`;
+}

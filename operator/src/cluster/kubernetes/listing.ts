@@ -1,0 +1,69 @@
+import { isFields } from "../../core/lib/index.ts";
+import type { ApiRequest, ApiResponse } from "./api-server.ts";
+import { isRawObject, keyOfRaw, type RawObject, resourceVersionOf } from "./raw-object.ts";
+
+/** Parsing a page of this size blocks the event loop for a few milliseconds. */
+const pageBytes = 500_000;
+const maxPage = 500;
+const minPage = 10;
+/** Small, since the size of the objects is not known yet: a ConfigMap can have a megabyte. */
+const firstPage = 50;
+
+/** Adapts the number of objects on a page to their size. */
+export type PageSize = { readonly limit: () => number; readonly note: (bytes: number, objects: number) => void };
+
+export function createPageSize(): PageSize {
+  let limit = firstPage;
+  return {
+    limit: () => limit,
+    note: (bytes, objects) => {
+      if (objects > 0) limit = Math.max(minPage, Math.min(maxPage, Math.floor((pageBytes * objects) / bytes)));
+    },
+  };
+}
+
+/** Reads one list, page by page. */
+export type Listing = {
+  /** The query for the next page. A page that failed can be requested again. */
+  readonly query: () => NonNullable<ApiRequest["query"]>;
+  /** Processes a page; undefined if the response is not a list. */
+  readonly read: (response: ApiResponse) => Page | undefined;
+  /** Keys of all objects so far. */
+  readonly seen: ReadonlySet<string>;
+  /** The resourceVersion that all pages have; known after the first page. */
+  readonly resourceVersion: () => string | undefined;
+  readonly isWhole: boolean;
+};
+
+export type Page = { readonly objects: readonly RawObject[]; readonly isLast: boolean };
+
+/** `whole`: read everything at once, since a continue token can expire. */
+export function createListing(pageSize: PageSize, whole: boolean): Listing {
+  const seen = new Set<string>();
+  let resourceVersion: string | undefined;
+  let continueToken: string | undefined;
+  return {
+    query: () => (whole ? {} : { limit: pageSize.limit(), continue: continueToken }),
+    read: ({ body, bytes = 0 }) => {
+      const version = resourceVersionOf(body);
+      if (version === undefined || !isFields(body)) return undefined;
+      // Go writes an empty list as null.
+      const items: unknown = body["items"] ?? [];
+      if (!Array.isArray(items)) return undefined;
+      const objects = items.filter(isRawObject);
+      for (const object of objects) seen.add(keyOfRaw(object));
+      pageSize.note(bytes, items.length);
+      resourceVersion ??= version;
+      continueToken = continueTokenOf(body);
+      return { objects, isLast: continueToken === undefined };
+    },
+    seen,
+    resourceVersion: () => resourceVersion,
+    isWhole: whole,
+  };
+}
+
+function continueTokenOf({ metadata }: Readonly<Record<string, unknown>>): string | undefined {
+  const token = isFields(metadata) ? metadata["continue"] : undefined;
+  return typeof token === "string" && token !== "" ? token : undefined;
+}

@@ -1,0 +1,35 @@
+import { isFields } from "../../core/lib/index.ts";
+
+/** It cannot match inside a string, where quotes are escaped. The entries have no lists of their own. */
+const managedFields = /"managedFields":\[\{[^[\]]*\}\]/g;
+
+/**
+ * Parses an object, a list or a watch event for a reader that ignores `metadata.managedFields`: they are often half of
+ * the text, and are read as empty where they can be skipped.
+ */
+export function parseSkippingManagedFields(text: string): unknown {
+  let skipped = 0;
+  const shorter = text.replace(managedFields, () => {
+    skipped++;
+    return '"managedFields":[]';
+  });
+  try {
+    const parsed: unknown = JSON.parse(shorter);
+    // Otherwise a spec has a field of the same name, which must stay.
+    if (skipped === 0 || objectsIn(parsed).filter(wasSkipped).length === skipped) return parsed;
+  } catch {
+    // A bracket in a string has ended a match too early.
+  }
+  return JSON.parse(text);
+}
+
+function objectsIn(parsed: unknown): readonly unknown[] {
+  if (!isFields(parsed)) return [];
+  return Array.isArray(parsed["items"]) ? parsed["items"] : [parsed["object"] ?? parsed];
+}
+
+/** The API server omits an empty list. */
+function wasSkipped(object: unknown): boolean {
+  const list = isFields(object) && isFields(object["metadata"]) && object["metadata"]["managedFields"];
+  return Array.isArray(list) && list.length === 0;
+}

@@ -1,0 +1,48 @@
+import type { Logger } from "../../core/lib/index.ts";
+
+/** Why a kind cannot be read at the moment. Objects that were read before stay in effect. */
+export type Trouble = {
+  /**
+   * `forbidden`: 403. `missing`: 404, the server does not serve the kind. `refused`: any other response. `unreachable`:
+   * no complete response. `failed`: a bug in processing what was read.
+   */
+  readonly kind: "forbidden" | "missing" | "refused" | "unreachable" | "failed";
+  readonly message: string;
+  /** Milliseconds since 1970. */
+  readonly since: number;
+};
+
+export type Troubles = {
+  readonly current: () => Trouble | undefined;
+  readonly note: (kind: Trouble["kind"], message: string) => void;
+  /** Reading works again. */
+  readonly settled: () => void;
+};
+
+const consequence = "the last known objects stay in effect; retrying";
+
+/** Logs a failure once when it begins and once when it is over. */
+export function createTroubles(name: string, logger: Logger, onChange: () => void): Troubles {
+  let current: Trouble | undefined;
+  return {
+    current: () => current,
+    note: (kind, message) => {
+      const text = kind === "unreachable" ? message : `${name} cannot be read: ${message}; ${consequence}`;
+      if (current?.kind === kind) return logger.debug({}, text);
+      current = { kind, message, since: Date.now() };
+      // `http-api-server.ts` warns once for all kinds if the server is unreachable.
+      if (kind === "unreachable") logger.debug({ kind: name }, text);
+      else logger.warn({}, text);
+      onChange();
+    },
+    settled: () => {
+      if (current === undefined) return;
+      const { kind, since } = current;
+      current = undefined;
+      const fields = { seconds: Math.round((Date.now() - since) / 1_000) };
+      if (kind === "unreachable") logger.debug(fields, `${name} is read again`);
+      else logger.info(fields, `${name} is read again`);
+      onChange();
+    },
+  };
+}

@@ -1,0 +1,316 @@
+import type { Lease } from "@gatewright/crd-types/coordination/v1";
+import {
+  apiFailure,
+  type ApiRequest,
+  type ApiResponse,
+  type ApiServer,
+  ApiUnreachableError,
+  isSuccess,
+  resourcePath,
+} from "../kubernetes/index.ts";
+import type { Clock, Logger } from "../../core/lib/index.ts";
+import { furtherLeaseName, isElder, isOfAnother, marked } from "./lease-owner.ts";
+import { claimed, holderOf, released } from "./lease-spec.ts";
+import type { OtherOperators } from "./other-operators.ts";
+
+export type LeaderElectionOptions = {
+  readonly api: ApiServer;
+  readonly namespace: string;
+  /**
+   * The name of the Lease that the replicas share. A hash is appended if another controller in the namespace uses that
+   * name.
+   */
+  readonly name: string;
+  readonly controllerName: string;
+  /** Operators in other namespaces with the same controller name. The first one to lead stays the leader. */
+  readonly others?: Pick<OtherOperators, "isKnown" | "namesake">;
+  /** Must be unique to this process, or two replicas would lead. See `leaseIdentity`. */
+  readonly identity: string;
+  readonly logger: Logger;
+  readonly clock: Clock;
+  /** The wall clock. It only appears in the Lease for people; no decision depends on it. */
+  readonly now: () => Date;
+  /** A monotonic clock. Default: `performance.now`. */
+  readonly monotonicMs?: () => number;
+  readonly random?: () => number;
+  /** How long other replicas wait for a leader that does not renew. Default: 15,000. */
+  readonly leaseDurationMs?: number;
+  /**
+   * How long this replica leads after it sent its last renewal. Default: 10,000. The rest of the lease covers requests
+   * that are still running.
+   */
+  readonly renewDeadlineMs?: number;
+  /** Default: 2,000. */
+  readonly retryPeriodMs?: number;
+};
+
+/**
+ * Elects the replica that writes to the cluster: the holder of a Lease, by the rules of client-go. Clocks of different
+ * machines are never compared: the Lease expires when this replica has seen no change for its duration.
+ */
+export type LeaderElection = {
+  readonly start: () => void;
+  /** Compares the time on each call, so it is false after the deadline even if everything else hangs. */
+  readonly isLeader: () => boolean;
+  /** Returns a function that unsubscribes. */
+  readonly onChange: (listener: (leads: boolean) => void) => () => void;
+  readonly stats: () => LeaderElectionStats;
+  /** Stops leading at once. Resolves when the Lease is released, or could not be. */
+  readonly stop: () => Promise<void>;
+};
+
+export type LeaderElectionStats = {
+  readonly leads: boolean;
+  /** The last known holder of the Lease; empty if there is none. */
+  readonly holder: string;
+  /** How often the Lease has changed its holder, according to the Lease. */
+  readonly leaseTransitions: number;
+  /** How often this replica became the leader. */
+  readonly acquired: number;
+  /** Failed attempts to read, acquire or renew the Lease. A Lease held by another replica is not a failure. */
+  readonly failures: number;
+};
+
+type Attempt =
+  | { readonly kind: "held" }
+  | { readonly kind: "taken"; readonly holder: string }
+  /** An operator in another namespace leads for the same controller name. */
+  | { readonly kind: "yielded"; readonly to: Lease }
+  /** The Lease changed in between; the next attempt shows who holds it. */
+  | { readonly kind: "missed" }
+  | { readonly kind: "failed"; readonly scope: string; readonly message: string };
+
+/** Spreads the retries by up to this multiple of the retry period. */
+const jitterFactor = 1.2;
+
+export function createLeaderElection(options: LeaderElectionOptions): LeaderElection {
+  const { api, namespace, identity, clock, controllerName, others } = options;
+  const { leaseDurationMs = 15_000, renewDeadlineMs = 10_000, retryPeriodMs = 2_000, random = Math.random } = options;
+  const monotonicMs = options.monotonicMs ?? (() => performance.now());
+  if (identity === "" || leaseDurationMs <= renewDeadlineMs || renewDeadlineMs <= retryPeriodMs * jitterFactor)
+    throw new Error(
+      "the election needs an identity, a lease duration above the renew deadline, and a renew deadline above the retry period",
+    );
+  const path = { group: "coordination.k8s.io", version: "v1", plural: "leases", namespace };
+  let { name } = options;
+  let lead = options.logger.child({ lease: `${namespace}/${name}` });
+  const listeners = new Set<(leads: boolean) => void>();
+  /** The Lease in the last response. */
+  let known: Lease | undefined;
+  /** The last content of the Lease, and when this replica first saw it. */
+  let observed = { text: "", atMs: 0 };
+  let leadsUntilMs = -Infinity;
+  let toldToLead = false;
+  let toldFailure = "";
+  let toldHolder = "";
+  let acquired = 0;
+  let failures = 0;
+  let isStopped = false;
+  let attempt: Promise<void> | undefined;
+  let cancelRetry: (() => void) | undefined;
+  let cancelDeadline: (() => void) | undefined;
+
+  const isLeader = (): boolean => monotonicMs() < leadsUntilMs;
+
+  function run(): void {
+    if (isStopped) return;
+    const sentMs = monotonicMs();
+    attempt = tryToLead()
+      .catch(unreachable)
+      .then((result) => conclude(result, sentMs))
+      .catch((error: unknown) => lead.error({ err: error }, "leader election failed; this is a bug"))
+      .finally(() => {
+        attempt = undefined;
+        if (isStopped) return;
+        const delayMs = isLeader() ? retryPeriodMs : retryPeriodMs * (1 + random() * jitterFactor);
+        cancelRetry = clock.after(delayMs, run);
+      });
+  }
+
+  function conclude(result: Attempt, sentMs: number): void {
+    if (result.kind === "failed") {
+      failures++;
+      // Log a failure once until it changes or ends.
+      if (toldFailure !== result.scope)
+        lead.warn({ err: result.message }, "the Lease cannot be acquired or renewed; retrying");
+      toldFailure = result.scope;
+    } else {
+      if (toldFailure !== "") lead.info({}, "the Lease is accessible again");
+      toldFailure = "";
+    }
+    // Others measure from when they see the renewal, which is later than when it was sent.
+    if (result.kind === "held" && !isStopped) leadsUntilMs = sentMs + renewDeadlineMs;
+    if (result.kind === "taken" || result.kind === "yielded") leadsUntilMs = -Infinity;
+    if (result.kind === "taken") tellOfHolder(result.holder);
+    if (result.kind === "yielded") tellOfNamesake(result.to);
+    tell();
+  }
+
+  function tellOfHolder(holder: string): void {
+    if (holder !== toldHolder) lead.info({ holder }, `${holder} leads`);
+    toldHolder = holder;
+  }
+
+  function tellOfNamesake(lease: Lease): void {
+    const holder = `${lease.metadata.namespace}/${holderOf(lease)}`;
+    if (holder !== toldHolder)
+      lead.warn(
+        { holder, controllerName },
+        `an operator in namespace ${lease.metadata.namespace} has the same controller name, ${controllerName}, and leads: this operator writes nothing until that one terminates. To run both, give each its own --controller-name`,
+      );
+    toldHolder = holder;
+  }
+
+  /** Notifies listeners if leadership has changed, and checks again at the deadline. */
+  function tell(): void {
+    cancelDeadline?.();
+    const leads = isLeader();
+    if (leads) cancelDeadline = clock.after(Math.max(1, Math.ceil(leadsUntilMs - monotonicMs())), tell);
+    if (leads === toldToLead) return;
+    toldToLead = leads;
+    toldHolder = leads ? identity : "";
+    if (leads) acquired++;
+    if (leads) lead.info({ identity }, "this replica is the leader and writes from now on");
+    else if (isStopped) lead.info({ identity }, "this replica is no longer the leader: it is shutting down");
+    else
+      lead.warn({ identity }, "this replica is no longer the leader: its Lease was not renewed in time or was taken");
+    for (const listener of listeners) {
+      try {
+        listener(leads);
+      } catch (error) {
+        lead.error({ err: error }, "failed to handle a change of leadership; this is a bug");
+      }
+    }
+  }
+
+  async function tryToLead(): Promise<Attempt> {
+    if (others?.isKnown() === false && !isLeader()) return { kind: "missed" };
+    const to = others?.namesake();
+    // If both started to lead at the same time, the older Lease wins.
+    if (to === undefined || (isLeader() && known !== undefined && isElder(known, to))) return await takeOrRenew();
+    leadsUntilMs = -Infinity;
+    await release();
+    return { kind: "yielded", to };
+  }
+
+  async function takeOrRenew(): Promise<Attempt> {
+    // The leader renews without reading first. If the Lease has changed, it is read below.
+    if (known !== undefined && isLeader()) {
+      const renewed = await put(known, claimed(known.spec, claim()));
+      if (renewed.kind !== "missed") return renewed;
+    }
+    const response = await send({ method: "GET", path: leasePath() });
+    if (response.status === 404) return await create();
+    if (!isSuccess(response)) return refusal("get", response);
+    const lease = learn(response);
+    if (name === options.name && isOfAnother(lease, controllerName)) {
+      name = furtherLeaseName(name, controllerName);
+      lead = options.logger.child({ lease: `${namespace}/${name}` });
+      known = undefined;
+      return await takeOrRenew();
+    }
+    const holder = holderOf(lease);
+    const lastsMs = (lease.spec?.leaseDurationSeconds ?? leaseDurationMs / 1_000) * 1_000;
+    const isHeld = holder !== "" && holder !== identity && monotonicMs() < observed.atMs + lastsMs;
+    return isHeld ? { kind: "taken", holder } : await put(lease, claimed(lease.spec ?? {}, claim()));
+  }
+
+  async function create(): Promise<Attempt> {
+    const spec = claimed(undefined, claim());
+    const body: Lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: { name, namespace }, spec };
+    const response = await send({ method: "POST", path: resourcePath(path), body: marked(body, controllerName) });
+    if (response.status === 409) return { kind: "missed" };
+    if (response.status === 404)
+      return { kind: "failed", scope: "namespace", message: `the namespace ${namespace} of the lease does not exist` };
+    if (!isSuccess(response)) return refusal("create", response);
+    learn(response);
+    return { kind: "held" };
+  }
+
+  async function put(lease: Lease, spec: Lease["spec"]): Promise<Attempt> {
+    const response = await send({
+      method: "PUT",
+      path: leasePath(),
+      body: { ...marked(lease, controllerName), spec },
+    });
+    if (response.status === 409 || response.status === 404) return { kind: "missed" };
+    if (!isSuccess(response)) return refusal("update", response);
+    learn(response);
+    return { kind: "held" };
+  }
+
+  const leasePath = () => resourcePath({ ...path, name });
+
+  const claim = () => ({ identity, leaseDurationMs, now: options.now() });
+
+  /** The deadline leaves time for two requests. */
+  const send = (request: ApiRequest): Promise<ApiResponse> =>
+    api.request({ ...request, timeoutMs: renewDeadlineMs / 2 });
+
+  /** Stores the Lease, and the time if its content has changed. */
+  function learn({ body }: ApiResponse): Lease {
+    const lease = asLease(body);
+    const text = JSON.stringify(lease.spec ?? {});
+    if (text !== observed.text) observed = { text, atMs: monotonicMs() };
+    known = lease;
+    return lease;
+  }
+
+  function refusal(verb: "get" | "create" | "update", response: ApiResponse): Attempt {
+    const message = apiFailure(response);
+    const hint =
+      response.status === 403
+        ? `; a Role in the namespace ${namespace} must allow get, create and update on leases in coordination.k8s.io`
+        : "";
+    return { kind: "failed", scope: `${verb} ${response.status}`, message: `${verb}: ${message}${hint}` };
+  }
+
+  async function release(): Promise<void> {
+    for (let tries = 0; tries < 2 && known !== undefined && holderOf(known) === identity; tries++) {
+      const result = await put(known, released(known.spec, options.now())).catch(unreachable);
+      if (result.kind === "failed")
+        lead.warn({ err: result.message }, "the Lease could not be released: other replicas wait until it expires");
+      if (result.kind !== "missed") return;
+      // The Lease has changed: a renewal whose response was lost, or a new holder.
+      const response = await send({ method: "GET", path: leasePath() }).catch(() => undefined);
+      if (response === undefined || !isSuccess(response)) return;
+      learn(response);
+    }
+  }
+
+  return {
+    start: run,
+    isLeader,
+    onChange: (listener) => {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+    stats: () => ({
+      leads: isLeader(),
+      holder: holderOf(known),
+      leaseTransitions: known?.spec?.leaseTransitions ?? 0,
+      acquired,
+      failures,
+    }),
+    stop: async () => {
+      isStopped = true;
+      cancelRetry?.();
+      leadsUntilMs = -Infinity;
+      tell();
+      await attempt;
+      await release();
+    },
+  };
+}
+
+function unreachable(error: unknown): Attempt {
+  if (!(error instanceof ApiUnreachableError)) throw error;
+  return { kind: "failed", scope: "unreachable", message: error.message };
+}
+
+function asLease(body: unknown): Lease {
+  if (typeof body !== "object" || body === null)
+    throw new ApiUnreachableError("the API server's response is not a Lease");
+  const lease: Partial<Lease> = body;
+  return { apiVersion: "coordination.k8s.io/v1", kind: "Lease", ...lease, metadata: lease.metadata ?? {} };
+}

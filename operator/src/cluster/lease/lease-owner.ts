@@ -1,0 +1,35 @@
+import { createHash } from "node:crypto";
+import type { Lease } from "@gatewright/crd-types/coordination/v1";
+import { controllerAnnotation } from "../../core/lib/index.ts";
+
+const managedBy = { name: "app.kubernetes.io/managed-by", value: "gatewright" } as const;
+
+/** Selects the Leases of all operators in the cluster. */
+export const leaseSelector = `${managedBy.name}=${managedBy.value}`;
+
+/** Adds the controller name to a Lease. */
+export const marked = (lease: Lease, controllerName: string): Lease => ({
+  ...lease,
+  metadata: {
+    ...lease.metadata,
+    labels: { ...lease.metadata.labels, [managedBy.name]: managedBy.value },
+    annotations: { ...lease.metadata.annotations, [controllerAnnotation]: controllerName },
+  },
+});
+
+export const isOf = ({ metadata }: Lease, controllerName: string): boolean =>
+  metadata.annotations?.[controllerAnnotation] === controllerName;
+
+/** A Lease without the annotation was written by release 0.1, and belongs to the operator in its namespace. */
+export const isOfAnother = (lease: Lease, controllerName: string): boolean =>
+  lease.metadata.annotations?.[controllerAnnotation] !== undefined && !isOf(lease, controllerName);
+
+/** The Lease's name if another controller in the namespace already uses the default one. */
+export const furtherLeaseName = (name: string, controllerName: string): string =>
+  `${name}-${createHash("sha256").update(controllerName).digest("hex").slice(0, 8)}`;
+
+/** Compares the API server's `creationTimestamp`, which has a resolution of seconds, then the uid. */
+export function isElder({ metadata: one }: Lease, { metadata: other }: Lease): boolean {
+  const ageOf = ({ creationTimestamp = "", uid = "" }: Lease["metadata"]) => `${creationTimestamp} ${uid}`;
+  return ageOf(one) < ageOf(other);
+}

@@ -1,0 +1,146 @@
+import type { Lease } from "@gatewright/crd-types/coordination/v1";
+import {
+  type ApiServer,
+  createListWatch,
+  type ListWatch,
+  type ListWatchOptions,
+  type RawObject,
+  resourcePath,
+} from "../kubernetes/index.ts";
+import type { Clock, Logger } from "../../core/lib/index.ts";
+import { isElder, isOf, leaseSelector } from "./lease-owner.ts";
+import { holderOf } from "./lease-spec.ts";
+
+export type OtherOperatorsOptions = {
+  readonly api: ApiServer;
+  /** This operator's namespace. */
+  readonly namespace: string;
+  readonly controllerName: string;
+  readonly logger: Logger;
+  readonly clock: Clock;
+  /** A monotonic clock. Default: `performance.now`. */
+  readonly monotonicMs?: () => number;
+  /** Replaces the list-watch in tests. */
+  readonly watch?: (options: ListWatchOptions) => Pick<ListWatch, "state" | "close">;
+};
+
+/** The other operators of the cluster, known by their Leases. */
+export type OtherOperators = {
+  /** Whether the Leases have been listed, or cannot be. */
+  readonly isKnown: () => boolean;
+  /**
+   * The Lease of an operator in another namespace that leads for the same controller name. Both would write for the
+   * same Gateways.
+   */
+  readonly namesake: () => Lease | undefined;
+  /** Whether another operator runs, or has run, in a namespace. */
+  readonly isHome: (namespace: string) => boolean;
+  /** The namespaces in which that is so. */
+  readonly homes: () => readonly string[];
+  /**
+   * Whether this is the oldest running operator. Only that one writes the status of objects that all operators read.
+   */
+  readonly isFirst: () => boolean;
+  /** Calls the listener when the result of `isHome` or `isFirst` may have changed. */
+  readonly onChange: (listener: () => void) => void;
+  readonly close: () => void;
+};
+
+type Seen = { readonly lease: Lease; readonly text: string; readonly atMs: number };
+
+/** A running operator renews its Lease every two seconds; this long without a change means that it is gone. */
+const absenceMs = 60_000;
+
+export function createOtherOperators(options: OtherOperatorsOptions): OtherOperators {
+  const { api, namespace, controllerName, logger, clock, watch = createListWatch } = options;
+  const monotonicMs = options.monotonicMs ?? (() => performance.now());
+  const others = new Map<string, Seen>();
+  const listeners = new Set<() => void>();
+  let own: Lease | undefined;
+  let told = "";
+  let isTold = false;
+
+  /** A Lease counts from when this process sees it change, because clocks of different machines are not compared. */
+  function note(key: string, object: RawObject): void {
+    if (!isLease(object)) return;
+    if (object.metadata.namespace === namespace && isOf(object, controllerName)) {
+      own = object;
+      return;
+    }
+    const text = JSON.stringify(object.spec ?? {});
+    if (others.get(key)?.text !== text) others.set(key, { lease: object, text, atMs: monotonicMs() });
+  }
+
+  const isFirst = (): boolean =>
+    [...others.values()].every(
+      ({ lease, atMs }) => monotonicMs() >= atMs + absenceMs || (own !== undefined && isElder(own, lease)),
+    );
+
+  const homes = (): readonly string[] =>
+    [...others.values()].flatMap(({ lease: { metadata } }) =>
+      metadata.namespace === undefined || metadata.namespace === namespace ? [] : [metadata.namespace],
+    );
+
+  function tell(): void {
+    const now = `${isFirst()} ${[...others.values()].map(({ lease }) => lease.metadata.namespace).join(" ")}`;
+    if (now === told) return;
+    told = now;
+    for (const listener of listeners) listener();
+  }
+
+  let cancel = clock.after(absenceMs, function look() {
+    tell();
+    cancel = clock.after(absenceMs, look);
+  });
+
+  function tellOfRights(): void {
+    if (isTold || leases.state().trouble?.kind !== "forbidden") return;
+    isTold = true;
+    logger.warn(
+      {},
+      "cannot look for other operators in the cluster: a ClusterRole must allow list and watch on leases in coordination.k8s.io",
+    );
+  }
+
+  const leases = watch({
+    api,
+    logger,
+    clock,
+    path: resourcePath({ group: "coordination.k8s.io", version: "v1", plural: "leases" }),
+    name: "Lease",
+    selectors: { labelSelector: leaseSelector },
+    isOptional: true,
+    onEvents: (events) => {
+      for (const event of events)
+        if (event.kind === "present") note(event.key, event.object);
+        else others.delete(event.key);
+      tell();
+    },
+    onState: tellOfRights,
+  });
+
+  return {
+    isKnown: () => {
+      const { isListed, trouble } = leases.state();
+      return isListed || (trouble !== undefined && trouble.kind !== "unreachable");
+    },
+    namesake: () =>
+      [...others.values()].find(
+        ({ lease, atMs }) =>
+          isOf(lease, controllerName) &&
+          holderOf(lease) !== "" &&
+          monotonicMs() < atMs + (lease.spec?.leaseDurationSeconds ?? 15) * 1_000,
+      )?.lease,
+    isHome: (where) => homes().includes(where),
+    homes,
+    isFirst,
+    onChange: (listener) => void listeners.add(listener),
+    close: () => {
+      cancel();
+      leases.close();
+    },
+  };
+}
+
+// The API server has validated its objects.
+const isLease = (object: RawObject): object is RawObject & Lease => "spec" in object;

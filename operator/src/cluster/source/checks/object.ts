@@ -1,0 +1,64 @@
+import type { Schema } from "@gatewright/crd-types/schema";
+import { schemas } from "@gatewright/crd-types/schemas";
+import { type StoredKind, storedKinds } from "../../../core/store/index.ts";
+import type { Fields } from "../../../core/lib/index.ts";
+import { bundleNameFaults, clusterTrustBundleFaults } from "./cluster-trust-bundle.ts";
+import { type Completed, completeConfigMap, completeSecret, configMapFaults, secretFaults } from "./data.ts";
+import { endpointSliceFaults } from "./endpoint-slice.ts";
+import type { Fault } from "./fault.ts";
+import { metadataFaults } from "./metadata.ts";
+import { labelFaults } from "./names.ts";
+import { namespaceFaults } from "./namespace.ts";
+import { overlaySchemaOf } from "./overlay.ts";
+import { serviceFaults } from "./service.ts";
+
+/** The API server decodes the base64 of built-in kinds in Go, not by their schema: see `data.ts`. */
+const withoutByteFormat = (schema: Schema): Schema =>
+  JSON.parse(JSON.stringify(schema, (key, value) => (key === "format" && value === "byte" ? undefined : value)));
+
+/** In Go a missing name is an empty one, which zones may have. */
+const withNamelessZones = (schema: Schema): Schema =>
+  JSON.parse(
+    JSON.stringify(schema, (key, value) =>
+      key === "forZones" ? { ...value, items: { ...value.items, required: undefined } } : value,
+    ),
+  );
+
+const adjusted: Readonly<Partial<Record<StoredKind, Schema>>> = {
+  Secret: withoutByteFormat(schemas.Secret),
+  ConfigMap: withoutByteFormat(schemas.ConfigMap),
+  EndpointSlice: withNamelessZones(schemas.EndpointSlice),
+};
+
+export const schemaOf = (kind: StoredKind, object: unknown): Schema =>
+  adjusted[kind] ?? overlaySchemaOf(kind, object) ?? schemas[kind];
+
+/** Kinds whose names must be DNS labels. */
+const labelNamed: ReadonlySet<StoredKind> = new Set(["Namespace", "Service"]);
+
+export const metadataFaultsOf = (kind: StoredKind, object: Fields): readonly Fault[] =>
+  metadataFaults(object, {
+    isNamespaced: storedKinds[kind].namespaced,
+    ...(labelNamed.has(kind) ? { nameFaults: labelFaults } : {}),
+    ...(kind === "ClusterTrustBundle" ? { nameFaults: bundleNameFaults(object) } : {}),
+  });
+
+/** Completes an object as the API server does before it validates the schema. */
+export function completeBuiltin(kind: StoredKind, object: Fields): Completed {
+  if (kind === "Secret") return completeSecret(object);
+  // In Go `spec` is a struct, which is always present.
+  if (kind === "ClusterTrustBundle") return { object: { ...object, spec: object["spec"] ?? {} }, faults: [] };
+  return kind === "ConfigMap" ? completeConfigMap(object) : { object, faults: [] };
+}
+
+const checks: Readonly<Partial<Record<StoredKind, (object: Fields) => readonly Fault[]>>> = {
+  ClusterTrustBundle: clusterTrustBundleFaults,
+  ConfigMap: configMapFaults,
+  EndpointSlice: endpointSliceFaults,
+  Namespace: namespaceFaults,
+  Secret: secretFaults,
+  Service: serviceFaults,
+};
+
+/** The API server's checks beyond the schema. */
+export const objectFaults = (kind: StoredKind, object: Fields): readonly Fault[] => checks[kind]?.(object) ?? [];

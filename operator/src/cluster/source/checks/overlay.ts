@@ -1,0 +1,20 @@
+import type { Schema } from "@gatewright/crd-types/schema";
+import { overlaySchemas } from "@gatewright/crd-types/schemas";
+import type { StoredKind } from "../../../core/store/index.ts";
+import { isFields } from "../../../core/lib/index.ts";
+
+const overlaidField = "clusterTrustBundleRef";
+
+/**
+ * The schema of our overlay for objects that use the field which it adds to the Gateway API; undefined for all others,
+ * which keep the released schema. docs/adr/0011.
+ */
+export function overlaySchemaOf(kind: StoredKind, object: unknown): Schema | undefined {
+  const schema = overlaySchemas[kind];
+  return schema !== undefined && isFields(object) && hasField(object["spec"], overlaidField) ? schema : undefined;
+}
+
+function hasField(value: unknown, name: string): boolean {
+  if (Array.isArray(value)) return value.some((item) => hasField(item, name));
+  return isFields(value) && Object.entries(value).some(([key, inner]) => key === name || hasField(inner, name));
+}

@@ -1,0 +1,199 @@
+import { deepEqual, more } from "../../../core/lib/index.ts";
+import { type Change, isStoredKind, storedKinds } from "../../../core/store/index.ts";
+import { type FileContent, maxToldProblems, objectName, type Place } from "./file-content.ts";
+import type { SourceProblem } from "./problem.ts";
+import type { ReadObject } from "./read-object.ts";
+
+/**
+ * Decides which objects are in effect, out of all that the files contain.
+ *
+ * If two objects have the same name, the first one by path and line wins, and the other is reported. Invalid input
+ * removes nothing: an object that became invalid keeps its last valid version, and so do the objects of a file with a
+ * syntax error.
+ */
+export type Catalog = {
+  /** Sets the content of a file. */
+  readonly put: (file: string, content: FileContent) => void;
+  readonly remove: (file: string) => void;
+  /** Returns the changes since the last call. */
+  readonly take: () => readonly Change[];
+  /** Whether an unchanged object has moved to another line or file since the last call. */
+  readonly hasMoved: () => boolean;
+  readonly problems: () => readonly SourceProblem[];
+  /** The place of an object, by kind and key. */
+  readonly place: (kind: string, key: string) => Place | undefined;
+};
+
+type Entry = { readonly object: ReadObject; readonly place: Place };
+type File = {
+  readonly content: FileContent;
+  /** By object name; a name has several entries if the file repeats it. */
+  readonly entries: ReadonlyMap<string, readonly Entry[]>;
+};
+type Standing = { readonly object: ReadObject; readonly place: Place; readonly change: Change };
+
+export function createCatalog(): Catalog {
+  const files = new Map<string, File>();
+  /** Files that contain an object, by object name. */
+  const holders = new Map<string, Set<string>>();
+  const standing = new Map<string, Standing>();
+  const generations = new Map<string, number>();
+  const touched = new Set<string>();
+  let moved = false;
+  const duplicates = new Map<string, SourceProblem>();
+  /** Only files with problems have an entry, because the problems are collected after every change. */
+  const fileProblems = new Map<string, readonly SourceProblem[]>();
+
+  function put(file: string, content: FileContent): void {
+    const before = files.get(file);
+    const own = new Map<string, Entry[]>();
+    // Objects whose new version in this file is invalid.
+    const invalid = new Set<string>();
+    for (const { linesBefore, reading } of content.documents) {
+      for (const { line, ...object } of reading.objects) {
+        const name = objectName(object.kind, object.key);
+        const entries = own.get(name) ?? [];
+        entries.push({ object, place: { file, line: linesBefore + line } });
+        own.set(name, entries);
+      }
+      for (const { object, severity } of reading.problems)
+        if (severity === "error" && object !== undefined) invalid.add(withNamespace(object));
+    }
+    // Keep objects that may be missing only because something in the file is invalid.
+    for (const [name, entries] of before?.entries ?? []) {
+      if (!own.has(name) && (content.isBroken || invalid.has(name))) own.set(name, [...entries]);
+    }
+    replace(file, before, { content, entries: own });
+  }
+
+  function replace(file: string, before: File | undefined, after: File | undefined): void {
+    for (const [name, entries] of before?.entries ?? []) {
+      const now = after?.entries.get(name);
+      if (now === undefined) {
+        const left = holders.get(name);
+        left?.delete(file);
+        if (left?.size === 0) holders.delete(name);
+      } else if (
+        now.length === entries.length &&
+        now.every(
+          ({ object, place }, i) => object.object === entries[i]?.object.object && place.line === entries[i].place.line,
+        )
+      )
+        continue;
+      touched.add(name);
+    }
+    for (const name of after?.entries.keys() ?? []) {
+      if (before?.entries.has(name)) continue;
+      const found = holders.get(name) ?? new Set();
+      holders.set(name, found.add(file));
+      touched.add(name);
+    }
+    if (after === undefined) files.delete(file);
+    else files.set(file, after);
+    const problems = after === undefined ? [] : problemsOf(file, after);
+    if (problems.length === 0) fileProblems.delete(file);
+    else fileProblems.set(file, problems);
+  }
+
+  function settle(name: string): Change | undefined {
+    const candidates = [...(holders.get(name) ?? [])]
+      .sort()
+      .flatMap((file) => files.get(file)?.entries.get(name) ?? []);
+    const [chosen, ...others] = candidates;
+    noteDuplicates(name, chosen, others);
+    const before = standing.get(name);
+    if (chosen === undefined) {
+      standing.delete(name);
+      return before === undefined ? undefined : { ...before.change, object: undefined };
+    }
+    if (before?.object.object === chosen.object.object) {
+      moved ||= before.place.line !== chosen.place.line || before.place.file !== chosen.place.file;
+      standing.set(name, { ...before, place: chosen.place });
+      return undefined;
+    }
+    const generation = generationOf(name, before, chosen.object);
+    const change = withGeneration(chosen.object, generation);
+    standing.set(name, { object: chosen.object, place: chosen.place, change });
+    return before !== undefined && deepEqual(before.change.object, change.object) ? undefined : change;
+  }
+
+  /**
+   * Increases when anything but metadata changes, as in the API server. It continues after a removal, so that a new
+   * object does not match the status of an old one.
+   */
+  function generationOf(name: string, before: Standing | undefined, { object }: ReadObject): number {
+    const last = generations.get(name) ?? 0;
+    const { metadata: _, ...content } = object;
+    const { metadata: __, ...contentBefore } = before?.change.object ?? { metadata: {} };
+    const generation = before !== undefined && deepEqual(content, contentBefore) ? last : last + 1;
+    generations.set(name, generation);
+    return generation;
+  }
+
+  function noteDuplicates(name: string, chosen: Entry | undefined, others: readonly Entry[]): void {
+    duplicates.delete(name);
+    const [other] = others;
+    if (chosen === undefined || other === undefined) return;
+    const { file, line } = chosen.place;
+    duplicates.set(name, {
+      severity: "error",
+      ...other.place,
+      object: name,
+      message: `duplicate of the object in ${file}:${line}, which takes precedence${others.length > 1 ? ` (and in ${more(others.length - 1, "place")})` : ""}`,
+    });
+  }
+
+  return {
+    put,
+    remove: (file) => replace(file, files.get(file), undefined),
+    take: () => {
+      const changes = [...touched].flatMap((name) => settle(name) ?? []);
+      touched.clear();
+      return changes;
+    },
+    hasMoved: () => {
+      const answer = moved;
+      moved = false;
+      return answer;
+    },
+    problems: () => [...[...fileProblems.values()].flat(), ...duplicates.values()],
+    place: (kind, key) => standing.get(`${kind} ${key}`)?.place,
+  };
+}
+
+function problemsOf(file: string, { content, entries }: File): readonly SourceProblem[] {
+  const all = content.documents.flatMap(({ linesBefore, reading }) =>
+    reading.problems.map((problem) => ({ linesBefore, problem })),
+  );
+  const told = all.slice(0, maxToldProblems).map(({ linesBefore, problem: { line, ...problem } }) => ({
+    ...problem,
+    file,
+    line: linesBefore + line,
+    message: explain(problem, entries),
+  }));
+  const others = all.slice(maxToldProblems);
+  const severity = others.some(({ problem }) => problem.severity === "error") ? "error" : "warning";
+  const them = others.length === 1 ? "it" : "them";
+  const message = `… and ${more(others.length, "problem")} in this file: fix some of these to see ${them}, or run \`gatewright check\``;
+  const rest: readonly SourceProblem[] = others.length === 0 ? [] : [{ severity, file, message }];
+  return [...content.problems, ...told, ...rest];
+}
+
+/** Adds a note if an earlier version of the object stays in effect. */
+function explain({ object, severity, message }: Omit<SourceProblem, "file">, entries: File["entries"]): string {
+  return severity === "error" && object !== undefined && entries.has(withNamespace(object))
+    ? `${message} (its last valid version stays in effect)`
+    : message;
+}
+
+/** Problems name objects as written, possibly without a namespace. */
+function withNamespace(name: string): string {
+  const [kind = "", key = ""] = name.split(" ");
+  const isNamespaced = !isStoredKind(kind) || storedKinds[kind].namespaced;
+  return key.includes("/") || !isNamespaced ? name : `${kind} default/${key}`;
+}
+
+function withGeneration({ kind, key, object }: ReadObject, generation: number): Change {
+  // `kind` and `object` come from the same document, so they match.
+  return { kind, key, object: { ...object, metadata: { ...object.metadata, generation } } } as Change;
+}

@@ -1,0 +1,125 @@
+import { hash } from "node:crypto";
+import type { StoredKind } from "../../../core/store/index.ts";
+import { decode } from "@gatewright/crd-types/text";
+import { hintFor } from "./hints.ts";
+import { countProblem, maxFileBytes } from "./limits.ts";
+import { createLocator, lineOfFirstContent } from "./locate.ts";
+import { parseDocument, type PlacedRemark } from "./parse.ts";
+import type { SourceProblem } from "./problem.ts";
+import { type ReadObject, readObjects } from "./read-object.ts";
+import { type DocumentText, splitDocuments } from "./split.ts";
+
+/** At most this many problems of a file are reported in detail; the rest is counted. */
+export const maxToldProblems = 100;
+
+/** The content of a file. Documents whose text is unchanged are taken from `previous`. */
+export type FileContent = {
+  readonly documents: readonly Document[];
+  readonly byHash: ReadonlyMap<string, Document>;
+  /** The file has a syntax error, so objects may be missing from it. */
+  readonly isBroken: boolean;
+  /** Problems of the file as a whole. */
+  readonly problems: readonly SourceProblem[];
+};
+
+export type Document = {
+  readonly linesBefore: number;
+  readonly hash: string;
+  readonly reading: Reading;
+};
+
+/** Lines are counted from 1 within the document. */
+type Reading = {
+  readonly objects: readonly (ReadObject & { readonly line: number })[];
+  readonly problems: readonly (Omit<SourceProblem, "file" | "line"> & { readonly line: number })[];
+  readonly isBroken: boolean;
+  /** Its problems have no exact place, since enough others were reported before. */
+  readonly isBrief: boolean;
+};
+
+const nothing: FileContent = { documents: [], byHash: new Map(), isBroken: true, problems: [] };
+
+/** A file that could not be read. */
+export const unreadable = (file: string, message: string): FileContent => ({
+  ...nothing,
+  problems: [{ severity: "error", file, message }],
+});
+
+export const tooLarge = (file: string): FileContent =>
+  unreadable(file, `the file is larger than ${maxFileBytes / 1024 / 1024} MiB`);
+
+export function readContent(file: string, bytes: Uint8Array, previous?: FileContent): FileContent {
+  if (bytes.length > maxFileBytes) return tooLarge(file);
+  const text = decode(bytes);
+  if (typeof text !== "string") return { ...nothing, problems: [{ severity: "error", file, ...text }] };
+  const parts = splitDocuments(text);
+  const tooMany = countProblem(parts.length);
+  if (tooMany !== undefined) return unreadable(file, tooMany);
+  const documents = readDocuments(parts, previous);
+  return {
+    documents,
+    byHash: new Map(documents.map((document) => [document.hash, document])),
+    isBroken: documents.some(({ reading }) => reading.isBroken),
+    problems: [],
+  };
+}
+
+function readDocuments(parts: readonly DocumentText[], previous: FileContent | undefined): readonly Document[] {
+  let problemCount = 0;
+  return parts.map((part) => {
+    const { text, linesBefore, refusal = "" } = part;
+    const digest = hash("sha1", refusal + text, "base64");
+    const isBrief = problemCount >= maxToldProblems;
+    const known = previous?.byHash.get(digest)?.reading;
+    const reading = known !== undefined && (isBrief || !known.isBrief) ? known : readDocument(part, isBrief);
+    problemCount += reading.problems.length;
+    return { linesBefore, hash: digest, reading };
+  });
+}
+
+function readDocument(part: DocumentText, isBrief: boolean): Reading {
+  const { text } = part;
+  const parsed = parseDocument(part, isBrief);
+  if (parsed.kind === "problem")
+    return { objects: [], problems: [tellRemark("error", text, parsed)], isBroken: true, isBrief };
+  const { objects, problems } = readObjects(parsed.value);
+  const firstLine = lineOfFirstContent(text);
+  const locate = isBrief ? () => ({ line: firstLine, column: 1, lineText: "" }) : createLocator(text);
+  return {
+    objects: objects.map((object) => ({ ...object, line: firstLine })),
+    problems: [
+      ...parsed.warnings.map((warning) => tellRemark("warning", text, warning)),
+      ...problems.map((each) => {
+        const { path, rule: _, message, ...problem } = each;
+        const place = locate(path);
+        return { ...problem, line: place.line, message: message + hintFor(message, place) };
+      }),
+    ],
+    isBroken: false,
+    isBrief,
+  };
+}
+
+function tellRemark(
+  severity: "error" | "warning",
+  text: string,
+  { message, line, column }: PlacedRemark,
+): Reading["problems"][number] {
+  const object = guessObject(text);
+  return { severity, message, line, column, ...(object !== undefined && { object }) };
+}
+
+/** Guesses which object an invalid document describes, for messages. */
+export function guessObject(text: string): string | undefined {
+  const kind = /^kind: *(\w+)/m.exec(text)?.[1];
+  if (kind === undefined || kind.endsWith("List")) return undefined;
+  const metadata = /^metadata:(.*(?:\n[ \t].*)*)/m.exec(text)?.[1] ?? "";
+  const valueOf = (field: string) =>
+    new RegExp(`(?:^|[\\s{,])${field}: *["']?([a-z0-9][a-z0-9.-]*)`).exec(metadata)?.[1];
+  const name = [valueOf("namespace"), valueOf("name")].filter((part) => part !== undefined).join("/");
+  return name === "" ? kind : `${kind} ${name}`;
+}
+
+export type Place = { readonly file: string; readonly line: number };
+
+export const objectName = (kind: StoredKind, key: string): string => `${kind} ${key}`;

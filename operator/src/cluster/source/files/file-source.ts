@@ -1,0 +1,263 @@
+import { readFile, stat } from "node:fs/promises";
+import { basename, dirname, isAbsolute, normalize } from "node:path";
+import { type Clock, type Logger, messageOf, systemClock } from "../../../core/lib/index.ts";
+import type { Change } from "../../../core/store/index.ts";
+import { createCatalog } from "./catalog.ts";
+import { type FileContent, type Place, readContent, tooLarge, unreadable } from "./file-content.ts";
+import { maxFileBytes } from "./limits.ts";
+import { isManifestName, isVisible, listFolder } from "./list-files.ts";
+import type { SourceProblem } from "./problem.ts";
+import { type FolderWatch, watchFolders } from "./watch-folders.ts";
+
+export type FileSourceOptions = {
+  /** Files, and folders with everything in them. */
+  readonly paths: readonly string[];
+  readonly logger: Logger;
+  /** Whether to watch for changes after the first read. */
+  readonly watch: boolean;
+  readonly onChanges: (changes: readonly Change[]) => void;
+  /** Called with all current problems when they change. */
+  readonly onProblems: (problems: readonly SourceProblem[]) => void;
+  /** Called when unchanged objects have moved to another line or file, so `place` has new results. */
+  readonly onMoved?: () => void;
+  readonly clock?: Clock;
+  /** How long to wait for more changes after one: editors write a file in several steps. Default: 10. */
+  readonly settleMs?: number;
+  /** How often to check paths that cannot be watched. Default: 1,000. */
+  readonly pollMs?: number;
+  /** How long an emptied file keeps its objects: many programs truncate a file before they write it. Default: 1,000. */
+  readonly emptyMs?: number;
+};
+
+export type FileSource = {
+  /** Resolves when everything was read and reported once. */
+  readonly start: () => Promise<void>;
+  /** Reads everything again. Resolves when the changes are reported. */
+  readonly reload: () => Promise<void>;
+  readonly problems: () => readonly SourceProblem[];
+  /** The place of an object, by kind and key. */
+  readonly place: (kind: string, key: string) => Place | undefined;
+  readonly close: () => Promise<void>;
+};
+
+/** Limits how often folders are listed again while new ones keep appearing. */
+const maxListings = 10;
+
+type Known = { readonly signature: string; readonly content: FileContent };
+
+/** Reads objects from files and watches for changes. Unchanged files and documents are not read again. */
+export function createFileSource(options: FileSourceOptions): FileSource {
+  const { logger, clock = systemClock, settleMs = 10, pollMs = 1_000, emptyMs = 1_000 } = options;
+  const roots = options.paths.map((path) => normalize(path).replace(/(?<=.)\/+$/, ""));
+  const catalog = createCatalog();
+  const known = new Map<string, Known>();
+  const folders = new Set<string>();
+  /** Folders that cannot be listed, and given paths that do not exist. */
+  const listing = new Map<string, SourceProblem>();
+  const changed = new Set<string>();
+  /** Files that were truncated and may be written again in a moment. */
+  const emptied = new Map<string, { readonly cancel: () => void; isOver: boolean }>();
+  let everything = false;
+  let toldProblems = "[]";
+  let work: Promise<void> = Promise.resolve();
+  let cancelTimer: (() => void) | undefined;
+  let cancelPoll: (() => void) | undefined;
+  let watching: FolderWatch | undefined;
+  let closed = false;
+
+  /** Processes all changes noted so far. Passes run one after the other. */
+  function pass(): Promise<void> {
+    cancelTimer = undefined;
+    work = work.then(async () => {
+      if (closed) return;
+      const all = everything;
+      const some = [...changed];
+      everything = false;
+      changed.clear();
+      const looked = all ? [] : await Promise.all(some.map(look));
+      if (all || looked.includes(true)) await scan();
+      handOver();
+    });
+    return work;
+  }
+
+  /** Processes a path that may have changed. Returns true if the folders must be listed again. */
+  async function look(path: string): Promise<boolean> {
+    const name = basename(path);
+    if (known.has(path)) await refresh(path);
+    // Kubernetes updates a mounted volume by switching a link named `..data`, which changes every file below it.
+    else if (name.startsWith("..") || folders.has(path) || listing.size > 0) return true;
+    else if (isVisible(name)) {
+      const kind = await kindOf(path);
+      if (kind === "folder") return true;
+      if (kind === "file" && isManifestName(name)) await refresh(path);
+    }
+    return false;
+  }
+
+  /** The parent folder of a given path is watched, too; ignore everything else in it. */
+  const isInside = (path: string): boolean =>
+    roots.some(
+      (root) =>
+        path === root || (root === "." ? !path.startsWith("..") && !isAbsolute(path) : path.startsWith(`${root}/`)),
+    );
+
+  function note(path: string): void {
+    if (!isInside(path)) return;
+    changed.add(path);
+    cancelTimer ??= clock.after(settleMs, () => void pass());
+  }
+
+  async function scan(): Promise<void> {
+    let found = await list();
+    // List again after watching new folders: files may have appeared in between.
+    for (let times = 0; times < maxListings && watching?.follow(folders) === true; times++) found = await list();
+    for (const file of known.keys()) if (!found.has(file)) forget(file);
+    for (const file of found) {
+      if (closed) return;
+      await refresh(file);
+    }
+  }
+
+  /** Lists all files, and records folders and failures. */
+  async function list(): Promise<ReadonlySet<string>> {
+    const found = new Set<string>();
+    folders.clear();
+    listing.clear();
+    for (const path of roots) {
+      const kind = await kindOf(path);
+      // Watch the parent, too, to notice when the path itself is replaced.
+      folders.add(dirname(path));
+      if (kind === "file") found.add(path);
+      else if (kind === "folder") {
+        const { files, folders: inside, failures } = await listFolder(path);
+        for (const file of files) found.add(file);
+        for (const folder of inside) folders.add(folder);
+        for (const failure of failures)
+          listing.set(failure.path, { severity: "error", file: failure.path, message: failure.message });
+      } else {
+        const message = kind === "none" ? "no such file or folder" : "this is neither a file nor a folder";
+        listing.set(path, { severity: "error", file: path, message });
+      }
+    }
+    return found;
+  }
+
+  function forget(file: string): void {
+    fill(file);
+    known.delete(file);
+    catalog.remove(file);
+  }
+
+  async function refresh(file: string): Promise<void> {
+    const before = known.get(file);
+    try {
+      const { size, mtimeMs, ctimeMs, ino, dev } = await stat(file);
+      const signature = [dev, ino, size, mtimeMs, ctimeMs].join(":");
+      if (signature === before?.signature) return;
+      if (size === 0 && isHeldBack(file, before)) return;
+      fill(file);
+      const content = size > maxFileBytes ? tooLarge(file) : readContent(file, await readFile(file), before?.content);
+      take(file, { signature, content });
+    } catch (error) {
+      if (isGone(error)) forget(file);
+      // Keep the objects until the file is readable again.
+      else
+        take(file, {
+          signature: "",
+          content: unreadable(file, messageOf(error)),
+        });
+    }
+  }
+
+  /** Whether a truncated file keeps its objects for the moment. */
+  function isHeldBack(file: string, before: Known | undefined): boolean {
+    if (!options.watch || before === undefined || before.content.documents.length === 0) return false;
+    const waiting = emptied.get(file);
+    if (waiting !== undefined) return !waiting.isOver;
+    const state = { isOver: false, cancel: clock.after(emptyMs, () => endWait()) };
+    const endWait = () => {
+      state.isOver = true;
+      note(file);
+    };
+    emptied.set(file, state);
+    return true;
+  }
+
+  function fill(file: string): void {
+    emptied.get(file)?.cancel();
+    emptied.delete(file);
+  }
+
+  function take(file: string, now: Known): void {
+    // Keep the last readable content for comparison with the next one.
+    known.set(file, now);
+    catalog.put(file, now.content);
+  }
+
+  function handOver(): void {
+    const changes = catalog.take();
+    if (changes.length > 0) options.onChanges(changes);
+    if (catalog.hasMoved()) options.onMoved?.();
+    const problems = currentProblems();
+    const told = JSON.stringify(problems);
+    if (told !== toldProblems) options.onProblems(problems);
+    toldProblems = told;
+  }
+
+  const currentProblems = (): readonly SourceProblem[] => [...listing.values(), ...catalog.problems()];
+
+  function startWatching(): void {
+    // The parents of these folders are not watched, so compare their identity.
+    const anchors = new Set(roots.flatMap((root) => [root, dirname(root)]));
+    const unwatched = new Set<string>();
+    const poll = () => {
+      cancelPoll = clock.after(pollMs, () => {
+        everything ||= unwatched.size > 0 || listing.size > 0 || watching?.isReplaced(anchors) === true;
+        unwatched.clear();
+        if (everything) void pass();
+        poll();
+      });
+    };
+    watching = watchFolders(note, (folder, error) => {
+      unwatched.add(folder);
+      logger.debug({ folder, err: String(error) }, "the folder cannot be watched; polling it instead");
+    });
+    poll();
+  }
+
+  return {
+    start: () => {
+      if (options.watch) startWatching();
+      everything = true;
+      return pass();
+    },
+    reload: () => {
+      everything = true;
+      return pass();
+    },
+    problems: currentProblems,
+    place: catalog.place,
+    close: async () => {
+      closed = true;
+      cancelTimer?.();
+      cancelPoll?.();
+      for (const { cancel } of emptied.values()) cancel();
+      watching?.close();
+      await work;
+    },
+  };
+}
+
+/** Pipes and devices do not count as files: reading one may block forever. */
+async function kindOf(path: string): Promise<"file" | "folder" | "other" | "none"> {
+  try {
+    const found = await stat(path);
+    return found.isDirectory() ? "folder" : found.isFile() ? "file" : "other";
+  } catch {
+    return "none";
+  }
+}
+
+const isGone = (error: unknown): boolean =>
+  error instanceof Error && "code" in error && (error.code === "ENOENT" || error.code === "ENOTDIR");

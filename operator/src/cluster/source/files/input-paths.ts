@@ -1,0 +1,37 @@
+// The paths that commands take: files, folders, `-`, and what a shell puts in the place of `<(command)`.
+import { createReadStream, statSync } from "node:fs";
+import { messageOf } from "../../../core/lib/index.ts";
+import { maxFileBytes } from "./limits.ts";
+
+export const isStdin = (path: string): boolean => path === "-" || path === "/dev/stdin";
+
+/** Reading a stream waits for its writer. */
+export const isStream = (path: string): boolean => isStdin(path) || /^\/(?:dev|proc\/self)\/fd\/\d+$/.test(path);
+
+/** Why the paths cannot be read; undefined if they can. */
+export function pathsProblem(paths: readonly string[]): string | undefined {
+  try {
+    const missing = paths.filter((path) => !isStream(path) && !isFileOrFolder(path));
+    return missing.length > 0 ? `no such file or folder: ${missing.join(", ")}` : undefined;
+  } catch (error) {
+    return messageOf(error);
+  }
+}
+
+/** Anything else, such as a device, may never end. */
+function isFileOrFolder(path: string): boolean {
+  const found = statSync(path, { throwIfNoEntry: false });
+  return found !== undefined && (found.isFile() || found.isDirectory());
+}
+
+/** Stops as soon as the content is too large for a manifest. */
+export async function readStream(path: string): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of createReadStream(path)) {
+    chunks.push(Buffer.from(chunk));
+    size += chunk.length;
+    if (size > maxFileBytes) break;
+  }
+  return Buffer.concat(chunks);
+}

@@ -1,0 +1,78 @@
+import type { Path } from "@gatewright/crd-types/schema";
+import { firstContent } from "./split.ts";
+import { readYaml, type Spot } from "../../../core/text/index.ts";
+
+/** The place of a field in a document, or of its nearest parent that exists. */
+export type Placed = {
+  /** Counted from 1, within the document. */
+  readonly line: number;
+  readonly column: number;
+  /** The text of the line, truncated. */
+  readonly lineText: string;
+  /** The source text of a scalar. */
+  readonly source?: string;
+};
+
+/** A document may be a single long line. */
+const maxLineText = 10_000;
+
+/**
+ * The last document: questions come for one document at a time, and the places of all its fields take more memory than
+ * its text.
+ */
+let latest: { readonly text: string; readonly root: Spot | undefined; readonly lines: LineTable } | undefined;
+
+/** Finds the places of fields by their paths. Parses the document on first use. */
+export const createLocator =
+  (text: string) =>
+  (path: Path): Placed => {
+    if (latest?.text !== text) latest = { text, root: readSpots(text), lines: createLineTable(text) };
+    const { root, lines } = latest;
+    if (root === undefined) return { line: lineOfFirstContent(text), column: 1, lineText: "" };
+    const { offset, source } = find(root, path);
+    const start = text.lastIndexOf("\n", offset - 1) + 1;
+    const end = text.indexOf("\n", offset);
+    const lineText = text.slice(start, Math.min(end === -1 ? text.length : end, start + maxLineText));
+    return { ...lines(offset), lineText, ...(source !== undefined && { source }) };
+  };
+
+function readSpots(text: string): Spot | undefined {
+  // Only valid documents get here. `isJson` also accepts JSON's escapes, which is harmless for YAML.
+  const read = readYaml(text, { isJson: true, isTraced: true });
+  return read.kind === "value" ? read.spot : undefined;
+}
+
+function find(root: Spot, path: Path): Pick<Spot, "offset" | "source"> {
+  let spot = root;
+  for (const segment of path) {
+    const inner = typeof segment === "number" ? spot.items?.[segment] : spot.fields?.get(segment);
+    if (inner === undefined) return { offset: spot.offset };
+    spot = inner;
+  }
+  return spot;
+}
+
+/** The first line, from 1, that is neither blank nor a comment. */
+export function lineOfFirstContent(text: string): number {
+  const at = firstContent(text);
+  let line = 1;
+  for (let next = text.indexOf("\n"); next !== -1 && next < at; next = text.indexOf("\n", next + 1)) line++;
+  return line;
+}
+
+export type LineTable = (offset: number) => { readonly line: number; readonly column: number };
+
+/** Uses binary search, since a document may have a million lines. */
+export function createLineTable(text: string): LineTable {
+  const starts = [0];
+  for (let next = text.indexOf("\n"); next !== -1; next = text.indexOf("\n", next + 1)) starts.push(next + 1);
+  return (offset) => {
+    let [low, high] = [0, starts.length];
+    while (high - low > 1) {
+      const middle = (low + high) >> 1;
+      if ((starts[middle] ?? 0) <= offset) low = middle;
+      else high = middle;
+    }
+    return { line: low + 1, column: offset - (starts[low] ?? 0) + 1 };
+  };
+}

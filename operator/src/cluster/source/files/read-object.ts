@@ -1,0 +1,250 @@
+import { findKindInGroup, groupOf, versionOf } from "@gatewright/crd-types";
+import {
+  applyDefaults,
+  formatPath,
+  type Path,
+  type Schema,
+  type SchemaProblem,
+  type SchemaProblemKind,
+  unknownFields,
+  validate,
+} from "@gatewright/crd-types/schema";
+import { type Fields, fieldsOf, isFields } from "../../../core/lib/index.ts";
+import {
+  type Change,
+  isStoredKind,
+  keyOf,
+  type StoredKind,
+  storedKindOf,
+  storedKinds,
+} from "../../../core/store/index.ts";
+import { completeBuiltin, type Fault, metadataFaultsOf, objectFaults, schemaOf } from "../checks/index.ts";
+import { ruleFaults } from "../rules/index.ts";
+import { itemsOfList } from "./split-list.ts";
+import { withCamelCase } from "./spelling.ts";
+
+/** An object from a document, complete except for its generation. */
+export type ReadObject = {
+  readonly kind: StoredKind;
+  readonly key: string;
+  readonly object: NonNullable<Change["object"]>;
+};
+
+/** The check that found a problem. */
+export type ObjectRule =
+  | "not-an-object"
+  | "unknown-kind"
+  | "unserved-version"
+  | "no-effect"
+  /** Name, namespace, labels or annotations. */
+  | "metadata"
+  /** Kubernetes' own checks of built-in kinds beyond their schema. */
+  | "builtin"
+  | "unknown-field"
+  | "schema"
+  /** A CEL rule in the schema. */
+  | "cel";
+
+export type ObjectProblem = {
+  readonly severity: "error" | "warning";
+  readonly rule: ObjectRule;
+  /** `HTTPRoute team-a/x`, as far as known. */
+  readonly object?: string;
+  readonly field?: string;
+  /** The path within the document. */
+  readonly path: Path;
+  readonly message: string;
+};
+
+export type ReadResult = {
+  readonly objects: readonly ReadObject[];
+  readonly problems: readonly ObjectProblem[];
+};
+
+/** Which kinds and versions a cluster serves. */
+export type ServedKinds = {
+  readonly schemaOf: (kind: StoredKind, object: Fields) => Schema;
+  /** The served versions of a kind; empty if the cluster does not have the kind. */
+  readonly versionsOf: (kind: StoredKind) => readonly string[];
+};
+
+/** All kinds and versions that we know. */
+export const allKinds: ServedKinds = {
+  schemaOf,
+  versionsOf: (kind) =>
+    (findKindInGroup(storedKinds[kind].group, kind)?.versions ?? [])
+      .filter(({ served }) => served)
+      .map(({ name }) => name),
+};
+
+/** Groups whose unsupported kinds are reported; kinds of other groups are ignored. */
+const ownGroups = new Set(["gateway.networking.k8s.io", "gateway.networking.x-k8s.io", "config.aether.io"]);
+
+/**
+ * Reads an object, or a `List` of objects, from a parsed document. Everything invalid becomes a problem; nothing is
+ * thrown.
+ */
+export function readObjects(value: unknown, path: Path = [], served: ServedKinds = allKinds): ReadResult {
+  if (value === null || value === undefined) return { objects: [], problems: [] };
+  if (!isFields(value))
+    return refused(path, "this is not a Kubernetes object: it must have apiVersion, kind and metadata");
+  const { apiVersion, kind } = value;
+  if (typeof apiVersion !== "string" || typeof kind !== "string" || apiVersion === "" || kind === "")
+    return refused(
+      path,
+      `this is not a Kubernetes object: ${typeof apiVersion === "string" && apiVersion !== "" ? "kind" : "apiVersion"} is missing`,
+    );
+  const items = itemsOfList(value);
+  if (items !== undefined) return readList(items, path, served);
+  const stored = storedKindOf(apiVersion, kind);
+  if (stored === undefined) return { objects: [], problems: notServed(apiVersion, kind, value, path) };
+  return wrongVersion(stored, apiVersion, value, path, served) ?? readStored(stored, value, path, served);
+}
+
+/** Rejects versions that the CRD does not serve, as a cluster would. */
+function wrongVersion(
+  kind: StoredKind,
+  apiVersion: string,
+  value: Fields,
+  path: Path,
+  { versionsOf }: ServedKinds,
+): ReadResult | undefined {
+  const versions = versionsOf(kind);
+  if (versions.includes(versionOf(apiVersion))) return undefined;
+  const others = versions.length === 0 ? "" : ` (there is ${versions.join(", ")})`;
+  const problem: ObjectProblem = {
+    severity: "error",
+    rule: "unserved-version",
+    object: nameOf(kind, value),
+    field: "apiVersion",
+    path: [...path, "apiVersion"],
+    message: `no matches for kind "${kind}" in version "${apiVersion}"${others}`,
+  };
+  return { objects: [], problems: [problem] };
+}
+
+function readList(items: readonly unknown[], path: Path, served: ServedKinds): ReadResult {
+  const results = items.map((item, index) => readObjects(item, [...path, "items", index], served));
+  return { objects: results.flatMap(({ objects }) => objects), problems: results.flatMap(({ problems }) => problems) };
+}
+
+function notServed(apiVersion: string, kind: string, value: Fields, path: Path): readonly ObjectProblem[] {
+  const group = groupOf(apiVersion);
+  if (!ownGroups.has(group)) return [];
+  const object = nameOf(kind, value);
+  const at = { object, path: [...path, "kind"] };
+  return findKindInGroup(group, kind) === undefined
+    ? [{ ...at, severity: "error", rule: "unknown-kind", message: `${group} has no kind ${kind}` }]
+    : [{ ...at, severity: "warning", rule: "no-effect", message: `${kind} is not supported and has no effect` }];
+}
+
+function readStored(kind: StoredKind, given: Fields, path: Path, { schemaOf: schemaFor }: ServedKinds): ReadResult {
+  const object = nameOf(kind, given);
+  const problemOf = ({ path: at, message, isWarning, rule }: RuledFault): ObjectProblem => ({
+    severity: isWarning === true ? "warning" : "error",
+    rule,
+    object,
+    field: formatPath(at),
+    path: [...path, ...at],
+    message,
+  });
+  const { whole, faults } = judge(kind, given, schemaFor(kind, given));
+  const objects = whole === undefined ? [] : [{ kind, key: keyOf(whole), object: whole }];
+  return { objects, problems: faults.map(problemOf) };
+}
+
+type RuledFault = Fault & { readonly rule: ObjectRule };
+
+type Judgement = {
+  /** Undefined if the API server would reject the object. */
+  readonly whole: ReadObject["object"] | undefined;
+  readonly faults: readonly RuledFault[];
+};
+
+const isError = ({ isWarning }: Fault): boolean => isWarning !== true;
+
+const by = (rule: ObjectRule, faults: readonly Fault[]): readonly RuledFault[] =>
+  faults.map((fault) => ({ ...fault, rule }));
+
+/** Schema and built-in checks can report the same problem. */
+const unique = (faults: readonly RuledFault[]): RuledFault[] => [
+  ...new Map(faults.map((fault) => [fault.message, fault])).values(),
+];
+
+/** Completes and validates an object in the same order as the API server. */
+function judge(kind: StoredKind, given: Fields, schema: Schema): Judgement {
+  const ofMetadata = by("metadata", metadataFaultsOf(kind, given));
+  if (!isFields(given["metadata"] ?? {})) return { whole: undefined, faults: ofMetadata };
+  const spelled = storedKinds[kind].group.endsWith(".istio.io")
+    ? withCamelCase(given, schema)
+    : { object: given, faults: [] };
+  const { object: completed, faults: ofData } = completeBuiltin(kind, place(kind, spelled.object));
+  const defaulted = applyDefaults(schema, completed);
+  const fields = fieldsOf(defaulted);
+  const unknown = unknownFields(schema, completed);
+  const ofSchema = validate(schema, defaulted);
+  // For a value of the wrong type, only that is reported.
+  const mistyped = new Set(ofSchema.flatMap((problem) => (problem.kind === "type" ? [formatPath(problem.path)] : [])));
+  const ofKind = objectFaults(kind, fields).filter(({ path }) => !mistyped.has(formatPath(path)));
+  const faults = unique([
+    ...ofMetadata,
+    ...by("builtin", ofData),
+    ...by("unknown-field", [...spelled.faults, ...unknown]),
+    ...by("schema", ofSchema),
+    ...by("builtin", ofKind),
+  ]);
+  if (unknown.length === 0 && canAskRules(ofMetadata, ofSchema)) faults.push(...by("cel", ruleFaults(schema, fields)));
+  // The schema has validated the type.
+  return { whole: faults.some(isError) ? undefined : (defaulted as ReadObject["object"]), faults };
+}
+
+const blocking: ReadonlySet<SchemaProblemKind> = new Set(["required", "type", "unsupported", "tooLong", "tooMany"]);
+
+/** The API server evaluates CEL rules only if the object has none of these problems. */
+export const canAskRules = (ofMetadata: readonly Fault[], ofSchema: readonly SchemaProblem[]): boolean =>
+  !ofSchema.some(({ kind }) => blocking.has(kind)) &&
+  !ofMetadata.filter(isError).some(({ message }) => /: (?:Required value|Too long)|must be of type/.test(message));
+
+/** Drops the status and sets version and namespace. */
+function place(kind: StoredKind, given: Fields): Fields {
+  const { status: _, ...object } = given;
+  const { namespace, ...metadata } = completeMetadata(fieldsOf(given["metadata"]));
+  const apiVersion = heldVersion(kind, String(given["apiVersion"]));
+  if (!storedKinds[kind].namespaced)
+    return { ...object, apiVersion, metadata: kind === "Namespace" ? withNameLabel(metadata) : metadata };
+  return { ...object, apiVersion, metadata: { ...metadata, namespace: namespace || "default" } };
+}
+
+/** Labels and annotations without a value have an empty one. */
+function completeMetadata(metadata: Fields): Fields {
+  const complete = (texts: Fields) => Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, text ?? ""]));
+  const { labels, annotations } = metadata;
+  return {
+    ...metadata,
+    ...(isFields(labels) && { labels: complete(labels) }),
+    ...(isFields(annotations) && { annotations: complete(annotations) }),
+  };
+}
+
+/** All versions of a kind have the same fields here, so objects are stored in the version that translation reads. */
+function heldVersion(kind: StoredKind, apiVersion: string): string {
+  return findKindInGroup(storedKinds[kind].group, kind)?.apiVersion ?? apiVersion;
+}
+
+const withNameLabel = (metadata: Fields): Fields => ({
+  ...metadata,
+  labels: { ...fieldsOf(metadata["labels"]), "kubernetes.io/metadata.name": metadata["name"] },
+});
+
+function nameOf(kind: string, { metadata }: Fields): string {
+  if (!isFields(metadata)) return kind;
+  const { name, namespace } = metadata;
+  const isNamespaced = !isStoredKind(kind) || storedKinds[kind].namespaced;
+  const parts = [isNamespaced ? namespace : "", name].filter((part) => typeof part === "string" && part !== "");
+  return parts.length === 0 ? kind : `${kind} ${parts.join("/")}`;
+}
+
+const refused = (path: Path, message: string): ReadResult => ({
+  objects: [],
+  problems: [{ severity: "error", rule: "not-an-object", path, message }],
+});

@@ -1,0 +1,192 @@
+import {
+  type ApiServer,
+  createListWatch,
+  type ListWatch,
+  type ListWatchState,
+  type ObjectEvent,
+  parseSkippingManagedFields,
+  resourcePath,
+  type ServedKind,
+  type ServedKinds,
+} from "../../kubernetes/index.ts";
+import { type Clock, createSharing, type Logger } from "../../../core/lib/index.ts";
+import { type Change, isStoredKind, type StoredKind, storedKinds } from "../../../core/store/index.ts";
+import { readClusterObject } from "./read-object.ts";
+import { createReferencedData, type DataRef } from "./referenced-data.ts";
+import { selectorsOf } from "./selectors.ts";
+
+export type KubernetesSourceOptions = {
+  readonly api: ApiServer;
+  /** Must have completed discovery: kinds missing at `start` count as not served. */
+  readonly served: ServedKinds;
+  readonly logger: Logger;
+  readonly onChanges: (changes: readonly Change[]) => void;
+  /** The Secrets and ConfigMaps of which an object needs all data. Default: none. */
+  readonly dataRefsOf?: (change: Change) => readonly DataRef[];
+  /** Called once, when all served kinds have been read. */
+  readonly onSynced: () => void;
+  /** Called when the result of `state` has changed. */
+  readonly onState?: () => void;
+  /** Called when a kind has disappeared, which discovery may not have noticed yet. */
+  readonly onMissing?: () => void;
+  readonly clock?: Clock;
+  /** In [0, 1). */
+  readonly random?: () => number;
+  /** See `ListWatchOptions`. */
+  readonly silenceMs?: number;
+};
+
+export type KindState = ListWatchState & {
+  /** The number of invalid objects. Their last valid versions stay in effect. */
+  readonly skipped: number;
+  readonly version: string;
+};
+
+export type KubernetesSource = {
+  readonly start: () => void;
+  readonly isSynced: () => boolean;
+  /** The state of each served kind. */
+  readonly state: () => ReadonlyMap<StoredKind, KindState>;
+  readonly close: () => void;
+};
+
+type Reading = { readonly watch: ListWatch; readonly skipped: Set<string>; version: string };
+
+/** Lists and watches all kinds of the store that the API server serves. */
+export function createKubernetesSource(options: KubernetesSourceOptions): KubernetesSource {
+  const { served, logger, onChanges } = options;
+  const readings = new Map<StoredKind, Reading>();
+  const referenced = createReferencedData({ refsOf: options.dataRefsOf ?? (() => []), reread });
+  let isSynced = false;
+  let stopListening: (() => void) | undefined;
+
+  /** Starts, moves and stops watches according to the served kinds. */
+  function follow(): void {
+    const now = served.served();
+    for (const kind of allKinds) {
+      const reading = readings.get(kind);
+      const at = now.get(kind);
+      if (at === undefined) {
+        if (reading !== undefined) drop(kind, reading);
+      } else if (reading === undefined) readings.set(kind, open(kind, at));
+      else {
+        reading.version = at.version;
+        reading.watch.moveTo(resourcePath(at));
+        if (reading.watch.state().trouble?.kind === "missing") reading.watch.retry();
+      }
+    }
+    tellState();
+  }
+
+  function open(kind: StoredKind, at: ServedKind): Reading {
+    const skipped = new Set<string>();
+    // Sharing remembers the last object, which must not be a Secret.
+    const share = kind === "Secret" ? (change: Change) => change : createSharing();
+    const watch = createListWatch({
+      ...options,
+      path: resourcePath(at),
+      name: kind,
+      selectors: selectorsOf(kind),
+      parse: parseSkippingManagedFields,
+      onEvents: (events) => deliver(events.flatMap((event) => take(kind, event, skipped) ?? []).map(share)),
+      onState: () => {
+        if (readings.get(kind)?.watch.state().trouble?.kind === "missing") options.onMissing?.();
+        tellState();
+      },
+    });
+    return { watch, skipped, version: at.version };
+  }
+
+  /** If the object was deleted meanwhile, the watch of its kind reports that. */
+  function reread({ kind, key }: DataRef): () => void {
+    const [namespace, name] = key.split("/");
+    const { onState: _, ...shared } = options;
+    return createListWatch({
+      ...shared,
+      path: `/api/v1/${kind.toLowerCase()}s`,
+      name: `${kind} ${key}`,
+      selectors: { fieldSelector: `metadata.namespace=${namespace},metadata.name=${name}` },
+      onEvents: (events) => deliver(events.flatMap((event) => take(kind, event, new Set()) ?? [])),
+    }).close;
+  }
+
+  function deliver(read: readonly Change[]): void {
+    const changes = read.flatMap(referenced.pass);
+    if (changes.length > 0) onChanges(changes);
+    checkSynced();
+  }
+
+  function take(kind: StoredKind, event: ObjectEvent, skipped: Set<string>): Change | undefined {
+    const { key } = event;
+    skipped.delete(key);
+    if (event.kind === "gone") return { kind, key, object: undefined };
+    const reading = readClusterObject(kind, event.object, referenced.isReferenced({ kind, key }));
+    if (reading.kind === "change") return reading.change;
+    skipped.add(key);
+    const message = `${kind} ${key} is ignored: it violates the schema`;
+    if (skipped.size <= maxTold) logger.warn({ problems: reading.problems }, message);
+    else logger.debug({ problems: reading.problems }, message);
+    if (skipped.size === maxTold) logger.warn({}, `${kind}: further invalid objects are logged at level debug only`);
+    return undefined;
+  }
+
+  function drop(kind: StoredKind, { watch }: Reading): void {
+    readings.delete(kind);
+    watch.close();
+    const changes = [...watch.keys()].flatMap((key) => referenced.pass({ kind, key, object: undefined }));
+    if (changes.length > 0) onChanges(changes);
+  }
+
+  function tellState(): void {
+    options.onState?.();
+    checkSynced();
+  }
+
+  function checkSynced(): void {
+    // Not before `start` has opened all watches.
+    if (isSynced || stopListening === undefined || ![...readings].every(([kind, { watch }]) => isSettled(kind, watch)))
+      return;
+    if (referenced.isWaiting()) return;
+    isSynced = true;
+    options.onSynced();
+  }
+
+  return {
+    start: () => {
+      if (stopListening !== undefined) return;
+      stopListening = served.onChange(follow);
+      follow();
+    },
+    isSynced: () => isSynced,
+    state: () =>
+      new Map(
+        [...readings].map(([kind, { watch, skipped, version }]) => [
+          kind,
+          { ...watch.state(), skipped: skipped.size, version },
+        ]),
+      ),
+    close: () => {
+      stopListening?.();
+      referenced.close();
+      for (const { watch } of readings.values()) watch.close();
+    },
+  };
+}
+
+/** How many invalid objects of a kind are logged as warnings. */
+const maxTold = 20;
+
+const allKinds = Object.keys(storedKinds).filter(isStoredKind);
+
+/** Kinds that the operator may lack permission to read: objects that refer to them say so in their status. */
+const dispensable: ReadonlySet<StoredKind> = new Set(["XMesh", "ClusterTrustBundle"]);
+
+/**
+ * A kind that may not be read keeps the source from being synced; otherwise Envoy would lose everything that depends on
+ * it. The cause may be a mistake in a role, or a starting API server, which forbids everything until it has read its
+ * roles.
+ */
+function isSettled(kind: StoredKind, watch: ListWatch): boolean {
+  const { isListed, trouble } = watch.state();
+  return isListed || trouble?.kind === "missing" || (trouble?.kind === "forbidden" && dispensable.has(kind));
+}

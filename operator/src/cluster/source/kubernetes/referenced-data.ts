@@ -1,0 +1,77 @@
+// The operator drops most data of Secrets and ConfigMaps when it reads them. Those that an object refers to must be whole.
+import type { Change } from "../../../core/store/index.ts";
+
+export type DataRef = { readonly kind: "Secret" | "ConfigMap"; readonly key: string };
+
+export type ReferencedDataOptions = {
+  readonly refsOf: (change: Change) => readonly DataRef[];
+  /** Starts to read one object again. Returns a function that stops it. */
+  readonly reread: (ref: DataRef) => () => void;
+};
+
+export type ReferencedData = {
+  readonly isReferenced: (object: Pick<Change, "kind" | "key">) => boolean;
+  /**
+   * Returns the changes that can be applied now. An object waits until the data that it refers to is whole, so that its previous version
+   * stays in effect meanwhile.
+   */
+  readonly pass: (change: Change) => readonly Change[];
+  readonly isWaiting: () => boolean;
+  readonly close: () => void;
+};
+
+const nameOf = ({ kind, key }: Pick<Change, "kind" | "key">): string => `${kind} ${key}`;
+
+export function createReferencedData({ refsOf, reread }: ReferencedDataOptions): ReferencedData {
+  const refs = new Map<string, readonly DataRef[]>();
+  const referrers = new Map<string, number>();
+  /** Secrets and ConfigMaps that were last read while nothing referred to them. */
+  const partial = new Set<string>();
+  const rereads = new Map<string, () => void>();
+  const waiting = new Map<string, Change>();
+
+  const isReady = (name: string) => !refs.get(name)?.some((ref) => rereads.has(nameOf(ref)));
+
+  function count(counted: readonly DataRef[], step: number): void {
+    for (const name of counted.map(nameOf)) {
+      const sum = (referrers.get(name) ?? 0) + step;
+      if (sum === 0) referrers.delete(name);
+      else referrers.set(name, sum);
+    }
+  }
+
+  function passData(change: Change): readonly Change[] {
+    const name = nameOf(change);
+    if (change.object === undefined || referrers.has(name)) partial.delete(name);
+    else partial.add(name);
+    rereads.get(name)?.();
+    if (!rereads.delete(name)) return [change];
+    const ready = [...waiting.values()].filter((referrer) => isReady(nameOf(referrer)));
+    for (const referrer of ready) waiting.delete(nameOf(referrer));
+    return [change, ...ready];
+  }
+
+  function passReferrer(change: Change): readonly Change[] {
+    const name = nameOf(change);
+    const wanted = refsOf(change);
+    count(wanted, 1);
+    count(refs.get(name) ?? [], -1);
+    if (wanted.length === 0) refs.delete(name);
+    else refs.set(name, wanted);
+    for (const ref of wanted) if (partial.delete(nameOf(ref))) rereads.set(nameOf(ref), reread(ref));
+    waiting.delete(name);
+    if (isReady(name)) return [change];
+    waiting.set(name, change);
+    return [];
+  }
+
+  return {
+    isReferenced: (object) => referrers.has(nameOf(object)),
+    pass: (change) =>
+      change.kind === "Secret" || change.kind === "ConfigMap" ? passData(change) : passReferrer(change),
+    isWaiting: () => waiting.size > 0,
+    close: () => {
+      for (const stop of rereads.values()) stop();
+    },
+  };
+}

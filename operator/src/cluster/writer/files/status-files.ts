@@ -1,0 +1,233 @@
+import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { parseAllDocuments, stringify } from "yaml";
+import type { DesiredStatus } from "../../../gatewayapi/index.ts";
+import { type Clock, fieldOf, type Logger, messageOf } from "../../../core/lib/index.ts";
+import { mergeStatus, sameStatus, type Status } from "../merge.ts";
+import { formatTime } from "../time.ts";
+
+export type StatusFilesOptions = {
+  readonly directory: string;
+  readonly controllerName: string;
+  readonly apiVersionOf: (kind: DesiredStatus["kind"]) => string;
+  readonly clock: Clock;
+  /** The wall clock. */
+  readonly now: () => Date;
+  readonly logger: Logger;
+  /** How long to wait before retrying a failed write. Default: 5,000. */
+  readonly retryMs?: number;
+  /** How often to check whether the folder was removed or replaced. Default: 2,000. */
+  readonly checkMs?: number;
+};
+
+/** Writes statuses to `<directory>/<Kind>/<namespace>/<name>.yaml`, in the format of the API server. */
+export type StatusFiles = {
+  /** Sets the statuses of objects by `statusKey`; undefined removes the file. The last one wins. */
+  readonly write: (statuses: Iterable<readonly [key: string, status: DesiredStatus | undefined]>) => void;
+  /** Removes the status files of all other objects, which were deleted between runs. Other files stay. */
+  readonly prune: (keys: ReadonlySet<string>) => Promise<void>;
+  /** Resolves when everything so far was written or has failed. */
+  readonly flushed: () => Promise<void>;
+  readonly close: () => Promise<void>;
+};
+
+/** How many files are written at once. */
+const parallelWrites = 16;
+
+export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
+  const { directory, controllerName, clock, logger } = options;
+  const stored = new Map<string, Stored>();
+  /** The statuses of all existing objects. */
+  const desired = new Map<string, DesiredStatus>();
+  let pending = new Map<string, DesiredStatus | undefined>();
+  let working: Promise<void> | undefined;
+  let retry: (() => void) | undefined;
+  let nextCheck: (() => void) | undefined;
+  /** The identity of the folder that was last written to. */
+  let home: string | undefined;
+  /** The last logged failure: a full disk is logged once, not for every object. */
+  let told = "";
+  let isClosed = false;
+
+  function wake(): void {
+    working ??= work().finally(() => {
+      working = undefined;
+    });
+  }
+
+  async function work(): Promise<void> {
+    await renew();
+    while (pending.size > 0) {
+      const batch = pending;
+      pending = new Map();
+      const failed = await writeAll(batch);
+      if (failed.size === 0) continue;
+      // Newer statuses replace the failed ones.
+      pending = new Map([...failed, ...pending]);
+      retry?.();
+      retry = clock.after(options.retryMs ?? 5_000, wake);
+      return;
+    }
+    if (told !== "") logger.info({ directory }, "statuses can be written again");
+    told = "";
+    home = await identityOf(directory);
+    nextCheck?.();
+    if (home !== undefined && !isClosed) nextCheck = clock.after(options.checkMs ?? 2_000, wake);
+  }
+
+  /** If the folder was removed or replaced, all statuses are written again. */
+  async function renew(): Promise<void> {
+    if (home === undefined || home === (await identityOf(directory))) return;
+    home = undefined;
+    stored.clear();
+    pending = new Map([...desired, ...pending]);
+  }
+
+  async function writeAll(
+    batch: ReadonlyMap<string, DesiredStatus | undefined>,
+  ): Promise<Map<string, DesiredStatus | undefined>> {
+    const failed = new Map<string, DesiredStatus | undefined>();
+    // Scripts wait for the status of a Gateway, so it does not queue behind those of its routes.
+    const queue = [...batch]
+      .toSorted(([, a], [, b]) => Number(b?.kind === "Gateway") - Number(a?.kind === "Gateway"))
+      .values();
+    await Promise.all(Array.from({ length: parallelWrites }, () => writeFrom(queue, failed)));
+    return failed;
+  }
+
+  async function writeFrom(
+    queue: Iterable<readonly [string, DesiredStatus | undefined]>,
+    failed: Map<string, DesiredStatus | undefined>,
+  ): Promise<void> {
+    for (const [key, status] of queue) {
+      const path = pathOf(key);
+      if (path === undefined) {
+        logger.error({ directory }, `cannot create a file name from ${key}`);
+        continue;
+      }
+      try {
+        await (status === undefined ? remove(key, path) : store(key, path, status));
+      } catch (error) {
+        failed.set(key, status);
+        const message = messageOf(error);
+        const code = error instanceof Error && "code" in error ? String(error.code) : message;
+        if (told !== code) logger.error({ directory, err: message }, "statuses cannot be written; retrying");
+        told = code;
+      }
+    }
+  }
+
+  async function store(key: string, path: string, wanted: DesiredStatus): Promise<void> {
+    const previous = stored.get(key) ?? (await readStored(directory, path));
+    if (previous === "foreign") return logger.error({}, `${path} is not a status file, so it is not replaced`);
+    const now = formatTime(options.now());
+    const status = mergeStatus(previous?.status, wanted.status, controllerName, now);
+    const stands = previous?.generation === wanted.generation && sameStatus(previous.status, status);
+    if (!stands) await replace(path, fileOf(wanted, status));
+    stored.set(key, { generation: wanted.generation, status });
+  }
+
+  async function remove(key: string, path: string): Promise<void> {
+    stored.delete(key);
+    await removeOwn(path);
+  }
+
+  /** The folder may contain users' files, even their manifests. */
+  async function removeOwn(path: string): Promise<void> {
+    if (typeof (await readStored(directory, path)) === "object") await rm(path, { force: true });
+  }
+
+  const fileOf = ({ kind, key, generation }: DesiredStatus, status: Status): string => {
+    const slash = key.indexOf("/");
+    const metadata = slash === -1 ? { name: key } : { namespace: key.slice(0, slash), name: key.slice(slash + 1) };
+    return stringify(
+      { apiVersion: options.apiVersionOf(kind), kind, metadata: { ...metadata, generation }, status },
+      { aliasDuplicateObjects: false },
+    );
+  };
+
+  /**
+   * Cluster-scoped kinds have no folder for the namespace. Undefined if the name would lead out of the folder, since
+   * anybody may have written it.
+   */
+  const pathOf = (key: string): string | undefined => {
+    const segments = key.split(/[ /]/);
+    return segments.every((segment) => /^[\w:-][\w.:-]*$/.test(segment))
+      ? `${join(directory, ...segments)}.yaml`
+      : undefined;
+  };
+
+  return {
+    write: (statuses) => {
+      for (const [key, status] of statuses) {
+        pending.delete(key);
+        pending.set(key, status);
+        if (status === undefined) desired.delete(key);
+        else desired.set(key, status);
+      }
+      wake();
+    },
+    prune: async (keys) => {
+      const paths = new Set([...keys].map(pathOf));
+      const files = await readdir(directory, { recursive: true, withFileTypes: true }).catch(() => []);
+      for (const file of files) {
+        const path = join(file.parentPath, file.name);
+        if (file.isFile() && path.endsWith(".yaml") && !paths.has(path)) await removeOwn(path);
+      }
+    },
+    flushed: async () => {
+      await working;
+    },
+    close: async () => {
+      isClosed = true;
+      retry?.();
+      nextCheck?.();
+      await working;
+    },
+  };
+}
+
+async function identityOf(folder: string): Promise<string | undefined> {
+  try {
+    const { dev, ino, birthtimeNs } = await stat(folder, { bigint: true });
+    return `${dev}:${ino}:${birthtimeNs}`;
+  } catch {
+    return undefined;
+  }
+}
+
+type Stored = { readonly generation: number | undefined; readonly status: Status };
+
+/**
+ * Reads a status file, which has the transition times of the conditions. Undefined if it is missing or broken; "foreign"
+ * unless it has nothing but the status of the object that its path names.
+ */
+async function readStored(directory: string, path: string): Promise<Stored | "foreign" | undefined> {
+  try {
+    const [document, ...more] = parseAllDocuments(await readFile(path, "utf8"));
+    if (more.length > 0 || document?.has("spec")) return "foreign";
+    if (document === undefined || document.errors.length > 0) return undefined;
+    const file: unknown = document.toJS();
+    const [kind, metadata, status] = ["kind", "metadata", "status"].map((name) => fieldOf(file, name));
+    const names = [kind, fieldOf(metadata, "namespace"), fieldOf(metadata, "name")];
+    const ownPath = `${join(directory, ...names.filter((name) => typeof name === "string"))}.yaml`;
+    if (path !== ownPath || typeof status !== "object" || status === null) return "foreign";
+    const generation = fieldOf(metadata, "generation");
+    return { generation: typeof generation === "number" ? generation : undefined, status: { ...status } };
+  } catch {
+    return undefined;
+  }
+}
+
+/** Replaces the file atomically. */
+async function replace(path: string, text: string): Promise<void> {
+  await mkdir(dirname(path), { recursive: true });
+  const temporary = `${path}.tmp`;
+  try {
+    await writeFile(temporary, text);
+    await rename(temporary, path);
+  } catch (error) {
+    await rm(temporary, { force: true });
+    throw error;
+  }
+}

@@ -1,0 +1,474 @@
+import type { Service } from "@gatewright/crd-types/core/v1";
+import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
+import type { Placement, ProxyState } from "../../../../gatewayapi/index.ts";
+import {
+  type ApiRequest,
+  type ApiServer,
+  createListWatch,
+  type ListWatch,
+  type ListWatchOptions,
+  resourcePath,
+} from "../../../kubernetes/index.ts";
+import { type Clock, deepEqual, type DesiredObject, type Logger, systemClock } from "../../../../core/lib/index.ts";
+import { differences } from "./drift.ts";
+import {
+  applied,
+  appliedContent,
+  classLabelOf,
+  contentOf,
+  controllerOf,
+  fieldManager,
+  isOurs,
+  isOwnObject,
+  managedBy,
+  type OwnKind,
+  type OwnObject,
+  pathOf,
+  refOf,
+} from "./object.ts";
+import { createObserved } from "../observed/proxy-parts.ts";
+import { ownerState } from "./owner.ts";
+import { createApplyQueue } from "./queue.ts";
+import { createRivals } from "./rivals.ts";
+import { addressed, done, failed, type Step } from "./step.ts";
+import { createNodeAddresses } from "../observed/node-addresses.ts";
+import { placementOf } from "../observed/proxy-placement.ts";
+import { proxyStateOf } from "../observed/proxy-state.ts";
+import { type Outcome, outcomeOf } from "../status/outcome.ts";
+
+export type ApplierOptions = {
+  readonly api: ApiServer;
+  readonly logger: Logger;
+  /** Objects that another Gatewright controller created are left alone. */
+  readonly controllerName: string;
+  /** Whether a GatewayClass is ours, by the value of the label that objects have for it. */
+  readonly isOwnClass: (label: string) => boolean;
+  /** The kinds of all objects that are created. */
+  readonly kinds: readonly OwnKind[];
+  /** Checked before every write: only the leader writes. */
+  readonly isLeader: () => boolean;
+  /** Ports that listeners cannot use, with the reason. */
+  readonly reservedPorts: ReadonlyMap<number, string>;
+  /**
+   * Whether a Gateway exists and its class is ours. The objects of such a Gateway are kept even if none are wanted at
+   * the moment, so that a mistake in its parameters does not cost its address.
+   */
+  readonly isOurs: (gateway: string) => boolean;
+  /** Called when the addresses or ports of a proxy have changed; undefined if it was removed. */
+  readonly onPlacement: (gateway: string, placement: Placement | undefined) => void;
+  /** Called when the state of a proxy has changed. */
+  readonly onState: (gateway: string, state: ProxyState | undefined) => void;
+  readonly clock?: Clock;
+  /** A monotonic clock. Default: `performance.now`. */
+  readonly now?: () => number;
+  /** How many Gateways are processed at the same time. Default: 8. */
+  readonly maxInFlight?: number;
+  /** Replaces the list-watch in tests. */
+  readonly watch?: (options: ListWatchOptions) => Pick<ListWatch, "state" | "close">;
+};
+
+/** The objects that a Gateway needs in the cluster. */
+export type Wanted =
+  | {
+      readonly kind: "objects";
+      readonly objects: readonly DesiredObject[];
+      /**
+       * `requestKey` of a requested address by the name of its Service. If the cluster rejects that Service, only this
+       * address is missing.
+       */
+      readonly addressServices?: ReadonlyMap<string, string>;
+    }
+  /** The Gateway is ours, but its objects are unknown at the moment: existing ones are kept. */
+  | { readonly kind: "keep" };
+
+/**
+ * Creates and updates the objects that Gateways need, reverts external changes, and reports the state of proxies. All
+ * replicas report; only the leader writes.
+ */
+export type Applier = {
+  /** Resolves when all existing objects have been read. Nothing is written before. */
+  readonly synced: Promise<void>;
+  /**
+   * Sets the objects for a Gateway (`namespace/name`). Undefined: none are wanted, and existing ones are deleted unless
+   * the Gateway is ours.
+   */
+  readonly want: (gateway: string, wanted: Wanted | undefined) => void;
+  /**
+   * Checks all Gateways, also for objects that nobody wants. Call it when all wants are known, and when this replica
+   * becomes the leader.
+   */
+  readonly compareAll: () => void;
+  /**
+   * Reports that some object was deleted, so that a Gateway that waits for its name can use it. `key` is
+   * `namespace/name`.
+   */
+  readonly noteGone: (kind: string, key: string) => void;
+  /** `data` of a Gateway's Secret in the cluster; undefined if there is none. */
+  readonly secretData: (gateway: string) => Readonly<Record<string, string>> | undefined;
+  /** One of our Services in the cluster; undefined if it does not exist. `key` is `namespace/name`. */
+  readonly service: (key: string) => Service | undefined;
+  /** Resolves when no work is running or due. Scheduled retries do not count. */
+  readonly settled: () => Promise<void>;
+  readonly stats: () => ApplierStats;
+  /** Starts no more work. Resolves when running work has ended. */
+  readonly close: () => Promise<void>;
+};
+
+export type ApplierStats = {
+  /** Write requests by their result. */
+  readonly writes: Readonly<Record<string, number>>;
+  /** Objects restored after an external change or deletion. */
+  readonly corrections: number;
+  /** Gateways with an object that cannot be applied. */
+  readonly troubled: number;
+};
+
+type Sent = { readonly gateway: string; readonly content: string; readonly tolerated: ReadonlySet<string> };
+
+export function createApplier(options: ApplierOptions): Applier {
+  const { api, logger, kinds, isLeader, controllerName, clock = systemClock, now = () => performance.now() } = options;
+  const byKind = new Map(kinds.map((kind) => [kind.kind, kind]));
+  const wants = new Map<string, Wanted>();
+  const problems = new Map<string, string>();
+  /** Rejected addresses with the reason, by Gateway and `requestKey`. */
+  const refused = new Map<string, ReadonlyMap<string, string>>();
+  const told = new Map<string, { readonly placement: Placement; readonly state: ProxyState }>();
+  /** What this process has applied, by object reference, and which fields the API server changed at once. */
+  const sent = new Map<string, Sent>();
+  /** Gateways that wait for a name which another object has, by reference. */
+  const hindered = new Map<string, string>();
+  const rivals = createRivals(now);
+  const writes: Record<string, number> = {};
+  let corrections = 0;
+  let isSynced = false;
+  let isComplete = false;
+
+  const observed = createObserved(controllerName, (gateway) => {
+    queue.wake(gateway);
+    tell(gateway);
+  });
+  const queue = createApplyQueue({
+    clock,
+    maxInFlight: options.maxInFlight ?? 8,
+    mayRun: () => isSynced && isLeader(),
+    work: bringAbout,
+    onError: (gateway, error) => logger.error({ gateway, err: error }, "failed to apply the objects of a Gateway"),
+  });
+
+  // State of proxies.
+
+  function tell(gateway: string): void {
+    if (!wants.has(gateway)) return;
+    const { services, deployment, troubles, nodes: proxyNodes } = observed.partsOf(gateway);
+    const before = told.get(gateway);
+    const unusableAddresses = refused.get(gateway);
+    const nodeAddresses = services.some(({ spec }) => spec?.type === "NodePort") ? nodes.current() : new Map();
+    const placement = {
+      ...placementOf({ services, nodeAddresses, proxyNodes, reservedPorts: options.reservedPorts }),
+      ...(unusableAddresses && { unusableAddresses }),
+    };
+    const state = proxyStateOf(deployment, troubles, problems.get(gateway));
+    told.set(gateway, { placement, state });
+    if (before === undefined || !samePlacement(before.placement, placement)) options.onPlacement(gateway, placement);
+    if (before === undefined || !deepEqual(before.state, state)) options.onState(gateway, state);
+  }
+
+  function noteProblem(gateway: string, problem: string | undefined): void {
+    const before = problems.get(gateway);
+    if (problem === before) return;
+    if (problem === undefined) problems.delete(gateway);
+    else problems.set(gateway, problem);
+    if (problem === undefined) logger.info({ gateway }, "all objects of the Gateway are applied");
+    else logger.warn({ gateway }, problem);
+    tell(gateway);
+  }
+
+  function noteRefused(gateway: string, next: ReadonlyMap<string, string>): void {
+    const before = refused.get(gateway) ?? new Map<string, string>();
+    if (deepEqual([...before], [...next])) return;
+    if (next.size === 0) refused.delete(gateway);
+    else refused.set(gateway, next);
+    for (const [request, message] of next) if (before.get(request) !== message) logger.warn({ gateway }, message);
+    tell(gateway);
+  }
+
+  // Changes in the cluster.
+
+  async function bringAbout(gateway: string): Promise<number | undefined> {
+    const want = wants.get(gateway);
+    if (want?.kind === "keep") return undefined;
+    if (want === undefined && (!isComplete || options.isOurs(gateway))) return undefined;
+    const objects = want?.objects ?? [];
+    const steps: Step[] = [];
+    for (const object of objects) {
+      const step = addressed(want?.addressServices, object, await bringAboutObject(gateway, object));
+      // The watch will report the deletion.
+      if (step.kind === "going") return undefined;
+      steps.push(step);
+      // The server is unavailable: stop here.
+      if (step.kind === "failed" && step.message === undefined) return conclude(gateway, steps);
+    }
+    const wanted = new Set(objects.map(({ kind, metadata }) => refOf(kind, metadata.namespace, metadata.name)));
+    for (const ref of observed.ownedBy(gateway)) if (!wanted.has(ref)) steps.push(await remove(gateway, ref));
+    for (const [ref, of] of sent) if (of.gateway === gateway && !wanted.has(ref)) sent.delete(ref);
+    return conclude(gateway, steps);
+  }
+
+  /** Returns how long to wait before the next attempt; undefined if nothing is left to do. */
+  function conclude(gateway: string, steps: readonly Step[]): number | undefined {
+    // A replica that is no longer the leader has left work undone, which is not a failure.
+    if (!isLeader()) return undefined;
+    noteRefused(
+      gateway,
+      new Map(steps.flatMap((step) => (step.kind === "unaddressed" ? [[step.request, step.message]] : []))),
+    );
+    const failures = steps.filter((step) => step.kind === "failed");
+    const messages = failures.flatMap(({ message }) => message ?? []);
+    // While the server is unavailable, the last problem stays.
+    if (messages.length > 0) noteProblem(gateway, messages.join("; "));
+    else if (failures.length === 0) noteProblem(gateway, undefined);
+    if (failures.length > 0) {
+      const asked = Math.max(0, ...failures.map(({ retryAfterMs = 0 }) => retryAfterMs));
+      return Math.max(asked, queue.nextRetryMs(gateway, messages.length > 0));
+    }
+    // The address may become free.
+    if (steps.some(({ kind }) => kind === "unaddressed")) return queue.nextRetryMs(gateway, true);
+    const waits = steps.flatMap((step) => (step.kind === "wait" ? [step.delayMs] : []));
+    return waits.length === 0 ? undefined : Math.min(...waits);
+  }
+
+  async function bringAboutObject(gateway: string, desired: DesiredObject): Promise<Step> {
+    const ref = refOf(desired.kind, desired.metadata.namespace, desired.metadata.name);
+    const current = observed.get(ref) ?? (await find(desired));
+    if (current !== undefined && !isOwnObject(current)) return current;
+    if (current !== undefined && !isOurs(current, gateway)) {
+      hindered.set(ref, gateway);
+      return {
+        kind: "failed",
+        message: `${ref} exists already, and Gatewright has not created it for this Gateway. Rename it, or the Gateway`,
+      };
+    }
+    hindered.delete(ref);
+    // Continue with the other objects; when this one is deleted, the watch starts another attempt.
+    if (current?.metadata.deletionTimestamp !== undefined) return done;
+    const content = contentOf(desired);
+    const before = sent.get(ref);
+    if (current === undefined && before !== undefined) {
+      const owner = await ownerState(api, desired);
+      if (owner.kind === "going") return owner;
+      if (owner.kind === "unavailable") return failed("the Gateway cannot be read", owner);
+    }
+    if (current !== undefined && appliedContent(current) === content && observed.get(ref) !== undefined) {
+      const changed = changesOf(desired, current).filter((path) => !before?.tolerated.has(path));
+      if (changed.length === 0) return done;
+      return correct(gateway, desired, current, changed.join(", "));
+    }
+    if (before?.content !== content) return apply(gateway, desired, current);
+    return correct(gateway, desired, current, current === undefined ? "deleted" : "metadata");
+  }
+
+  /** Reverts an external change to an object. */
+  async function correct(
+    gateway: string,
+    desired: DesiredObject,
+    current: OwnObject | undefined,
+    what: string,
+  ): Promise<Step> {
+    const ref = refOf(desired.kind, desired.metadata.namespace, desired.metadata.name);
+    const delayMs = rivals.delayOf(ref);
+    if (delayMs > 0) return { kind: "wait", delayMs };
+    const version = current?.metadata.resourceVersion;
+    const step = await apply(gateway, desired, current);
+    // The API server may have stored the same content in another form, which is no change.
+    if (step.kind !== "done" || observed.get(ref)?.metadata.resourceVersion === version) return step;
+    corrections++;
+    rivals.note(ref);
+    logger.warn({ object: ref, what, by: lastManager(current) }, "reverted an external change to a managed object");
+    return step;
+  }
+
+  /** Looks for an object that the watch does not show: it does not exist or lacks our label. */
+  async function find(desired: DesiredObject): Promise<OwnObject | Step | undefined> {
+    const kind = kindOf(desired);
+    const outcome = await outcomeOf(api.request({ method: "GET", path: pathOf(kind, desired.metadata) }));
+    if (outcome.kind === "gone") return undefined;
+    if (outcome.kind !== "done") return failed(`${desired.kind} cannot be read`, outcome);
+    return isOwnObject(outcome.object) ? outcome.object : undefined;
+  }
+
+  async function apply(gateway: string, desired: DesiredObject, current: OwnObject | undefined): Promise<Step> {
+    const ref = refOf(desired.kind, desired.metadata.namespace, desired.metadata.name);
+    const outcome = await write({
+      method: "PATCH",
+      path: pathOf(kindOf(desired), desired.metadata),
+      query: { fieldManager, force: true },
+      contentType: "application/apply-patch+yaml",
+      body: applied(desired, current),
+    });
+    if (outcome === undefined) return done;
+    if (outcome.kind !== "done") {
+      if (outcome.kind === "forbidden" && outcome.ofEndingNamespace) return { kind: "going" };
+      if (outcome.kind === "conflict") await lookAgain(ref, desired);
+      return failed(`${ref} cannot be applied`, outcome);
+    }
+    const { object } = outcome;
+    sent.set(ref, { gateway, content: contentOf(desired), tolerated: new Set(changesOf(desired, object)) });
+    if (isOwnObject(object)) observed.takeAnswer(desired.kind, object);
+    const maker = current && controllerOf(current);
+    if (maker !== undefined && maker !== controllerName)
+      logger.info(
+        { object: ref, from: maker },
+        "took over from another controller, because the Gateway's class has changed",
+      );
+    logger.debug({ object: ref }, current === undefined ? "made" : "applied");
+    return done;
+  }
+
+  /** The object has changed since the watch last reported it. */
+  async function lookAgain(ref: string, desired: DesiredObject): Promise<void> {
+    const found = await find(desired);
+    if (found === undefined) observed.forget(ref);
+    else if (isOwnObject(found)) observed.takeAnswer(desired.kind, found);
+  }
+
+  async function remove(gateway: string, ref: string): Promise<Step> {
+    const object = observed.get(ref);
+    const kind = byKind.get(ref.slice(0, ref.indexOf(" ")));
+    if (object === undefined || kind === undefined || !isOurs(object, gateway) || !isOfController(object)) return done;
+    const { uid, resourceVersion, deletionTimestamp } = object.metadata;
+    if (deletionTimestamp !== undefined) return done;
+    const outcome = await write({
+      method: "DELETE",
+      path: pathOf(kind, object.metadata),
+      // Another controller may have taken over the object together with the Gateway.
+      body: { propagationPolicy: "Background", preconditions: { uid, resourceVersion } },
+    });
+    if (outcome === undefined) return done;
+    if (outcome.kind !== "done" && outcome.kind !== "gone") return failed(`${ref} cannot be deleted`, outcome);
+    // If a finalizer delays the deletion, the watch will show the object again.
+    observed.forget(ref);
+    logger.info({ object: ref }, "deleted an object that is no longer needed");
+    return done;
+  }
+
+  /** An object without the annotation belongs to the controller of its class. */
+  function isOfController(object: OwnObject): boolean {
+    const controller = controllerOf(object);
+    return controller === undefined ? options.isOwnClass(classLabelOf(object) ?? "") : controller === controllerName;
+  }
+
+  /** Returns undefined if this replica is no longer the leader. */
+  async function write(request: ApiRequest): Promise<Outcome | undefined> {
+    if (!isLeader()) return undefined;
+    const outcome = await outcomeOf(api.request(request));
+    writes[outcome.kind] = (writes[outcome.kind] ?? 0) + 1;
+    return outcome;
+  }
+
+  function kindOf({ kind }: DesiredObject): OwnKind {
+    const found = byKind.get(kind);
+    if (found === undefined) throw new Error(`${kind} is not among the kinds that are watched`);
+    return found;
+  }
+
+  // Watches.
+
+  const watch = options.watch ?? createListWatch;
+  const nodes = createNodeAddresses({
+    api,
+    logger,
+    clock,
+    watch,
+    onChange: () => {
+      for (const gateway of wants.keys()) tell(gateway);
+    },
+  });
+  const selectors = { labelSelector: `${managedBy.name}=${managedBy.value}` };
+  let resolveSynced: () => void;
+  const synced = new Promise<void>((resolve) => (resolveSynced = resolve));
+  const watches = kinds.map((kind) =>
+    watch({
+      api,
+      logger,
+      clock,
+      selectors,
+      path: resourcePath({ group: kind.group, version: kind.version, plural: kind.plural }),
+      name: kind.kind,
+      onEvents: (events) => observed.take(kind, events),
+      onState: noteLists,
+    }),
+  );
+  const pods = watch({
+    api,
+    logger,
+    clock,
+    selectors,
+    path: resourcePath({ group: "", version: "v1", plural: "pods" }),
+    name: "Pod",
+    onEvents: observed.takePods,
+  });
+
+  function noteLists(): void {
+    if (isSynced || !watches.every((each) => each.state().isListed)) return;
+    isSynced = true;
+    for (const gateway of wants.keys()) {
+      queue.wake(gateway);
+      tell(gateway);
+    }
+    queue.resume();
+    resolveSynced();
+  }
+
+  return {
+    synced,
+    want: (gateway, wanted) => {
+      if (wanted === undefined) {
+        wants.delete(gateway);
+        problems.delete(gateway);
+        refused.delete(gateway);
+        if (told.delete(gateway)) {
+          options.onPlacement(gateway, undefined);
+          options.onState(gateway, undefined);
+        }
+      } else {
+        wants.set(gateway, wanted);
+        if (isSynced) tell(gateway);
+      }
+      queue.wake(gateway);
+    },
+    compareAll: () => {
+      isComplete = true;
+      for (const gateway of new Set([...wants.keys(), ...observed.gateways()])) queue.wake(gateway);
+    },
+    noteGone: (kind, key) => {
+      const gateway = hindered.get(`${kind} ${key}`);
+      if (hindered.delete(`${kind} ${key}`) && gateway !== undefined) queue.wake(gateway);
+    },
+    secretData: (gateway) => observed.partsOf(gateway).secret?.data,
+    service: observed.service,
+    settled: queue.settled,
+    stats: () => ({ writes: { ...writes }, corrections, troubled: problems.size }),
+    close: async () => {
+      for (const each of [...watches, pods, nodes]) each.close();
+      await queue.close();
+    },
+  };
+}
+
+/** List items have no apiVersion and kind. */
+const changesOf = (desired: DesiredObject, object: unknown): readonly string[] =>
+  differences({ ...desired, apiVersion: undefined, kind: undefined }, object);
+
+const samePlacement = (left: Placement, right: Placement): boolean =>
+  deepEqual(left.addresses, right.addresses) &&
+  deepEqual(left.furtherAddresses, right.furtherAddresses) &&
+  deepEqual([...(left.unusableAddresses ?? [])], [...(right.unusableAddresses ?? [])]) &&
+  deepEqual(left.bind(1), right.bind(1));
+
+/** The last client that changed the object, except for us and for writers of its status. */
+function lastManager(object: OwnObject | undefined): string | undefined {
+  const entries: NonNullable<ObjectMeta["managedFields"]> = object?.metadata.managedFields ?? [];
+  return entries
+    .filter(({ manager, subresource = "" }) => manager !== fieldManager && subresource === "")
+    .toSorted((left, right) => ((left.time ?? "") < (right.time ?? "") ? 1 : -1))[0]?.manager;
+}

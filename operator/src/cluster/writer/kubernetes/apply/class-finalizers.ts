@@ -1,0 +1,109 @@
+import { type GatewayClass, GatewayClassFinalizerGatewaysExist as finalizer } from "@gatewright/crd-types/gateway/v1";
+import { type ApiServer, resourcePath } from "../../../kubernetes/index.ts";
+import type { Clock, Logger } from "../../../../core/lib/index.ts";
+import type { Change } from "../../../../core/store/index.ts";
+import { createApplyQueue } from "./queue.ts";
+import { outcomeOf } from "../status/outcome.ts";
+
+export type ClassFinalizersOptions = {
+  readonly api: ApiServer;
+  readonly controllerName: string;
+  readonly isLeader: () => boolean;
+  readonly logger: Logger;
+  readonly clock: Clock;
+};
+
+/**
+ * Keeps the finalizer of the Gateway API on each GatewayClass of this controller that a Gateway uses: the class is deleted only once no
+ * Gateway uses it. https://gateway-api.sigs.k8s.io/reference/spec/#gatewayclass
+ */
+export type ClassFinalizers = {
+  readonly observe: (changes: readonly Change[]) => void;
+  /** Looks at all classes. Call it when this replica begins to lead; all objects must have been observed. */
+  readonly compareAll: () => void;
+  readonly settled: () => Promise<void>;
+  readonly close: () => Promise<void>;
+};
+
+export function createClassFinalizers(options: ClassFinalizersOptions): ClassFinalizers {
+  const { api, controllerName, isLeader, logger, clock } = options;
+  const classes = new Map<string, GatewayClass>();
+  /** The class of each Gateway, and the number of Gateways of each class. */
+  const classOf = new Map<string, string>();
+  const uses = new Map<string, number>();
+  /** Until all Gateways are known, any class may be in use. */
+  let isComplete = false;
+  let isTold = false;
+  const queue = createApplyQueue({
+    clock,
+    maxInFlight: 1,
+    mayRun: () => isComplete && isLeader(),
+    work: bringAbout,
+    onError: (gatewayClass, error) =>
+      logger.error({ gatewayClass, err: error }, "failed to write the finalizer; this is a bug"),
+  });
+
+  function count(name: string | undefined, by: number): void {
+    if (name === undefined) return;
+    const next = (uses.get(name) ?? 0) + by;
+    if (next === 0) uses.delete(name);
+    else uses.set(name, next);
+    if (next === 0 || (next === 1 && by > 0)) queue.wake(name);
+  }
+
+  function noteGateway(key: string, name: string | undefined): void {
+    const before = classOf.get(key);
+    if (before === name) return;
+    if (name === undefined) classOf.delete(key);
+    else classOf.set(key, name);
+    count(before, -1);
+    count(name, 1);
+  }
+
+  async function bringAbout(name: string): Promise<number | undefined> {
+    const found = classes.get(name);
+    if (found?.spec.controllerName !== controllerName) return undefined;
+    const { finalizers = [], resourceVersion, deletionTimestamp } = found.metadata;
+    const isInUse = uses.has(name);
+    // An object that is being deleted takes no new finalizers.
+    if (finalizers.includes(finalizer) === isInUse || (isInUse && deletionTimestamp !== undefined)) return undefined;
+    const others = finalizers.filter((each) => each !== finalizer);
+    const outcome = await outcomeOf(
+      api.request({
+        method: "PATCH",
+        path: resourcePath({ group: "gateway.networking.k8s.io", version: "v1", plural: "gatewayclasses", name }),
+        contentType: "application/merge-patch+json",
+        // The patch replaces the whole list, so it must not meet a newer version.
+        body: { metadata: { resourceVersion, finalizers: isInUse ? [...others, finalizer] : others } },
+      }),
+    );
+    if (outcome.kind === "done" || outcome.kind === "gone") return undefined;
+    if (outcome.kind === "conflict") return queue.nextRetryMs(name, false);
+    if (outcome.kind !== "unavailable" && !isTold) {
+      isTold = true;
+      logger.warn(
+        { gatewayClass: name, err: outcome.message },
+        "cannot add the finalizer to a GatewayClass in use: the class could be deleted before its Gateways",
+      );
+    }
+    return queue.nextRetryMs(name, outcome.kind !== "unavailable");
+  }
+
+  return {
+    observe: (changes) => {
+      for (const { kind, key, object } of changes) {
+        if (kind === "Gateway") noteGateway(key, object?.spec.gatewayClassName);
+        if (kind !== "GatewayClass") continue;
+        if (object === undefined) classes.delete(key);
+        else classes.set(key, object);
+        queue.wake(key);
+      }
+    },
+    compareAll: () => {
+      isComplete = true;
+      for (const name of classes.keys()) queue.wake(name);
+    },
+    settled: queue.settled,
+    close: queue.close,
+  };
+}

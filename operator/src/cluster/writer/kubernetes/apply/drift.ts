@@ -1,0 +1,48 @@
+import { parseQuantity } from "../../../../core/lib/index.ts";
+
+/**
+ * Returns the paths at which an object lacks a desired value or has another one. Additional fields are ignored. List
+ * items are matched by name if they have one, otherwise by index.
+ */
+export function differences(desired: unknown, observed: unknown, path = ""): readonly string[] {
+  if (Array.isArray(desired)) return differencesOfLists(desired, observed, path);
+  if (typeof desired === "object" && desired !== null) {
+    if (typeof observed !== "object" || observed === null) return [path];
+    return Object.entries(desired).flatMap(([name, value]) =>
+      differences(value, Reflect.get(observed, name), path === "" ? name : `${path}.${name}`),
+    );
+  }
+  return desired === undefined || Object.is(desired, observed) || isSameAmount(desired, observed, path) ? [] : [path];
+}
+
+/** The API server normalizes quantities: `0.5` becomes `500m`. */
+function isSameAmount(desired: unknown, observed: unknown, path: string): boolean {
+  if (typeof desired !== "string" || typeof observed !== "string" || !/\.(requests|limits)\.[^.]+$/.test(path))
+    return false;
+  const amount = parseQuantity(desired);
+  return amount !== undefined && amount === parseQuantity(observed);
+}
+
+function differencesOfLists(desired: readonly unknown[], observed: unknown, path: string): readonly string[] {
+  if (!Array.isArray(observed)) return [path];
+  const list: readonly unknown[] = observed;
+  if (!desired.every((value) => nameOf(value) !== undefined))
+    return list.length === desired.length
+      ? desired.flatMap((value, index) => differences(value, list[index], `${path}[${index}]`))
+      : [path];
+  return desired.flatMap((value) => {
+    const name = nameOf(value);
+    return differences(
+      value,
+      list.find((candidate) => nameOf(candidate) === name),
+      `${path}[${name}]`,
+    );
+  });
+}
+
+/** The name of a container, port, volume or variable, or the uid of an owner. */
+function nameOf(value: unknown): string | undefined {
+  if (typeof value !== "object" || value === null) return undefined;
+  const name: unknown = Reflect.get(value, "uid") ?? Reflect.get(value, "name");
+  return typeof name === "string" ? name : undefined;
+}

@@ -1,0 +1,123 @@
+import { createHash } from "node:crypto";
+import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
+import { resourcePath } from "../../../kubernetes/index.ts";
+import { compareText, controllerAnnotation, type DesiredObject, fieldOf } from "../../../../core/lib/index.ts";
+
+/** A kind of object that we create. */
+export type OwnKind = {
+  readonly group: string;
+  readonly version: string;
+  readonly kind: string;
+  readonly plural: string;
+};
+
+/** An object in the cluster. */
+export type OwnObject = {
+  readonly [field: string]: unknown;
+  readonly metadata: ObjectMeta & {
+    readonly namespace: string;
+    readonly name: string;
+    readonly uid: string;
+    readonly resourceVersion: string;
+  };
+};
+
+export const fieldManager = "gatewright";
+
+/** The label by which our objects are selected. */
+export const managedBy = { name: "app.kubernetes.io/managed-by", value: "gatewright" } as const;
+
+const classLabel = "gateway.networking.k8s.io/gateway-class-name";
+
+/** The annotation with the hash of the applied content, so that a new process knows whether anything has changed. */
+const contentAnnotation = "gatewright.dev/content";
+
+export const refOf = (kind: string, namespace: string, name: string): string => `${kind} ${namespace}/${name}`;
+
+export const pathOf = ({ group, version, plural }: OwnKind, { namespace, name }: DesiredObject["metadata"]): string =>
+  resourcePath({ group, version, plural, namespace, name });
+
+export function isOwnObject(value: unknown): value is OwnObject {
+  if (typeof value !== "object" || value === null || !("metadata" in value)) return false;
+  const { metadata } = value;
+  if (typeof metadata !== "object" || metadata === null) return false;
+  return ["namespace", "name", "uid", "resourceVersion"].every(
+    (field) => typeof Reflect.get(metadata, field) === "string",
+  );
+}
+
+const ownerGroup = "gateway.networking.k8s.io";
+
+/**
+ * The Gateway that owns an object, as `namespace/name`. Objects of an earlier Gateway with the same name are taken
+ * over.
+ */
+export function gatewayOf({ metadata }: OwnObject): string | undefined {
+  const owner = metadata.ownerReferences?.find(
+    ({ apiVersion, kind }) => kind === "Gateway" && apiVersion.startsWith(`${ownerGroup}/`),
+  );
+  return owner && `${metadata.namespace}/${owner.name}`;
+}
+
+/**
+ * Whether we created the object for this Gateway. Other controllers may create objects that a Gateway owns, even with
+ * the same name.
+ */
+export function isOurs(object: OwnObject, gateway: string): boolean {
+  const { labels, managedFields = [] } = object.metadata;
+  const isMarked =
+    labels?.[managedBy.name] === managedBy.value ||
+    managedFields.some(({ manager, operation }) => manager === fieldManager && operation === "Apply");
+  return isMarked && gatewayOf(object) === gateway;
+}
+
+/** The controller that created an object; undefined if it has no annotation. */
+export const controllerOf = ({ metadata }: OwnObject): string | undefined =>
+  metadata.annotations?.[controllerAnnotation];
+
+/** The class of the object's Gateway, as a label value. */
+export const classLabelOf = ({ metadata }: OwnObject): string | undefined => metadata.labels?.[classLabel];
+
+/** A hash of the desired content. */
+export const contentOf = (desired: DesiredObject): string =>
+  createHash("sha256").update(JSON.stringify(desired, sorted)).digest("hex").slice(0, 16);
+
+const sorted = (_: string, value: unknown): unknown =>
+  typeof value === "object" && value !== null && !Array.isArray(value)
+    ? Object.fromEntries(Object.entries(value).sort(([left], [right]) => compareText(left, right)))
+    : value;
+
+/**
+ * Adds the hash of the content. For an existing object, also its uid, so that the request cannot change a replacement.
+ */
+export function applied(desired: DesiredObject, current: OwnObject | undefined): DesiredObject {
+  const { annotations = {} }: ObjectMeta = desired.metadata;
+  return {
+    ...withCarriedReplicas(desired, current),
+    metadata: {
+      ...desired.metadata,
+      ...(current && { uid: current.metadata.uid }),
+      annotations: { ...annotations, [contentAnnotation]: contentOf(desired) },
+    },
+  } as DesiredObject;
+}
+
+export const appliedContent = ({ metadata }: OwnObject): string | undefined =>
+  metadata.annotations?.[contentAnnotation];
+
+/**
+ * When an autoscaler takes over `replicas`, keeps the current number until it owns the field: omitting the field would
+ * set it to 1.
+ * https://kubernetes.io/docs/reference/using-api/server-side-apply/#transferring-ownership
+ */
+function withCarriedReplicas(desired: DesiredObject, current: OwnObject | undefined): DesiredObject {
+  const wanted = fieldOf(desired, "spec");
+  const replicas = fieldOf(fieldOf(current, "spec"), "replicas");
+  if (desired.kind !== "Deployment" || fieldOf(wanted, "replicas") !== undefined || typeof replicas !== "number")
+    return desired;
+  const isStillOurs = current?.metadata.managedFields?.some(
+    ({ manager, fieldsV1 }) =>
+      manager === fieldManager && fieldOf(fieldOf(fieldsV1, "f:spec"), "f:replicas") !== undefined,
+  );
+  return isStillOurs ? Object.assign({}, desired, { spec: Object.assign({}, wanted, { replicas }) }) : desired;
+}

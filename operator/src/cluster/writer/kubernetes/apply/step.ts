@@ -1,0 +1,48 @@
+import type { DesiredObject } from "../../../../core/lib/index.ts";
+import type { Outcome } from "../status/outcome.ts";
+
+/** The result of processing one object. */
+export type Step =
+  | { readonly kind: "done" }
+  | { readonly kind: "wait"; readonly delayMs: number }
+  /** The Gateway or its namespace is being deleted: create nothing. */
+  | { readonly kind: "going" }
+  /** Try again later; `message` is set if users can fix the cause. */
+  | { readonly kind: "failed"; readonly message?: string; readonly retryAfterMs?: number }
+  /** A requested address is not available. */
+  | { readonly kind: "unaddressed"; readonly request: string; readonly message: string };
+
+export const done: Step = { kind: "done" };
+
+/**
+ * Turns a failed Service into a missing address, if the Service exists only for that. `services` maps its name to the
+ * `requestKey`.
+ */
+export function addressed(
+  services: ReadonlyMap<string, string> | undefined,
+  { kind, metadata }: DesiredObject,
+  step: Step,
+): Step {
+  if (step.kind !== "failed" || step.message === undefined || kind !== "Service") return step;
+  const request = services?.get(metadata.name);
+  return request === undefined ? step : { kind: "unaddressed", request, message: step.message };
+}
+
+/** A failure without a message is the server's, not the user's. */
+export function failed(what: string, outcome: Exclude<Outcome, { readonly kind: "done" }>): Step {
+  switch (outcome.kind) {
+    case "unavailable":
+      return {
+        kind: "failed",
+        ...(outcome.retryAfterMs !== undefined && { retryAfterMs: outcome.retryAfterMs }),
+      };
+    case "conflict":
+      return { kind: "failed" };
+    case "gone":
+      return { kind: "failed", message: `${what}: its namespace or its kind does not exist` };
+    case "forbidden":
+    case "refused":
+    case "failed":
+      return { kind: "failed", message: `${what}: ${outcome.message}` };
+  }
+}

@@ -1,0 +1,79 @@
+import { createHash } from "node:crypto";
+import type { DesiredStatus } from "../../../../gatewayapi/index.ts";
+import { mergeStatus, observedGenerationOf, type Status, withoutEntriesOf } from "../../merge.ts";
+import { type StatusPatch, statusPatch } from "../../status-patch.ts";
+
+/** The state of an object, as far as its status depends on it. */
+export type Observed = {
+  readonly resourceVersion: string;
+  readonly uid: string;
+  readonly generation: number;
+  readonly status: Status | undefined;
+};
+
+export type Plan =
+  /** The cluster has the desired status, except for entries that others left no room for. */
+  | { readonly kind: "stands"; readonly status: Status }
+  /** The desired status was computed from an older version of the object; the next round brings a newer one. */
+  | { readonly kind: "outdated" }
+  | { readonly kind: "write"; readonly base: Observed; readonly status: Status; readonly patch: StatusPatch };
+
+export type PlanOptions = {
+  /** The object in the store, which translation has processed or is about to. */
+  readonly seen: Observed;
+  /** The newest known state, which the write is based on. */
+  readonly base: Observed;
+  readonly controllerName: string;
+  /** RFC 3339. */
+  readonly now: string;
+};
+
+export function planStatus(desired: DesiredStatus | undefined, { seen, base, controllerName, now }: PlanOptions): Plan {
+  if (desired !== undefined && isOutdated(desired, seen, base, controllerName)) return { kind: "outdated" };
+  const status =
+    desired === undefined
+      ? withoutEntriesOf(controllerName, base.status ?? {})
+      : mergeStatus(base.status, desired.status, controllerName, now);
+  const patch = statusPatch(base.status, status);
+  return patch === undefined ? { kind: "stands", status } : { kind: "write", base, status, patch };
+}
+
+function isOutdated({ generation }: DesiredStatus, seen: Observed, base: Observed, controllerName: string): boolean {
+  if (seen.generation > generation) return true;
+  const observedGeneration = observedGenerationOf(base.status, controllerName);
+  // A generation above the object's own is invalid, perhaps from a backup, and must not block writing forever.
+  return observedGeneration > generation && observedGeneration <= base.generation;
+}
+
+/** A hash of a patch without its times: equal for patches that do the same. */
+export const effectOf = (patch: StatusPatch): string =>
+  createHash("sha256")
+    .update(JSON.stringify(patch, (key, value: unknown) => (key === "lastTransitionTime" ? undefined : value)))
+    .digest("base64url")
+    .slice(0, 16);
+
+/**
+ * Whether a resourceVersion is newer than another. They are increasing numbers; if one is not a number, any difference
+ * counts as newer. https://kubernetes.io/docs/reference/using-api/api-concepts/#resource-versions
+ */
+export function isNewer(left: string, right: string): boolean {
+  if (!isNumber(left) || !isNumber(right)) return left !== right;
+  return left.length === right.length ? left > right : left.length > right.length;
+}
+
+const isNumber = (text: string): boolean => /^(0|[1-9]\d*)$/.test(text);
+
+/** Reads the state of an object from the store or the API server. */
+export function observedOf(object: unknown): Observed {
+  const { metadata, status } = recordOf(object);
+  const { resourceVersion, uid, generation } = recordOf(metadata);
+  return {
+    resourceVersion: typeof resourceVersion === "string" ? resourceVersion : "",
+    uid: typeof uid === "string" ? uid : "",
+    generation: typeof generation === "number" ? generation : 0,
+    status: typeof status === "object" && status !== null ? { ...status } : undefined,
+  };
+}
+
+const recordOf = (value: unknown): { readonly [name: string]: unknown } =>
+  typeof value === "object" && value !== null ? { ...value } : {};

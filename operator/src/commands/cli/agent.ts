@@ -1,0 +1,59 @@
+import { Command, Option } from "commander";
+import type { AgentOptions } from "../../serve/agent/index.ts";
+import { createLogger, type LogFormat, type LogLevel, messageOf, printable } from "../../core/lib/index.ts";
+import { type ExitCode, exitCodes, type Finish, type Io } from "./io.ts";
+import { logFormatOption, logLevelOption, rootNamespace, wholeNumber } from "./options.ts";
+
+type Options = Omit<AgentOptions, "logger"> & { readonly logLevel?: LogLevel; readonly logFormat: LogFormat };
+
+export function agentCommand(io: Io, finish: Finish): Command {
+  const port = wholeNumber(1, 65_535);
+  return new Command("agent")
+    .description("Pass xDS between an Envoy and the operator, and fetch and verify the modules that Envoy needs.")
+    .option("--socket <path>", "the Unix socket on which Envoy connects", "/var/lib/gatewright/xds.sock")
+    .option(
+      "--cache-folder <dir>",
+      "where modules are kept; Envoy must see the same path",
+      "/var/lib/gatewright/modules",
+    )
+    .option("--ads-name <host>", "host name of the operator's xDS server", `gatewright.${rootNamespace}.svc`)
+    .option(
+      "--ads-host <host>",
+      "connect to this host or IP address instead; the certificate must still have --ads-name",
+    )
+    .option("--ads-port <port>", "port of the operator's xDS server", port, 18_000)
+    .option("--identity-folder <dir>", "the folder with tls.crt, tls.key and ca.crt", "/etc/gatewright/identity")
+    .addOption(
+      new Option("--architecture <name>", "Envoy's processor (default: this machine's)").choices(["amd64", "arm64"]),
+    )
+    .option("--metrics-port <port>", "port of /metrics, for Prometheus (default: none)", port)
+    .addOption(logLevelOption())
+    .addOption(logFormatOption())
+    .addHelpText("after", notes)
+    .action(async (options: Options) => finish(await run(io, options)));
+}
+
+const notes = `
+The operator adds an agent to each proxy pod if the MeshConfig has spec.modules.delivery: Agent.
+
+Exit codes: 0 stopped by a signal, 2 could not run.
+`;
+
+async function run(io: Io, { logLevel = "info", logFormat, ...options }: Options): Promise<ExitCode> {
+  const logger = createLogger({ level: logLevel, format: logFormat, write: io.err });
+  const ending = Promise.withResolvers<void>();
+  const stopListening = io.onEndRequest(ending.resolve);
+  // Imported lazily, so that help and usage errors are fast.
+  const { startAgent } = await import("../../serve/agent/index.ts");
+  try {
+    const agent = await startAgent({ ...options, logger });
+    await ending.promise;
+    await agent.close();
+    return exitCodes.ok;
+  } catch (error) {
+    io.err(`error: the agent cannot run: ${printable(messageOf(error))}\n`);
+    return exitCodes.failed;
+  } finally {
+    stopListening();
+  }
+}

@@ -1,0 +1,58 @@
+import { Command, Option } from "commander";
+import { createLogger, messageOf, printable } from "../../core/lib/index.ts";
+import { exitCodes, type Finish, type Io } from "./io.ts";
+import { rootNamespace, wholeNumber } from "./options.ts";
+
+type Options = {
+  readonly kubeconfig?: string;
+  readonly context?: string;
+  readonly namespace: string;
+  readonly port?: number;
+  readonly asViewer?: boolean;
+};
+
+export function dashboardCommand(io: Io, finish: Finish): Command {
+  return new Command("dashboard")
+    .description("Open the read-only dashboard of a cluster's operator, with your own rights.")
+    .option("--kubeconfig <file>", "the kubeconfig; also KUBECONFIG")
+    .option("--context <name>", "the kubeconfig's context (default: its current one)")
+    .option("-n, --namespace <name>", "the operator's namespace", rootNamespace)
+    .addOption(
+      new Option("--port <port>", "the port on 127.0.0.1 (default: a free one)").argParser(wholeNumber(0, 65_535)),
+    )
+    .option("--as-viewer", "send the operator a token of the ServiceAccount gatewright-viewer instead of your own")
+    .addHelpText("after", examples)
+    .action((options: Options) =>
+      run(io, options).catch((error: unknown) => {
+        io.err(`error: ${printable(messageOf(error))}\n`);
+        finish(exitCodes.failed);
+      }),
+    );
+}
+
+const examples = `
+Examples:
+  gatewright dashboard --context prod
+  gatewright standalone ./manifests --dashboard      (without a cluster)
+
+The operator must be installed with the value dashboard: true.
+Exit codes: 0 stopped by a signal, 2 could not run.
+`;
+
+async function run(io: Io, options: Options): Promise<void> {
+  const logger = createLogger({ level: "error", format: "text", write: io.err });
+  const { connectToDashboard, serveOnLoopback } = await import("../../inspect/dashboard/kubernetes/index.ts");
+  const client = await connectToDashboard({ ...options, env: io.env, logger });
+  try {
+    const server = await serveOnLoopback(options.port ?? 0, logger, client.relay);
+    const ended = Promise.withResolvers<void>();
+    const stopListening = io.onEndRequest(ended.resolve);
+    io.out(`Dashboard: ${server.link}\n`);
+    io.err(`It shows what ${printable(client.user)} may list. Press Ctrl+C to stop.\n`);
+    await ended.promise;
+    stopListening();
+    server.close();
+  } finally {
+    client.close();
+  }
+}

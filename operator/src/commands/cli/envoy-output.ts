@@ -1,0 +1,80 @@
+import { type ConfigurationKey, configurationOf, type GatewayKey } from "../../core/ir/index.ts";
+import {
+  buildBootstrap,
+  dumpByType,
+  type ResourceType,
+  staticConfig,
+  withoutCredentials,
+  type XdsTables,
+} from "../../xds/index.ts";
+
+type JsonObject = ReturnType<typeof buildBootstrap>;
+type Json = JsonObject[string];
+
+export type OutputOptions = {
+  readonly gateway: GatewayKey;
+  /** Undefined: a whole configuration. */
+  readonly kind: ResourceType | undefined;
+  readonly showSecrets: boolean;
+};
+
+/** Envoy's configuration for a Gateway. */
+export function envoyOutput(xds: XdsTables, { gateway, kind, showSecrets }: OutputOptions): Json {
+  const configuration = configurationOf(gateway);
+  if (kind !== undefined) return dumped(xds, configuration, kind, showSecrets);
+  const whole = staticConfig(xds, configuration);
+  return showSecrets ? whole : withoutCredentials(withoutSecrets(whole, configuration));
+}
+
+function dumped(xds: XdsTables, configuration: ConfigurationKey, kind: ResourceType, showSecrets: boolean): Json {
+  const resources = dumpByType(xds, configuration, kind);
+  if (kind !== "secret" || !showSecrets) return [...resources];
+  const whole = new Map(staticSecrets(staticConfig(xds, configuration)).map((secret) => [secret["name"], secret]));
+  return resources.map((resource) => (isObject(resource) ? { ...resource, ...whole.get(resource["name"]) } : resource));
+}
+
+const isObject = (json: Json | undefined): json is JsonObject =>
+  typeof json === "object" && json !== null && !Array.isArray(json);
+
+const staticSecrets = (whole: JsonObject): readonly JsonObject[] =>
+  list(members(whole["static_resources"])["secrets"]).filter(isObject);
+
+/** Removes private keys by referring to certificates over ADS, as the running product does. Envoy would reject a placeholder key. */
+function withoutSecrets(whole: JsonObject, configuration: ConfigurationKey): JsonObject {
+  const { secrets, ...resources } = members(whole["static_resources"]);
+  if (secrets === undefined) return whole;
+  const live = buildBootstrap({
+    nodeId: configuration,
+    nodeCluster: configuration,
+    ads: { path: "/run/gatewright/ads.sock" },
+    admin: { path: "/run/gatewright/admin.sock" },
+  });
+  const { ads_config: adsConfig } = members(live["dynamic_resources"]);
+  const clusters = [...list(resources["clusters"]), ...list(members(live["static_resources"])["clusters"])];
+  return {
+    ...(live["node"] === undefined ? {} : { node: live["node"] }),
+    ...(adsConfig === undefined ? {} : { dynamic_resources: { ads_config: adsConfig } }),
+    ...whole,
+    static_resources: { ...askByName(resources), clusters },
+  };
+}
+
+const members = (json: Json | undefined): JsonObject => (isObject(json) ? json : {});
+const list = (json: Json | undefined): readonly Json[] => (Array.isArray(json) ? json : []);
+
+const adsSource: Json = { ads: {}, resource_api_version: "V3", initial_fetch_timeout: "0s" };
+
+function askByName(resources: JsonObject): JsonObject {
+  const entries = Object.entries(resources).map(([name, value]): [string, Json] => [
+    name,
+    name === "tls_certificate_sds_secret_configs" && Array.isArray(value)
+      ? value.map((secret) => (isObject(secret) ? { ...secret, sds_config: adsSource } : secret))
+      : walk(value),
+  ]);
+  return Object.fromEntries(entries);
+}
+
+function walk(json: Json): Json {
+  if (Array.isArray(json)) return json.map(walk);
+  return isObject(json) ? askByName(json) : json;
+}

@@ -1,0 +1,132 @@
+// The sources of configuration that `explain` can ask.
+import {
+  type CaseOptions,
+  explain,
+  type ExplainOptions,
+  type Explanation,
+  hostsNeededBy,
+  type Invalid,
+  type Question,
+} from "../../inspect/explain/index.ts";
+import { createLogger } from "../../core/lib/index.ts";
+import { formatProblem, invalidObjects } from "../../inspect/overview/index.ts";
+import type { Change } from "../../core/store/index.ts";
+import { createAssumedModules } from "./assumed-modules.ts";
+import type { Io } from "./io.ts";
+import { type ManifestOptions, readManifests } from "./manifests.ts";
+import { translateObjects } from "./translation.ts";
+
+/** The command cannot run; the message is for the user. */
+export class ExplainError extends Error {
+  override readonly name = "ExplainError";
+}
+
+export type Explainer = {
+  readonly ask: (question: Question, maxLost: number) => Promise<Explanation | Invalid>;
+  readonly ports: CaseOptions["ports"];
+  /** These apply to all answers. */
+  readonly notes: readonly string[];
+  readonly close: () => Promise<void>;
+};
+
+export type SourceOptions = ManifestOptions & {
+  readonly operatorNamespace: string;
+  readonly namespace?: string;
+  readonly context?: string;
+  readonly kubeconfig?: string;
+  /** Set if it is the only one that will be asked. */
+  readonly question?: Question | undefined;
+};
+
+const maxNamed = 5;
+
+export async function explainFiles(paths: readonly string[], options: SourceOptions, io: Io): Promise<Explainer> {
+  const manifests = await readManifests(paths, options, io);
+  if (manifests.kind === "unreadable") throw new ExplainError(manifests.message);
+  const errors = manifests.problems.filter(({ isWarning }) => !isWarning).map(formatProblem);
+  // The first object is the default GatewayClass.
+  if (manifests.changes.length < 2) throw new ExplainError(errors[0] ?? `no objects in ${paths.join(", ")}`);
+  const explainer = await translate(
+    manifests.changes.map(withClusterIP),
+    { place: manifests.locate, invalid: invalidObjects(manifests.problems) },
+    options,
+    io,
+  );
+  const notes = [...explainer.notes, ...errors.slice(0, maxNamed).map((error) => `Left out as invalid: ${error}`)];
+  return {
+    ...explainer,
+    notes: errors.length > maxNamed ? [...notes, `gatewright check lists all ${errors.length} errors.`] : notes,
+  };
+}
+
+/** Routes attach only to Services with an address, which the API server would allocate. This range is for documentation. */
+function withClusterIP(change: Change, index: number): Change {
+  if (change.kind !== "Service" || change.object === undefined) return change;
+  const { spec } = change.object;
+  if (spec?.clusterIP || spec?.clusterIPs || spec?.type === "ExternalName") return change;
+  return { ...change, object: { ...change.object, spec: { ...spec, clusterIP: `192.0.2.${(index % 254) + 1}` } } };
+}
+
+export async function explainCluster(options: SourceOptions, io: Io): Promise<Explainer> {
+  const { connectCommand } = await import("./connect-command.ts");
+  const { readSnapshot, standInsFor } = await import("../../inspect/explain/kubernetes/index.ts");
+  const { api, namespace = "default" } = await connectCommand(options, io);
+  if (io.terminal !== undefined) io.err("Reading the cluster…\n");
+  const snapshot = await readSnapshot(api, [namespace, options.namespace ?? namespace]).finally(api.close);
+  const { changes, forbidden, isUnread } = snapshot;
+  if (forbidden.includes("Gateway") && !changes.some(({ kind }) => kind === "Gateway"))
+    throw new ExplainError("you may not list Gateways; name their namespace with -n, or ask the operator with --live");
+  const standIns = await standInsFor(snapshot, options.controllerName);
+  const explainer = await translate([...changes, ...standIns], { isUnread }, options, io);
+  const notes = [
+    ...explainer.notes,
+    `Read from ${api.address} with your rights and translated here; --live asks the operator.`,
+  ];
+  if (forbidden.length === 0) return { ...explainer, notes };
+  const names = [...new Set(standIns.map(({ kind, key }) => `${kind} ${key}`))];
+  if (names.length > 0)
+    notes.push(
+      `Assumed to exist and be valid: ${names.slice(0, maxNamed).join(", ")}${names.length > maxNamed ? ` and ${names.length - maxNamed} more` : ""}.`,
+    );
+  notes.push(
+    `You may not read every ${forbidden.join(", ")}. Those that you cannot see are assumed not to change the answer.`,
+  );
+  const ask: Explainer["ask"] = async (question, maxLost) => {
+    const answer = await explainer.ask(question, maxLost);
+    return answer.kind === "invalid" || answer.certainty === "unknown"
+      ? answer
+      : { ...answer, certainty: "depends", on: [...answer.on, "assumption"] };
+  };
+  return { ...explainer, ask, notes };
+}
+
+async function translate(
+  changes: readonly Change[],
+  { invalid = new Set(), ...known }: ExplainOptions & { readonly invalid?: ReadonlySet<string> },
+  { controllerName, operatorNamespace, question: only }: SourceOptions,
+  io: Io,
+): Promise<Explainer> {
+  const logger = createLogger({ level: "warn", format: "text", write: io.err });
+  const modules = createAssumedModules();
+  const settings = { controllerName, rootNamespace: operatorNamespace };
+  const { translation, store, xds, ir, close } = await translateObjects(changes, {
+    invalid,
+    settings,
+    modules,
+    needsHost: only?.kind === "request" ? hostsNeededBy(only) : undefined,
+    logger,
+    bindAddress: "0.0.0.0",
+  });
+  const ports = [...ir.listeners.keys()]
+    .flatMap((key) => ir.listeners.get(key) ?? [])
+    .flatMap(({ port, filterChains, captures }) => {
+      const chain = captures ? undefined : filterChains.find(({ http }) => http);
+      return chain ? [{ port, scheme: chain.tls ? "https" : "http" }] : [];
+    });
+  return {
+    ports,
+    notes: modules.isUsed() ? ["The modules of TrafficExtensions were not fetched, and are assumed to load."] : [],
+    close,
+    ask: async (question, maxLost) => explain({ ...translation, store, xds }, question, { ...known, maxLost }),
+  };
+}

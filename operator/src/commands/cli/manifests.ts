@@ -1,0 +1,66 @@
+import {
+  placeIn,
+  type Problem,
+  problemsOfFiles,
+  type RowContext,
+  withDefaultClass,
+} from "../../inspect/overview/index.ts";
+import {
+  createFieldLocator,
+  isBlank,
+  isStdin,
+  isStream,
+  pathsProblem,
+  readStream,
+  type Loaded,
+  loadFiles,
+  loadText,
+  memoryProblem,
+} from "../../cluster/source/index.ts";
+import type { Change } from "../../core/store/index.ts";
+import type { Io } from "./io.ts";
+
+export type Manifests =
+  | { readonly kind: "unreadable"; readonly message: string }
+  | {
+      readonly kind: "read";
+      readonly changes: readonly Change[];
+      readonly problems: readonly Problem[];
+      readonly place: RowContext["place"];
+      readonly locate: ReturnType<typeof createFieldLocator>;
+    };
+
+export type ManifestOptions = { readonly gatewayClass: string; readonly controllerName: string };
+
+/** Reads files, folders, standard input for `-`, and process substitutions such as `<(command)`. */
+export async function readManifests(paths: readonly string[], options: ManifestOptions, io: Io): Promise<Manifests> {
+  const streams = paths.filter((path) => isStream(path) && !isStdin(path));
+  const files = paths.filter((path) => !isStream(path));
+  const message = pathsProblem(paths);
+  if (message !== undefined) return { kind: "unreadable", message };
+  const parts: Loaded[] = [];
+  const texts: { readonly name: string; readonly bytes: Uint8Array }[] = [];
+  if (files.length > 0) parts.push(await loadFiles(files));
+  for (const path of streams) {
+    const bytes = await readStream(path).catch((error: unknown) => error);
+    if (!Buffer.isBuffer(bytes)) return { kind: "unreadable", message: `${path} cannot be read: ${String(bytes)}` };
+    texts.push({ name: path, bytes });
+  }
+  if (paths.some(isStdin)) texts.push({ name: "standard input", bytes: await io.readStdin() });
+  const empty = texts.find(({ bytes }) => isBlank(bytes));
+  if (empty !== undefined) return { kind: "unreadable", message: `no input from ${empty.name}` };
+  parts.push(...texts.map(({ name, bytes }) => loadText(name, bytes)));
+  const tooMuch = memoryProblem(parts.flatMap(({ changes }) => changes));
+  if (tooMuch !== undefined) return { kind: "unreadable", message: tooMuch };
+  const fallback = withDefaultClass(options.gatewayClass, options.controllerName);
+  return {
+    kind: "read",
+    changes: [fallback.initial, ...parts.flatMap(({ changes }) => changes)],
+    problems: parts.flatMap(({ problems }) => problemsOfFiles(problems)),
+    locate: createFieldLocator(
+      (kind, key) => parts.map((part) => part.place(kind, key)).findLast(Boolean),
+      new Map(texts.map(({ name, bytes }) => [name, bytes])),
+    ),
+    place: (kind, key) => parts.map((part) => placeIn(part)(kind, key)).find((place) => place !== undefined),
+  };
+}

@@ -1,0 +1,103 @@
+import { setFlagsFromString } from "node:v8";
+import { Command, Option } from "commander";
+import { createLogger, type LogFormat, type LogLevel, printable } from "../../core/lib/index.ts";
+import type { OperatorEnd, OperatorOptions } from "../operator/index.ts";
+import { type ExitCode, exitCodes, type Finish, type Io } from "./io.ts";
+import { controllerOption, logFormatOption, logLevelOption, rootNamespace, wholeNumber } from "./options.ts";
+import { productVersion } from "./version.ts";
+
+type Options = Omit<
+  OperatorOptions,
+  "version" | "defaultNamespace" | "discoveryIntervalMs" | "logger" | "env" | "onEndRequest"
+> & {
+  readonly discoverySeconds: number;
+  readonly logLevel?: LogLevel;
+  readonly logFormat: LogFormat;
+};
+
+const portOption = (flag: string, what: string, usual: number): Option =>
+  new Option(`${flag} <port>`, what).argParser(wholeNumber(0, 65_535)).default(usual);
+
+export function operatorCommand(io: Io, finish: Finish): Command {
+  return new Command("operator")
+    .description("Serve the Gateways of a Kubernetes cluster: deploy their Envoys, configure them, and write statuses.")
+    .option("--kubeconfig <file>", "the kubeconfig; also KUBECONFIG (default in a pod: its service account)")
+    .option("--context <name>", "the kubeconfig's context (default: its current one)")
+    .option("--namespace <name>", "the namespace of the operator's own objects (default: that of the pod or context)")
+    .addOption(controllerOption())
+    .addOption(portOption("--ads-port", "port of the xDS server, with mTLS", 18_000))
+    .option("--ads-name <host>", "host name of the xDS server for proxies (default: gatewright.<namespace>.svc)")
+    .addOption(portOption("--health-port", "port of /healthz and /readyz", 8081))
+    .addOption(portOption("--metrics-port", "port of /metrics, for Prometheus", 9090))
+    .addOption(
+      new Option(
+        "--webhook-port <port>",
+        "port of the admission webhook, which validates HTTPFilters, MeshConfigs and TrafficExtensions (default: none)",
+      ).argParser(wholeNumber(0, 65_535)),
+    )
+    .addOption(
+      new Option("--dashboard-port <port>", "port of the dashboard, with TLS (default: none)").argParser(
+        wholeNumber(1, 65_535),
+      ),
+    )
+    .option("--no-leader-election", "disable leader election (single replica only)")
+    .option("--identity-secret <name>", "the Secret with the CA for mTLS between operator and proxies", "gatewright-ca")
+    .option(
+      "--mesh-namespace <name>",
+      "the namespace of the mesh's DaemonSet, which gets its certificate there (default: none)",
+    )
+    .option("--proxy-image <image>", "Envoy's image, unless a MeshConfig sets one")
+    .option(
+      "--agent-image <image>",
+      "this operator's image, for module delivery Agent (default: no agents; proxies use the mirror)",
+    )
+    .option(
+      "--module-cache <dir>",
+      "where downloaded modules are kept (default: gatewright-modules in the temporary folder)",
+    )
+    .addOption(
+      new Option("--discovery-seconds <seconds>", "how often to check which kinds the cluster has")
+        .argParser(wholeNumber(1, 86_400))
+        .default(30),
+    )
+    .option(
+      "--no-cluster-trust-bundles",
+      "behave as if the cluster had none: references to them get the reason InvalidKind",
+    )
+    .addOption(logLevelOption())
+    .addOption(logFormatOption())
+    .addHelpText("after", examples)
+    .action(async (options: Options) => finish(report(io, await run(io, options))));
+}
+
+const examples = `
+Examples:
+  gatewright operator
+  gatewright operator --kubeconfig ~/.kube/config --context dev --namespace gatewright-system
+
+Exit codes: 0 stopped by a signal, 2 could not run.
+`;
+
+async function run(io: Io, options: Options): Promise<OperatorEnd> {
+  const { logLevel, logFormat, discoverySeconds, ...rest } = options;
+  const logger = createLogger({ level: logLevel ?? "info", format: logFormat, write: io.err });
+  // Imported lazily, so that help and usage errors are fast.
+  const { runOperator } = await import("../operator/index.ts");
+  // By default V8 lets the heap grow up to fourfold between collections. NODE_OPTIONS does not accept this flag, and
+  // setting it before the import would invalidate the compile cache.
+  setFlagsFromString("--heap-growing-percent=30");
+  return runOperator({
+    ...rest,
+    version: productVersion(),
+    defaultNamespace: rootNamespace,
+    discoveryIntervalMs: discoverySeconds * 1000,
+    logger,
+    env: io.env,
+    onEndRequest: io.onEndRequest,
+  });
+}
+
+function report(io: Io, end: OperatorEnd): ExitCode {
+  if (end.kind === "failed") io.err(`error: ${printable(end.message)}\n`);
+  return end.kind === "failed" ? exitCodes.failed : exitCodes.ok;
+}

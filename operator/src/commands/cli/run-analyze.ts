@@ -1,0 +1,85 @@
+import { type DeclaredModule, declaredModules } from "../../gatewayapi/index.ts";
+import { createGraph, printable, printableLines } from "../../core/lib/index.ts";
+import {
+  createModuleProbe,
+  formatEnvoyVersion,
+  type ModuleProbe,
+  parseEnvoyVersion,
+  userStoreOptions,
+} from "../../modules/index.ts";
+import { formatProblem } from "../../inspect/overview/index.ts";
+import { createStore } from "../../core/store/index.ts";
+import { type ExitCode, exitCodes, type Io } from "./io.ts";
+import { readManifests } from "./manifests.ts";
+import { defaultClass, defaultController as controllerName, rootNamespace } from "./options.ts";
+
+export type AnalyzeOptions = {
+  readonly envoyVersion: string;
+  readonly architecture?: string;
+  readonly output: "text" | "json";
+};
+
+type Result = {
+  readonly module: string;
+  readonly verdict: "compatible" | "incompatible" | "unknown";
+  readonly reason?: string;
+  readonly message?: string;
+};
+
+export async function runAnalyze(paths: readonly string[], options: AnalyzeOptions, io: Io): Promise<ExitCode> {
+  const fail = (message: string): ExitCode => {
+    io.err(`error: ${printable(message)}\n`);
+    return exitCodes.failed;
+  };
+  const version = parseEnvoyVersion(options.envoyVersion);
+  if (version === undefined)
+    return fail(`--envoy-version must be a version such as 1.41, not "${options.envoyVersion}"`);
+  const envoyVersion = formatEnvoyVersion(version);
+  const manifests = await readManifests(paths, { gatewayClass: defaultClass, controllerName }, io);
+  if (manifests.kind === "unreadable") return fail(manifests.message);
+  const problems = manifests.problems.filter(({ isWarning }) => !isWarning);
+  for (const problem of problems) io.err(`${printable(formatProblem(problem))}\n`);
+
+  const store = createStore(createGraph());
+  store.apply(manifests.changes);
+  const modules = declaredModules({ store, settings: { controllerName, rootNamespace } });
+  if (modules.length > 0) io.err(`fetching modules to check them against Envoy ${envoyVersion}\n`);
+  const probe = createModuleProbe({ ...userStoreOptions(io.env), ...options });
+  const results = await Promise.all(modules.map((module) => analyze(module, envoyVersion, probe)));
+
+  io.out(
+    options.output === "json"
+      ? printableLines(`${JSON.stringify({ envoyVersion, modules: results }, undefined, 2)}\n`)
+      : results.map(formatResult).join(""),
+  );
+  const compatible = results.filter(({ verdict }) => verdict === "compatible").length;
+  io.err(
+    results.length === 0
+      ? "the files name no dynamic module\n"
+      : `compatible with Envoy ${envoyVersion}: ${compatible} of ${results.length}\n`,
+  );
+  return compatible === results.length && problems.length === 0 ? exitCodes.ok : exitCodes.problems;
+}
+
+/** The first variant that gets as far as the version decides. */
+async function analyze(
+  { owner: module, variants }: DeclaredModule,
+  envoyVersion: string,
+  probe: ModuleProbe,
+): Promise<Result> {
+  let obstacle: Pick<Result, "reason" | "message"> | undefined;
+  for (const variant of variants) {
+    const failure =
+      "reason" in variant
+        ? variant
+        : await probe({ ...variant, policy: { ...variant.policy, envoyVersion, enforceEnvoyVersion: true } });
+    if (failure === undefined) return { module, verdict: "compatible" };
+    const { reason, message } = failure;
+    if (reason === "IncompatibleVersion") return { module, verdict: "incompatible", reason, message };
+    obstacle ??= { reason, message };
+  }
+  return { module, verdict: "unknown", ...obstacle };
+}
+
+const formatResult = ({ module, verdict, message }: Result): string =>
+  `${verdict.padEnd(14)}${printable(message === undefined ? module : `${module}: ${message}`)}\n`;

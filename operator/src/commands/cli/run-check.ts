@@ -1,0 +1,109 @@
+import {
+  arrange,
+  type Channel,
+  check,
+  checkWithEnvoy,
+  collectInputs,
+  compareWithCluster,
+  formatFindings,
+  type CheckOptions,
+  type Input,
+  type OutputFormat,
+  summarize,
+} from "../../inspect/check/index.ts";
+import { type ApiServer, ApiUnreachableError, checkApiServer, ClusterError } from "../../cluster/kubernetes/index.ts";
+import { printable, printableLines } from "../../core/lib/index.ts";
+import { connectCommand } from "./connect-command.ts";
+import { type ExitCode, exitCodes, type Io } from "./io.ts";
+import { rootNamespace } from "./options.ts";
+import { productVersion } from "./version.ts";
+
+export type CheckCommandOptions = {
+  readonly output: OutputFormat;
+  readonly strict: boolean;
+  readonly complete: boolean;
+  readonly channel: Channel;
+  /** Minor release. */
+  readonly kubernetesVersion: number;
+  readonly envoy: boolean;
+  readonly against?: string;
+  readonly kubeconfig?: string;
+  readonly gatewayClass: string;
+  readonly controllerName: string;
+};
+
+export async function runCheck(paths: readonly string[], options: CheckCommandOptions, io: Io): Promise<ExitCode> {
+  const { against } = options;
+  try {
+    if (against === undefined) return await checkPaths(paths, options, io);
+    const api = await connect(against, options, io);
+    try {
+      return await checkPaths(paths, options, io, api);
+    } finally {
+      api.close();
+    }
+  } catch (error) {
+    if (!(error instanceof ClusterError) && !(error instanceof ApiUnreachableError)) throw error;
+    io.err(`error: ${printable(error.message)}\n`);
+    return exitCodes.failed;
+  }
+}
+
+async function connect(context: string, { kubeconfig }: CheckCommandOptions, io: Io): Promise<ApiServer> {
+  const where = { context, ...(kubeconfig !== undefined && { kubeconfig }) };
+  const { api } = await connectCommand(where, io);
+  const reached = await checkApiServer(api);
+  if (reached.kind === "reachable") return api;
+  api.close();
+  throw new ClusterError(reached.message);
+}
+
+/** Undefined: there is no Envoy, and the reason was printed. */
+async function withEnvoy(inputs: readonly Input[], options: CheckOptions, io: Io) {
+  const { resolveEnvoy, validateConfig } = await import("../../serve/envoy/index.ts");
+  const envoy = await resolveEnvoy({ env: io.env, report: (line) => io.err(`${printable(line)}\n`) });
+  if (envoy.kind === "unavailable") {
+    io.err(`error: ${printableLines(envoy.message)}\n`);
+    return undefined;
+  }
+  if (envoy.warning !== undefined) io.err(`warning: ${printable(envoy.warning)}\n`);
+  return await checkWithEnvoy(inputs, options, (config) => validateConfig(envoy.path, config));
+}
+
+async function checkPaths(
+  paths: readonly string[],
+  options: CheckCommandOptions,
+  io: Io,
+  api?: ApiServer,
+): Promise<ExitCode> {
+  const { output, strict, complete, channel, kubernetesVersion, gatewayClass, controllerName } = options;
+  const read = await collectInputs(paths, io.readStdin);
+  if (read.kind === "unreadable") {
+    io.err(`error: ${printable(read.message)}\n`);
+    return exitCodes.failed;
+  }
+  const settings = {
+    channel,
+    kubernetesMinor: kubernetesVersion,
+    isComplete: complete,
+    controllerName,
+    gatewayClass,
+    rootNamespace,
+    nowMs: Date.now(),
+  };
+  const judged = options.envoy ? await withEnvoy(read.inputs, settings, io) : check(read.inputs, settings);
+  if (judged === undefined) return exitCodes.failed;
+  if (judged.objects.length === 0 && judged.findings.length === 0) {
+    io.err(
+      `error: no objects in ${printable(paths.map((path) => (path === "-" ? "standard input" : path)).join(", "))}\n`,
+    );
+    return exitCodes.failed;
+  }
+  const compared = api === undefined ? [] : await compareWithCluster(judged, api);
+  const verdict = { ...judged, findings: arrange([...judged.findings, ...compared]) };
+  const isColoured = io.terminal !== undefined && (io.env["NO_COLOR"] ?? "") === "";
+  io.out(formatFindings(output, verdict, { isStrict: strict, isColoured, version: productVersion() }));
+  if (output === "text") io.err(`${summarize(verdict)}\n`);
+  const fails = verdict.findings.some(({ severity }) => strict || severity === "error");
+  return fails ? exitCodes.problems : exitCodes.ok;
+}

@@ -1,0 +1,226 @@
+import { readFile, stat } from "node:fs/promises";
+import { decodeLeniently } from "@gatewright/crd-types/text";
+import {
+  agreesWithLog,
+  type Ask,
+  type Case,
+  type CaseResult,
+  expectationProblem,
+  formatExplanation,
+  formatLine,
+  formatResult,
+  parseCases,
+  parseQuestion,
+  type Question,
+  type QuestionOptions,
+  type RequestExplanation,
+  type RequestQuestion,
+  runCase,
+  sendRequest,
+} from "../../inspect/explain/index.ts";
+import { ApiUnreachableError, ClusterError } from "../../cluster/kubernetes/index.ts";
+import { messageOf, printable, printableLines } from "../../core/lib/index.ts";
+import { maxFileBytes } from "../../cluster/source/index.ts";
+import { explainCluster, type Explainer, ExplainError, explainFiles, type SourceOptions } from "./explainers.ts";
+import { type ExitCode, exitCodes, type Io } from "./io.ts";
+
+export type ExplainCommandOptions = SourceOptions &
+  Omit<QuestionOptions, "headers"> & {
+    readonly header?: readonly string[];
+    readonly expect?: readonly string[];
+    readonly requests?: string;
+    readonly before?: readonly string[];
+    readonly send?: true;
+    readonly accessLog?: string;
+    readonly sendTo?: string;
+    readonly live?: true;
+    readonly all: boolean;
+    readonly output: "text" | "json";
+  };
+
+type Run = {
+  readonly options: ExplainCommandOptions;
+  readonly io: Io;
+  readonly now: Explainer;
+  readonly before: Explainer | undefined;
+};
+
+export async function runExplain(args: readonly string[], options: ExplainCommandOptions, io: Io): Promise<ExitCode> {
+  let now: Explainer | undefined;
+  let before: Explainer | undefined;
+  try {
+    const problem = usageProblem(options);
+    if (problem !== undefined) throw new ExplainError(problem);
+    const question = options.requests === undefined ? questionOf(args[0] ?? "", options) : undefined;
+    const namespace = question?.kind === "object" ? question.namespace : undefined;
+    now = await open(
+      question === undefined ? args : args.slice(1),
+      { ...options, question, ...(namespace && { namespace }) },
+      io,
+    );
+    before = options.before && (await explainFiles(options.before, { ...options, question }, io));
+    const run = { options, io, now, before };
+    if (question === undefined) return await runFile(options.requests ?? "", run);
+    if (question.kind === "request" && (options.expect ?? before))
+      return await runCases([{ kind: "case", questions: [question], expect: [] }], [], run);
+    return await runOne(question, run);
+  } catch (error) {
+    if (!(error instanceof ExplainError || error instanceof ClusterError || error instanceof ApiUnreachableError))
+      throw error;
+    io.err(`error: ${printable(error.message)}\n`);
+    return exitCodes.failed;
+  } finally {
+    await now?.close();
+    await before?.close();
+  }
+}
+
+function usageProblem({ expect = [], send, accessLog, sendTo }: ExplainCommandOptions): string | undefined {
+  if (send && accessLog === undefined)
+    return "--send needs --access-log with the file that gatewright standalone --access-log writes";
+  if (!send && (accessLog ?? sendTo) !== undefined)
+    return "--access-log and --send-to need --send; --requests reads the requests of a log";
+  if (expect.some((expected) => /\.(ya?ml|json)$/.test(expected)))
+    return "pass a file of requests and expectations with --requests";
+  return expect.map(expectationProblem).find(Boolean);
+}
+
+const defaultsOf = (options: ExplainCommandOptions): QuestionOptions => ({ ...options, headers: options.header ?? [] });
+
+function questionOf(text: string, options: ExplainCommandOptions): Question {
+  const question = parseQuestion(text, defaultsOf(options));
+  if (question.kind === "invalid") throw new ExplainError(question.message);
+  const forRequests = [
+    "method",
+    "header",
+    "grpc",
+    "sni",
+    "from",
+    "fromNamespace",
+    "gateway",
+    "expect",
+    "before",
+    "send",
+  ] as const;
+  const misplaced = forRequests.find((name) => options[name] !== undefined);
+  if (question.kind === "object" && misplaced !== undefined)
+    throw new ExplainError(`--${misplaced.replace("N", "-n")} applies to requests, not to objects`);
+  return question;
+}
+
+async function open(paths: readonly string[], options: ExplainCommandOptions, io: Io): Promise<Explainer> {
+  const isCluster = (options.context ?? options.kubeconfig ?? options.live) !== undefined;
+  if (isCluster === paths.length > 0)
+    throw new ExplainError("name either files and folders, or a cluster with --context or --live");
+  if (options.live) return (await import("./explain-live.ts")).explainLive(options, io);
+  return isCluster ? explainCluster(options, io) : explainFiles(paths, options, io);
+}
+
+const json = (value: unknown): string => printableLines(`${JSON.stringify(value, undefined, 2)}\n`);
+
+async function runOne(question: Question, { options, io, now }: Run): Promise<ExitCode> {
+  const answer = await now.ask(question, options.all ? Infinity : { text: 3, json: 50 }[options.output]);
+  if (answer.kind === "invalid") throw new ExplainError([answer.message, ...now.notes].join(". "));
+  const sent =
+    options.send && question.kind === "request" && answer.kind === "request"
+      ? await confirm(question, answer, options)
+      : undefined;
+  const explanation = {
+    ...answer,
+    steps: [...answer.steps, ...(sent ? [sent] : [])],
+    notes: [...answer.notes, ...now.notes],
+  };
+  io.out(options.output === "json" ? json(explanation) : formatExplanation(explanation));
+  if (answer.certainty === "unknown") return exitCodes.cannotSay;
+  return sent?.isProblem ? exitCodes.problems : exitCodes.ok;
+}
+
+async function confirm(
+  question: RequestQuestion,
+  answer: RequestExplanation,
+  { accessLog = "", sendTo }: ExplainCommandOptions,
+) {
+  const logged = await sendRequest(question, accessLog, sendTo);
+  if ("kind" in logged) throw new ExplainError(logged.message);
+  const agrees = agreesWithLog(
+    answer,
+    logged,
+    question.headers.some((header) => /^content-type: *application\/grpc($|\+)/i.test(header)),
+  );
+  const { status, details, route, endpoint, id } = logged;
+  const facts = [
+    `${status} ${details}`,
+    route && `route ${route}`,
+    endpoint && `endpoint ${endpoint}`,
+    id && `request id ${id}`,
+  ];
+  return {
+    label: "sent",
+    text: `${agrees ? "as explained" : "NOT as explained"}: ${facts.filter(Boolean).join(", ")}`,
+    ...(!agrees && { isProblem: true as const }),
+  };
+}
+
+async function runFile(file: string, run: Run): Promise<ExitCode> {
+  const { options, io, now, before } = run;
+  const text = await readText(file, io).catch((error: unknown) => {
+    throw new ExplainError(`cannot read ${file}: ${messageOf(error)}`);
+  });
+  const parsed = parseCases(text, {
+    file: file === "-" ? "standard input" : file,
+    defaults: defaultsOf(options),
+    ports: (before ?? now).ports,
+  });
+  if (parsed.kind === "invalid") throw new ExplainError(parsed.message);
+  const notes = [
+    ...(parsed.cases[0]?.loggedRoute === undefined
+      ? []
+      : ["The log has no headers but host and user-agent; the requests are explained without others."]),
+    ...(parsed.skipped === 0 ? [] : [`Lines that are not valid HTTP requests were skipped: ${parsed.skipped}.`]),
+  ];
+  return await runCases(parsed.cases, notes, run);
+}
+
+async function readText(file: string, io: Io): Promise<string> {
+  const found = file === "-" ? undefined : await stat(file);
+  if (found?.isFile() === false) throw new Error("it is not a file; - reads standard input");
+  const bytes = found === undefined ? await io.readStdin() : found.size <= maxFileBytes && (await readFile(file));
+  if (!bytes || bytes.length > maxFileBytes) throw new Error(`it is larger than ${maxFileBytes / 2 ** 20} MiB`);
+  return decodeLeniently(bytes);
+}
+
+const askerOf =
+  ({ ask }: Explainer, { place }: Case): Ask =>
+  async (question, maxLost) => {
+    const answer = await ask(question, maxLost);
+    if (answer.kind === "request") return answer;
+    throw new ExplainError([place, answer.kind === "invalid" && answer.message].filter(Boolean).join(": "));
+  };
+
+async function runCases(
+  cases: readonly Case[],
+  fileNotes: readonly string[],
+  { options, io, now, before }: Run,
+): Promise<ExitCode> {
+  const results: CaseResult[] = [];
+  const counts = { ok: 0, unexpected: 0, changed: 0, unknown: 0 };
+  for (const each of cases) {
+    const result = await runCase(
+      { ...each, expect: [...each.expect, ...(options.expect ?? [])] },
+      askerOf(now, each),
+      before && askerOf(before, each),
+    );
+    counts[result.result]++;
+    if (before !== undefined && result.result === "ok") continue;
+    if (options.output === "json") results.push(result);
+    else io.out(formatResult(result));
+  }
+  const notes = [...fileNotes, ...now.notes, ...(before?.notes ?? [])];
+  const totals = Object.entries(counts).flatMap(([name, count]) =>
+    count === 0 ? [] : [`${count} ${before && name === "ok" ? "unchanged" : name}`],
+  );
+  if (options.output === "json") io.out(json({ v: 1, kind: "results", counts, results, notes }));
+  else io.out(`${notes.map((note) => formatLine("Note: ", note)).join("")}${totals.join(", ")}\n`);
+  if (counts.unexpected + counts.changed > 0) return exitCodes.problems;
+  return counts.unknown > 0 ? exitCodes.cannotSay : exitCodes.ok;
+}

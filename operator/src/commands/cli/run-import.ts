@@ -1,0 +1,68 @@
+import { collectInputs } from "../../inspect/check/index.ts";
+import {
+  formatReport,
+  ImportError,
+  needsAttention,
+  parseInputs,
+  readCluster,
+  type Report,
+  type ReportFormat,
+  runImport,
+  runKeptProbes,
+  type RunOptions,
+  type Sources,
+} from "../import/index.ts";
+import { ApiUnreachableError, ClusterError } from "../../cluster/kubernetes/index.ts";
+import { fieldOf, messageOf, printable, printableLines } from "../../core/lib/index.ts";
+import { connectCommand } from "./connect-command.ts";
+import { type ExitCode, exitCodes, type Io } from "./io.ts";
+
+export type ImportCommandOptions = Omit<RunOptions, "env" | "tell" | "print"> & {
+  readonly context?: string;
+  readonly kubeconfig?: string;
+  readonly output: ReportFormat;
+  readonly verbose: boolean;
+};
+
+export async function runImportCommand(
+  paths: readonly string[],
+  stated: ImportCommandOptions,
+  io: Io,
+): Promise<ExitCode> {
+  const { out, ...rest } = stated;
+  const options: ImportCommandOptions = out === "-" ? rest : stated;
+  try {
+    const report = await run(paths, options, io);
+    (options.out === undefined ? io.err : io.out)(formatReport(report, options.output, options.verbose));
+    return needsAttention(report) ? exitCodes.problems : exitCodes.ok;
+  } catch (error) {
+    const isExpected =
+      [ImportError, ClusterError, ApiUnreachableError].some((kind) => error instanceof kind) ||
+      fieldOf(error, "syscall") !== undefined;
+    if (!isExpected) throw error;
+    io.err(`error: ${printableLines(messageOf(error))}\n`);
+    return exitCodes.failed;
+  }
+}
+
+async function run(paths: readonly string[], stated: ImportCommandOptions, io: Io): Promise<Report> {
+  const { out, context, check, prove, log } = stated;
+  const options = { ...stated, env: io.env, print: io.out, tell: (line: string) => io.err(`${printable(line)}\n`) };
+  if (check && out === undefined) throw new ImportError("--check needs --out");
+  if (context !== undefined && paths.length > 0) throw new ImportError("give files or --context, not both");
+  if (context !== undefined) return runImport(await fromCluster(stated, io), options);
+  if (paths.length === 0 && prove && out !== undefined && log === undefined) return runKeptProbes(out, options);
+  if (paths.length === 0) throw new ImportError("give files, folders, - or --context");
+  const read = await collectInputs(paths, io.readStdin);
+  if (read.kind === "unreadable") throw new ImportError(read.message);
+  return runImport(parseInputs(read.inputs), options);
+}
+
+async function fromCluster(options: ImportCommandOptions, io: Io): Promise<Sources> {
+  const { api } = await connectCommand(options, io);
+  try {
+    return await readCluster(api);
+  } finally {
+    api.close();
+  }
+}

@@ -1,0 +1,109 @@
+import { isIP } from "node:net";
+import { Document, visit } from "yaml";
+import { withInvalidObjects } from "../../gatewayapi/index.ts";
+import { createLogger, printable, printableLines } from "../../core/lib/index.ts";
+import { createLooseEnds, formatProblem, invalidObjects, type Problem } from "../../inspect/overview/index.ts";
+import type { ResourceType } from "../../xds/index.ts";
+import { envoyOutput } from "./envoy-output.ts";
+import { type ExitCode, exitCodes, type Io } from "./io.ts";
+import { readManifests } from "./manifests.ts";
+import { rootNamespace } from "./options.ts";
+import { problemsOf } from "./problems.ts";
+import { translateObjects } from "./translation.ts";
+
+export type TranslateOptions = {
+  readonly output: "yaml" | "json";
+  readonly kind?: ResourceType;
+  readonly gateway?: string;
+  readonly bind: string;
+  readonly showSecrets: boolean;
+  readonly gatewayClass: string;
+  readonly controllerName: string;
+};
+
+export async function translate(paths: readonly string[], options: TranslateOptions, io: Io): Promise<ExitCode> {
+  const complain = (message: string): ExitCode => {
+    io.err(`error: ${printable(message)}\n`);
+    return exitCodes.failed;
+  };
+  if (isIP(options.bind) === 0) return complain(`--bind ${options.bind}: it must be an IP address`);
+  const manifests = await readManifests(paths, options, io);
+  if (manifests.kind === "unreadable") return complain(manifests.message);
+  const invalid = invalidObjects(manifests.problems);
+  const translation = await translateObjects(manifests.changes, {
+    invalid,
+    settings: { controllerName: options.controllerName, rootNamespace },
+    bindAddress: options.bind,
+    logger: createLogger({ level: "warn", format: "text", write: io.err }),
+  });
+  try {
+    const looseEnds = createLooseEnds(options.controllerName, manifests.place);
+    looseEnds.apply(manifests.changes);
+    const problems = [
+      ...manifests.problems,
+      ...problemsOf(translation, manifests.place),
+      ...withInvalidObjects(looseEnds.problems(), (name) => invalid.has(name)),
+    ];
+    for (const problem of problems)
+      io.err(`${problem.isWarning ? "warning: " : ""}${printable(formatProblem(problem))}\n`);
+    const gateway = chooseGateway(translation.gateways, problems, options);
+    if (gateway.kind === "none") return complain(gateway.message);
+    const { kind, showSecrets } = options;
+    io.out(format(envoyOutput(translation.xds, { gateway: gateway.key, kind, showSecrets }), options.output));
+    return problems.some(({ isWarning }) => !isWarning) ? exitCodes.problems : exitCodes.ok;
+  } finally {
+    await translation.close();
+  }
+}
+
+const format = (output: unknown, as: TranslateOptions["output"]): string =>
+  printableLines(as === "json" ? `${JSON.stringify(output, undefined, 2)}\n` : formatYaml(output));
+
+function formatYaml(output: unknown): string {
+  const document = new Document(output, { aliasDuplicateObjects: false });
+  visit(document, {
+    Scalar: (_, scalar) => {
+      const { value } = scalar;
+      // Only within double quotes can an escape stand for a character.
+      if (typeof value === "string" && printableLines(value) !== value) scalar.type = "QUOTE_DOUBLE";
+    },
+  });
+  return document.toString({ lineWidth: 0 });
+}
+
+type Choice = { readonly kind: "one"; readonly key: string } | { readonly kind: "none"; readonly message: string };
+
+function chooseGateway(
+  gateways: readonly string[],
+  problems: readonly Problem[],
+  { gateway, gatewayClass, controllerName }: TranslateOptions,
+): Choice {
+  const list = gateways.join(", ");
+  if (gateway !== undefined)
+    return gateways.includes(gateway)
+      ? { kind: "one", key: gateway }
+      : {
+          kind: "none",
+          message:
+            refusalAmong(problems, (object) => object === `Gateway ${gateway}`) ??
+            `no Gateway ${gateway} to translate${list === "" ? "" : `, only ${list}`}`,
+        };
+  const [first, second] = gateways;
+  if (first === undefined)
+    return {
+      kind: "none",
+      message:
+        refusalAmong(problems, (object) => object.startsWith("Gateway ")) ??
+        refusalAmong(problems, (object) => object.startsWith("GatewayClass ")) ??
+        `no Gateway to translate: the input has none with the gatewayClassName ${gatewayClass}, or of a GatewayClass with the controllerName ${controllerName}`,
+    };
+  return second === undefined
+    ? { kind: "one", key: first }
+    : { kind: "none", message: `several Gateways; select one with --gateway: ${list}` };
+}
+
+/** Why one of our objects is not served. */
+function refusalAmong(problems: readonly Problem[], isMeant: (object: string) => boolean): string | undefined {
+  const found = problems.find(({ object = "", isWarning }) => !isWarning && isMeant(object));
+  return found && `${found.object} is invalid: ${found.message}`;
+}

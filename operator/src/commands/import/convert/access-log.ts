@@ -1,0 +1,58 @@
+import type { AccessLog } from "@gatewright/crd-types/config/v1";
+import { isFields } from "../../../core/lib/index.ts";
+import { textsOf } from "../input/objects.ts";
+import { isOn } from "../nginx/controller.ts";
+import { expand } from "../nginx/values.ts";
+import { commandOf } from "./headers.ts";
+import type { Conversion } from "./scope.ts";
+
+const logCommands: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    time_local: "%START_TIME(%d/%b/%Y:%H:%M:%S %z)%",
+    time_iso8601: "%START_TIME%",
+    request: "%REQ(:method)% %REQ(:path)% %PROTOCOL%",
+    server_protocol: "%PROTOCOL%",
+    status: "%RESPONSE_CODE%",
+    upstream_status: "%RESPONSE_CODE%",
+    bytes_sent: "%BYTES_SENT%",
+    body_bytes_sent: "%BYTES_SENT%",
+    request_length: "%BYTES_RECEIVED%",
+    request_time: "%DURATION%",
+    upstream_response_time: "%RESPONSE_DURATION%",
+    upstream_addr: "%UPSTREAM_HOST%",
+    proxy_upstream_name: "%UPSTREAM_CLUSTER%",
+  }),
+);
+
+export function accessLogOf({ controller, notes }: Conversion): AccessLog | undefined {
+  const topic = "log-format-upstream";
+  const stated = controller.config.get(topic)?.trim();
+  if (isOn(controller, "disable-access-log") || isOn(controller, "disable-http-access-log")) return undefined;
+  if (!stated) return {};
+  const missing = new Set<string>();
+  const convert = (text: string) =>
+    expand(text.replaceAll("%", "%%"), (name) => {
+      const command = logCommands.get(name) ?? commandOf(name);
+      if (command === undefined) missing.add(`$${name}`);
+      return command ?? "-";
+    });
+  const fields = jsonFields(stated);
+  const log = fields
+    ? { json: Object.fromEntries([...fields].map(([name, value]) => [name, convert(value)])) }
+    : { format: convert(stated) };
+  notes.add(
+    { source: controller.configMap, topic },
+    "differs",
+    `durations are in milliseconds${missing.size > 0 ? `, and Envoy logs - for ${[...missing].join(", ")}` : ""}`,
+  );
+  return log;
+}
+
+function jsonFields(format: string): ReadonlyMap<string, string> | undefined {
+  try {
+    const value: unknown = JSON.parse(format.replaceAll(/(":\s*)(\$\w+)/g, '$1"$2"'));
+    return isFields(value) ? textsOf(value) : undefined;
+  } catch {
+    return undefined;
+  }
+}

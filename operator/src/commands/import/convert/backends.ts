@@ -1,0 +1,206 @@
+// References to Services, and the policies for connections to them.
+import type { ServicePolicySpec } from "@gatewright/crd-types/config/v1";
+import { fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
+import { dig, keyOf } from "../input/objects.ts";
+import type { Backend } from "../nginx/ingress.ts";
+import { findLocation, statementsAt } from "../nginx/locations.ts";
+import { type Server, wildcardOf } from "../nginx/servers.ts";
+import { expand, headerOf, hostVariables, isHostname, isReference, parseCount, qualified } from "../nginx/values.ts";
+import { manifest, nameOf, shortHash } from "./output.ts";
+import { about, block, type Conversion, formatSeconds, type Scope } from "./scope.ts";
+
+/** A route needs the number of a port. */
+export function backendRef(scope: Scope, backend: Backend, kind = "HTTPRoute") {
+  const { name, port } = backend;
+  const why = `the input has no Service ${keyOf(backend)} with the port "${port}": add it, or state the number`;
+  const number =
+    typeof port === "number"
+      ? port
+      : Number(block(scope, `port-${name}-${port}`, why, { PORT: "the number of the port" }) ?? 80);
+  return {
+    ...scope.output.refer({ kind, namespace: scope.location.settings.ingress.namespace }, "Service", backend),
+    port: number,
+  };
+}
+
+/** A policy is for one port if the name of that is known, and else for the whole Service. */
+function policyTarget({ controller }: Conversion, backend: Backend) {
+  const { namespace, name, port } = backend;
+  const ports = listOf(dig(controller.lookup("Service", keyOf(backend))?.value, "spec", "ports"));
+  const sectionName = textOf(
+    dig(
+      ports.find((each) => dig(each, "port") === port),
+      "name",
+    ),
+  );
+  return {
+    file: `${namespace}/_services.yaml`,
+    metadata: { name: sectionName ? nameOf(name, sectionName) : name, namespace },
+    target: { name, ...(sectionName && { sectionName }) },
+  };
+}
+
+/** As in the controller, the first setting for a Service counts. */
+export function addPolicy(
+  conversion: Conversion,
+  backend: Backend,
+  fields: Omit<ServicePolicySpec, "targetRefs">,
+): void {
+  const { output } = conversion;
+  const { file, metadata, target } = policyTarget(conversion, backend);
+  output.add(
+    file,
+    manifest("ServicePolicy", metadata, {
+      targetRefs: [target],
+      ...fields,
+      ...fieldsOf(output.specOf("ServicePolicy", metadata)),
+    }),
+  );
+}
+
+function addTlsPolicy(scope: Scope, backend: Backend, validation: object): void {
+  const { file, metadata, target } = policyTarget(scope, backend);
+  scope.output.add(
+    file,
+    manifest("BackendTLSPolicy", metadata, { targetRefs: [{ group: "", kind: "Service", ...target }], validation }),
+  );
+}
+
+function askUnverified(scope: Scope, topic: string, backend: Backend, hostname?: string): void {
+  const why = `nginx does not verify the certificate of Service ${keyOf(backend)}, and Gatewright does unless you allow it`;
+  const choices = { unverified: "use TLS without verification, and allow that in the GatewayClass" };
+  if (block(scope, topic, why, choices) === undefined) return;
+  scope.needs.add("unverified TLS");
+  addPolicy(scope, backend, { unverifiedTLS: hostname === undefined ? {} : { hostname } });
+}
+
+export function addBackendPolicies(scope: Scope, backend: Backend): void {
+  const { get } = scope.location.settings;
+  const protocol = get("backend-protocol")?.toUpperCase() ?? "HTTP";
+  if (protocol === "FCGI")
+    block(scope, "backend-protocol", "Envoy does not support FastCGI: put a web server into the pod", {});
+  if (protocol === "AUTO_HTTP")
+    block(scope, "backend-protocol", "a port of a Service has one protocol: state HTTP or HTTPS", { open: "use HTTP" });
+  if (protocol === "HTTPS" || protocol === "GRPCS") addTls(scope, backend);
+  if (scope.closed.has(scope.location)) return;
+  if (protocol.startsWith("GRPC")) addPolicy(scope, backend, { protocol: "HTTP2" });
+  const connectSeconds = parseCount(get("proxy-connect-timeout"));
+  if (connectSeconds && connectSeconds !== 5)
+    addPolicy(scope, backend, { connectTimeout: formatSeconds(connectSeconds) });
+  addBalancing(scope, backend);
+}
+
+function addTls(scope: Scope, backend: Backend): void {
+  const { get } = scope.location.settings;
+  const [stated, hostname] = [get("proxy-ssl-secret"), get("proxy-ssl-name")];
+  const secret = qualified(stated ?? "", backend.namespace);
+  const hasName = hostname !== undefined && isHostname(hostname);
+  if (stated !== undefined)
+    scope.notes.confirm(
+      about(scope, "proxy-ssl-secret"),
+      "its client certificate is not sent: a Gateway has one for all backends, in spec.tls.backend",
+    );
+  if (stated === undefined || get("proxy-ssl-verify") !== "on")
+    askUnverified(
+      scope,
+      "backend-protocol",
+      backend,
+      hasName && get("proxy-ssl-server-name") === "on" ? hostname : undefined,
+    );
+  else if (hasName && isReference(secret) && secret.namespace === backend.namespace)
+    addTlsPolicy(scope, backend, { hostname, caCertificateRefs: [{ group: "", kind: "Secret", name: secret.name }] });
+  else
+    block(
+      scope,
+      "proxy-ssl-verify",
+      "a BackendTLSPolicy needs proxy-ssl-name, and the Secret in the namespace of the Service",
+      {},
+    );
+}
+
+function hashKey(variable: string) {
+  if (hostVariables.includes(variable)) return { type: "Host" } as const;
+  if (variable.endsWith("remote_addr")) return { type: "ClientAddress" } as const;
+  if (variable === "uri" || variable === "request_uri") return { type: variable === "uri" ? "Path" : "URL" } as const;
+  const [, kind, name = ""] = /^(http|cookie|arg)_(.+)$/.exec(variable) ?? [];
+  if (kind === undefined) return undefined;
+  return {
+    type: kind === "http" ? "Header" : kind === "arg" ? "QueryParameter" : "Cookie",
+    name: headerOf(variable) ?? name,
+  } as const;
+}
+
+function addBalancing(scope: Scope, backend: Backend): void {
+  const { get } = scope.location.settings;
+  const stated = get("upstream-hash-by");
+  const keys = [...(stated ?? "").matchAll(/\$\{?(\w+)/g)].map(([, variable = ""]) => hashKey(variable));
+  if (keys.length > 0 && keys.every((key) => key !== undefined))
+    addPolicy(scope, backend, { loadBalancing: { algorithm: "RingHash", hashBy: keys } });
+  else if (stated !== undefined)
+    scope.notes.confirm(about(scope, "upstream-hash-by"), `Envoy cannot hash by ${stated}, so requests go to any pod`);
+  else if (get("load-balance") === "round_robin")
+    addPolicy(scope, backend, { loadBalancing: { algorithm: "RoundRobin" } });
+}
+
+/** Without `host`, it is that of the request. */
+export type UrlTarget = { readonly backend: Backend; readonly path: string; readonly host?: string };
+
+/** Finds the Service behind a URL: by its name in the cluster, through the Ingresses, or as an external name. Else says why there is none. */
+export function traceUrl(scope: Scope, stated: string, topic = "auth-url"): UrlTarget | string {
+  const { server, servers, controller } = scope;
+  const own = "own.invalid";
+  const text = expand(stated, (name) => (hostVariables.includes(name) ? own : name === "scheme" ? "https" : undefined));
+  const url = URL.parse(text);
+  if (url === null || !/^https?:\/\/[^$@]*$/.test(text) || !isHostname(url.hostname))
+    return `${topic} must be an HTTP URL with a hostname, and only its host can be a variable`;
+  const { hostname: host, pathname, search } = url;
+  const path = pathname + search;
+  if (host === own) return throughIngress(scope, server, pathname, { path });
+  const isTls = url.protocol === "https:";
+  const port = Number(url.port || (isTls ? 443 : 80));
+  const [name = "", namespace = "", domain] = host.split(".");
+  if (domain === "svc" || (domain === undefined && controller.lookup("Service", `${namespace}/${name}`))) {
+    if (isTls) askUnverified(scope, topic, { namespace, name, port });
+    return { backend: { namespace, name, port }, path, host };
+  }
+  const serving = servers.get(host) ?? servers.get(wildcardOf(host));
+  return serving
+    ? throughIngress(scope, serving, pathname, { path, host })
+    : { backend: externalService(scope, topic, host, port, isTls), path, host };
+}
+
+function throughIngress(
+  scope: Scope,
+  server: Server,
+  pathname: string,
+  target: Omit<UrlTarget, "backend">,
+): UrlTarget | string {
+  const location = findLocation(server, pathname);
+  if (location?.backend === undefined) return `no Ingress in the input serves ${server.host}${pathname}`;
+  // A request straight to the Service would skip these.
+  const isPlain =
+    !["auth-type", "auth-url"].some(location.settings.get) &&
+    statementsAt(server, location).every((each) => each.kind === "header" || server.statements.includes(each));
+  if (!isPlain) return `${server.host}${pathname} has guards or rewrites of its own: use the URL of its Service`;
+  addBackendPolicies({ ...scope, server, location }, location.backend);
+  return { ...target, backend: location.backend };
+}
+
+function externalService(scope: Scope, topic: string, host: string, port: number, isTls: boolean): Backend {
+  const metadata = {
+    name: `external-${shortHash([host, port])}`,
+    namespace: scope.location.settings.ingress.namespace,
+  };
+  const backend = { ...metadata, port };
+  scope.output.add(
+    policyTarget(scope, backend).file,
+    manifest("Service", metadata, { type: "ExternalName", externalName: host, ports: [{ port }] }),
+  );
+  if (isTls) addTlsPolicy(scope, backend, { hostname: host, wellKnownCACertificates: "System" });
+  scope.notes.add(
+    about(scope, topic),
+    "differs",
+    `${host} is reached through the new Service ${metadata.name}${isTls ? ", and its certificate is verified" : ""}`,
+  );
+  return backend;
+}

@@ -1,0 +1,126 @@
+// The settings of the controller as a whole. They get a GatewayClass of their own, so that other Gateways do not change.
+import type { ClientPolicy, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
+import { defaultExtensionFilters } from "../../../core/ir/index.ts";
+import { dig, textsOf } from "../input/objects.ts";
+import { type Controller, isOn, trustedRanges } from "../nginx/controller.ts";
+import { usualIdleSeconds } from "../nginx/settings.ts";
+import { parseCount } from "../nginx/values.ts";
+import { accessLogOf } from "./access-log.ts";
+import { configGroup, gatewayFile, manifest, nameOf } from "./output.ts";
+import { type Conversion, formatSeconds } from "./scope.ts";
+
+const envoyFilter = (name: string): string => `envoy.filters.http.${name}`;
+const maxTrustedRanges = 64;
+
+/** Returns the name of the class. */
+export function addGatewayClass(conversion: Conversion): string {
+  const { controller, options, output, notes, needs } = conversion;
+  noteDifferences(conversion);
+  confirmExposure(conversion);
+  const slashes = notes.ask(
+    { topic: "escaped-slashes", difference: "escaped-slashes" },
+    "nginx passes %2F in paths on, which GitLab and npm registries need; Gatewright answers with a redirect to the path with /",
+    {
+      redirect: "redirect, so that no rule can be bypassed",
+      keep: "pass it on; /admin%2Fx then does not match the rule for /admin, nor its guards",
+    },
+  );
+  const accessLog = accessLogOf(conversion);
+  const spec: MeshConfigSpec = {
+    clients: clientsOf(controller),
+    extensionFilters: {
+      // The order of nginx.
+      order: ["local_ratelimit", "rbac", "basic_auth"].map(envoyFilter),
+      ...(needs.has("fault") && { allowed: [...defaultExtensionFilters, envoyFilter("fault")] }),
+    },
+    ...(slashes === "keep" && { paths: { escapedSlashes: "KeepUnchanged" } }),
+    ...(needs.has("unverified TLS") && { backends: { unverifiedTLS: "Allow" } }),
+    ...(accessLog && { telemetry: { accessLog } }),
+  };
+  const metadata = { name: nameOf(`gatewright-${controller.className}`), namespace: options.rootNamespace };
+  const parametersRef = { group: configGroup, kind: "MeshConfig", ...metadata };
+  output.add(gatewayFile, manifest("MeshConfig", metadata, spec));
+  output.add(
+    gatewayFile,
+    manifest("GatewayClass", { name: metadata.name }, { controllerName: options.controllerName, parametersRef }),
+  );
+  return metadata.name;
+}
+
+const knownCiphers = (["ECDSA", "RSA"] as const).flatMap((key) =>
+  (["AES128-GCM-SHA256", "AES256-GCM-SHA384", "CHACHA20-POLY1305"] as const).map(
+    (cipher) => `ECDHE-${key}-${cipher}` as const,
+  ),
+);
+
+export const ciphersOf = (list = "") =>
+  [...new Set(list.split(":"))].flatMap((name) => knownCiphers.filter((known) => known === name.trim()));
+
+function clientsOf(controller: Controller): ClientPolicy {
+  const { config } = controller;
+  const addresses = trustedRanges(controller).slice(0, maxTrustedRanges);
+  const versions = (["1.2", "1.3"] as const).filter((version) =>
+    config.get("ssl-protocols")?.includes(`TLSv${version}`),
+  );
+  const [minVersion, maxVersion] = [versions[0], versions.at(-1)];
+  const ciphers = minVersion === "1.3" ? [] : ciphersOf(config.get("ssl-ciphers"));
+  const tls = { ...(minVersion && maxVersion && { minVersion, maxVersion }), ...(ciphers.length > 0 && { ciphers }) };
+  const keepAlive = parseCount(config.get("keep-alive"));
+  return {
+    streamIdleTimeout: formatSeconds(usualIdleSeconds(controller)),
+    requestID: "Preserve",
+    ...(keepAlive && { idleTimeout: formatSeconds(keepAlive) }),
+    ...(!isOn(controller, "enable-underscores-in-headers") && { headersWithUnderscores: "Drop" }),
+    ...(addresses.length > 0 && { trustedProxies: { addresses } }),
+    ...(isOn(controller, "use-proxy-protocol") && { proxyProtocol: "Required" }),
+    ...(Object.keys(tls).length > 0 && { tls }),
+  };
+}
+
+function noteDifferences({ notes, controller }: Conversion): void {
+  const { configMap: source, config } = controller;
+  const always = [
+    ["normalized-path", "Services get paths with // and .. resolved; nginx passes them on as they came"],
+    ["refused-connection", "if all pods refuse connections, clients get 503, not 502"],
+    ["large-headers", "a request header above 8 KB is passed on; nginx answers 400"],
+  ] as const;
+  for (const [topic, message] of always) notes.add({ topic, difference: topic }, "differs", message);
+  if (source === undefined)
+    notes.add(
+      { topic: "configmap" },
+      "differs",
+      "the controller's ConfigMap is not in the input, so its defaults are assumed; it may have guards for all hosts",
+    );
+  const ranges = trustedRanges(controller);
+  if (isOn(controller, "use-forwarded-headers"))
+    notes.add(
+      { source, topic: "use-forwarded-headers", difference: "forwarded-host" },
+      "differs",
+      "X-Forwarded-Host is passed on, but does not replace Host",
+    );
+  if (ranges.includes("0.0.0.0/0"))
+    notes.add(
+      { source, topic: "proxy-real-ip-cidr" },
+      "same",
+      "every client can forge its address by X-Forwarded-For, as in nginx: list your load balancers",
+    );
+  if (ranges.length > maxTrustedRanges)
+    notes.confirm({ source, topic: "proxy-real-ip-cidr" }, `only the first ${maxTrustedRanges} ranges are trusted`);
+  if (/TLSv1(?!\.[23])/.test(config.get("ssl-protocols") ?? ""))
+    notes.confirm({ source, topic: "ssl-protocols" }, "versions below TLS 1.2 are left out");
+}
+
+/** The Gateway gets a load balancer of its own. Hosts behind an internal one must not become public unnoticed. */
+function confirmExposure({ notes, controller: { service } }: Conversion): void {
+  if (service === undefined) return;
+  const { spec, metadata } = service.value;
+  const settings = [
+    ...textsOf(dig(metadata, "annotations"))
+      .keys()
+      .filter((name) => !/helm\.sh|kubectl\.|argoproj|prometheus/.test(name)),
+    ...["loadBalancerSourceRanges", "loadBalancerClass"].filter((field) => dig(spec, field) !== undefined),
+    ...(dig(spec, "type") === "LoadBalancer" ? [] : ["type"]),
+  ];
+  const message = `the Gateway gets a new load balancer, which may be public; these settings of the controller's Service are not imported: ${settings.join(", ")}`;
+  if (settings.length > 0) notes.confirm({ source: service, topic: "load-balancer" }, message);
+}

@@ -1,0 +1,198 @@
+import type { Listener, ParentReference } from "@gatewright/crd-types/gateway/v1";
+import { deepEqual } from "../../../core/lib/index.ts";
+import { keyOf } from "../input/objects.ts";
+import { isOn } from "../nginx/controller.ts";
+import { anyHost } from "../nginx/ingress.ts";
+import { firstWith, isPassthrough, type Server, wildcardOf } from "../nginx/servers.ts";
+import { isReference, parseCount, qualified, type Reference } from "../nginx/values.ts";
+import { addGatewayClass, ciphersOf } from "./gateway-class.ts";
+import { clientAuthority, mayRead } from "./guards.ts";
+import { gatewayFile, gatewayGroup, manifest, nameOf, sourceAnnotation } from "./output.ts";
+import { addRoutes } from "./routes.ts";
+import type { Conversion } from "./scope.ts";
+import { addStreams } from "./streams.ts";
+
+const maxListeners = 64;
+
+/** The Gateway or ListenerSet that gets a listener. */
+type Owner = { readonly kind: string; readonly namespace: string };
+
+/** Adds the Gateway of a class with everything for the given hosts. */
+export function addGateway(conversion: Conversion, servers: readonly Server[], hasStreams: boolean): void {
+  const { controller, options, output, notes } = conversion;
+  const gateway = { name: controller.className, namespace: options.gatewayNamespace };
+  const listeners: Listener[] = [];
+  const parents = new Map<string, ParentReference>();
+
+  /** Beyond the Gateway's limit, each listener gets a ListenerSet, so that no name depends on the others. */
+  function addListener(name: string, build: (owner: Owner) => Omit<Listener, "name">): ParentReference {
+    const known = parents.get(name);
+    if (known !== undefined) return known;
+    const kind = listeners.length < maxListeners ? "Gateway" : "ListenerSet";
+    const listener: Listener = {
+      name,
+      ...build({ kind, namespace: gateway.namespace }),
+      allowedRoutes: { namespaces: { from: "All" } },
+    };
+    const set = { name: nameOf(gateway.name, name), namespace: gateway.namespace };
+    if (kind === "Gateway") listeners.push(listener);
+    else output.add(gatewayFile, manifest(kind, set, { parentRef: { name: gateway.name }, listeners: [listener] }));
+    const parent = kind === "Gateway" ? { ...gateway, sectionName: name } : { group: gatewayGroup, kind, ...set };
+    parents.set(name, parent);
+    return parent;
+  }
+
+  const filters = compression(conversion);
+  const http = addListener("http", () => ({ port: 80, protocol: "HTTP", ...filters }));
+  if (hasStreams) addStreams(conversion, (name, listener) => addListener(name, () => listener));
+  const chosen = new Map(servers.map((server) => [server.host, server]));
+
+  function secureParent(server: Server): ParentReference | undefined {
+    if (isPassthrough(server, controller))
+      return addListener(nameOf("tls", server.host), () => ({
+        hostname: server.host,
+        port: 443,
+        protocol: "TLS",
+        tls: { mode: "Passthrough" },
+      }));
+    const tls = tlsOf(conversion, server);
+    if (tls === undefined) return undefined;
+    const wider = chosen.get(wildcardOf(server.host));
+    const { host } =
+      wider && !isPassthrough(wider, controller) && deepEqual(tlsOf(conversion, wider), tls) ? wider : server;
+    return addListener(nameOf("https", host), (owner) => {
+      if (tls.authority) output.refer(owner, "Secret", tls.authority);
+      const certificateRefs = [output.refer(owner, "Secret", tls.secret)];
+      return {
+        ...(host !== anyHost && { hostname: host }),
+        port: 443,
+        protocol: "HTTPS",
+        tls: { certificateRefs, ...(Object.keys(tls.options).length > 0 && { options: tls.options }) },
+        ...filters,
+      };
+    });
+  }
+
+  for (const server of servers) {
+    const { host, members } = server;
+    addRoutes(conversion, server, { http, https: secureParent(server) });
+    if (host.startsWith("*."))
+      notes.add(
+        { source: members[0].ingress, topic: "rules", hosts: [host], difference: "wildcard-depth" },
+        "differs",
+        `${host} also matches ${host.replace("*", "a.b")}; in nginx, * is one label`,
+      );
+  }
+  const annotations = { [sourceAnnotation]: `IngressClass ${gateway.name}`, ...movedAnnotations(conversion, servers) };
+  const allowedListeners = parents.size > maxListeners ? { allowedListeners: { namespaces: { from: "Same" } } } : {};
+  if (gateway.namespace === ownNamespace) output.add(gatewayFile, manifest("Namespace", { name: ownNamespace }));
+  output.add(
+    gatewayFile,
+    manifest(
+      "Gateway",
+      { ...gateway, annotations },
+      { gatewayClassName: addGatewayClass(conversion), ...allowedListeners, listeners },
+    ),
+  );
+}
+
+/** The import creates only this namespace. Deleting its files must not delete one of the user's. */
+export const ownNamespace = "gatewright-ingress";
+
+function tlsOf(conversion: Conversion, server: Server) {
+  const secret = server.tls?.secret ?? defaultCertificate(conversion, server);
+  if (secret === undefined) return undefined;
+  const client = clientAuthority(server);
+  // Otherwise the rules of the host are closed.
+  const authority =
+    client && mayRead(conversion, firstWith(server, "auth-tls-secret")?.ingress.namespace ?? "", client.secret)
+      ? client.secret
+      : undefined;
+  const ciphers = ciphersOf(firstWith(server, "ssl-ciphers")?.get("ssl-ciphers"));
+  const options = {
+    ...(authority && { "gatewright.dev/client-ca": `Secret/${keyOf(authority)}` }),
+    ...(authority && client?.mode.startsWith("optional") && { "gatewright.dev/client-certificate": "Optional" }),
+    ...(ciphers.length > 0 && { "gatewright.dev/ciphers": ciphers.join(",") }),
+  };
+  return { secret, authority, options };
+}
+
+function defaultCertificate({ controller, notes }: Conversion, { tls, host, members }: Server): Reference | undefined {
+  const stated = qualified(controller.flags.get("default-ssl-certificate") ?? "", "");
+  if (isReference(stated)) return stated;
+  const topic = "default-certificate";
+  const answer = notes.ask({ topic }, "nginx serves hosts without a certificate on port 443 too, with one of its own", {
+    "NAMESPACE/NAME": "use this Secret for them",
+    none: "serve them by HTTP only",
+  });
+  if (answer !== undefined && answer !== "none") return qualified(answer, "");
+  notes.add({ topic, difference: topic }, "differs", "hosts without a certificate are not served by HTTPS");
+  if (
+    tls !== undefined ||
+    (members.some((each) => each.isOn("force-ssl-redirect")) && !isOn(controller, "use-forwarded-headers"))
+  )
+    notes.confirm(
+      { source: (tls?.settings ?? members[0]).ingress, topic: "tls", hosts: [host] },
+      "the host needs HTTPS but names no Secret: decide default-certificate",
+    );
+  return undefined;
+}
+
+function compression({ controller, options, output, notes }: Conversion): Pick<Listener, "filters"> {
+  const { config, configMap, className } = controller;
+  const requests = (
+    [
+      ["enable-brotli", "Brotli"],
+      ["use-gzip", "Gzip"],
+    ] as const
+  ).flatMap(([topic, algorithm]) => {
+    if (!isOn(controller, topic)) return [];
+    if (options.channel === "standard") {
+      notes.add(
+        { source: configMap, topic },
+        "differs",
+        "the standard channel has no filters of listeners, so responses are not compressed",
+      );
+      return [];
+    }
+    const name = algorithm.toLowerCase();
+    const types = config.get(`${name}-types`)?.match(/[\w.+-]+\/[\w.+-]+/g);
+    const spec = {
+      algorithm,
+      minSize: parseCount(config.get(`${name}-min-length`)) || 256,
+      ...(types && { contentTypes: [...new Set(["text/html", ...types])] }),
+    };
+    return output.addFilter(
+      gatewayFile,
+      { name: nameOf(className, name), namespace: options.gatewayNamespace },
+      { compression: spec },
+    );
+  });
+  return requests.length > 0 ? { filters: { requests } } : {};
+}
+
+const certificateWarning =
+  "deleting the Ingress deletes its Certificate, so remove the Certificate's ownerReferences first; HTTP-01 solvers must name the Gateway";
+const dnsWarning =
+  "external-dns needs --source=gateway-httproute, and may move the DNS record as soon as it sees the route";
+
+/** The annotations of cert-manager and external-dns that belong on a Gateway. */
+function movedAnnotations({ notes }: Conversion, servers: readonly Server[]): Readonly<Record<string, string>> {
+  const moved = new Map<string, string>();
+  for (const { host, members } of servers)
+    for (const { ingress } of members)
+      for (const [topic, value] of ingress.annotations) {
+        const subject = { source: ingress, topic, hosts: [host] };
+        const isOfDns = topic.startsWith("external-dns.");
+        if (!isOfDns && !/^cert-manager\.io\/|^kubernetes\.io\/tls-acme$/.test(topic)) continue;
+        const isOfRoutes = isOfDns && !topic.endsWith("/target");
+        if (!isOfRoutes && !moved.has(topic)) moved.set(topic, value);
+        const first = moved.get(topic) ?? value;
+        const fate =
+          first === value
+            ? `moved to the ${isOfRoutes ? "routes" : "Gateway"}`
+            : `the Gateway has the value ${first} of an older Ingress`;
+        notes.add(subject, "differs", `${fate}; ${isOfDns ? dnsWarning : certificateWarning}`);
+      }
+  return Object.fromEntries(moved);
+}

@@ -1,0 +1,153 @@
+// Header changes. Literal values use the filters of the Gateway API, and values with variables share one HTTPFilter.
+import { verifyClient } from "../nginx/settings.ts";
+import { isFraming } from "../../../core/lib/index.ts";
+import { hstsOf, isOn } from "../nginx/controller.ts";
+import { type Scheme, skipsLogin, statementsAt } from "../nginx/locations.ts";
+import { firstWith } from "../nginx/servers.ts";
+import { type HeaderEdit, ofKind } from "../nginx/snippet.ts";
+import { expand, headerOf, hostVariables, schemeVariables } from "../nginx/values.ts";
+import { about, type Filter, type Scope } from "./scope.ts";
+
+/** How a request arrives: `scheme` is the client's, which a load balancer in front may have changed to `listener`. */
+export type Arrival = { readonly scheme: Scheme; readonly listener: Scheme };
+
+/** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/advanced/substitution_formatter */
+const commands: ReadonlyMap<string, string> = new Map([
+  ...hostVariables.map((name) => [name, "%REQ(:authority)%"] as const),
+  ...schemeVariables.map((name) => [name, "%REQ(x-forwarded-proto)%"] as const),
+  ["forwarded_host", "%REQ(x-forwarded-host?:authority)%"],
+  ["remote_addr", "%DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%"],
+  ["proxy_add_x_forwarded_for", "%REQ(x-forwarded-for)%"],
+  ["request_uri", "%REQ(:path)%"],
+  ["request_method", "%REQ(:method)%"],
+  ["req_id", "%REQ(x-request-id)%"],
+  ["request_id", "%REQ(x-request-id)%"],
+  ["msec", "%START_TIME(%s.%3f)%"],
+  ["ssl_client_s_dn", "%DOWNSTREAM_PEER_SUBJECT%"],
+  ["ssl_client_i_dn", "%DOWNSTREAM_PEER_ISSUER%"],
+  ["ssl_client_escaped_cert", "%DOWNSTREAM_PEER_CERT%"],
+]);
+
+export const commandOf = (name: string): string | undefined =>
+  commands.get(name) ?? (headerOf(name) && `%REQ(${headerOf(name)})%`);
+const hasVariables = (text: string): boolean => /\$[\w{]/.test(text);
+
+/** Replaces the variables that are the same for all requests of a location. */
+export function withConstants({ location: { settings, backend } }: Scope, text: string): string {
+  if (!text.includes("$")) return text;
+  const { namespace, name } = settings.ingress;
+  const constants = new Map([
+    ["namespace", namespace],
+    ["ingress_name", name],
+    ["service_name", backend?.name],
+    ["service_port", backend?.port.toString()],
+  ]);
+  return expand(text, (variable) => constants.get(variable));
+}
+
+type Usual = Readonly<Record<string, string>>;
+
+function usualRequest({ controller, server, location }: Scope, { scheme, listener }: Arrival): Usual {
+  const { get } = location.settings;
+  const isForwarded = isOn(controller, "use-forwarded-headers");
+  const prefix = (get("rewrite-target") ?? location.path) === location.path ? undefined : get("x-forwarded-prefix");
+  return {
+    "x-real-ip": "$remote_addr",
+    ...(!(isForwarded && isOn(controller, "compute-full-forwarded-for")) && { "x-forwarded-for": "$remote_addr" }),
+    "x-forwarded-host": isForwarded ? "$forwarded_host" : "$host",
+    "x-forwarded-port": scheme === "https" ? "443" : "80",
+    ...(!isForwarded && isOn(controller, "enable-real-ip") && { "x-forwarded-proto": scheme }),
+    "x-forwarded-scheme": "$scheme",
+    "x-scheme": "$scheme",
+    proxy: "",
+    ...(prefix && { "x-forwarded-prefix": prefix }),
+    ...(isOn(controller, "proxy-add-original-uri-header") && { "x-original-uri": "$request_uri" }),
+    ...(get("auth-type") && !skipsLogin(location, controller) && { authorization: "" }),
+    ...certificateHeaders(server, listener),
+  };
+}
+
+function certificateHeaders(server: Scope["server"], listener: Scheme): Usual {
+  const settings = firstWith(server, "auth-tls-secret");
+  if (settings === undefined) return {};
+  const isVerified = listener === "https" && verifyClient(settings) === "on";
+  return {
+    "ssl-client-verify": isVerified ? "SUCCESS" : "NONE",
+    "ssl-client-subject-dn": "$ssl_client_s_dn",
+    "ssl-client-issuer-dn": "$ssl_client_i_dn",
+    "ssl-client-cert": settings.isOn("auth-tls-pass-certificate-to-upstream") ? "$ssl_client_escaped_cert" : "",
+  };
+}
+
+type Changes = { set?: { name: string; value: string }[]; add?: { name: string; value: string }[]; remove?: string[] };
+
+const maxChanges = 16;
+
+function mergeEdits(scope: Scope, of: HeaderEdit["of"], usual: Usual, final: Usual) {
+  const { server, location, notes } = scope;
+  const edits = new Map(Object.entries(usual).map(([name, value]) => [name, { value, isAdded: false }]));
+  for (const edit of ofKind(statementsAt(server, location), "header")) {
+    const { name, topic, isAdded = false } = edit;
+    if (
+      edit.of !== of ||
+      isFraming(name) ||
+      (name.startsWith("access-control-") && location.settings.isOn("enable-cors"))
+    )
+      continue;
+    const value = withConstants(scope, edit.value);
+    const isKnown = !hasVariables(expand(value, commandOf));
+    if (!isKnown)
+      notes.confirm(about(scope, topic), `the header ${name} is removed, because Envoy has no value for ${value}`);
+    const earlier = edits.get(name);
+    const values = isAdded && earlier?.value ? `${earlier.value}, ${value}` : value;
+    edits.set(name, { value: isKnown ? values : "", isAdded: isAdded && (earlier?.isAdded ?? true) });
+  }
+  for (const [name, value] of Object.entries(final)) edits.set(name, { value, isAdded: false });
+  return edits;
+}
+
+function changesOf(scope: Scope, of: HeaderEdit["of"], usual: Usual, final: Usual = {}) {
+  const [literal, computed]: [Changes, Changes] = [{}, {}];
+  for (const [name, { value, isAdded }] of mergeEdits(scope, of, usual, final)) {
+    const list = value === "" ? "remove" : isAdded ? "add" : "set";
+    const changes = hasVariables(value) || literal[list]?.length === maxChanges ? computed : literal;
+    const text = changes === literal ? value : expand(value.replaceAll("%", "%%"), commandOf);
+    // Envoy does not set a header to an empty value, so that of the client would stay.
+    const mayBeEmpty = list === "set" && /\$\{?(?:ssl|http)_/.test(value) && !text.includes(`(${name})`);
+    if (list === "remove" || mayBeEmpty) (changes.remove ??= []).push(name);
+    if (list !== "remove") (changes[list] ??= []).push({ name, value: text });
+  }
+  return [literal, computed].map((changes) => (Object.keys(changes).length > 0 ? changes : undefined));
+}
+
+type Extra = {
+  readonly isForwarding: boolean;
+  readonly host?: string | undefined;
+  readonly location?: string | undefined;
+};
+
+export function headerFilters(
+  scope: Scope,
+  arrival: Arrival,
+  { isForwarding, host, location }: Extra,
+): readonly Filter[] {
+  const { controller } = scope;
+  const hsts = arrival.listener === "https" ? hstsOf(controller) : undefined;
+  const hidden = isForwarding && !isOn(controller, "allow-backend-server-header") ? { server: "" } : {};
+  const [requestHeaderModifier, request] = isForwarding
+    ? changesOf(scope, "request", usualRequest(scope, arrival), host ? { host } : {})
+    : [];
+  const [responseHeaderModifier, response] = changesOf(scope, "response", hidden, {
+    ...(hsts && { "strict-transport-security": hsts }),
+    ...(location && { location }),
+  });
+  const filters: Filter[] = [];
+  if (requestHeaderModifier) filters.push({ type: "RequestHeaderModifier", requestHeaderModifier });
+  if (responseHeaderModifier) filters.push({ type: "ResponseHeaderModifier", responseHeaderModifier });
+  if (request ?? response)
+    filters.push({
+      purpose: "headers",
+      spec: { headerMutation: { ...(request && { request }), ...(response && { response }) } },
+    });
+  return filters;
+}

@@ -1,0 +1,90 @@
+import { hash } from "node:crypto";
+import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
+import { dump } from "js-yaml";
+import { compareText, deepEqual, type Fields } from "../../../core/lib/index.ts";
+import { keyOf } from "../input/objects.ts";
+import type { Reference } from "../nginx/values.ts";
+
+export const gatewayGroup = "gateway.networking.k8s.io";
+export const configGroup = "config.aether.io";
+export const gatewayFile = "gateway.yaml";
+export const sourceAnnotation = "gatewright.dev/imported-from";
+
+type Metadata = {
+  readonly name: string;
+  readonly namespace?: string;
+  readonly annotations?: Readonly<Record<string, string>>;
+};
+export type Manifest = Fields & { readonly apiVersion: string; readonly kind: string; readonly metadata: Metadata };
+
+function groupOf(kind: string): string {
+  if (["Namespace", "Secret", "Service"].includes(kind)) return "";
+  return ["HTTPFilter", "MeshConfig", "ServicePolicy"].includes(kind) ? configGroup : gatewayGroup;
+}
+
+export const manifest = (kind: string, metadata: Metadata, spec?: object): Manifest => ({
+  apiVersion: groupOf(kind) === "" ? "v1" : `${groupOf(kind)}/v1`,
+  kind,
+  metadata,
+  ...(spec && { spec }),
+});
+
+export const shortHash = (value: unknown): string => hash("sha256", JSON.stringify(value)).slice(0, 8);
+
+/** Different parts give different names: a name that is too long or ambiguous ends with a hash. */
+export function nameOf(...parts: readonly string[]): string {
+  const name = parts.join("--");
+  if (name.length <= 63 && !parts.some((part) => /--|\*/.test(part))) return name;
+  return `${name
+    .replaceAll("*", "any")
+    .slice(0, 54)
+    .replace(/[.-]+$/, "")}-${shortHash(parts)}`;
+}
+
+/** The file for the objects of an Ingress. Names of other files in its folder begin with `_`. */
+export const fileOf = ({ namespace, name }: Reference): string => `${namespace}/${nameOf(name)}.yaml`;
+
+export type Output = ReturnType<typeof createOutput>;
+
+/** Collects objects by file. */
+export function createOutput() {
+  const objects = new Map<string, { readonly file: string; readonly object: Manifest }>();
+  const specOf = (kind: string, reference: Reference) => objects.get(`${kind} ${keyOf(reference)}`)?.object["spec"];
+
+  /** Replaces an object of the same name. */
+  function add(file: string, object: Manifest): void {
+    objects.set(`${object.kind} ${keyOf({ namespace: "", ...object.metadata })}`, { file, object });
+  }
+
+  return {
+    add,
+    specOf,
+    /** Returns the filter that refers to the HTTPFilter. */
+    addFilter(file: string, metadata: Metadata & Reference, spec: HTTPFilterSpec) {
+      const isFree = deepEqual(specOf("HTTPFilter", metadata) ?? spec, spec);
+      const name = isFree ? metadata.name : nameOf(metadata.name, shortHash(spec));
+      add(file, manifest("HTTPFilter", { ...metadata, name }, spec));
+      return { type: "ExtensionRef", extensionRef: { group: configGroup, kind: "HTTPFilter", name } } as const;
+    },
+    /** Returns the fields of a reference, and adds a ReferenceGrant if it leads to another namespace. */
+    refer(from: { readonly kind: string; readonly namespace: string }, kind: string, { namespace, name }: Reference) {
+      if (from.namespace === namespace) return { name };
+      const metadata = { name: nameOf(name, `${kind}-for-${from.kind}`.toLowerCase(), from.namespace), namespace };
+      const spec = { from: [{ group: groupOf(from.kind), ...from }], to: [{ group: "", kind, name }] };
+      add(`${namespace}/_grants.yaml`, manifest("ReferenceGrant", metadata, spec));
+      return { name, namespace };
+    },
+    files(): ReadonlyMap<string, string> {
+      // Namespaces and filters come before the objects that need them.
+      const rank = (key: string) => (key.startsWith("Namespace ") ? "" : key);
+      const sorted = [...objects]
+        .toSorted(([left], [right]) => compareText(rank(left), rank(right)))
+        .map(([, entry]) => entry);
+      const texts = [...Map.groupBy(sorted, ({ file }) => file)].map(([file, all]): [string, string] => [
+        file,
+        all.map(({ object }) => dump(object, { noRefs: true, lineWidth: -1 })).join("---\n"),
+      ]);
+      return new Map(texts);
+    },
+  };
+}

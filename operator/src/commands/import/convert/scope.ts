@@ -1,0 +1,71 @@
+import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
+import type { HTTPRouteFilter, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
+import type { Channel } from "../../../inspect/check/index.ts";
+import { firstWith, type Location, type Server, type Site } from "../nginx/servers.ts";
+import type { Difference, Notes, Subject } from "../report/notes.ts";
+import type { Output } from "./output.ts";
+
+export type ConvertOptions = {
+  readonly channel: Channel;
+  readonly tidy: boolean;
+  readonly gatewayNamespace: string;
+  readonly rootNamespace: string;
+  readonly controllerName: string;
+};
+
+/** The conversion of one IngressClass. */
+export type Conversion = Site & {
+  readonly options: ConvertOptions;
+  readonly notes: Notes;
+  readonly output: Output;
+  /** What the GatewayClass must allow. */
+  readonly needs: Set<"fault" | "unverified TLS">;
+  /** Locations that answer 403, because something that they need cannot be imported. */
+  readonly closed: Set<Location>;
+};
+
+export type Scope = Conversion & { readonly server: Server; readonly location: Location };
+
+/** A filter of the Gateway API, or the spec of an HTTPFilter with a word for its name. */
+export type Filter = HTTPRouteFilter | { readonly purpose: string; readonly spec: HTTPFilterSpec };
+
+export type Draft = Omit<HTTPRouteRule, "filters" | "matches"> & { readonly filters: readonly Filter[] };
+
+/** The subject of a note: the Ingress or the ConfigMap that has the setting. */
+export function about(
+  { server, location: { settings }, controller }: Scope,
+  topic: string,
+  difference?: Difference,
+): Subject {
+  const rest = { hosts: [server.host], ...(difference && { difference }) };
+  const owner = /^(?:server-snippet|app-root|auth-tls-)/.test(topic) ? firstWith(server, topic) : settings;
+  const key = owner?.own.has(topic)
+    ? undefined
+    : [topic, `global-${topic}`].find((each) => controller.config.has(each));
+  return key === undefined
+    ? { source: (owner ?? settings).ingress, topic, ...rest }
+    : { source: controller.configMap, topic: key, ...rest };
+}
+
+/** Closes the location, unless the user has chosen one of `choices`. Returns that choice. */
+export function block(
+  scope: Scope,
+  topic: string,
+  why: string,
+  choices: Readonly<Record<string, string>> = { open: "serve the requests without it" },
+): string | undefined {
+  const { notes, closed, location } = scope;
+  const answer = notes.ask(about(scope, topic), why, { deny: "keep answering 403", ...choices }, "blocked");
+  if (answer === "open") notes.add(about(scope, topic, "left-out"), "differs", "requests are served without it");
+  if (answer !== undefined && answer !== "deny") return answer;
+  closed.add(location);
+  notes.add(about(scope, topic, "blocked"), "differs", "its paths answer 403");
+  return undefined;
+}
+
+/** A duration of the Gateway API has at most five digits for each unit. */
+export const formatSeconds = (seconds: number): string =>
+  seconds < 100_000 ? `${seconds}s` : `${Math.min(99_999, Math.ceil(seconds / 3600))}h`;
+
+export const chunks = <T>(items: readonly T[], size: number): T[][] =>
+  Array.from({ length: Math.ceil(items.length / size) }, (_, index) => items.slice(index * size, (index + 1) * size));

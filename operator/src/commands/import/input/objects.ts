@@ -1,0 +1,99 @@
+import { groupOf } from "@gatewright/crd-types";
+import type { Path } from "@gatewright/crd-types/schema";
+import { decodeLeniently } from "@gatewright/crd-types/text";
+import { createDocument, type Input, objectsIn } from "../../../inspect/check/index.ts";
+import { type Fields, fieldOf, fieldsOf, isFields, textOf } from "../../../core/lib/index.ts";
+import { decode, parseDocument, splitDocuments } from "../../../cluster/source/index.ts";
+
+export type Place = { readonly file: string; readonly line: number };
+
+/** An object from a file or a cluster. Nothing has validated it. */
+export type SourceObject = {
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+  readonly value: Fields;
+  /** Undefined for objects from a cluster. */
+  readonly locate?: (path: Path) => Place;
+};
+
+export type Unreadable = Place & { readonly message: string };
+export type Sources = { readonly objects: readonly SourceObject[]; readonly unreadable: readonly Unreadable[] };
+
+export const keyOf = ({ namespace, name }: { readonly namespace: string; readonly name: string }): string =>
+  `${namespace}/${name}`;
+
+export const dig = (value: unknown, ...path: readonly string[]): unknown => path.reduce(fieldOf, value);
+
+export const sourceObject = (value: Fields, kind = textOf(value["kind"])): SourceObject => ({
+  kind,
+  namespace: textOf(dig(value, "metadata", "namespace")) || "default",
+  name: textOf(dig(value, "metadata", "name")),
+  value,
+});
+
+/** Reads annotations or data. Numbers and booleans without quotes count as text, so that no setting is lost. */
+export const textsOf = (value: unknown): ReadonlyMap<string, string> =>
+  new Map(
+    Object.entries(fieldsOf(value))
+      .map(([key, item]): [string, string] => [
+        key,
+        typeof item === "string" || item === null ? textOf(item).toWellFormed() : JSON.stringify(item),
+      ])
+      .toSorted(([left], [right]) => (left < right ? -1 : 1)),
+  );
+
+/** The entries of a ConfigMap or Secret. */
+export function dataOf(object: SourceObject | undefined): ReadonlyMap<string, string> {
+  const data = textsOf(object?.value["data"]);
+  if (object?.kind !== "Secret") return data;
+  const decoded = [...data].map(([key, text]): [string, string] => [key, decodeLeniently(Buffer.from(text, "base64"))]);
+  return new Map([...decoded, ...textsOf(object.value["stringData"])]);
+}
+
+export type Lookup = (kind: string, key: string) => SourceObject | undefined;
+
+export function createLookup(objects: readonly SourceObject[]): Lookup {
+  const byKey = new Map(objects.map((object) => [`${object.kind} ${keyOf(object)}`, object]));
+  return (kind, key) => byKey.get(`${kind} ${key}`);
+}
+
+const templateAction = /\{\{-?\s*(?:\.[A-Z]|\$|(?:if|range|with|include|template|toYaml|end)\b)/;
+const renderFirst = "this is a chart template: render first, with helm template";
+
+/** A document that cannot be parsed does not affect the others. */
+export function parseInputs(inputs: readonly Input[]): Sources {
+  const objects: SourceObject[] = [];
+  const unreadable: Unreadable[] = [];
+  for (const input of inputs) {
+    const file = input.name;
+    if ("message" in input) unreadable.push({ file, line: 1, message: input.message });
+    const text = "bytes" in input ? decode(input.bytes) : "";
+    if (typeof text !== "string") unreadable.push({ file, line: text.line ?? 1, message: text.message });
+    for (const part of typeof text === "string" ? splitDocuments(text) : []) {
+      const parsed = parseDocument(part);
+      if (parsed.kind === "problem") {
+        const message = templateAction.test(part.text) ? renderFirst : parsed.message;
+        unreadable.push({ file, line: part.linesBefore + parsed.line, message });
+        continue;
+      }
+      const document = createDocument(file, part.text, part.linesBefore);
+      for (const { value, path } of objectsIn(parsed.value)) {
+        const locate = (field: Path) => ({ file, line: document.locate([...path, ...field]).line });
+        if (isTemplate(value)) unreadable.push({ ...locate([]), message: renderFirst });
+        else if (isFields(value) && !isNamesake(value)) objects.push({ ...sourceObject(value), locate });
+      }
+    }
+  }
+  return { objects, unreadable };
+}
+
+/** Knative and OpenShift have kinds of their own that are called Service or Ingress. */
+const isNamesake = ({ apiVersion, kind }: Fields): boolean =>
+  (kind === "Service" || kind === "Ingress") &&
+  !["", "extensions", "networking.k8s.io"].includes(groupOf(textOf(apiVersion)));
+
+/** A template whose actions are all in quotes is valid YAML. */
+const isTemplate = (value: unknown): boolean =>
+  fieldOf(value, "kind") === "Ingress" &&
+  /\{\{[^}]*(?:\.Values|\.Release|\.Chart|include )/.test(JSON.stringify(value));

@@ -1,0 +1,143 @@
+import { compareText, listOf, textOf } from "../../../core/lib/index.ts";
+import { ImportError } from "../import-error.ts";
+import { dataOf, dig, keyOf, type Lookup, type SourceObject, textsOf } from "../input/objects.ts";
+import { isLabel, parseFlag, parseList, parseRange } from "./values.ts";
+
+/** An installation of ingress-nginx, for one IngressClass. */
+export type Controller = {
+  readonly className: string;
+  /** The names by which Ingresses select it. */
+  readonly classNames: readonly string[];
+  readonly servesClassless: boolean;
+  readonly prefix: string;
+  /** The Service through which clients reach it. */
+  readonly service: SourceObject | undefined;
+  readonly flags: ReadonlyMap<string, string>;
+  readonly configMap: SourceObject | undefined;
+  readonly config: ReadonlyMap<string, string>;
+  /** The minor release of ingress-nginx 1. */
+  readonly minor: number;
+  readonly streams: Readonly<Record<"TCP" | "UDP", SourceObject | undefined>>;
+  readonly lookup: Lookup;
+};
+
+type Arguments = {
+  readonly workload: SourceObject;
+  readonly flags: ReadonlyMap<string, string>;
+  readonly minor: number;
+};
+
+const usualController = "k8s.io/ingress-nginx";
+const lastMinor = 15;
+
+/** The command line of a workload that runs the controller. */
+export function argumentsOf(workload: SourceObject): Arguments | undefined {
+  for (const container of listOf(dig(workload.value, "spec", "template", "spec", "containers"))) {
+    const words = [...listOf(dig(container, "command")), ...listOf(dig(container, "args"))].map(textOf);
+    const image = textOf(dig(container, "image"));
+    if (
+      ![image, ...words].some((word) => /(?:^|\/)nginx-ingress-controller(?:$|:)|ingress-nginx\/controller/.test(word))
+    )
+      continue;
+    const flags = new Map<string, string>();
+    for (const [index, word] of words.entries()) {
+      const [, name, stated] = /^--([^=]+)(?:=(.*))?$/.exec(word) ?? [];
+      const next = words[index + 1] ?? "-";
+      const value = stated ?? (next.startsWith("-") ? "true" : next);
+      if (name !== undefined) flags.set(name, value.replaceAll("$(POD_NAMESPACE)", workload.namespace));
+    }
+    const [, major, minor = lastMinor] = /:v?([01])\.(\d+)\./.exec(image) ?? [];
+    return { workload, flags, minor: major === "0" ? 0 : Number(minor) };
+  }
+  return undefined;
+}
+
+/** The names that the chart and the static manifests give to the ConfigMap. */
+export const isControllerConfig = ({ kind, name }: SourceObject): boolean =>
+  kind === "ConfigMap" && /(?:ingress-nginx|nginx-ingress)(?:.*-controller)?$|^nginx-configuration$/.test(name);
+
+/** Without IngressClasses in the input, the class is `wanted` or `nginx`. */
+export function findControllers(
+  objects: readonly SourceObject[],
+  lookup: Lookup,
+  wanted: string | undefined,
+): readonly Controller[] {
+  const running = objects.flatMap((object) =>
+    /^(?:Deployment|DaemonSet)$/.test(object.kind) ? (argumentsOf(object) ?? []) : [],
+  );
+  const classes = new Map(objects.filter(({ kind }) => kind === "IngressClass").map((each) => [each.name, each]));
+  const controllerOf = (name: string) => textOf(dig(classes.get(name)?.value, "spec", "controller"));
+  const runnerOf = (name: string) => {
+    const fitting = running.filter(
+      ({ flags }) => !classes.has(name) || (flags.get("controller-class") ?? usualController) === controllerOf(name),
+    );
+    return fitting.find(({ flags }) => flags.get("ingress-class") === name) ?? fitting[0];
+  };
+  const ours = [...classes.keys()].filter((name) => controllerOf(name).includes("ingress-nginx") || runnerOf(name));
+  const assumed = wanted ?? running[0]?.flags.get("ingress-class") ?? "nginx";
+  const names = wanted === undefined && ours.length > 0 ? ours.toSorted(compareText) : [assumed];
+
+  function guess(isIt: (object: SourceObject) => boolean): SourceObject | undefined {
+    const keys = [...new Set(objects.filter((each) => each.kind === "ConfigMap" && isIt(each)).map(keyOf))];
+    if (keys.length <= 1) return lookup("ConfigMap", keys[0] ?? "");
+    throw new ImportError(`the controller's ConfigMap may be ${keys.join(" or ")}: add its Deployment to the input`);
+  }
+
+  return names.map((className) => {
+    if (!className.split(".").every(isLabel)) throw new ImportError(`${className} is not the name of an IngressClass`);
+    if (classes.has(className) && !ours.includes(className))
+      throw new ImportError(`IngressClass ${className} belongs to ${controllerOf(className)}, not to ingress-nginx`);
+    const { workload, flags = new Map<string, string>(), minor = lastMinor } = runnerOf(className) ?? {};
+    const named = (flag: string, isIt: (object: SourceObject) => boolean) =>
+      workload === undefined ? guess(isIt) : lookup("ConfigMap", flags.get(flag) ?? "");
+    const streams = (protocol: string) =>
+      named(
+        `${protocol}-services-configmap`,
+        ({ name }) => name === `${protocol}-services` || name.endsWith(`nginx-${protocol}`),
+      );
+    const configMap = named("configmap", isControllerConfig);
+    const marks = textsOf(dig(classes.get(className)?.value, "metadata", "annotations"));
+    const oldName = flags.get("ingress-class") ?? className;
+    return {
+      className,
+      classNames: classes.has(oldName) ? [className] : [className, oldName],
+      servesClassless:
+        (classes.size === 0 && workload === undefined) ||
+        marks.get("ingressclass.kubernetes.io/is-default-class") === "true" ||
+        parseFlag(flags.get("watch-ingress-without-class")) === true,
+      prefix: `${flags.get("annotations-prefix") ?? "nginx.ingress.kubernetes.io"}/`,
+      service: lookup("Service", flags.get("publish-service") ?? (configMap ? keyOf(configMap) : "")),
+      flags,
+      configMap,
+      config: dataOf(configMap),
+      minor,
+      streams: { TCP: streams("tcp"), UDP: streams("udp") },
+      lookup,
+    };
+  });
+}
+
+export const isOn = ({ config }: Controller, key: string, byDefault = false): boolean =>
+  parseFlag(config.get(key)) ?? byDefault;
+
+/** The proxies from which nginx accepts the client's address in X-Forwarded-For. */
+export function trustedRanges(controller: Controller): readonly string[] {
+  const isTrusting =
+    isOn(controller, "use-forwarded-headers") ||
+    (isOn(controller, "enable-real-ip") && !isOn(controller, "use-proxy-protocol"));
+  const ranges = isTrusting ? parseList(controller.config.get("proxy-real-ip-cidr") ?? "0.0.0.0/0") : [];
+  return ranges.flatMap((range) => parseRange(range) ?? []);
+}
+
+/** The value of Strict-Transport-Security. */
+export function hstsOf(controller: Controller): string | undefined {
+  if (!isOn(controller, "hsts", true)) return undefined;
+  return [
+    `max-age=${controller.config.get("hsts-max-age") ?? 31_536_000}`,
+    ...(isOn(controller, "hsts-include-subdomains", true) ? ["includeSubDomains"] : []),
+    ...(isOn(controller, "hsts-preload") ? ["preload"] : []),
+  ].join("; ");
+}
+
+export const redirectStatusOf = ({ config }: Controller): 301 | 302 | 307 | 308 =>
+  ([301, 302, 307] as const).find((status) => String(status) === config.get("http-redirect-code")) ?? 308;

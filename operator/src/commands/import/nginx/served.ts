@@ -1,0 +1,60 @@
+import { compareText } from "../../../core/lib/index.ts";
+import { keyOf } from "../input/objects.ts";
+import type { Notes } from "../report/notes.ts";
+import { type Controller, isOn } from "./controller.ts";
+import type { Ingress } from "./ingress.ts";
+import { annotationsFor, parseSettings, type Settings } from "./settings.ts";
+import { parseList } from "./values.ts";
+
+export const isFor = ({ className, namespace }: Ingress, { classNames, servesClassless, flags }: Controller): boolean =>
+  (className === undefined ? servesClassless : classNames.includes(className)) &&
+  (flags.get("watch-namespace") || namespace) === namespace;
+
+const isSnippet = (name: string): boolean => /^(?:configuration|server|stream|auth|modsecurity)-snippet$/.test(name);
+const highRisk =
+  /^(?:server-alias|auth-(?:url|signin|tls-error-page|tls-match-cn)|mirror-(?:host|target)|modsecurity-transaction-id|proxy-ssl-name|upstream-hash-by)$/;
+
+/** The Ingresses that the controller accepts, in its order: the oldest first, and those of the same age by descending name. */
+export function servedIngresses(
+  ingresses: readonly Ingress[],
+  controller: Controller,
+  notes: Notes,
+): readonly Settings[] {
+  const { config, minor, configMap } = controller;
+  const level = (config.get("annotations-risk-level") ?? (minor < 12 ? "Critical" : "High")).toLowerCase();
+  const words = parseList(config.get("annotation-value-word-blocklist"));
+
+  function serve(ingress: Ingress): readonly Settings[] {
+    const own = new Map(annotationsFor(ingress, controller));
+    const about = (topic: string) => ({ source: ingress, topic, hosts: ingress.rules.map(({ host }) => host) });
+    for (const [name, value] of own) {
+      const isVouchedFor =
+        isSnippet(name) &&
+        configMap === undefined &&
+        notes.ask(
+          about(name),
+          "the controller's ConfigMap is not in the input, and by default the controller rejects snippets",
+          {
+            served: "the controller allows snippets: import the Ingress",
+            "not-served": "leave the Ingress out",
+          },
+        ) === "served";
+      if (isVouchedFor) continue;
+      const isRisky = level !== "critical" && (isSnippet(name) || (level !== "high" && highRisk.test(name)));
+      if (isRisky || words.some((word) => value.includes(word))) {
+        const key = isRisky ? "annotations-risk-level" : "annotation-value-word-blocklist";
+        notes.add(about(name), "not served", `the controller rejects the whole Ingress, because of its ${key}`);
+        return [];
+      }
+      if (!isSnippet(name) || isOn(controller, "allow-snippet-annotations", minor < 9)) continue;
+      notes.add(about(name), "no effect", "allow-snippet-annotations is off");
+      own.delete(name);
+    }
+    return [parseSettings(ingress, own, controller)];
+  }
+
+  return ingresses
+    .filter((ingress) => isFor(ingress, controller))
+    .toSorted((left, right) => compareText(left.createdAt, right.createdAt) || compareText(keyOf(right), keyOf(left)))
+    .flatMap(serve);
+}

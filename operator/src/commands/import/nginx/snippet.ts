@@ -1,0 +1,246 @@
+// Recognizes common statements of snippets. Snippets are never run or copied.
+import { isFraming, isToken } from "../../../core/lib/index.ts";
+import { type Directive, parseDirectives } from "./directives.ts";
+import { escapeRegex, re2Groups } from "./patterns.ts";
+import { headerOf, hostVariables, parseBytes, parseCount, parseRange, schemeVariables } from "./values.ts";
+
+/** `variable` is `uri`, `request_uri`, `request_method`, `host`, `scheme`, or that of a header. */
+export type Condition = { readonly variable: string; readonly pattern: string; readonly isNegated?: boolean };
+
+export type HeaderEdit = {
+  readonly kind: "header";
+  readonly of: "request" | "response";
+  readonly name: string;
+  /** May have variables. Empty removes the header. */
+  readonly value: string;
+  readonly isAdded?: boolean;
+};
+export type AddressRule = { readonly kind: "address"; readonly allows: boolean; readonly range: string };
+export type Denial = { readonly kind: "denial"; readonly status: number; readonly when?: Condition };
+/** A redirect if it has a status, else a rewrite. `pattern` selects paths, and has the groups for `target`. */
+export type Rewrite = {
+  readonly kind: "rewrite";
+  readonly pattern: string;
+  readonly target: string;
+  readonly keepsQuery: boolean;
+  readonly status?: number;
+  readonly when?: Condition;
+};
+
+type Meaning =
+  | HeaderEdit
+  | AddressRule
+  | Denial
+  | Rewrite
+  | { readonly kind: "annotation"; readonly name: string; readonly value: string }
+  | { readonly kind: "limit"; readonly zone: string; readonly burst: number }
+  | { readonly kind: "unknown"; readonly text: string; readonly mayGuard: boolean; readonly advice: string };
+
+/** `topic` is the annotation or the key of the ConfigMap that it comes from. */
+export type Statement = Meaning & { readonly topic: string };
+
+export const ofKind = <K extends Statement["kind"]>(statements: readonly Statement[], kind: K) =>
+  statements.filter((each): each is Extract<Statement, { kind: K }> => each.kind === kind);
+
+export function parseSnippet(topic: string, text: string | undefined): readonly Statement[] {
+  if (text === undefined) return [];
+  const directives = parseDirectives(text) ?? [{ name: "", args: [], text }];
+  // Every location of the controller sets headers, and therefore inherits none.
+  const isOverridden = ({ name }: Directive) => /^(?:server|http)-/.test(topic) && name.endsWith("_set_header");
+  return directives
+    .filter((each) => !isOverridden(each))
+    .flatMap((each) => recognize(each) ?? [unknown(each)])
+    .map((meaning) => ({ ...meaning, topic }));
+}
+
+type Meanings = readonly Meaning[] | undefined;
+
+const needless =
+  /^(?:proxy_(?:http_version|(?:request_)?buffer\w*|busy\w+|max_temp\w+|cache_bypass)|client_\w+_buffer_size|server_tokens|log_not_found|access_log|chunked_transfer_encoding|keepalive_\w+|tcp_no\w+|limit_req_zone)$/;
+
+function recognize(directive: Directive): Meanings {
+  const { name, args, block } = directive;
+  if (block === undefined) return needless.test(name) ? [] : simple.get(name)?.(args);
+  const when = name === "if" ? ifCondition(args) : name === "location" ? locationCondition(args) : undefined;
+  const inner = all(block.map(recognize));
+  if (when === undefined || re2Groups(when.pattern) === undefined) return undefined;
+  if (when.variable === "request_method" && when.pattern === "^OPTIONS$" && !when.isNegated && inner === undefined)
+    return preflight(block);
+  // A location without a backend looks for files.
+  if (name === "location" && inner?.length === 0) return [{ kind: "denial", status: 404, when }];
+  return inner && all(inner.map((meaning) => conditional(meaning, when)));
+}
+
+const all = (parts: readonly Meanings[]): Meanings =>
+  parts.includes(undefined) ? undefined : parts.flatMap((part) => part ?? []);
+
+function conditional(meaning: Meaning, when: Condition): Meanings {
+  if ("when" in meaning) return undefined;
+  if (meaning.kind === "denial") return [{ ...meaning, when }];
+  if (meaning.kind === "address" && !meaning.allows && meaning.range === "all")
+    return [{ kind: "denial", status: 403, when }];
+  if (meaning.kind !== "rewrite" || meaning.status === undefined) return undefined;
+  if (when.variable === "http_x_forwarded_proto") return [{ ...meaning, when: { ...when, variable: "scheme" } }];
+  if (when.variable === "host" || when.variable === "scheme") return [{ ...meaning, when }];
+  return when.variable === "uri" && !when.isNegated && meaning.pattern === "^"
+    ? [{ ...meaning, pattern: when.pattern }]
+    : undefined;
+}
+
+function ifCondition(args: readonly string[]): Condition | undefined {
+  const [, name = "", operator = "", operand = ""] =
+    /^\(\n?\$(\w+)\n(!?(?:=|~\*?))\n(.*?)\n?\)$/.exec(args.join("\n")) ?? [];
+  const variable = hostVariables.includes(name) ? "host" : schemeVariables.includes(name) ? "scheme" : name;
+  if (!/^(?:uri|request_uri|request_method|host|scheme)$/.test(variable) && !headerOf(variable)) return undefined;
+  if (operator.endsWith("=") && operand.includes("$")) return undefined;
+  return { variable, pattern: patternOf(operator.replace("!", ""), operand), isNegated: operator.startsWith("!") };
+}
+
+function locationCondition(args: readonly string[]): Condition | undefined {
+  const [, operator = "", path] = /^(=|~\*?|\^~)?\n?([^@\n].*)$/.exec(args.join("\n")) ?? [];
+  return path === undefined ? undefined : { variable: "uri", pattern: patternOf(operator, path) };
+}
+
+/** The pattern for an operator of `if`, `location` or `map`. */
+export function patternOf(operator: string, operand: string): string {
+  if (operator.startsWith("~")) return operator === "~*" ? `(?i)${operand}` : operand;
+  return `^${escapeRegex(operand)}${operator === "=" ? "$" : ""}`;
+}
+
+/** A block that answers CORS preflights means the same as the annotations for CORS. */
+function preflight(block: readonly Directive[]): Meanings {
+  const edits = all(block.slice(0, -1).map(recognize));
+  if (!/^return\s+20[04]\b/.test(block.at(-1)?.text ?? "") || edits?.every(({ kind }) => kind === "header") !== true)
+    return undefined;
+  const stated = edits.flatMap((edit) =>
+    edit.kind === "header" && edit.name.startsWith("access-control-")
+      ? [annotation(edit.name.replace("access-control", "cors"), edit.value)]
+      : [],
+  );
+  if (!stated.some(({ name }) => name === "cors-allow-origin") || stated.some(({ value }) => value.includes("$")))
+    return undefined;
+  return [annotation("enable-cors", "true"), annotation("cors-allow-credentials", "false"), ...stated];
+}
+
+const annotation = (name: string, value: string) => ({ kind: "annotation", name, value }) as const;
+
+function header(of: HeaderEdit["of"], stated = "", value = "", isAdded = false): Meanings {
+  const name = stated.toLowerCase();
+  if (!isToken(name) || /^-|\*/.test(name)) return undefined;
+  // Envoy handles upgrades and framing itself.
+  if (isFraming(name) || name === "upgrade") return [];
+  if (name === "host") return hostVariables.includes(value.slice(1)) ? [] : [annotation("upstream-vhost", value)];
+  return [{ kind: "header", of, name, value, isAdded }];
+}
+
+const headerLines = (of: HeaderEdit["of"]) => (args: readonly string[]) =>
+  all(
+    args.map((line) =>
+      header(
+        of,
+        line.split(":", 1)[0]?.trim(),
+        /:(.*)/s
+          .exec(line)?.[1]
+          ?.trim()
+          .replaceAll(/\s*\n\s*/g, " "),
+      ),
+    ),
+  );
+
+const address =
+  (allows: boolean) =>
+  ([text = ""]: readonly string[]): Meanings => {
+    const range = text === "all" ? text : parseRange(text);
+    return range === undefined ? undefined : [{ kind: "address", allows, range }];
+  };
+
+const timeout =
+  (name: string) =>
+  ([text = ""]: readonly string[]): Meanings => {
+    const [, count, unit = ""] = /^(\d+)([smhd]?)$/.exec(text) ?? [];
+    return count === undefined
+      ? undefined
+      : [annotation(name, String(Number(count) * ({ m: 60, h: 3600, d: 86_400 }[unit] ?? 1)))];
+  };
+
+function returned([code, target]: readonly string[]): Meanings {
+  const status = parseCount(code) ?? 0;
+  if (status >= 400) return [{ kind: "denial", status }];
+  return status > 300 && target !== undefined
+    ? [{ kind: "rewrite", pattern: "^", target, status, keepsQuery: false }]
+    : undefined;
+}
+
+/** https://nginx.org/en/docs/http/ngx_http_rewrite_module.html#rewrite */
+export function rewriteOf(pattern: string, target: string, flag = "break"): Rewrite {
+  const isRedirect = flag === "permanent" || flag === "redirect" || /^(?:https?:\/\/|\$scheme)/.test(target);
+  return {
+    kind: "rewrite",
+    pattern,
+    target: target.replace(/\?$/, ""),
+    keepsQuery: !target.endsWith("?"),
+    ...(isRedirect && { status: flag === "permanent" ? 301 : 302 }),
+  };
+}
+
+function rewritten([pattern = "", target = "", flag = "last"]: readonly string[]): Meanings {
+  const rewrite = rewriteOf(pattern, target, flag);
+  // After `last`, nginx selects a location again.
+  return re2Groups(pattern) !== undefined && (rewrite.status !== undefined || flag === "break") ? [rewrite] : undefined;
+}
+
+function limited(args: readonly string[]): Meanings {
+  const option = (name: string) => args.find((arg) => arg.startsWith(`${name}=`))?.slice(name.length + 1);
+  return [{ kind: "limit", zone: option("zone") ?? "", burst: parseCount(option("burst")) ?? 0 }];
+}
+
+const simple = new Map<string, (args: readonly string[]) => Meanings>([
+  ["more_set_headers", headerLines("response")],
+  ["more_clear_headers", headerLines("response")],
+  ["proxy_hide_header", headerLines("response")],
+  ["add_header", ([name, value]) => header("response", name, value, true)],
+  ["more_set_input_headers", headerLines("request")],
+  ["more_clear_input_headers", headerLines("request")],
+  ["proxy_set_header", ([name, value]) => header("request", name, value)],
+  ["grpc_set_header", ([name, value]) => header("request", name, value)],
+  ["allow", address(true)],
+  ["deny", address(false)],
+  ["return", returned],
+  ["internal", () => [{ kind: "denial", status: 404 }]],
+  ["rewrite", rewritten],
+  ["limit_req", limited],
+  [
+    "client_max_body_size",
+    ([size = ""]) => (parseBytes(size) === undefined ? undefined : [annotation("proxy-body-size", size)]),
+  ],
+  ["proxy_read_timeout", timeout("proxy-read-timeout")],
+  ["grpc_read_timeout", timeout("proxy-read-timeout")],
+  ["proxy_send_timeout", timeout("proxy-send-timeout")],
+  ["grpc_send_timeout", timeout("proxy-send-timeout")],
+]);
+
+/** Statements that cannot keep a client out. Every other one may. */
+const harmless =
+  /^(?:if|location|set|resolver|lua_shared_dict|limit_\w+_(?:zone|status)|sub_filter\w*|proxy_(?:cache\w*|no_cache|ignore_headers|cookie\w+|redirect|intercept_errors)|expires|etag|gzip\w*|brotli\w*|add_header|more_(?:set|clear)_headers|charset|default_type|error_page|error_log|log_format|large_client_header_buffers|\w+_timeout)$/;
+
+function mayGuard({ name, args, block = [] }: Directive, isInLocation = false): boolean {
+  if (["map", "geo", "upstream"].includes(name)) return false;
+  if (isInLocation && (/^proxy_(?:pass|set_header)$/.test(name) || (name === "return" && args[0] === "200")))
+    return false;
+  return !(harmless.test(name) || needless.test(name)) || block.some((inner) => mayGuard(inner, name === "location"));
+}
+
+const advices: readonly (readonly [RegExp, string])[] = [
+  [/_by_lua/, "do it in the application, or in a server for ExternalAuth"],
+  [/sub_filter/, "change the content in the application"],
+  [/proxy_cache/, "cache in a CDN"],
+  [/proxy_pass/, "write a route of its own for the path"],
+  [/modsecurity/, "put a WAF in front of the Gateway"],
+];
+
+const unknown = (directive: Directive): Meaning => ({
+  kind: "unknown",
+  text: directive.text.replaceAll(/\s+/g, " ").trim(),
+  mayGuard: mayGuard(directive),
+  advice: advices.find(([pattern]) => pattern.test(directive.text))?.[1] ?? "write a rule or an HTTPFilter for it",
+});

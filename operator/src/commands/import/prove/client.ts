@@ -1,0 +1,130 @@
+import { Agent, type IncomingMessage, request } from "node:http";
+import { connect, isIPv6 } from "node:net";
+import { connect as connectTls } from "node:tls";
+import { fieldsOf, textOf } from "../../../core/lib/index.ts";
+import { textsOf } from "../input/objects.ts";
+import type { Credentials } from "./echo.ts";
+import type { Outcome, Probe } from "./proof.ts";
+
+export type Target = {
+  readonly address: string;
+  /** Undefined if nothing listens for the probe. */
+  readonly portOf: (probe: Probe) => number | undefined;
+  readonly usesProxyProtocol: boolean;
+  readonly credentials?: Credentials;
+};
+
+export const noAnswer = "no answer";
+const timeoutMs = 30_000;
+const maxBurstMs = 20_000;
+
+/** Sends the probes over a few connections, and returns their outcomes in the same order. */
+export async function sendAll(
+  target: Target,
+  probes: readonly Probe[],
+  onSent: () => void = () => undefined,
+): Promise<readonly Outcome[]> {
+  const outcomes: Outcome[] = [];
+  const queue = probes.entries();
+
+  async function work(): Promise<void> {
+    let kept: { readonly key: string; readonly agent: Agent } | undefined;
+    try {
+      for (const [index, probe] of queue) {
+        const port = target.portOf(probe);
+        // After a rejected body, the server closes the connection.
+        const key = [port, probe.host, probe.address, probe.hasCertificate, probe.bodyBytes && index].join();
+        if (kept?.key !== key) {
+          kept?.agent.destroy();
+          kept = { key, agent: createAgent(target, port ?? 0, probe) };
+        }
+        outcomes[index] = port === undefined ? { status: noAnswer } : await sendRepeatedly(kept.agent, probe);
+        onSent();
+      }
+    } finally {
+      kept?.agent.destroy();
+    }
+  }
+
+  await Promise.all(Array.from({ length: 6 }, work));
+  return outcomes;
+}
+
+function createAgent(target: Target, port: number, { scheme, host, address, hasCertificate }: Probe): Agent {
+  const agent = new Agent({ keepAlive: true });
+  // https://www.haproxy.org/download/3.0/doc/proxy-protocol.txt
+  const ends = isIPv6(address) ? `TCP6 ${address} ::1` : `TCP4 ${address} 127.0.0.1`;
+  const greeting = target.usesProxyProtocol ? `PROXY ${ends} 50000 ${scheme === "https" ? 443 : 80}\r\n` : "";
+  agent.createConnection = (_, done) => {
+    const socket = connect({ host: target.address, port, noDelay: true, timeout: timeoutMs });
+    socket.on("error", () => socket.destroy()).on("timeout", () => socket.destroy());
+    socket.write(greeting, (error) => {
+      if (error || scheme === "http") return done?.(error ?? null, socket);
+      // Probes have no real credentials, and certificates are not part of the comparison.
+      done?.(
+        null,
+        connectTls({ socket, servername: host, rejectUnauthorized: false, ...(hasCertificate && target.credentials) }),
+      );
+    });
+    return undefined;
+  };
+  return agent;
+}
+
+async function sendInSession(agent: Agent, probe: Probe): Promise<Outcome> {
+  const first = await send(agent, probe);
+  const cookie = [probe.headers["cookie"], first["set-cookie"]?.split(";", 1)[0]].filter(Boolean).join("; ");
+  const pods = new Set([first["pod"]]);
+  for (let count = 0; count < 20; count++)
+    pods.add((await send(agent, { ...probe, headers: { ...probe.headers, cookie } }))["pod"]);
+  return { ...first, pods: String(pods.size) };
+}
+
+async function sendRepeatedly(agent: Agent, probe: Probe): Promise<Outcome> {
+  const { burst } = probe;
+  if (burst === undefined) return probe.session ? sendInSession(agent, probe) : send(agent, probe);
+  const start = performance.now();
+  for (let passed = 0; ; passed++) {
+    const outcome = await send(agent, probe);
+    const elapsedMs = performance.now() - start;
+    if (outcome["status"] !== "200")
+      return { ...outcome, burst: passed >= burst.size ? "limited" : `limited after ${passed}` };
+    if (passed > burst.size + 1 + (burst.perSecond * elapsedMs) / 1000 || elapsedMs > maxBurstMs) return outcome;
+  }
+}
+
+const send = (agent: Agent, probe: Probe): Promise<Outcome> =>
+  new Promise((resolve) => {
+    const { method, path, host, headers, bodyBytes } = probe;
+    let isAnswered = false;
+    const signal = AbortSignal.timeout(timeoutMs);
+    request({ agent, method, path, headers: { host, ...headers }, maxHeaderSize: 256 * 1024, signal }, (response) => {
+      isAnswered = true;
+      response.resume().on("close", () => resolve(outcomeOf(probe, response)));
+    })
+      .on("error", () => isAnswered || resolve({ status: noAnswer }))
+      .end(bodyBytes === undefined ? undefined : Buffer.alloc(bodyBytes));
+  });
+
+function outcomeOf({ scheme, host }: Probe, { statusCode, headers, complete }: IncomingMessage): Outcome {
+  const encoded = headers["content-type"]?.split("; seen=")[1] ?? textOf(headers["x-probe-seen"]);
+  const { headers: forwarded, ...seen } = fieldsOf(JSON.parse(Buffer.from(encoded, "base64url").toString() || "{}"));
+  const prefixed = (prefix: string, all: unknown) =>
+    [...textsOf(all)].map(([name, value]) => [prefix + name, value] as const);
+  const { location, "set-cookie": cookies = [], "access-control-allow-origin": origin = "*" } = headers;
+  return {
+    ...Object.fromEntries([
+      ...prefixed("", seen),
+      ...prefixed("request ", forwarded),
+      ...prefixed("response ", headers),
+    ]),
+    status: String(statusCode),
+    body: complete ? "complete" : "cut off",
+    "set-cookie": cookies[0] ?? "",
+    cookie: cookies
+      .map((cookie) => `${cookie.split("=", 1)[0]}${/; *httponly/i.test(cookie) ? "; HttpOnly" : ""}`)
+      .join(),
+    credentials: origin !== "*" && headers["access-control-allow-credentials"] === "true" ? "allowed" : "",
+    ...(location && { location: URL.parse(location, `${scheme}://${host}`)?.href ?? location }),
+  };
+}

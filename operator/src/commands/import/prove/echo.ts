@@ -1,0 +1,123 @@
+// The server that stands in for a Service. Headers of the probe tell it how to behave.
+import { once } from "node:events";
+import { createServer as createHttpServer, type IncomingMessage, type ServerResponse } from "node:http";
+import {
+  createServer as createHttp2Server,
+  createSecureServer,
+  type Http2ServerRequest,
+  type Http2ServerResponse,
+} from "node:http2";
+import { createServer, type Server, type Socket } from "node:net";
+import type { Writable } from "node:stream";
+import { isToken } from "../../../core/lib/index.ts";
+import { parseList } from "../nginx/values.ts";
+import { login } from "./proof.ts";
+
+export const loopback = "127.0.0.1";
+export type Credentials = { readonly cert: string; readonly key: string };
+
+export type Echoes = {
+  /** The port of the server for a Service, which starts on first use. */
+  readonly portOf: (service: string, pod?: number) => Promise<number>;
+  readonly close: () => void;
+};
+
+type Request = IncomingMessage | Http2ServerRequest;
+type Response = ServerResponse | Http2ServerResponse;
+
+const tlsHandshake = 0x16;
+
+export async function listen(server: Server): Promise<number> {
+  await once(server.listen(0, loopback), "listening");
+  const address = server.address();
+  return typeof address === "object" && address !== null ? address.port : 0;
+}
+
+/** Each port accepts HTTP/1.1 and HTTP/2, with and without TLS. */
+export function createEchoes(credentials: Credentials): Echoes {
+  const ports = new Map<string, Promise<number>>();
+  const services = new Map<number | undefined, string>();
+  const servers: Server[] = [];
+  const sockets = new Set<Socket>();
+  const handle = (request: Request, response: Response) =>
+    void request.resume().once("end", () => respond(services.get(request.socket.localPort) ?? "", request, response));
+  const http1 = createHttpServer(handle);
+  const http2 = createHttp2Server(handle);
+  const secure = createSecureServer({ ...credentials, allowHTTP1: true }, handle);
+
+  function accept(socket: Socket): void {
+    sockets.add(socket);
+    socket.on("error", () => socket.destroy()).on("close", () => sockets.delete(socket));
+    socket.once("readable", () => {
+      const start: unknown = socket.read();
+      if (!Buffer.isBuffer(start)) return;
+      socket.unshift(start);
+      (start[0] === tlsHandshake ? secure : start.toString("latin1", 0, 3) === "PRI" ? http2 : http1).emit(
+        "connection",
+        socket,
+      );
+    });
+  }
+
+  async function open(service: string): Promise<number> {
+    const server = createServer({ noDelay: true }, accept);
+    servers.push(server);
+    const port = await listen(server);
+    services.set(port, service);
+    return port;
+  }
+
+  return {
+    portOf: (service, pod = 0) => {
+      const port = ports.get(`${service} ${pod}`) ?? open(service);
+      ports.set(`${service} ${pod}`, port);
+      return port;
+    },
+    close: () => {
+      for (const server of servers) server.close();
+      for (const socket of sockets) socket.destroy();
+    },
+  };
+}
+
+function respond(service: string, request: Request, response: Response): void {
+  const { "x-large": _, ...headers } = request.headers;
+  if (headers["x-sent-from"] !== undefined) return authorize(request, response);
+  const [plain, secure] = request.httpVersionMajor === 2 ? ["h2c", "h2"] : ["http", "https"];
+  const protocol = "encrypted" in request.socket ? secure : plain;
+  const seen = {
+    service,
+    pod: request.socket.localPort,
+    path: request.url,
+    protocol,
+    headers: { host: headers[":authority"], ...headers },
+  };
+  response.statusCode = Number(/^[2-5]\d\d$/.exec(String(headers["x-code"] ?? headers["x-probe-status"]))?.[0] ?? 200);
+  // In a header, so that HEAD and compressed responses have it too.
+  const encoded = Buffer.from(JSON.stringify(seen)).toString("base64url");
+  response.setHeader("x-probe-seen", encoded);
+  // Of an error page, clients get only the headers about its content.
+  if (headers["x-code"] !== undefined) response.setHeader("content-type", `text/plain; seen=${encoded}`);
+  response.setHeader("server", "echo");
+  const body: Writable = response;
+  const streamMs = headers["x-probe-stream-ms"];
+  const ticks = streamMs === undefined ? undefined : setInterval(() => body.write("line\n"), 200);
+  const end = setTimeout(
+    () => {
+      clearInterval(ticks);
+      body.end();
+    },
+    Number(streamMs ?? headers["x-probe-silence-ms"] ?? 0),
+  );
+  body.once("close", () => [ticks, end].forEach(clearTimeout));
+}
+
+/** Answers as oauth2-proxy does. The probe's cookie says at which path, and with which headers. */
+function authorize({ headers, url = "" }: Request, response: Response): void {
+  const cookie = new RegExp(`${login.cookie}=([^;]*)`).exec(headers.cookie ?? "")?.[1];
+  const ticket = new URLSearchParams(cookie);
+  const isAtPath = ["", url.split("?")[0]].includes(ticket.get("path") ?? "");
+  response.statusCode = cookie === undefined ? 401 : isAtPath ? 202 : 404;
+  for (const name of parseList(ticket.get("headers") ?? "").filter(isToken)) response.setHeader(name, login.user);
+  response.end();
+}

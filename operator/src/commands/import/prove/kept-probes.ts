@@ -1,0 +1,28 @@
+// The file of probes for CI: a line with the ports of Services, then a line for each trial.
+import { fieldsOf, isFields, parseJson } from "../../../core/lib/index.ts";
+import { ImportError } from "../import-error.ts";
+import { dig } from "../input/objects.ts";
+import type { Plan, Trial } from "./trials.ts";
+
+export const formatPlan = ({ ports, trials }: Pick<Plan, "ports" | "trials">): string =>
+  [{ ports }, ...trials].map((line) => `${JSON.stringify(line)}\n`).join("");
+
+const isTrial = (value: unknown): value is Trial =>
+  ["gateway", "host", "rule"].every((field) => typeof dig(value, field) === "string") &&
+  ["scheme", "host", "method", "path", "address"].every((field) => typeof dig(value, "probe", field) === "string") &&
+  isFields(dig(value, "probe", "headers")) &&
+  isFields(dig(value, "expected")) &&
+  dig(value, "explain") === undefined;
+
+export function parsePlan(file: string, text: string): Plan {
+  const lines = text
+    .trimEnd()
+    .split("\n")
+    .map((line, index) => {
+      const value = parseJson(line);
+      if (isTrial(value) || (index === 0 && isFields(dig(value, "ports")))) return value;
+      throw new ImportError(`${file}:${index + 1}: this is not a probe`);
+    });
+  const ports = Object.entries(fieldsOf(dig(lines[0], "ports"))).map(([id, fields]) => [id, fieldsOf(fields)] as const);
+  return { ports: Object.fromEntries(ports), trials: lines.filter(isTrial), skippedLines: {} };
+}

@@ -1,0 +1,241 @@
+// Derives probes from the Ingresses, never from the result of the import.
+import { isToken } from "../../../core/lib/index.ts";
+import { isOn } from "../nginx/controller.ts";
+import { anyHost } from "../nginx/ingress.ts";
+import { addressRulesAt, findLocation, redirectsToHttps, statementsAt } from "../nginx/locations.ts";
+import { firstWith, type Location, type Server, type Site } from "../nginx/servers.ts";
+import { corsOf, identityHeaders, type Settings } from "../nginx/settings.ts";
+import { ofKind } from "../nginx/snippet.ts";
+import { headerOf, parseList } from "../nginx/values.ts";
+import { formatBackend, isAllowed, predict } from "./model.ts";
+import { login, type Probe, usualAddress } from "./proof.ts";
+import { samplesOf } from "./samples.ts";
+
+const maxBodyBytes = 32 * 1024 ** 2;
+const maxIdleSeconds = 5;
+const maxBurstPerSecond = 50;
+
+const ownAddress = (index: number): string => `198.18.${(index >> 8) & 255}.${index & 255}`;
+const firstOf = (range: string): string => range.replace(/\/.*/, "");
+
+/** The headers of a load balancer that has ended TLS. */
+const offloaded = { "x-forwarded-proto": "https", "x-forwarded-port": "443" };
+
+/** A request that passes the guards of its location. */
+export function admittedProbe({ controller }: Site, server: Server, location: Location, path: string): Probe {
+  const { get } = location.settings;
+  const rules = addressRulesAt(server, location);
+  const candidates = [usualAddress, ...rules.flatMap(({ range }) => (range === "all" ? [] : firstOf(range)))];
+  const isOffloaded =
+    !server.tls && isOn(controller, "use-forwarded-headers") && redirectsToHttps(server, location, controller);
+  const url = get("auth-url");
+  const ticket = {
+    path: /\/\/[^/]*(\/[^?$]*)(?:$|\?)/.exec(url ?? "")?.[1] ?? "",
+    headers: identityHeaders(location.settings).join(),
+  };
+  return {
+    scheme: server.tls || (redirectsToHttps(server, location, controller) && !isOffloaded) ? "https" : "http",
+    host: server.host === anyHost ? "unknown.invalid" : server.host.replace("*", "any"),
+    method: "GET",
+    path,
+    address: candidates.find((address) => isAllowed(rules, address)) ?? usualAddress,
+    headers: {
+      ...(isOffloaded && offloaded),
+      ...(get("auth-type") && { authorization: login.authorization }),
+      ...(url && { cookie: `${login.cookie}=${new URLSearchParams(ticket).toString()}` }),
+    },
+    ...(firstWith(server, "auth-tls-secret") && { hasCertificate: true }),
+  };
+}
+
+/** Keeps rate limits from affecting other probes: each gets its own address, and those that need a certain one stay within the burst. */
+export function withinLimits<T extends { readonly probe: Probe }>(site: Site, trials: readonly T[]): readonly T[] {
+  const counts = new Map<Settings, number>();
+  return trials.flatMap((trial, index) => {
+    const { probe } = trial;
+    const { server, location } = predict(site, probe);
+    if (server === undefined || location === undefined || location.settings.limits.length === 0) return trial;
+    const { settings } = location;
+    const address = ownAddress(index);
+    if (probe.address === usualAddress && isAllowed(addressRulesAt(server, location), address))
+      return { ...trial, probe: { ...probe, address } };
+    const count = counts.get(settings) ?? 0;
+    counts.set(settings, count + 1);
+    return probe.burst === undefined && settings.limits.every(({ burst }) => count < burst) ? trial : [];
+  });
+}
+
+const isSendable = (path: string): boolean => /^\/(?:[\w./~!$&'()*+,;=:@?-]|%[\da-f]{2})*$/i.test(path);
+
+export function probesOf(site: Site, server: Server): readonly Probe[] {
+  const seen = new Set<Settings>();
+  const probes = server.locations.flatMap((location) => {
+    const samples = (server.isRegex ? samplesOf(location.path) : [location.path]).filter(isSendable);
+    const paths = [...samples.flatMap(variantsOf), ...statementPaths(server, location)].filter(isSendable);
+    const byPath = paths.map((path) => admittedProbe(site, server, findLocation(server, path) ?? location, path));
+    const own = byPath.filter((probe) => predict(site, probe).location === location);
+    const served = own.find((probe) => predict(site, probe).expected["status"] === "200");
+    const base = served ?? own[0];
+    if (base === undefined) return byPath;
+    const isFirst = served !== undefined && !seen.has(location.settings);
+    if (isFirst) seen.add(location.settings);
+    return [
+      ...guardProbes(server, location, base),
+      ...byPath,
+      ...(server.host.startsWith("*.") ? [{ ...base, host: `deep.${base.host}` }] : []),
+      ...[base.path, base.path.replace(/\/?$/, "/x/")].map(
+        (path) => ({ ...base, path, scheme: base.scheme === "http" ? "https" : "http" }) as const,
+      ),
+      ...(isOn(site.controller, "use-forwarded-headers")
+        ? [{ ...withHeaders(base, offloaded), scheme: "http" } as const]
+        : []),
+      ...(served ? [...headerProbes(location, base), ...canaryProbes(location, base)] : []),
+      ...(isFirst ? [...limitProbes(location.settings, base), ...sessionProbes(location, base)] : []),
+    ];
+  });
+  return [...new Map(probes.map((probe) => [JSON.stringify(probe), probe])).values()];
+}
+
+function variantsOf(path: string): readonly string[] {
+  const stem = path.replace(/\/$/, "");
+  return [
+    path,
+    stem,
+    `${stem}/`,
+    `${path}s`,
+    path.toUpperCase(),
+    ...["/x/y?q=1", "//x", "/x/../y", "/a%2Fb", "/a%40b"].map((end) => stem + end),
+  ];
+}
+
+const statementPaths = (server: Server, location: Location): readonly string[] =>
+  statementsAt(server, location)
+    .flatMap((each) =>
+      each.kind === "rewrite"
+        ? each.pattern
+        : each.kind === "denial" && each.when?.variable.endsWith("uri")
+          ? each.when.pattern
+          : [],
+    )
+    .flatMap(samplesOf)
+    .map((path) => path.replace(/^\/?/, "/"));
+
+const withHeaders = (probe: Probe, headers: Probe["headers"]): Probe => ({
+  ...probe,
+  headers: {
+    ...probe.headers,
+    ...Object.fromEntries(Object.entries(headers).filter(([name, value]) => isToken(name) && /^[ -~]*$/.test(value))),
+  },
+});
+
+function guardProbes(server: Server, location: Location, base: Probe): readonly Probe[] {
+  const ranges = addressRulesAt(server, location).map(({ range }) =>
+    range === "all" ? "203.0.113.9" : firstOf(range),
+  );
+  const conditions = ofKind(statementsAt(server, location), "denial").flatMap(({ when }) => when ?? []);
+  return [
+    { ...base, headers: {} },
+    ...(base.hasCertificate ? [{ ...base, hasCertificate: false }] : []),
+    ...ranges
+      .slice(-8)
+      .flatMap((address) => [
+        { ...base, address },
+        withHeaders({ ...base, address }, { "x-forwarded-for": base.address }),
+        withHeaders(base, { "x-forwarded-for": address }),
+      ]),
+    ...conditions.flatMap(({ variable, pattern }) =>
+      variable === "request_method"
+        ? ["POST", "PUT", "DELETE", "PATCH"].map((method) => ({ ...base, method }))
+        : samplesOf(pattern).map((value) => withHeaders(base, { [headerOf(variable) ?? ""]: value })),
+    ),
+  ];
+}
+
+function headerProbes({ settings }: Location, base: Probe): readonly Probe[] {
+  const listed = corsOf(settings)?.allowOrigins.filter((origin) => origin !== "*") ?? [];
+  const origins = ["https://stranger.invalid", ...listed.slice(0, 4).map((origin) => origin.replace("*", "any"))];
+  const identity = Object.fromEntries(identityHeaders(settings).map((name) => [name, "forged"]));
+  return [
+    withHeaders(base, {
+      "x-forwarded-for": "203.0.113.7",
+      "x-real-ip": "203.0.113.7",
+      "x-forwarded-host": "forged.invalid",
+    }),
+    withHeaders(base, { x_user: "forged", proxy: "forged.invalid", "x-request-id": "from-client", ...identity }),
+    ...origins.flatMap((origin) => [
+      withHeaders(base, { origin }),
+      withHeaders({ ...base, method: "OPTIONS" }, { origin, "access-control-request-method": "GET" }),
+    ]),
+  ];
+}
+
+function canaryProbes({ canary }: Location, base: Probe): readonly Probe[] {
+  if (canary === undefined) return [];
+  const { get } = canary.settings;
+  const values = [
+    "always",
+    "never",
+    get("canary-by-header-value") ?? "yes",
+    ...samplesOf(get("canary-by-header-pattern") ?? "yes"),
+  ];
+  return values.flatMap((value) =>
+    ["always", "never", "yes"].map((wish) =>
+      withHeaders(base, {
+        [get("canary-by-header")?.toLowerCase() ?? ""]: value,
+        cookie: `${base.headers["cookie"] ?? "a=1"}; ${get("canary-by-cookie") ?? "b"}=${wish}`,
+      }),
+    ),
+  );
+}
+
+function limitProbes(settings: Settings, base: Probe): readonly Probe[] {
+  const { idleSeconds, limits, get, maxBodyBytes: limit } = settings;
+  const sizes = limit > 0 && limit <= maxBodyBytes ? [limit, limit + 1] : [3 * 1024 ** 2];
+  const isExempt = parseList(get("limit-allowlist") ?? get("limit-whitelist")).includes("0.0.0.0/0");
+  const bursts = limits.map(({ burst, requests, per }) => ({
+    size: burst + 1,
+    perSecond: per === "1s" ? requests : requests / 60,
+  }));
+  const waits = idleSeconds > 0 && idleSeconds <= maxIdleSeconds ? ["x-probe-silence-ms", "x-probe-stream-ms"] : [];
+  return [
+    withHeaders(base, { "x-large": "x".repeat(10_000) }),
+    ...sizes.map((bodyBytes) => ({ ...base, method: "POST", bodyBytes })),
+    ...waits.map((name) => withHeaders(base, { [name]: String((idleSeconds + 1) * 1000) })),
+    ...bursts
+      .filter(
+        ({ size, perSecond }) => bursts.length === 1 && !isExempt && size <= 1000 && perSecond <= maxBurstPerSecond,
+      )
+      .map((burst) => ({ ...base, burst })),
+    ...parseList(get("custom-http-errors"))
+      .filter((code) => /^[45]\d\d$/.test(code) && !settings.isOn("disable-proxy-intercept-errors"))
+      .slice(0, 2)
+      .map((code) => withHeaders(base, { "x-probe-status": code })),
+  ];
+}
+
+const sessionProbes = ({ settings, backend }: Location, base: Probe): readonly Probe[] =>
+  backend &&
+  settings.get("affinity") === "cookie" &&
+  settings.limits.length === 0 &&
+  base.path.startsWith(settings.get("session-cookie-path") ?? "/")
+    ? [{ ...base, session: formatBackend(backend) }]
+    : [];
+
+/** Takes pods of one Service down. */
+export function outageProbes(site: Site, probes: readonly Probe[], closed: ReadonlySet<Location>): readonly Probe[] {
+  for (const probe of probes) {
+    const { expected, location } = predict(site, probe);
+    if (expected["status"] !== "200" || location?.backend === undefined || location.canary || closed.has(location))
+      continue;
+    if (probe.scheme === "https" && !predict(site, probe).server?.tls?.secret) continue;
+    if (
+      ["auth-url", "custom-http-errors", "proxy-next-upstream", "proxy-next-upstream-tries", "upstream-hash-by"].some(
+        location.settings.get,
+      )
+    )
+      continue;
+    const service = formatBackend(location.backend);
+    return Array.from({ length: 9 }, (_, index) => ({ ...probe, outage: { service, isTotal: index === 8 } }));
+  }
+  return [];
+}

@@ -1,0 +1,161 @@
+import { setTimeout as pause } from "node:timers/promises";
+import { askAdmin, createGuard } from "../../../serve/envoy/index.ts";
+import type { Settings } from "../../../gatewayapi/index.ts";
+import { type Fields, silentLogger } from "../../../core/lib/index.ts";
+import { problemsOfFiles } from "../../../inspect/overview/index.ts";
+import { loadText } from "../../../cluster/source/index.ts";
+import { createLogDisplay, createRunFolder, removeRunFolder, startSession } from "../../standalone/index.ts";
+import { ImportError } from "../import-error.ts";
+import type { SourceObject } from "../input/objects.ts";
+import { sendAll } from "./client.ts";
+import { createEchoes, loopback } from "./echo.ts";
+import type { Outcome, Probe } from "./proof.ts";
+import {
+  createCertificates,
+  endpointSlice,
+  freePorts,
+  localized,
+  secrets,
+  servicePorts,
+  services,
+  socketOf,
+  socketsOf,
+} from "./stand-ins.ts";
+
+export type RigOptions = {
+  /** The path of Envoy's binary. */
+  readonly envoy: string;
+  readonly settings: Settings;
+  readonly env: NodeJS.ProcessEnv;
+  /** The name and the appProtocol of each port of a Service, by `namespace/name:port`. */
+  readonly ports: Readonly<Record<string, Fields>>;
+};
+
+export type Rig = {
+  readonly problems: readonly string[];
+  readonly send: (gateway: string, probes: readonly Probe[], onSent?: () => void) => Promise<readonly Outcome[]>;
+};
+
+const maxWaitMs = 120_000;
+
+/** Serves the objects in standalone mode while `use` runs. */
+export async function withRig<T>(
+  objects: readonly SourceObject[],
+  options: RigOptions,
+  use: (rig: Rig) => Promise<T>,
+): Promise<T> {
+  const certificates = await createCertificates();
+  const echoes = createEchoes(certificates.server);
+  const folder = await createRunFolder(options.env);
+  const guard = createGuard(folder);
+  const session = await startSession({
+    ...options,
+    folder,
+    guard,
+    concurrency: 1,
+    verbose: false,
+    drainMs: 0,
+    bindAddress: loopback,
+    logger: silentLogger,
+    display: () => createLogDisplay(silentLogger),
+    place: () => undefined,
+  });
+
+  async function apply(values: readonly Fields[]): Promise<readonly string[]> {
+    const { changes, problems } = loadText(
+      "import",
+      Buffer.from(values.map((value) => JSON.stringify(value)).join("\n")),
+    );
+    session.reconciler.apply(changes);
+    session.reconciler.synced();
+    await session.settled();
+    return [...problemsOfFiles(problems), ...session.board.problems()].flatMap(
+      ({ isWarning, object, field, message }) => (isWarning ? [] : [object, field, message].filter(Boolean).join(": ")),
+    );
+  }
+
+  const memberOf = (gateway: string) => [...session.members()].find(([key]) => key === gateway)?.[1];
+
+  async function askEnvoy(gateway: string, path: string): Promise<string | undefined> {
+    const socketPath = memberOf(gateway)?.adminSocketPath;
+    return socketPath && (await askAdmin({ socketPath }, "GET", path, maxWaitMs))?.body;
+  }
+
+  /** Envoy applies what is published a moment later. Its admin interface shows when. */
+  async function untilEnvoyShows(gateway: string, path: string, isApplied: (text: string) => boolean): Promise<void> {
+    const deadline = Date.now() + maxWaitMs;
+    for (;;) {
+      const member = memberOf(gateway);
+      if (member === undefined) return;
+      const answer = await askEnvoy(gateway, path);
+      if (answer !== undefined && isApplied(answer)) return;
+      if (member.restarts > 0 || Date.now() > deadline)
+        throw new ImportError(`Envoy did not apply the configuration of Gateway ${gateway}`);
+      await pause(20);
+    }
+  }
+
+  try {
+    const backends = servicePorts(objects, (id) => options.ports[id]);
+    const slices = await Promise.all(
+      backends.map(async (backend) => endpointSlice(backend, 0, await echoes.portOf(backend.id))),
+    );
+    const sockets = socketsOf(objects);
+    const [closedPort, ...free] = await freePorts(sockets.length + 1);
+    const ports = new Map(sockets.map((socket, index) => [socket, free[index]]));
+    const problems = await apply([
+      ...objects.flatMap((object) => localized(object, ports)),
+      ...services(backends),
+      ...slices,
+      ...secrets(objects, certificates),
+    ]);
+
+    async function setPods(gateway: string, service: string, live: number, hasDead: boolean): Promise<void> {
+      const backend = backends.find(({ id }) => id === service);
+      const clusters = await askEnvoy(gateway, "/clusters");
+      // No working rule leads to the Service, which the probes will show.
+      if (backend === undefined || !clusters?.includes(`${backend.namespace}/${backend.name}`)) return;
+      const pods = [
+        [await echoes.portOf(service), live > 0],
+        [await echoes.portOf(service, 1), live > 1],
+        [closedPort, hasDead],
+      ] as const;
+      await apply(pods.map(([port, exists], pod) => endpointSlice(backend, pod, exists ? port : undefined)));
+      await untilEnvoyShows(gateway, "/clusters", (text) =>
+        pods.every(([port, exists]) => text.includes(`${loopback}:${port}::`) === exists),
+      );
+    }
+
+    const send: Rig["send"] = async (gateway, probes, onSent) => {
+      const portOf = ({ port, scheme }: Probe) => ports.get(socketOf(gateway, port ?? (scheme === "https" ? 443 : 80)));
+      const target = { address: loopback, portOf, usesProxyProtocol: true, credentials: certificates.client };
+      const served = session.reconciler.ir.proxies;
+      const wanted = [...served.keys()].flatMap((key) => (key === gateway ? (served.get(key)?.ports ?? []) : []));
+      await untilEnvoyShows(gateway, "/listeners", (text) => wanted.every(({ port }) => text.includes(`:${port}\n`)));
+      await untilEnvoyShows(gateway, "/stats?filter=workers_started", (text) => text.includes(": 1"));
+      const outcomes: Outcome[] = [];
+      for (const group of Map.groupBy(
+        probes.entries(),
+        ([, probe]) => probe.session ?? JSON.stringify(probe.outage),
+      ).values()) {
+        const { outage, session: service = outage?.service } = group[0]?.[1] ?? {};
+        if (service !== undefined)
+          await setPods(gateway, service, outage ? Number(!outage.isTotal) : 2, outage !== undefined);
+        const got = await sendAll(
+          target,
+          group.map(([, probe]) => probe),
+          onSent,
+        );
+        for (const [at, [index]] of group.entries()) outcomes[index] = got[at] ?? {};
+        if (service !== undefined) await setPods(gateway, service, 1, false);
+      }
+      return outcomes;
+    };
+    return await use({ problems, send });
+  } finally {
+    await session.close();
+    echoes.close();
+    await removeRunFolder(folder);
+    guard.close();
+  }
+}

@@ -1,0 +1,145 @@
+import { printable } from "../../../core/lib/index.ts";
+import type { Proof } from "../prove/proof.ts";
+import type { Entry, HostState, Report } from "./report.ts";
+
+export type ReportFormat = "text" | "json" | "markdown";
+
+/** Rows without `columns` are a list. */
+type Section = {
+  readonly title: string;
+  readonly columns?: readonly string[];
+  readonly rows: readonly (readonly string[])[];
+};
+
+export function formatReport(report: Report, format: ReportFormat, isVerbose: boolean): string {
+  if (format === "json") return `${JSON.stringify(report, undefined, 2)}\n`;
+  const notes = report.notes.filter(({ difference }) => isVerbose || difference !== "large-headers");
+  const known = new Set(report.hosts.map(({ host }) => host));
+  const rest = notes.filter(({ hosts }) => !hosts.some((host) => known.has(host)));
+  const sections: readonly Section[] = [
+    ...[
+      hostSection(report, notes),
+      list(
+        "Not read",
+        report.unreadable.map(({ file, line, message }) => `${file}:${line}: ${message}`),
+      ),
+      list("Not imported", rest.filter(({ verdict }) => verdict === "not served").map(describe)),
+      list("All hosts", rest.filter(({ verdict }) => verdict !== "not served").map(describe)),
+      list("Open decisions", [...new Set(notes.flatMap(openQuestion))]),
+      fileSection(report),
+    ].filter(({ rows }) => rows.length > 0),
+    ...(report.proof ? proofSections(report.proof) : []),
+    ...(report.nextSteps.length > 0 ? [list("Next steps", report.nextSteps)] : []),
+  ];
+  return sections.map(format === "text" ? asText : asMarkdown).join("\n");
+}
+
+const list = (title: string, items: readonly string[]): Section => ({ title, rows: items.map((item) => [item]) });
+
+function describe({ topic, verdict, message, object, file, line }: Entry): string {
+  const place = [object, file && `${file}:${line}`].filter(Boolean).join(", ");
+  return `${topic}: ${verdict === "decide" ? "to decide" : verdict}, ${message}${place && ` (${place})`}`;
+}
+
+const openQuestion = ({ verdict, question }: Entry): readonly string[] =>
+  question === undefined || verdict === "decided"
+    ? []
+    : [`${question.id}: ${Object.keys(question.choices).join(" | ")}`];
+
+function hostSection({ hosts }: Report, notes: readonly Entry[]): Section {
+  const count = (wanted: HostState) => hosts.filter(({ state }) => state === wanted).length;
+  const [ready, open, blocked] = [count("ready"), count("decide"), count("blocked")];
+  const byHost = Map.groupBy(
+    notes.flatMap((note) => note.hosts.map((host) => ({ host, note }))),
+    ({ host }) => host,
+  );
+  return {
+    title: [
+      `${ready} of ${hosts.length} ${hosts.length === 1 ? "host is" : "hosts are"} ready`,
+      ...(open > 0 ? [`${open} ${open === 1 ? "needs" : "need"} a decision`] : []),
+      ...(blocked > 0 ? [`${blocked} ${blocked === 1 ? "is" : "are"} blocked`] : []),
+    ].join(", "),
+    columns: ["host", "state", "notes"],
+    rows: hosts.flatMap(({ host, state }) =>
+      (byHost.get(host)?.map(({ note }) => describe(note)) ?? [""]).map((text, index) =>
+        index === 0 ? [host, state, text] : ["", "", text],
+      ),
+    ),
+  };
+}
+
+function fileSection({ files }: Report): Section {
+  const words = {
+    edited: "kept, because it was edited; delete it to import it again",
+    outdated: "out of date",
+    removed: "removed; delete its objects from the cluster too",
+  };
+  const written = files.filter(({ change }) => change === "written").length;
+  return list("Files", [
+    ...(written > 0 ? [`${written} written`] : []),
+    ...files.flatMap(({ file, change }) => (change === "written" ? [] : `${file}: ${words[change]}`)),
+  ]);
+}
+
+const maxExamples = 3;
+
+function proofSections({
+  requests,
+  same,
+  named,
+  mismatches,
+  problems,
+  skippedLines,
+  sideBySide,
+}: Proof): readonly Section[] {
+  const failures = [...Map.groupBy(mismatches, ({ rule }) => rule)].map(([rule, all]) =>
+    list(
+      `${rule}: ${all.length} ${all.length === 1 ? "mismatch" : "mismatches"}`,
+      all
+        .slice(0, maxExamples)
+        .flatMap(({ request, expected, got }) => [request, `  expected ${expected}`, `  got      ${got}`]),
+    ),
+  );
+  return [
+    list(
+      `Proof: ${requests} requests, ${same} the same, ${requests - same - mismatches.length} with a reported difference, ${mismatches.length} wrong`,
+      [
+        ...problems.map((problem) => `error: ${problem}`),
+        ...named.map(
+          ({ difference, count, example }) =>
+            `${difference} (${count}): ${example.request}: nginx ${example.expected}; here ${example.got}`,
+        ),
+        ...Object.entries(skippedLines).map(([why, count]) => `log lines skipped, ${why}: ${count}`),
+      ],
+    ),
+    ...failures,
+    ...(sideBySide.length > 0
+      ? [
+          {
+            title: "Old and new",
+            columns: ["old", "new", "request"],
+            rows: sideBySide.map((row) => [row.old, row.new, row.request]),
+          },
+        ]
+      : []),
+  ];
+}
+
+function asText({ title, columns, rows }: Section): string {
+  const widths = (columns ?? [])
+    .slice(0, -1)
+    .map((_, at) => rows.reduce((most, row) => Math.max(most, row[at]?.length ?? 0), 0));
+  const lines = rows.map(
+    (row) => (columns ? "" : "  ") + row.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join("  "),
+  );
+  return [title, ...lines].map((line) => `${printable(line).trimEnd()}\n`).join("");
+}
+
+const escape = (text: string): string => printable(text).replaceAll(/[\\`*_[\]<>|$&~]/g, "\\$&");
+
+function asMarkdown({ title, columns, rows }: Section): string {
+  const lines = columns
+    ? [columns, columns.map(() => "---"), ...rows].map((row) => `| ${row.map(escape).join(" | ")} |`)
+    : rows.map(([item = ""]) => escape(item).replace(/^ */, "$&- "));
+  return `## ${escape(title)}\n\n${lines.join("\n")}\n`;
+}

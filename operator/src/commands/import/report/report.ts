@@ -1,0 +1,70 @@
+import { compareText } from "../../../core/lib/index.ts";
+import { dig, keyOf, type Place, textsOf, type Unreadable } from "../input/objects.ts";
+import type { Proof } from "../prove/proof.ts";
+import { type Note, verdicts } from "./notes.ts";
+
+export type HostState = "ready" | "decide" | "blocked";
+
+export type Entry = Omit<Note, "source" | "hosts"> &
+  Partial<Place> & { readonly object?: string; readonly hosts: readonly string[] };
+
+/** `outdated`: the file is not as an import would leave it. */
+export type FileChange = { readonly file: string; readonly change: "written" | "removed" | "edited" | "outdated" };
+
+export type Report = {
+  readonly hosts: readonly { readonly host: string; readonly state: HostState }[];
+  readonly notes: readonly Entry[];
+  readonly unreadable: readonly Unreadable[];
+  readonly files: readonly FileChange[];
+  readonly proof?: Proof;
+  readonly nextSteps: readonly string[];
+};
+
+export function entriesOf(notes: readonly Note[]): readonly Entry[] {
+  // Object by object, because finding lines parses the document again.
+  return [...Map.groupBy(notes, ({ source }) => source).values()]
+    .flat()
+    .map((note): Entry => {
+      const { source, hosts = [], ...rest } = note;
+      return {
+        ...rest,
+        hosts: hosts.toSorted(compareText),
+        ...(source && { object: `${source.kind} ${keyOf(source)}` }),
+        ...placeOf(note),
+      };
+    })
+    .toSorted(
+      (left, right) =>
+        verdicts.indexOf(left.verdict) - verdicts.indexOf(right.verdict) ||
+        compareText(left.object ?? "", right.object ?? "") ||
+        compareText(left.topic, right.topic),
+    );
+}
+
+function placeOf({ source, topic }: Note): Place | undefined {
+  if (source?.kind === "ConfigMap") return source.locate?.(["data", topic]);
+  const annotation = textsOf(dig(source?.value, "metadata", "annotations"))
+    .keys()
+    .find((name) => name === topic || name.endsWith(`/${topic}`));
+  return source?.locate?.(annotation === undefined ? ["spec", topic] : ["metadata", "annotations", annotation]);
+}
+
+/** A host whose proof has failed is blocked. */
+export function hostStates(
+  hosts: readonly string[],
+  notes: readonly Entry[],
+  proof: Proof | undefined,
+): Report["hosts"] {
+  const having = (state: HostState) => notes.flatMap((note) => (note.verdict === state ? note.hosts : []));
+  const blocked = new Set([...having("blocked"), ...(proof?.mismatches ?? []).map(({ host }) => host)]);
+  const undecided = new Set(having("decide"));
+  return [...new Set([...hosts, ...blocked, ...undecided])]
+    .toSorted(compareText)
+    .map((host) => ({ host, state: blocked.has(host) ? "blocked" : undecided.has(host) ? "decide" : "ready" }));
+}
+
+export const needsAttention = ({ notes, unreadable, files, proof }: Report): boolean =>
+  notes.some(({ verdict }) => verdict === "blocked" || verdict === "decide") ||
+  files.some(({ change }) => change === "outdated") ||
+  unreadable.length > 0 ||
+  (proof !== undefined && proof.mismatches.length + proof.problems.length > 0);

@@ -1,0 +1,115 @@
+import { deepEqual, type Logger, messageOf } from "../../core/lib/index.ts";
+import type { CapturePoint } from "../../xds/index.ts";
+import type { Capture } from "./captures.ts";
+import { formatFlag } from "./flags.ts";
+import { applyRules, listTable } from "./nft.ts";
+import { removeReplyRouting, routeReplies } from "./reply-routing.ts";
+import { formatCaptures, formatClosedExpiry, formatPause, formatRemoval, formatTable, renewalMs } from "./ruleset.ts";
+import type { RunProgram } from "./run-program.ts";
+import { upgradeHoldRemoval } from "./upgrade-hold.ts";
+
+/** Keeps the kernel's rules as they should be: each change is one transaction. */
+export type CaptureKeeper = {
+  /** Resolves when the kernel has these captures, or something newer. */
+  readonly set: (captures: readonly Capture[]) => Promise<void>;
+  /** From the next write on, new captured connections wait for the next process. */
+  readonly pause: () => void;
+  /** What was set last; undefined at first. */
+  readonly wanted: () => readonly Capture[] | undefined;
+  /** Why the last write failed; undefined if it succeeded. */
+  readonly problem: () => string | undefined;
+  /** Stops renewing, and leaves the rules to another process. */
+  readonly leave: () => Promise<void>;
+  /** Stops renewing, and removes all rules unless captures remain. */
+  readonly close: () => Promise<void>;
+};
+
+/** SIGTERM may mean an uninstall, so closed captures expire after it. */
+const uninstallTimeout = "10m";
+
+/** Closed captures never expire while this table of charts/host/gatewright-mesh.nft exists. */
+const stayClosedTable = "inet gatewright_stay_closed";
+
+/** `onChange` gets the captures once the kernel has them. */
+export function createCaptureKeeper(
+  point: CapturePoint,
+  run: RunProgram,
+  logger: Logger,
+  onChange: (captures: readonly Capture[]) => void,
+): CaptureKeeper {
+  let wanted: readonly Capture[] | undefined;
+  let inEffect: readonly Capture[] | undefined;
+  let writing: Promise<void> | undefined;
+  let problem: string | undefined;
+  let isPaused = false;
+
+  async function expireClosed(timeout: string | undefined): Promise<void> {
+    await applyRules(run, formatClosedExpiry(await listTable(run), timeout));
+  }
+
+  /** Writes until the kernel has what was wanted last. */
+  async function write(): Promise<void> {
+    // A mesh stays closed while Envoy waits for its first configuration.
+    if (wanted === undefined) await expireClosed(undefined);
+    for (let done = false; !done; ) {
+      const [captures, wasPaused] = [wanted, isPaused];
+      if (captures === undefined) return;
+      if (captures.length > 0) await routeReplies(point, run);
+      // The table is written as well: somebody may have deleted it, or all rules of the node.
+      await applyRules(
+        run,
+        formatTable(point) +
+          formatCaptures(captures, inEffect ?? []) +
+          formatPause(wasPaused ? point.addresses : []) +
+          formatFlag("owner", point.port, !wasPaused) +
+          (inEffect === undefined ? upgradeHoldRemoval : ""),
+      );
+      if (problem !== undefined) logger.info({}, "the node's rules can be written again");
+      problem = undefined;
+      if (!deepEqual(inEffect, captures)) onChange(captures);
+      inEffect = captures;
+      done = wasPaused === isPaused && deepEqual(wanted, captures);
+    }
+  }
+
+  function update(): Promise<void> {
+    writing ??= write()
+      .catch((error: unknown) => {
+        if (problem === undefined)
+          logger.error({ err: messageOf(error) }, "the node's rules cannot be written; trying again");
+        problem = messageOf(error);
+      })
+      .finally(() => (writing = undefined));
+    return writing;
+  }
+
+  const renewing = setInterval(() => void update(), renewalMs);
+
+  async function leave(): Promise<void> {
+    clearInterval(renewing);
+    await writing;
+  }
+
+  return {
+    set: (captures) => {
+      wanted = captures;
+      return update();
+    },
+    pause: () => {
+      isPaused = true;
+    },
+    wanted: () => wanted,
+    problem: () => problem,
+    leave,
+    close: async () => {
+      await leave();
+      if (inEffect?.length === 0) {
+        await run("nft", ["-f", "-"], formatRemoval());
+        await removeReplyRouting(point, run);
+      } else if ((await run("nft", [`list table ${stayClosedTable}`])).code !== 0)
+        await expireClosed(uninstallTimeout).catch((error: unknown) =>
+          logger.error({ err: messageOf(error) }, "the node's rules cannot be written, and will not expire"),
+        );
+    },
+  };
+}

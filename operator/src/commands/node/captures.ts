@@ -1,0 +1,83 @@
+import { capturedMetadata, consumerOf, filteredAction, passedOnChain } from "../../core/ir/index.ts";
+import { isFields } from "../../core/lib/index.ts";
+
+/** A filter chain of Envoy. */
+export type Chain = { readonly name: string; readonly isHttp: boolean };
+
+export type KnownPod = {
+  readonly address: string;
+  /** Changes when another pod gets the address. */
+  readonly id: string;
+  /** Of its consumer routes, if it has any. */
+  readonly chain: Chain | undefined;
+};
+
+/** An address and port of a Service whose connections are captured: those of all pods, or of its consumers. */
+export type Capture = {
+  readonly address: string;
+  readonly port: number;
+  /** For pods without consumer routes; undefined if their connections are not captured. */
+  readonly others: Chain | undefined;
+  /** The node's pods of this IP family; undefined if the port has no consumer routes. */
+  readonly pods: readonly KnownPod[] | undefined;
+  /** Whether filters apply to all pods. */
+  readonly isFiltered: boolean;
+  /** Whether connections are refused while Envoy is not running. */
+  readonly isClosed: boolean;
+};
+
+/**
+ * What to capture, from the listeners that Envoy has in use (`/config_dump?resource=dynamic_listeners`): a listener that is still warming up
+ * could not take connections yet.
+ */
+export function readCaptures(dump: unknown): readonly Capture[] {
+  return list(dump, "configs").flatMap((entry) => capturesOf(field(entry, "active_state", "listener")));
+}
+
+function capturesOf(listener: unknown): readonly Capture[] {
+  const metadata = field(listener, "metadata", "filter_metadata", capturedMetadata);
+  if (metadata === undefined) return [];
+  const isClosed = field(metadata, "failureMode") === "closed";
+  const chains = list(listener, "filter_chains").map((chain) => ({
+    name: String(field(chain, "name")),
+    isHttp: field(list(chain, "filters").at(-1), "name") === "envoy.filters.network.http_connection_manager",
+  }));
+  const consumers = chains.filter(({ name }) => consumerOf(name) !== undefined);
+  const others = chains.find((chain) => !consumers.includes(chain) && chain.name !== passedOnChain);
+  const matcher = field(listener, "filter_chain_matcher");
+  const isFiltered = field(matcher, "on_no_match", "action", "name") === filteredAction;
+  const known = consumers.length === 0 ? undefined : podsOf(matcher, consumers);
+  return [listener, ...list(listener, "additional_addresses")]
+    .map((each) => field(each, "address", "socket_address"))
+    .flatMap((socket) => {
+      const [address, port] = [field(socket, "address"), field(socket, "port_value")];
+      if (typeof address !== "string" || typeof port !== "number") return [];
+      const pods = known?.filter((pod) => isIPv6(pod.address) === isIPv6(address));
+      return { address, port, others, pods, isFiltered, isClosed };
+    });
+}
+
+function podsOf(matcher: unknown, consumers: readonly Chain[]): readonly KnownPod[] {
+  const map = field(matcher, "matcher_tree", "exact_match_map", "map");
+  // Envoy prints a map in any order.
+  return Object.keys(isFields(map) ? map : {})
+    .toSorted()
+    .map((address) => {
+      const action = field(map, address, "action");
+      const chain = consumers.find(({ name }) => name === field(action, "typed_config", "value"));
+      return { address, id: String(field(action, "name")), chain };
+    });
+}
+
+export const isIPv6 = (address: string): boolean => address.includes(":");
+
+function field(value: unknown, ...path: readonly string[]): unknown {
+  let found = value;
+  for (const name of path) found = isFields(found) ? found[name] : undefined;
+  return found;
+}
+
+function list(value: unknown, name: string): readonly unknown[] {
+  const found = field(value, name);
+  return Array.isArray(found) ? found : [];
+}

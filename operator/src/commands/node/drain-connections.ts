@@ -1,0 +1,39 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { type AdminAddress, askAdmin } from "../../serve/envoy/index.ts";
+import type { Flags } from "./flags.ts";
+
+/** Connections that are being established when captures end are still accepted during the first pause. */
+const pollMs = 300;
+
+const closing = { acceptMs: 30, pollMs: 5, maxMs: 2_000 };
+
+/**
+ * Leaves the capture port to the other Envoy that listens on it. Linux resets the connections that a closing socket has not accepted yet, so
+ * new ones wait meanwhile.
+ */
+export async function stopAccepting(admin: AdminAddress, flags: Flags): Promise<void> {
+  await flags.set("closing", true);
+  const deadline = performance.now() + closing.maxMs;
+  await sleep(closing.acceptMs);
+  await askAdmin(admin, "POST", "/drain_listeners");
+  const stopped = () => askAdmin(admin, "GET", "/stats?usedonly&filter=%5Elistener_manager.listener_stopped");
+  while (performance.now() < deadline && (await stopped())?.body === "") await sleep(closing.pollMs);
+  await flags.set("closing", false);
+}
+
+/** Makes HTTP connections close after their next response, and waits for all connections, or for those of TCPRoutes and TLSRoutes. */
+export async function drainConnections(admin: AdminAddress, awaited: "all" | "tcp", drainMs: number): Promise<void> {
+  const deadline = performance.now() + drainMs;
+  await askAdmin(admin, "POST", "/healthcheck/fail");
+  do await sleep(pollMs);
+  while (performance.now() < deadline && (await countConnections(admin))[awaited] > 0);
+}
+
+/** Envoy has no gauge of TCP connections, so this subtracts HTTP connections from all. */
+async function countConnections(admin: AdminAddress): Promise<{ readonly all: number; readonly tcp: number }> {
+  const answer = await askAdmin(admin, "GET", "/stats?usedonly&filter=downstream_cx_active%24", 10_000);
+  const sum = (gauges: RegExp) =>
+    [...(answer?.body ?? "").matchAll(gauges)].reduce((total, [, value]) => total + Number(value), 0);
+  const all = sum(/^listener\.(?!admin\.|.*\.(?:worker_\d+|main_thread)\.).* (\d+)$/gm);
+  return { all, tcp: all - sum(/^http\.(?!admin\.).* (\d+)$/gm) };
+}

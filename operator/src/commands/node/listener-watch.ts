@@ -1,0 +1,44 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { type AdminAddress, askAdmin } from "../../serve/envoy/index.ts";
+import { type Capture, readCaptures } from "./captures.ts";
+
+/** Counters that change whenever a listener comes into use, changes or goes. */
+const counters = "/stats?usedonly&filter=%5Elistener_manager%5C.(listener_|total_listeners_)";
+
+/** The pause between two polls grows with the time that Envoy needs for one, since that grows with its number of Services. */
+const pause = { minMs: 150, maxMs: 1_000, factor: 50 };
+
+/** Envoy counts as hung if its admin interface takes longer. */
+const timeoutMs = 10_000;
+
+/** Calls `onCaptures` whenever Envoy's listeners change, and with undefined while Envoy does not respond. Returns how to stop. */
+export function watchListeners(
+  admin: AdminAddress,
+  onCaptures: (captures: readonly Capture[] | undefined) => void,
+): () => void {
+  const watching = new AbortController();
+  let seen: string | undefined;
+
+  async function read(counted: string | undefined): Promise<void> {
+    const dump =
+      counted === undefined
+        ? undefined
+        : await askAdmin(admin, "GET", "/config_dump?resource=dynamic_listeners", timeoutMs);
+    if (watching.signal.aborted) return;
+    seen = dump?.status === 200 ? counted : undefined;
+    onCaptures(dump?.status === 200 ? readCaptures(JSON.parse(dump.body)) : undefined);
+  }
+
+  async function poll(): Promise<void> {
+    while (!watching.signal.aborted) {
+      const startedMs = performance.now();
+      const counted = await askAdmin(admin, "GET", counters, timeoutMs);
+      const tookMs = performance.now() - startedMs;
+      if (counted?.body !== seen) await read(counted?.body);
+      await sleep(Math.min(pause.maxMs, Math.max(pause.minMs, tookMs * pause.factor)));
+    }
+  }
+
+  void poll();
+  return () => watching.abort();
+}

@@ -1,0 +1,183 @@
+import type { CapturePoint } from "../../xds/index.ts";
+import type { Capture } from "./captures.ts";
+import { flagSets } from "./flags.ts";
+import { holdElements, holdObjects, holdRules, learnRule, probePort } from "./hold-rules.ts";
+import {
+  addDynamicSet,
+  addSet,
+  elementOf,
+  families,
+  type Family,
+  isOf,
+  lines,
+  listedElements,
+  openTimeout,
+  replaceChain,
+  replaceElements,
+  table,
+} from "./nft.ts";
+
+/** Captures are renewed this often. */
+export const renewalMs = 2_000;
+
+/** Bits of firewall and conntrack marks. kube-proxy uses 0x4000 and 0x8000. */
+export const marks = {
+  /** Envoy's connections from a client's address. */
+  transparent: 0x10,
+  /** Replies to those, which the kernel must deliver to Envoy instead of the client. */
+  reply: 0x20,
+  captured: 0x40,
+  /** Captured for a consumer route. It is only in conntrack marks, and `reply` only in firewall marks. */
+  consumer: 0x20,
+} as const;
+
+/**
+ * The table without captures, as input of `nft -f`. It keeps those that exist. Kube-proxy's rules have priority -100: the first rule that
+ * translates a connection's address counts, so ours run before them.
+ */
+export function formatTable({ addresses, port, transparentMark }: CapturePoint): string {
+  const receiving = families.flatMap((family) => {
+    const address = addresses.find((each) => isOf(family, each));
+    return address === undefined ? [] : [{ ...family, address }];
+  });
+  return lines(
+    `add table ${table}`,
+    ...families.flatMap(({ suffix, type }) => [
+      addSet(`services${suffix}`, `${type} . inet_service`),
+      addSet(`clients${suffix}`, `${type} . ${type} . inet_service`),
+      addSet(`filtered${suffix}`, `${type} . inet_service`),
+      addSet(`paused${suffix}`, type),
+    ]),
+    ...flagSets,
+    ...families.flatMap(holdObjects),
+    ...replaceChain("newcomers", "nat hook prerouting priority -106", receiving.map(learnRule)),
+    // For pods that only accept connections, or only refuse the node's probe.
+    ...replaceChain(
+      "servers",
+      "filter hook prerouting priority -106",
+      receiving.flatMap((family) =>
+        ["tcp flags & (syn | ack) == syn | ack", `tcp sport ${probePort}`].map(
+          (reply) => `${reply} ${learnRule(family)}`,
+        ),
+      ),
+    ),
+    // The input hook is for backends in the node's own network.
+    ...["forward", "input"].flatMap((hook) =>
+      replaceChain(`bypass_${hook}`, `filter hook ${hook} priority -5`, receiving.map(bypassRule)),
+    ),
+    // This also ends the hold of charts/host/gatewright-mesh.nft, which declares the same chain.
+    ...replaceChain(
+      "capture",
+      "nat hook prerouting priority -105",
+      receiving.flatMap((family) => {
+        const { suffix, ip, address } = family;
+        const target = (mark: number) =>
+          `ct mark set ct mark | ${mark} dnat ${ip} to ${suffix === "6" ? `[${address}]` : address}:${port}`;
+        return [
+          ...holdRules(family),
+          `${ip} saddr . ${ip} daddr . tcp dport @clients${suffix} ${target(marks.captured + marks.consumer)}`,
+          `${ip} daddr . tcp dport @services${suffix} ${target(marks.captured)}`,
+        ];
+      }),
+    ),
+    ...replaceChain(
+      "guard",
+      "filter hook input priority -5",
+      receiving.flatMap(({ suffix, ip, address }) =>
+        [
+          // Envoy would send any other connection back to itself, also one of a Service whose endpoint is this port.
+          `ct mark & ${marks.captured} == 0 reject with tcp reset`,
+          // A stale connection whose conntrack entry was deleted must not resume.
+          "ct state new tcp flags & syn == 0 reject with tcp reset",
+          `ct state new ${ip} daddr @paused${suffix} counter drop`,
+          "ct state new tcp dport @closing counter drop",
+        ].map((rule) => `${ip} daddr ${address} tcp dport ${port} ${rule}`),
+      ),
+    ),
+    ...(transparentMark === undefined ? [] : returnPath(receiving)),
+  );
+}
+
+/**
+ * Resets a connection that bypasses a port's filters as soon as its client sends data. Acknowledgements pass, so a response that is on its
+ * way still arrives.
+ */
+const bypassRule = ({ suffix, ip }: Family): string =>
+  `tcp flags & psh != 0 ct direction original ct mark & ${marks.captured} == 0 iif != lo ` +
+  `ct original ${ip} daddr . ct original proto-dst @filtered${suffix} counter reject with tcp reset`;
+
+/** Brings replies to a client's address back to Envoy, together with the routing rule of `routeReplies`. */
+function returnPath(receiving: readonly (Family & { readonly address: string })[]): readonly string[] {
+  const transparent = `ct mark & ${marks.transparent} != 0`;
+  const markReply = `ct direction reply ${transparent} meta mark set meta mark | ${marks.reply}`;
+  return [
+    ...receiving.map(({ suffix, type }) => addDynamicSet(`hairpin${suffix}`, `${type} . ${type}`, "1m")),
+    ...replaceChain("replies", "filter hook prerouting priority -145", [markReply]),
+    ...replaceChain("upstream", "route hook output priority -145", [
+      `meta l4proto tcp meta mark ${marks.transparent} ct mark set ct mark | ${marks.transparent}`,
+      // From backends in the node's own network.
+      markReply,
+    ]),
+    // A reply would never pass the node if the backend is the client itself, or shares a bridge with it. These backends see the node.
+    ...replaceChain(
+      "hairpin",
+      "nat hook postrouting priority 95",
+      receiving.flatMap(({ suffix, ip, address }) => [
+        // nftables cannot compare two fields of a packet, except through a set.
+        `${transparent} update @hairpin${suffix} { ${ip} saddr . ${ip} saddr }`,
+        `${transparent} ${ip} saddr . ${ip} daddr @hairpin${suffix} snat ${ip} to ${address}`,
+        `${transparent} meta oifkind "bridge" snat ${ip} to ${address}`,
+      ]),
+    ),
+  ];
+}
+
+/** Replaces the captures `before` at once. */
+export const formatCaptures = (captures: readonly Capture[], before: readonly Capture[]): string =>
+  lines(
+    ...families.flatMap((family) => {
+      const isOwn = ({ address }: Capture) => isOf(family, address);
+      const own = captures.filter(isOwn);
+      return [
+        ...replaceElements(`services${family.suffix}`, own.filter(({ others }) => others).map(elementOf)),
+        ...replaceElements(`clients${family.suffix}`, own.flatMap(consumerElements)),
+        ...replaceElements(`filtered${family.suffix}`, own.filter(({ isFiltered }) => isFiltered).map(elementOf)),
+        ...holdElements(family, own, before.filter(isOwn)),
+      ];
+    }),
+  );
+
+const consumerElements = (capture: Capture): readonly string[] =>
+  (capture.pods ?? []).flatMap(({ address, chain }) => (chain ? `${address} . ${elementOf(capture)}` : []));
+
+/**
+ * Holds new connections to these addresses of the node instead of refusing them: TCP retries until the next process ends the pause. If there
+ * is none, it expires.
+ */
+export const formatPause = (addresses: readonly string[]): string =>
+  lines(
+    ...families.flatMap((family) =>
+      replaceElements(
+        `paused${family.suffix}`,
+        addresses.filter((address) => isOf(family, address)).map((address) => `${address} timeout 1m`),
+      ),
+    ),
+  );
+
+const captureSets = ["services", "clients", "filtered", "consumed", "closed"].flatMap((name) =>
+  families.map(({ suffix }) => `${name}${suffix}`),
+);
+
+/** Gives the captures that fail closed a new timeout, or none. `listing` is the output of `nft list table`. */
+export const formatClosedExpiry = (listing: string, timeout?: string): string =>
+  lines(
+    ...captureSets.flatMap((set) => {
+      const closed = listedElements(listing, set)
+        .filter((element) => element.timeout !== openTimeout)
+        .map(({ key }) => (timeout === undefined ? key : `${key} timeout ${timeout}`));
+      return closed.length === 0 ? [] : replaceElements(set, closed);
+    }),
+  );
+
+/** Removes everything. */
+export const formatRemoval = (): string => lines(`add table ${table}`, `delete table ${table}`);

@@ -1,0 +1,94 @@
+import { isIP } from "node:net";
+import { resolveEnvoy } from "../../serve/envoy/index.ts";
+import { type Logger, messageOf } from "../../core/lib/index.ts";
+import type { SocketLocation } from "../../xds/index.ts";
+import { marks } from "./ruleset.ts";
+import { runProgram } from "./run-program.ts";
+import { serveNode } from "./serve-node.ts";
+
+export type RunNodeOptions = {
+  /** Envoy's program. Default: as for the standalone mode. */
+  readonly envoy?: string;
+  /** IP addresses of the node: at most one for each family counts. */
+  readonly addresses: readonly string[];
+  readonly nodeName: string;
+  readonly port: number;
+  readonly healthPort: number;
+  readonly metricsPort: number;
+  /** The address from which Envoy connects to backends. */
+  readonly sourceAddress: "client" | "node";
+  readonly ads: SocketLocation;
+  /** Where `tls.crt`, `tls.key` and `ca.crt` are. Omitted for a Unix socket. */
+  readonly identityFolder?: string;
+  readonly folder: string;
+  readonly concurrency: number;
+  readonly drainSeconds: number;
+  /** The drain time after a handover. Without it, the process does not start beside another one. */
+  readonly handoverSeconds?: number;
+  readonly logger: Logger;
+  readonly env: NodeJS.ProcessEnv;
+  readonly onEndRequest: (listener: () => void) => () => void;
+};
+
+export type NodeEnd = { readonly kind: "ended" } | { readonly kind: "failed"; readonly message: string };
+
+const failed = (message: string): NodeEnd => ({ kind: "failed", message });
+
+/** Handles requests to Services on this node until it is asked to end. */
+export async function runNode(options: RunNodeOptions): Promise<NodeEnd> {
+  const { logger, ads, identityFolder, handoverSeconds } = options;
+  const [first, ...others] = oneOfEachFamily(options.addresses);
+  if (first === undefined) return failed("the node has no IP address: set --node-address");
+  const resolution = await resolveEnvoy({
+    path: options.envoy,
+    env: options.env,
+    report: (line) => logger.info({}, line),
+  });
+  if (resolution.kind === "unavailable") return failed(resolution.message);
+  const missing = await findMissingProgram();
+  if (missing !== undefined) return failed(missing);
+
+  // A client's address cannot be the source of a connection to an endpoint of the other family.
+  const isTransparent = options.sourceAddress === "client" && others.length === 0;
+  if (options.sourceAddress === "client" && !isTransparent)
+    logger.warn({}, "this node is dual-stack: backends see its address instead of the client's");
+
+  const ending = Promise.withResolvers<void>();
+  const stopListening = options.onEndRequest(ending.resolve);
+  const problem = await serveNode({
+    envoy: resolution.path,
+    nodeName: options.nodeName,
+    point: {
+      addresses: [first, ...others],
+      port: options.port,
+      ...(isTransparent && { transparentMark: marks.transparent }),
+    },
+    ads,
+    ...(identityFolder !== undefined && {
+      identity: { secretFolder: identityFolder, serverName: "address" in ads ? ads.address : "" },
+    }),
+    folder: options.folder,
+    concurrency: options.concurrency,
+    logger,
+    run: runProgram,
+    healthPort: options.healthPort,
+    metricsPort: options.metricsPort,
+    drainMs: options.drainSeconds * 1000,
+    handoverMs: handoverSeconds === undefined ? undefined : handoverSeconds * 1000,
+    ending: ending.promise,
+  }).finally(stopListening);
+  return problem === undefined ? { kind: "ended" } : failed(problem);
+}
+
+const oneOfEachFamily = (addresses: readonly string[]): readonly string[] =>
+  [4, 6].flatMap((family) => addresses.find((address) => isIP(address) === family) ?? []);
+
+/** Nothing works without the right to write rules, which is better said once than with each attempt. */
+async function findMissingProgram(): Promise<string | undefined> {
+  try {
+    const { code, err } = await runProgram("nft", ["list", "tables"]);
+    return code === 0 ? undefined : `nft cannot be used; it needs the capability NET_ADMIN: ${err.trim()}`;
+  } catch (error) {
+    return `nft cannot be started: ${messageOf(error)}`;
+  }
+}

@@ -1,0 +1,140 @@
+import { networkInterfaces } from "node:os";
+import { bypassing, consumerOf } from "../../core/ir/index.ts";
+import { deepEqual, type Logger, messageOf } from "../../core/lib/index.ts";
+import type { Capture, Chain } from "./captures.ts";
+import { listConnections, type TrackedConnection } from "./conntrack.ts";
+import { resetConnections } from "./reset-connections.ts";
+import { marks } from "./ruleset.ts";
+import type { RunProgram } from "./run-program.ts";
+
+export type StaleConnections = {
+  /** Takes the captures that the kernel has now. */
+  readonly update: (captures: readonly Capture[]) => void;
+  readonly close: () => void;
+};
+
+const sweepMs = 1_000;
+
+/** The filter chains of new connections, by `address port client`; the client is empty for all but consumers. */
+type Paths = ReadonlyMap<
+  string,
+  Chain & {
+    readonly isFiltered: boolean;
+    /** Of the pod, which may have bypassed Envoy until it was reported. */
+    readonly id: string;
+  }
+>;
+
+const pathsOf = (captures: readonly Capture[]): Paths =>
+  new Map(
+    captures.flatMap(({ address, port, others, pods = [], isFiltered }) =>
+      [{ address: "", id: "", chain: others }, ...pods].flatMap(({ address: client, id, chain }) =>
+        chain ? [[`${address} ${port} ${client}`, { ...chain, isFiltered, id }] as const] : [],
+      ),
+    ),
+  );
+
+const pathOf = (paths: Paths, { source, destination, port }: TrackedConnection) =>
+  paths.get(`${destination} ${port} ${source}`) ?? paths.get(`${destination} ${port} `);
+
+/** A held pod connects right after its consumer route is captured, maybe before the sweep. Its mark shows that it is not older. */
+function earlierPathOf(paths: Paths, connection: TrackedConnection): Chain | undefined {
+  const path = pathOf(paths, connection);
+  return (connection.mark & marks.consumer) !== 0 && consumerOf(path?.name ?? "") === undefined ? undefined : path;
+}
+
+/** A consumer's HTTP connections follow the producer's routes by themselves when its own are deleted. */
+const isOutdated = (taken: Chain, due: Chain): boolean =>
+  taken.isHttp !== due.isHttp || (taken.name !== due.name && (!due.isHttp || consumerOf(due.name) !== undefined));
+
+type Observed = {
+  /** Undefined if it bypasses Envoy. */
+  readonly taken: Chain | undefined;
+  readonly staleSinceMs?: number;
+};
+
+const connectionKey = ({ source, sourcePort, destination, port, replyPort }: TrackedConnection): string =>
+  `${source} ${sourcePort} ${destination} ${port} ${replyPort}`;
+
+/**
+ * Resets connections that are older than their routes, since clients may keep them for days: those that bypass Envoy, and those in a filter
+ * chain that is no longer theirs. It waits for a connection to be idle, so that hardly any request is cut off.
+ */
+export function createStaleConnections(run: RunProgram, envoyPort: number, logger: Logger): StaleConnections {
+  let current: Paths = new Map();
+  /** As of the last sweep. Connections that it has not seen were opened under these. */
+  let swept = current;
+  /** By `connectionKey`. */
+  let observed = new Map<string, Observed>();
+  let work = Promise.resolve();
+  let timer: NodeJS.Timeout | undefined;
+  let isClosed = false;
+  let isFailing = false;
+
+  /** Undefined for connections that are none of the mesh's business. */
+  function observe(connection: TrackedConnection, paths: Paths): Observed | undefined {
+    const earlier = observed.get(connectionKey(connection));
+    const due = pathOf(paths, connection);
+    const taken =
+      connection.replyPort === envoyPort ? (earlier?.taken ?? earlierPathOf(swept, connection) ?? due) : undefined;
+    if (due === undefined || (taken !== undefined && !isOutdated(taken, due))) return taken && { taken };
+    return { taken, staleSinceMs: earlier?.staleSinceMs ?? performance.now() };
+  }
+
+  /** Resolves to whether stale connections remain. */
+  async function sweep(paths: Paths): Promise<boolean> {
+    // Clients in the node's own network are never captured.
+    const local = new Set(Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address)));
+    const connections = (await listConnections(run)).filter(({ source }) => !local.has(source));
+    const remaining = new Map<string, Observed>();
+    const due: TrackedConnection[] = [];
+    for (const connection of connections) {
+      const state = observe(connection, paths);
+      if (state === undefined || isClosed) continue;
+      if (paths === current && isDue(connection, state, paths)) due.push(connection);
+      else remaining.set(connectionKey(connection), state);
+    }
+    await resetConnections(run, due);
+    for (const { source, destination, port } of due)
+      logger.info({ source, destination, port }, "reset a connection that is older than its routes");
+    [observed, swept, isFailing] = [remaining, paths, false];
+    return remaining.values().some(({ staleSinceMs }) => staleSinceMs !== undefined);
+  }
+
+  function onFailure(error: unknown): true {
+    if (!isFailing)
+      logger.warn({ err: messageOf(error) }, "open connections cannot be reset, and bypass new routes; trying again");
+    isFailing = true;
+    return true;
+  }
+
+  async function sweepAndRepeat(paths: Paths): Promise<void> {
+    clearTimeout(timer);
+    if (!isClosed && (await sweep(paths).catch(onFailure))) timer = setTimeout(enqueue, sweepMs).unref();
+  }
+
+  function enqueue(): void {
+    const paths = current;
+    work = work.then(() => sweepAndRepeat(paths));
+  }
+
+  return {
+    update: (captures) => {
+      const paths = pathsOf(captures);
+      if (deepEqual(paths, current)) return;
+      current = paths;
+      enqueue();
+    },
+    close: () => {
+      isClosed = true;
+      clearTimeout(timer);
+    },
+  };
+}
+
+function isDue(connection: TrackedConnection, { taken, staleSinceMs }: Observed, paths: Paths): boolean {
+  if (staleSinceMs === undefined) return false;
+  // No rule of the kernel stops a former TCPRoute's connection from bypassing filters.
+  if (taken?.isHttp === false && pathOf(paths, connection)?.isFiltered === true) return true;
+  return connection.idleSeconds * 1000 >= bypassing.idleMs || performance.now() - staleSinceMs >= bypassing.patienceMs;
+}

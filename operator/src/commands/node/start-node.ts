@@ -1,0 +1,151 @@
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { askAdmin, createGuard, startEnvoyProcess } from "../../serve/envoy/index.ts";
+import { nodesConfiguration } from "../../core/ir/index.ts";
+import type { Logger } from "../../core/lib/index.ts";
+import {
+  type AdsIdentity,
+  adsIdentityFiles,
+  buildBootstrap,
+  type CapturePoint,
+  type SocketLocation,
+} from "../../xds/index.ts";
+import { type CaptureKeeper, createCaptureKeeper } from "./capture-keeper.ts";
+import type { Capture } from "./captures.ts";
+import { drainConnections, stopAccepting } from "./drain-connections.ts";
+import { flagsOf } from "./flags.ts";
+import { watchListeners } from "./listener-watch.ts";
+import { createPodProbes } from "./pod-probes.ts";
+import type { RunProgram } from "./run-program.ts";
+import { createStaleConnections } from "./stale-connections.ts";
+
+export type NodeOptions = {
+  /** Envoy's program. */
+  readonly envoy: string;
+  readonly nodeName: string;
+  /** Where Envoy receives captured connections. */
+  readonly point: CapturePoint;
+  readonly ads: SocketLocation;
+  /** Omitted for a Unix socket. */
+  readonly identity?: Omit<AdsIdentity, "configFolder">;
+  /** For files of this process and Envoy's admin socket. Only this user can access it. */
+  readonly folder: string;
+  readonly concurrency: number;
+  readonly logger: Logger;
+  readonly run: RunProgram;
+};
+
+export type Node = {
+  /** What keeps it from handling requests; undefined: nothing. */
+  readonly problem: () => string | undefined;
+  /** Envoy's statistics in Prometheus' text format; empty while it is down. */
+  readonly metrics: () => Promise<string>;
+  /** Starts to write the node's rules. Until then, Envoy shares the connections that another process captures. */
+  readonly takeOver: () => void;
+  /** Leaves the rules and new connections to another process, calls `onLeft`, and ends Envoy within `drainMs`. */
+  readonly handOver: (drainMs: number, onLeft: () => Promise<unknown>) => Promise<void>;
+  /** Stops capturing, lets running requests finish for up to `drainMs`, and ends Envoy. */
+  readonly stop: (drainMs: number) => Promise<void>;
+};
+
+/** A pooled TCP connection never ends by itself, and without a handover the node's next process starts only after this one. */
+const maxTcpDrainMs = 5_000;
+
+/** Runs an Envoy for requests to Services, and captures their connections while it can take them. */
+export async function startNode(options: NodeOptions): Promise<Node> {
+  const { point, folder, logger, run } = options;
+  const identity = options.identity && { ...options.identity, configFolder: folder };
+  for (const [name, content] of Object.entries(identity ? adsIdentityFiles(identity) : {}))
+    await writeFile(join(folder, name), JSON.stringify(content), { mode: 0o600 });
+
+  const stale = createStaleConnections(run, point.port, logger);
+  const probes = createPodProbes();
+  const guard = createGuard(join(folder, "envoy"));
+  let keeper: CaptureKeeper | undefined;
+  /** Undefined while Envoy does not respond. */
+  let current: readonly Capture[] | undefined;
+  let problem: string | undefined = "Envoy is starting";
+  let stopWatching = () => {};
+  let isStopping = false;
+
+  function capture(captures: readonly Capture[] | undefined): void {
+    problem = captures === undefined ? "Envoy does not respond" : undefined;
+    current = captures;
+    void (captures === undefined ? release() : keeper?.set(captures));
+  }
+
+  /** Only a mesh that fails closed keeps its captures without Envoy. */
+  async function release(): Promise<void> {
+    const kept = keeper?.wanted()?.filter(({ isClosed }) => isClosed);
+    if (kept !== undefined) await keeper?.set(kept);
+  }
+
+  const envoy = startEnvoyProcess({
+    binary: options.envoy,
+    folder: join(folder, "envoy"),
+    bootstrap: (adminSocket) =>
+      JSON.stringify(
+        buildBootstrap({
+          nodeId: options.nodeName,
+          nodeCluster: nodesConfiguration,
+          ads: options.ads,
+          ...(identity && { identity }),
+          admin: { path: adminSocket },
+          capture: point,
+        }),
+      ),
+    concurrency: options.concurrency,
+    verbose: false,
+    logger,
+    guard,
+    stdout: process.stdout.fd,
+    onState: (state) => {
+      if (isStopping) return;
+      problem = state.kind === "ready" ? "reading Envoy's listeners" : state.message;
+      current = undefined;
+      stopWatching();
+      if (state.kind === "ready") stopWatching = watchListeners(envoy.admin, capture);
+      else void release();
+    },
+  });
+
+  function stopFollowing(): void {
+    isStopping = true;
+    stopWatching();
+    stale.close();
+    probes.close();
+  }
+
+  return {
+    problem: () => problem ?? keeper?.problem(),
+    metrics: async () => (await askAdmin(envoy.admin, "GET", "/stats/prometheus?usedonly", 10_000))?.body ?? "",
+    takeOver: () => {
+      keeper = createCaptureKeeper(point, run, logger, (captures) => {
+        logger.info({ captures: captures.length }, "capturing connections to Services");
+        stale.update(captures);
+        probes.update(captures);
+      });
+      if (current !== undefined) void keeper.set(current);
+    },
+    handOver: async (drainMs, onLeft) => {
+      stopFollowing();
+      if (current !== undefined) await stopAccepting(envoy.admin, flagsOf(point.port, run));
+      await keeper?.leave();
+      await onLeft();
+      // Closing an idle connection races with its next request, so this waits for those too.
+      await drainConnections(envoy.admin, "all", drainMs);
+      await envoy.stop(0);
+      guard.close();
+    },
+    stop: async (drainMs) => {
+      stopFollowing();
+      keeper?.pause();
+      await release();
+      const startedMs = performance.now();
+      await drainConnections(envoy.admin, "tcp", Math.min(drainMs, maxTcpDrainMs));
+      await envoy.stop(drainMs - (performance.now() - startedMs));
+      await keeper?.close();
+      guard.close();
+    },
+  };
+}

@@ -1,0 +1,111 @@
+import { createIdentity, type Identity, type ObservedSecret } from "../../cluster/identity/index.ts";
+import type { ApiServer } from "../../cluster/kubernetes/index.ts";
+import { type Clock, type Logger, messageOf } from "../../core/lib/index.ts";
+import type { Change } from "../../core/store/index.ts";
+import type { EventRecorder } from "../../cluster/writer/index.ts";
+import { type OperatorOptions, StartError } from "./options.ts";
+import { retryAtStart } from "./retry-at-start.ts";
+
+/** Reads or creates the CA of the operator and its proxies. */
+export async function findIdentity(
+  { logger, identitySecret }: Pick<OperatorOptions, "logger" | "identitySecret">,
+  api: ApiServer,
+  { namespace, serverNames }: { readonly namespace: string; readonly serverNames: readonly string[] },
+  signal: AbortSignal,
+): Promise<Identity> {
+  const apiAtStart = retryAtStart(api, { logger, signal });
+  try {
+    return await createIdentity({ api, apiAtStart, logger, namespace, secretName: identitySecret, serverNames });
+  } catch (error) {
+    throw new StartError(messageOf(error));
+  }
+}
+
+export type AuthorityKeeperOptions = {
+  readonly identity: Identity;
+  /** The Secret's `namespace/name`. */
+  readonly secret: string;
+  readonly isLeader: () => boolean;
+  readonly events: Pick<EventRecorder, "tell">;
+  readonly logger: Logger;
+  readonly clock: Clock;
+  /** Called when certificates of proxies may have to be renewed. */
+  readonly onRenewed: () => void;
+};
+
+/** Keeps the CA's Secret equal to the CA in memory, and renews it before it expires. Only the leader writes. */
+export type AuthorityKeeper = {
+  /** Receives created, updated and deleted objects. */
+  readonly observe: (changes: readonly Change[]) => void;
+  /** Call it when the leader has changed. */
+  readonly update: () => void;
+  readonly close: () => void;
+};
+
+const renewalMs = 3_600_000;
+const retryMs = 5_000;
+
+export function createAuthorityKeeper(options: AuthorityKeeperOptions): AuthorityKeeper {
+  const { identity, secret, isLeader, events, logger, clock } = options;
+  let work: Promise<void> = Promise.resolve();
+  let cancelRetry: (() => void) | undefined;
+  let cancelRenewal = renewLater();
+
+  /** Runs jobs sequentially. */
+  function enqueue(what: string, job: () => Promise<void>): void {
+    work = work.then(job).catch((error: unknown) => logger.error({ secret, err: error }, what));
+  }
+
+  function renewLater(): () => void {
+    return clock.after(renewalMs, () => {
+      enqueue("renewing certificates failed", () => identity.renew(isLeader()).finally(options.onRenewed));
+      cancelRenewal = renewLater();
+    });
+  }
+
+  function mendNow(): void {
+    cancelRetry?.();
+    cancelRetry = undefined;
+    enqueue("restoring the CA failed", mend);
+  }
+
+  async function mend(): Promise<void> {
+    const damage = identity.damage();
+    if (damage === undefined || !damage.isOurs || !isLeader()) return;
+    try {
+      const stored = await identity.mend(isLeader());
+      if (stored !== undefined) tellOf(stored, damage.message);
+    } finally {
+      // If another replica wrote first, the next watch event has the result.
+      if (identity.damage() !== undefined) cancelRetry = clock.after(retryMs, mendNow);
+    }
+  }
+
+  function tellOf({ metadata: { uid = "", resourceVersion = "" } }: ObservedSecret, problem: string): void {
+    logger.info({ secret }, "restored the CA's Secret with its last content");
+    events.tell(
+      { apiVersion: "v1", kind: "Secret", key: secret, uid, resourceVersion },
+      {
+        type: "Warning",
+        action: "RestoreAuthority",
+        reason: "AuthorityRestored",
+        note: `The CA could not be read from this Secret (${problem}), so its last content was restored`,
+      },
+    );
+  }
+
+  return {
+    observe: (changes) => {
+      for (const { kind, key, object } of changes) {
+        if (kind !== "Secret" || key !== secret) continue;
+        enqueue("reading the CA failed", () => identity.observe(object));
+        mendNow();
+      }
+    },
+    update: mendNow,
+    close: () => {
+      cancelRetry?.();
+      cancelRenewal();
+    },
+  };
+}

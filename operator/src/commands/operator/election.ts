@@ -1,0 +1,35 @@
+import { hostname } from "node:os";
+import type { ApiServer } from "../../cluster/kubernetes/index.ts";
+import {
+  createLeaderElection,
+  createOtherOperators,
+  leaseIdentity,
+  type LeaderElection,
+  type OtherOperators,
+} from "../../cluster/lease/index.ts";
+import { systemClock } from "../../core/lib/index.ts";
+import { leadingAlone } from "./leading-alone.ts";
+import type { OperatorOptions } from "./options.ts";
+
+/** The pod's name, which is its hostname. */
+export const instanceOf = ({ env }: Pick<OperatorOptions, "env">): string => env["POD_NAME"] || hostname();
+
+export type Candidacy = {
+  readonly election: LeaderElection;
+  /** Undefined for an operator that runs alone. */
+  readonly others?: OtherOperators;
+};
+
+export function candidacyOf(options: OperatorOptions, api: ApiServer, namespace: string): Candidacy {
+  if (!options.leaderElection) return { election: leadingAlone() };
+  const common = { api, namespace, controllerName: options.controllerName, logger: options.logger, clock: systemClock };
+  const others = createOtherOperators(common);
+  const election = createLeaderElection({
+    ...common,
+    others,
+    name: "gatewright",
+    identity: leaseIdentity(instanceOf(options)),
+    now: () => new Date(),
+  });
+  return { election, others };
+}

@@ -1,0 +1,26 @@
+import assert from "node:assert/strict";
+import type { Sighting } from "../../serve/delivery/index.ts";
+import { withSightings } from "./module-delivery.ts";
+import { decodeRefusals, encodeRefusals } from "./refusal-document.ts";
+
+describe("withSightings()", () => {
+  it("carries Envoy versions and agents' failures to other replicas, until the replica ends", () => {
+    const failure = { order: "1", reason: "FetchFailed", message: "down", keepsPrevious: true } as const;
+    const sightings: Sighting[] = [
+      { proxy: "a/b", envoyVersion: "1.40" },
+      { proxy: "a/b", envoyVersion: "1.41", failure },
+    ];
+    const refusals = [{ of: "cluster", key: "c", content: "1", message: "no" }] as const;
+    const adopted: unknown[] = [];
+    const adopt = (_: string, entries: unknown) => void adopted.push(entries);
+    const shared = withSightings(
+      { refusals: () => refusals, adopt, inherit: () => undefined },
+      { sightings: () => sightings, adopt },
+    );
+    const reading = decodeRefusals(encodeRefusals(shared.refusals()));
+    assert.ok(reading.kind === "refusals");
+    shared.adopt("other", reading.refusals);
+    shared.inherit("other");
+    assert.deepEqual(adopted, [refusals, sightings, []]);
+  });
+});

@@ -1,0 +1,48 @@
+import type { Logger } from "../../core/lib/index.ts";
+
+export type OperatorOptions = {
+  readonly version: string;
+  readonly kubeconfig?: string;
+  readonly context?: string;
+  /** The operator's namespace, which is also the root namespace. Default: the pod's or the context's. */
+  readonly namespace?: string;
+  /** The namespace if neither flag, pod nor context names one. */
+  readonly defaultNamespace: string;
+  readonly controllerName: string;
+  /** 0 picks a free port, here and below. */
+  readonly adsPort: number;
+  /** The DNS name by which proxies reach this operator. Default: its Service's. */
+  readonly adsName?: string;
+  readonly healthPort: number;
+  readonly metricsPort: number;
+  /** Undefined: no admission webhook is served. */
+  readonly webhookPort?: number;
+  /** Undefined: no dashboard is served. */
+  readonly dashboardPort?: number;
+  /** If false, this process writes without holding the Lease. */
+  readonly leaderElection: boolean;
+  /** The Secret with the authority for operator and proxies. */
+  readonly identitySecret: string;
+  /** Where the DaemonSet of the mesh runs. Undefined: nodes get no certificate. */
+  readonly meshNamespace?: string;
+  /** Envoy's image, unless a MeshConfig sets one. */
+  readonly proxyImage?: string;
+  /** The image with `gatewright agent`. */
+  readonly agentImage?: string;
+  /** The folder for downloaded modules. Default: one in the temporary folder. */
+  readonly moduleCache?: string;
+  readonly discoveryIntervalMs: number;
+  /** If false, the operator acts as if the cluster lacked the kind. */
+  readonly clusterTrustBundles: boolean;
+  readonly logger: Logger;
+  readonly env: NodeJS.ProcessEnv;
+  /** Calls the listener on each termination signal. Returns a function that unsubscribes. */
+  readonly onEndRequest: (listener: () => void) => () => void;
+};
+
+export type OperatorEnd = { readonly kind: "ended" } | { readonly kind: "failed"; readonly message: string };
+
+/** The operator cannot start; the message is for its administrator. */
+export class StartError extends Error {
+  override readonly name = "StartError";
+}

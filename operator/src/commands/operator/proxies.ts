@@ -1,0 +1,104 @@
+import type { Identity, SecretData } from "../../cluster/identity/index.ts";
+import {
+  addressServices,
+  desiredInfra,
+  infraName,
+  keepInternal,
+  type ServiceSurroundings,
+} from "../../cluster/infra/index.ts";
+import { configurationOf, type GatewayKey } from "../../core/ir/index.ts";
+import { deepEqual, type Logger } from "../../core/lib/index.ts";
+import type { Reconciler } from "../../serve/reconcile/index.ts";
+import type { Applier } from "../../cluster/writer/index.ts";
+import { type AdsLocation, proxyFiles } from "./proxy-files.ts";
+
+export type ProxiesOptions = {
+  readonly reconciler: Pick<Reconciler, "ir" | "waiting">;
+  readonly applier: Pick<Applier, "want" | "compareAll" | "secretData" | "service" | "synced">;
+  readonly identity: Pick<Identity, "proxySecretData">;
+  readonly isLeader: () => boolean;
+  readonly crdHasRoutability: () => Promise<boolean>;
+  readonly controllerName: string;
+  readonly ads: AdsLocation;
+  /** Envoy's image, unless a MeshConfig sets one. */
+  readonly image?: string;
+  readonly agentImage?: string;
+  readonly logger: Logger;
+};
+
+/** Hands the objects that translation wants in the cluster to the applier. */
+export type Proxies = {
+  /** Receives the keys of created, changed and deleted proxies. */
+  readonly update: (keys: Iterable<GatewayKey>) => void;
+  /** Applies everything again: the leader or the proxies' credentials have changed. */
+  readonly updateAll: () => void;
+};
+
+export function createProxies(options: ProxiesOptions): Proxies {
+  const { reconciler, applier, identity, isLeader, ads, logger } = options;
+  const { proxies } = reconciler.ir;
+  /** A sequence number for each Gateway. Issuing certificates is asynchronous, and only the latest update may apply. */
+  const asked = new Map<GatewayKey, number>();
+  /** Issued certificates that may not be stored yet. */
+  const issued = new Map<GatewayKey, SecretData>();
+
+  function update(key: GatewayKey): void {
+    if (proxies.get(key) === undefined) {
+      asked.delete(key);
+      issued.delete(key);
+      // The applier still reports the placement of the existing objects.
+      return applier.want(key, reconciler.waiting.get(key) ? { kind: "keep" } : undefined);
+    }
+    // Only the leader issues certificates.
+    if (!isLeader()) return applier.want(key, { kind: "keep" });
+    const serial = (asked.get(key) ?? 0) + 1;
+    asked.set(key, serial);
+    desire(key, () => asked.get(key) === serial).catch((error: unknown) =>
+      logger.error({ gateway: key, err: error }, "a bug: computing the objects of a Gateway failed"),
+    );
+  }
+
+  async function desire(key: GatewayKey, isLast: () => boolean): Promise<void> {
+    // Register the Gateway at once, so that it has a placement before anything is applied.
+    applier.want(key, { kind: "keep" });
+    await applier.synced;
+    const data = await identity.proxySecretData(configurationOf(key), applier.secretData(key) ?? issued.get(key));
+    const translated = proxies.get(key);
+    if (translated === undefined || !isLast()) return;
+    issued.set(key, data);
+    const serviceOf = (name: string) => applier.service(`${translated.namespace}/${name}`);
+    const proxy = await keepInternal(translated, serviceOf(infraName(translated)), options.crdHasRoutability);
+    if (!isLast()) return;
+    if (!deepEqual(proxy.addresses, translated.addresses))
+      logger.warn(
+        { gateway: key },
+        "the Gateway's CRD has dropped routability, so the Gateway stays internal: install the experimental channel and apply the Gateway again, or remove spec.addresses to expose it",
+      );
+    const services: ServiceSurroundings = {
+      standing: (name) => serviceOf(name)?.spec,
+      clusterFamily: ads.prefersIPv6 === true ? "IPv6" : "IPv4",
+    };
+    const image = proxy.hasAgent && options.agentImage;
+    if (proxy.hasAgent && image === undefined)
+      logger.warn({ gateway: key }, "module delivery Agent needs --agent-image; the proxies use the mirror instead");
+    const objects = desiredInfra(proxy, {
+      controllerName: options.controllerName,
+      files: proxyFiles(proxy, ads, image !== undefined),
+      ...(image !== undefined && { agent: { image, adsName: ads.name, adsPort: ads.port } }),
+      services,
+      identity: data,
+      ...(options.image !== undefined && { image: options.image }),
+    });
+    applier.want(key, { kind: "objects", objects, addressServices: addressServices(proxy, services) });
+  }
+
+  return {
+    update: (keys) => {
+      for (const key of keys) update(key);
+    },
+    updateAll: () => {
+      for (const key of proxies.keys()) update(key);
+      applier.compareAll();
+    },
+  };
+}

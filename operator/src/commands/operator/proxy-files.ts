@@ -1,0 +1,35 @@
+import { nodeClusterOf } from "../../cluster/identity/index.ts";
+import { agentSocket, bootstrapNeeds, proxyFolders } from "../../cluster/infra/index.ts";
+import type { Proxy } from "../../core/ir/index.ts";
+import { adsIdentityFiles, buildBootstrap } from "../../xds/index.ts";
+
+/** The address at which proxies reach the operator. Its certificate has the same name. */
+export type AdsLocation = {
+  readonly name: string;
+  readonly port: number;
+  /** The pods' primary address, which the kubelet probes, is IPv6. */
+  readonly prefersIPv6?: boolean;
+};
+
+/** The startup files of a Gateway's Envoys, by name. */
+export function proxyFiles(
+  proxy: Proxy,
+  { name, port, prefersIPv6 = false }: AdsLocation,
+  hasAgent = false,
+): Readonly<Record<string, string>> {
+  const { nodeCluster, admin, management, maxHeapBytes } = bootstrapNeeds(proxy);
+  const identity = { ...proxyFolders, serverName: name };
+  const files = {
+    "bootstrap.json": buildBootstrap({
+      nodeCluster: nodeClusterOf(nodeCluster),
+      ...(hasAgent ? { ads: { path: agentSocket } } : { ads: { address: name, port }, identity }),
+      admin,
+      probePort: management.port,
+      prefersIPv6,
+      ...(management.drain && { drain: management.drain }),
+      maxHeapBytes,
+    }),
+    ...(!hasAgent && adsIdentityFiles(identity)),
+  };
+  return Object.fromEntries(Object.entries(files).map(([file, content]) => [file, JSON.stringify(content)]));
+}

@@ -1,0 +1,79 @@
+import type { ConfigMap } from "@gatewright/crd-types/core/v1";
+import { isFields } from "../../core/lib/index.ts";
+import type { SharedRefusal } from "../../serve/reconcile/index.ts";
+
+/** A rejected resource, or a report on connected proxies that use modules. */
+export type SharedEntry = SharedRefusal | (Omit<SharedRefusal, "of"> & { readonly of: "proxy" });
+
+/** The name prefix of the ConfigMaps in which replicas share their Envoys' rejections. */
+export const refusalsPrefix = "gatewright-refusals-";
+export const refusalsLabel = "gatewright.dev/refusals";
+export const renewedAnnotation = "gatewright.dev/renewed-at";
+/** The replica's release. Another release may translate the same object to valid configuration. */
+export const versionAnnotation = "gatewright.dev/version";
+
+/** The maximum number of shared entries: about 200 kB. */
+const maxRefusals = 200;
+/** Longer than any name or message that a replica writes, but below the size at which the source drops ConfigMap values. */
+const maxLength = 2_048;
+
+/** The name of a replica's ConfigMap. Not every hostname is a valid object name. */
+export const refusalsName = (instance: string): string =>
+  `${refusalsPrefix}${instance.toLowerCase().replaceAll(/[^a-z0-9-]/g, "-")}`.slice(0, 253).replace(/-+$/, "");
+
+export type RefusalDocument = {
+  /** One entry for each key, because the source drops large values. */
+  readonly data: Readonly<Record<string, string>>;
+  /** The number of entries that did not fit. */
+  readonly leftOut: number;
+};
+
+/** The result does not depend on the order of the entries. */
+export function encodeRefusals(refusals: readonly SharedEntry[]): RefusalDocument {
+  const texts = refusals
+    .map(({ of, key, content, message }) => JSON.stringify({ of, key, content, message }))
+    .filter((text) => text.length <= maxLength)
+    .toSorted()
+    .slice(0, maxRefusals);
+  return {
+    data: Object.fromEntries(texts.map((text, index) => [String(index), text])),
+    leftOut: refusals.length - texts.length,
+  };
+}
+
+export type RefusalReading =
+  | { readonly kind: "refusals"; readonly refusals: readonly SharedEntry[] }
+  | { readonly kind: "unreadable"; readonly message: string };
+
+/** Validates everything: the writer may be another release, or not a replica at all. */
+export function decodeRefusals({ data = {} }: Pick<ConfigMap, "data">): RefusalReading {
+  const texts = Object.entries(data);
+  if (texts.length > maxRefusals)
+    return { kind: "unreadable", message: `it has ${texts.length} rejected resources, more than ${maxRefusals}` };
+  const refusals: SharedEntry[] = [];
+  for (const [at, text] of texts) {
+    const refusal = text.length <= maxLength ? parse(text) : undefined;
+    if (refusal === undefined) return { kind: "unreadable", message: `data.${at} is not a rejected resource` };
+    refusals.push(refusal);
+  }
+  return { kind: "refusals", refusals };
+}
+
+function parse(text: string): SharedEntry | undefined {
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+  return isRefusal(value) ? value : undefined;
+}
+
+function isRefusal(value: unknown): value is SharedEntry {
+  if (!isFields(value)) return false;
+  const { of, key, content, message } = value;
+  return (
+    (of === "listener" || of === "object" || of === "cluster" || of === "proxy") &&
+    [key, content, message].every((field) => typeof field === "string")
+  );
+}

@@ -1,0 +1,272 @@
+import type { ConfigMap } from "@gatewright/crd-types/core/v1";
+import {
+  apiFailure,
+  type ApiRequest,
+  type ApiResponse,
+  type ApiServer,
+  isSuccess,
+  resourcePath,
+} from "../../cluster/kubernetes/index.ts";
+import { type Clock, controllerAnnotation, deepEqual, type Logger } from "../../core/lib/index.ts";
+import type { Reconciler } from "../../serve/reconcile/index.ts";
+import { type Change, objectKey } from "../../core/store/index.ts";
+import {
+  decodeRefusals,
+  encodeRefusals,
+  refusalsLabel,
+  refusalsName,
+  refusalsPrefix,
+  renewedAnnotation,
+  type SharedEntry,
+  versionAnnotation,
+} from "./refusal-document.ts";
+
+export type RefusalSharingOptions = {
+  readonly api: ApiServer;
+  /** The operator's namespace. */
+  readonly namespace: string;
+  /** The unique name of this replica. */
+  readonly instance: string;
+  /** The UID of this replica's pod, if any. The ConfigMap is deleted with the pod. */
+  readonly podUid: string | undefined;
+  /** ConfigMaps of another controller in the namespace are ignored. */
+  readonly controllerName: string;
+  /** The release of this replica. */
+  readonly version: string;
+  readonly reconciler: Pick<Reconciler, "inherit"> & {
+    readonly refusals: () => readonly SharedEntry[];
+    readonly adopt: (replica: string, entries: readonly SharedEntry[] | undefined) => void;
+  };
+  readonly isLeader: () => boolean;
+  readonly logger: Logger;
+  readonly clock: Clock;
+  /** The wall clock. It is informational; no decision depends on it. */
+  readonly now: () => Date;
+};
+
+/**
+ * Shares Envoy's rejections between replicas, because all serve Envoys but only one writes statuses. A replica keeps a ConfigMap while it
+ * has rejections. When it exits, replicas of the same release take over its quarantine, so that Envoys do not get the rejected objects
+ * again.
+ */
+export type RefusalSharing = {
+  /** Receives created, updated and deleted objects. */
+  readonly observe: (changes: readonly Change[]) => void;
+  /** Call it when this replica's rejections may have changed. */
+  readonly update: () => void;
+  /** Withdraws this replica's entries. */
+  readonly close: () => Promise<void>;
+};
+
+/** Batches writes: a Gateway's Envoys reject the same resource in quick succession. */
+const gatherMs = 250;
+const retryMs = 5_000;
+const renewMs = 5 * 60_000;
+/** A ConfigMap that we have not seen renewed for this long belongs to a dead replica. */
+const expiryMs = 15 * 60_000;
+
+type Other = { readonly object: ConfigMap; readonly cancel: () => void };
+
+export function createRefusalSharing(options: RefusalSharingOptions): RefusalSharing {
+  const { api, namespace, reconciler, clock, logger } = options;
+  const name = refusalsName(options.instance);
+  const collection = resourcePath({ group: "", version: "v1", plural: "configmaps", namespace });
+  const others = new Map<string, Other>();
+  /** The last known data of our ConfigMap; undefined if it does not exist. */
+  let standing: Readonly<Record<string, string>> | undefined;
+  /** Entries of an earlier process with this name are adopted once all objects are known. */
+  let isHeir = false;
+  /** After our first write, the watch may be behind our own state. */
+  let hasWritten = false;
+  let isClosed = false;
+  let cancelWrite: (() => void) | undefined;
+  let cancelRenewal: (() => void) | undefined;
+  let writing: Promise<void> = Promise.resolve();
+
+  function wanted(): Readonly<Record<string, string>> | undefined {
+    const refusals = isClosed ? [] : reconciler.refusals();
+    return refusals.length === 0 ? undefined : encodeRefusals(refusals).data;
+  }
+
+  function update(): void {
+    if (isHeir) {
+      isHeir = false;
+      return reconciler.inherit(name);
+    }
+    if (isClosed || cancelWrite !== undefined || deepEqual(wanted(), standing)) return;
+    writeIn(gatherMs);
+  }
+
+  function writeIn(delayMs: number): void {
+    cancelWrite?.();
+    cancelWrite = clock.after(delayMs, () => {
+      writing = writing.then(() => write(false));
+    });
+  }
+
+  /** Writes the desired state. Calls are serialized. */
+  async function write(isRenewal: boolean): Promise<void> {
+    cancelWrite = undefined;
+    const data = wanted();
+    if (!isRenewal && deepEqual(data, standing)) return;
+    try {
+      const answer = data === undefined ? await remove(name) : await put(data);
+      if (!isSuccess(answer) && !(data === undefined && answer.status === 404)) throw new Error(apiFailure(answer));
+      standing = data;
+      hasWritten = true;
+      renewLater();
+      if (data !== undefined) tellOfLimit();
+    } catch (error) {
+      logger.warn(
+        { configMap: objectKey(namespace, name), err: error },
+        "rejected resources cannot be shared with other replicas",
+      );
+      if (!isClosed) writeIn(retryMs);
+      return;
+    }
+    update();
+  }
+
+  function tellOfLimit(): void {
+    const { leftOut } = encodeRefusals(reconciler.refusals());
+    if (leftOut > 0) logger.warn({ leftOut }, "too many rejected resources to share all with other replicas");
+  }
+
+  function renewLater(): void {
+    cancelRenewal?.();
+    if (isClosed || standing === undefined) return;
+    cancelRenewal = clock.after(renewMs, () => {
+      writing = writing.then(() => (standing === undefined ? undefined : write(true)));
+    });
+  }
+
+  const send = (request: Omit<ApiRequest, "query">): Promise<ApiResponse> =>
+    api.request({
+      ...request,
+      timeoutMs: 5_000,
+      ...(request.method !== "DELETE" && { query: { fieldManager: "gatewright" } }),
+    });
+
+  const remove = (which: string): Promise<ApiResponse> =>
+    send({ method: "DELETE", path: `${collection}/${encodeURIComponent(which)}` });
+
+  async function put(data: Readonly<Record<string, string>>): Promise<ApiResponse> {
+    const labels = { "app.kubernetes.io/managed-by": "gatewright", [refusalsLabel]: "true" };
+    const annotations = {
+      [renewedAnnotation]: options.now().toISOString(),
+      [versionAnnotation]: options.version,
+      [controllerAnnotation]: options.controllerName,
+    };
+    const create = () =>
+      send({
+        method: "POST",
+        path: collection,
+        body: {
+          apiVersion: "v1",
+          kind: "ConfigMap",
+          metadata: { name, namespace, labels, annotations, ...owner() },
+          data,
+        },
+      });
+    const replace = () =>
+      send({
+        method: "PATCH",
+        path: `${collection}/${name}`,
+        contentType: "application/json-patch+json",
+        body: [
+          { op: "add", path: "/metadata/labels", value: labels },
+          { op: "add", path: "/metadata/annotations", value: annotations },
+          { op: "add", path: "/data", value: data },
+        ],
+      });
+    if (standing === undefined) {
+      const created = await create();
+      return created.status === 409 ? await replace() : created;
+    }
+    const replaced = await replace();
+    return replaced.status === 404 ? await create() : replaced;
+  }
+
+  const owner = () =>
+    options.podUid === undefined || options.podUid === ""
+      ? {}
+      : { ownerReferences: [{ apiVersion: "v1", kind: "Pod", name: options.instance, uid: options.podUid }] };
+
+  function observeOwn(object: ConfigMap | undefined): void {
+    if (hasWritten) return;
+    // Left by an earlier process with this name.
+    standing = object && (object.data ?? {});
+    const reading = object && isOfThisRelease(object) ? decodeRefusals(object) : undefined;
+    const left = reading?.kind === "refusals" ? reading.refusals.filter(({ of }) => of === "object") : undefined;
+    isHeir = left !== undefined;
+    reconciler.adopt(name, left);
+  }
+
+  const isOfThisRelease = ({ metadata }: ConfigMap) => metadata.annotations?.[versionAnnotation] === options.version;
+
+  function leave(which: string, object: ConfigMap): void {
+    if (isOfThisRelease(object)) reconciler.inherit(which);
+    else reconciler.adopt(which, undefined);
+  }
+
+  function observeOther(which: string, object: ConfigMap | undefined): void {
+    const before = others.get(which);
+    if (before !== undefined && object !== undefined && deepEqual(before.object, object)) return;
+    before?.cancel();
+    others.delete(which);
+    if (object === undefined) {
+      if (before !== undefined) leave(which, before.object);
+      return;
+    }
+    const reading = decodeRefusals(object);
+    if (reading.kind === "unreadable")
+      logger.warn(
+        { configMap: objectKey(namespace, which) },
+        `ignoring the rejected resources of another replica: ${reading.message}`,
+      );
+    reconciler.adopt(which, reading.kind === "refusals" ? reading.refusals : undefined);
+    others.set(which, { object, cancel: expire(which, object) });
+  }
+
+  function expire(which: string, object: ConfigMap): () => void {
+    let cancel = clock.after(expiryMs, function gone() {
+      leave(which, object);
+      cancel = clock.after(expiryMs, gone);
+      if (!options.isLeader()) return;
+      logger.info(
+        { configMap: objectKey(namespace, which) },
+        "deleting the ConfigMap of a replica that no longer exists",
+      );
+      remove(which).catch((error: unknown) =>
+        logger.warn({ err: error }, "the ConfigMap of a former replica cannot be deleted"),
+      );
+    });
+    return () => cancel();
+  }
+
+  const ownNamespace = objectKey(namespace, refusalsPrefix);
+
+  return {
+    observe: (changes) => {
+      for (const { kind, key, object } of changes) {
+        if (kind !== "ConfigMap" || isClosed || !key.startsWith(ownNamespace)) continue;
+        const which = key.slice(namespace.length + 1);
+        const { labels = {}, annotations = {} } = object?.metadata ?? {};
+        const isOfController = (annotations[controllerAnnotation] ?? options.controllerName) === options.controllerName;
+        const marked = labels[refusalsLabel] === "true" && isOfController ? object : undefined;
+        if (which === name) observeOwn(object);
+        else observeOther(which, marked);
+      }
+    },
+    update,
+    close: async () => {
+      isClosed = true;
+      cancelWrite?.();
+      cancelRenewal?.();
+      for (const { cancel } of others.values()) cancel();
+      others.clear();
+      await writing;
+      await write(false);
+    },
+  };
+}

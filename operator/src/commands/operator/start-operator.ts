@@ -1,0 +1,345 @@
+import { dataRefsOf } from "../../gatewayapi/index.ts";
+import { isIP } from "node:net";
+import { serverNameIn } from "../../serve/admission/index.ts";
+import { type AdsServer, createAdsServer } from "../../serve/ads/index.ts";
+import type { Delivery } from "../../serve/delivery/index.ts";
+import { createDiscovery, type Discovery } from "../../cluster/discovery/index.ts";
+import { authorizeProxy, type Identity } from "../../cluster/identity/index.ts";
+import { infraKinds, labelValue, reservedPorts } from "../../cluster/infra/index.ts";
+import type { ApiServer } from "../../cluster/kubernetes/index.ts";
+import { systemClock } from "../../core/lib/index.ts";
+import { createReconciler, type Reconciler } from "../../serve/reconcile/index.ts";
+import { createKubernetesSource, type KubernetesSource } from "../../cluster/source/kubernetes/index.ts";
+import { isStoredKind, objectKey, storedKinds } from "../../core/store/index.ts";
+import type { Metrics } from "../../core/telemetry/index.ts";
+import {
+  type Applier,
+  type ClassFinalizers,
+  createApplier,
+  createClassFinalizers,
+  createEventRecorder,
+  createStatusWriter,
+  type EventRecorder,
+  type StatusWriter,
+} from "../../cluster/writer/kubernetes/index.ts";
+import { checkExtension } from "../../xds/index.ts";
+import { abortable } from "./abortable.ts";
+import { createAdmission } from "./admission.ts";
+import { createAuthorityKeeper, findIdentity } from "./authority.ts";
+import { createAvailability } from "./availability.ts";
+import { logDiscardedExtensions } from "./discarded-extensions.ts";
+import { findClusterDomain } from "./cluster-domain.ts";
+import { reachCluster } from "./connect.ts";
+import { prepareDashboard } from "./dashboard.ts";
+import { type Candidacy, candidacyOf, instanceOf } from "./election.ts";
+import { createKeptClasses } from "./kept-classes.ts";
+import { listenForProxies } from "./listening.ts";
+import { defineMetrics } from "./metrics.ts";
+import { createOperatorDelivery, withSightings } from "./module-delivery.ts";
+import { createModuleRecords } from "./module-records.ts";
+import { createNodes } from "./nodes.ts";
+import type { OperatorOptions } from "./options.ts";
+import { createProxies } from "./proxies.ts";
+import { createRefusalSharing } from "./refusal-sharing.ts";
+import { createReporter } from "./reporter.ts";
+
+export type Operator = {
+  readonly source: KubernetesSource;
+  /** Whether proxies can get their configuration. */
+  readonly isServing: () => boolean;
+  /** Rejects on a fatal error; never resolves. */
+  readonly failed: Promise<never>;
+  readonly close: () => Promise<void>;
+};
+
+/** How long proxies get to move to other replicas during shutdown. */
+const adsGraceMs = 1_000;
+
+/** Assembles and starts the operator. `onStep` gets what it is waiting for. Returns undefined if it was stopped meanwhile. */
+export async function startOperator(
+  options: OperatorOptions,
+  { metrics, onStep }: { readonly metrics: Metrics; readonly onStep: (doing: string) => void },
+  signal: AbortSignal,
+): Promise<Operator | undefined> {
+  const ground = await prepareGround(options, onStep, signal);
+  if (ground === undefined) return undefined;
+  const { api, namespace, discovery, identity } = ground;
+  let isServing = false;
+  const modules = createOperatorDelivery(options, ground, () => isServing);
+  const { ads, reconciler } = createPipeline(options, namespace, await findClusterDomain(), modules);
+  const dashboard = await prepareDashboard(options, { api, namespace, identity, ads, reconciler });
+  const { election, others } = candidacyOf(options, api, namespace);
+  const writers = createWriters(options, ground, { reconciler, election, ...(others && { others }) });
+  const { statuses, applier, finalizers } = writers;
+  const proxies = createProxies({
+    reconciler,
+    applier,
+    identity,
+    isLeader: election.isLeader,
+    crdHasRoutability: () => discovery.hasField("Gateway.status.addresses.routability"),
+    controllerName: options.controllerName,
+    ads: {
+      name: ground.adsName,
+      port: options.adsPort,
+      // This address has the primary IP family of Services, which pods share.
+      prefersIPv6: isIP(options.env["KUBERNETES_SERVICE_HOST"] ?? "") === 6,
+    },
+    logger: options.logger,
+    ...(options.proxyImage !== undefined && { image: options.proxyImage }),
+    ...(options.agentImage !== undefined && { agentImage: options.agentImage }),
+  });
+  const nodes = createNodes({ ...options, api, identity, election, reconciler, ads });
+  const keepClasses = createKeptClasses(options);
+  const refusals = createRefusalSharing({
+    api,
+    namespace,
+    instance: instanceOf(options),
+    podUid: options.env["POD_UID"],
+    controllerName: options.controllerName,
+    version: options.version,
+    reconciler: withSightings(reconciler, modules),
+    isLeader: election.isLeader,
+    logger: options.logger,
+    clock: systemClock,
+    now: () => new Date(),
+  });
+  const records = createModuleRecords({
+    ...options,
+    api,
+    namespace,
+    modules,
+    isServing: () => isServing,
+    isLeader: election.isLeader,
+    clock: systemClock,
+  });
+  const authority = createAuthorityKeeper({
+    identity,
+    secret: objectKey(namespace, options.identitySecret),
+    isLeader: election.isLeader,
+    events: writers.events,
+    logger: options.logger,
+    clock: systemClock,
+    onRenewed: proxies.updateAll,
+  });
+  const admission = createAdmission({
+    ...options,
+    api,
+    namespace,
+    identity,
+    election,
+    ...(others && { others }),
+    events: writers.events,
+    metrics,
+  });
+  const availability = createAvailability({
+    kinds: ["ClusterTrustBundle"],
+    served: () => discovery.served(),
+    absentFields: () => discovery.absentFields(),
+    versionProblem: () => discovery.versionProblem(),
+    states: () => source.state(),
+    onChange: reconciler.serve,
+  });
+  const source: KubernetesSource = createKubernetesSource({
+    api,
+    served: discovery,
+    logger: options.logger,
+    onChanges: (changes) => {
+      refusals.observe(changes);
+      records.observe(changes);
+      finalizers.observe(changes);
+      reconciler.apply(keepClasses(changes));
+      authority.observe(changes);
+      nodes?.observe(changes);
+      admission.observe(changes);
+      for (const { kind, key, object } of changes) if (object === undefined) applier.noteGone(kind, key);
+    },
+    dataRefsOf,
+    onSynced: reconciler.synced,
+    onState: availability.update,
+    onMissing: () => void discovery.probe(),
+  });
+
+  const translated = Promise.withResolvers<void>();
+  reconciler.onRound(logDiscardedExtensions(reconciler.translation.extensionPlans, options.logger));
+  reconciler.onRound(({ wanted, statuses: changed }) => {
+    proxies.update(wanted);
+    statuses.update(changed);
+    refusals.update();
+    translated.resolve();
+  });
+  election.onChange((leads) => {
+    proxies.updateAll();
+    if (leads) {
+      statuses.compareAll();
+      finalizers.compareAll();
+    }
+    records.update();
+    authority.update();
+    admission.update();
+  });
+  others?.onChange(statuses.compareAll);
+  identity.onChange(proxies.updateAll);
+  ads.onConnection(({ proxy, streams }) => reconciler.attend(proxy, streams > 0));
+
+  discovery.onChange(availability.update);
+  defineMetrics(metrics, { version: options.version, reconciler, source, ads, election, ...writers });
+  for (const definition of modules.metrics) metrics.define(definition);
+  modules.onSightings(refusals.update);
+  modules.onSightings(records.update);
+  availability.update();
+  source.start();
+
+  /** Only after everything was read: Envoys must not get a partial configuration, and no status may describe one. */
+  async function serve(): Promise<void> {
+    await abortable(Promise.all([translated.promise, applier.synced, nodes?.synced()]), signal);
+    // The placements of proxies are known now, so apply them.
+    await reconciler.settled();
+    // Otherwise Envoys that run a module would get its fail strategy while this replica downloads it.
+    await abortable(modules.settled(), signal);
+    await reconciler.settled();
+    if (signal.aborted) return;
+    const port = await listenForProxies(ads, options.adsPort, identity.credentials);
+    options.logger.info({ port }, "serving proxies");
+    await admission.listen();
+    await dashboard?.listen();
+    isServing = true;
+    election.start();
+  }
+
+  return {
+    source,
+    isServing: () => isServing,
+    failed: serve().then(() => new Promise<never>(() => undefined)),
+    close: async () => {
+      dashboard?.close();
+      authority.close();
+      nodes?.close();
+      availability.close();
+      source.close();
+      discovery.close();
+      // The webhook keeps serving while the rest shuts down.
+      const admissionClosed = admission.close();
+      // Stop writers first, so that the next leader can start; then move proxies to other replicas; then stop the rest.
+      await Promise.all([statuses.close(), applier.close(), finalizers.close()]);
+      await writers.events.close();
+      others?.close();
+      await election.stop();
+      await ads.close(adsGraceMs);
+      // Other replicas have taken over the proxies and their rejections.
+      await refusals.close();
+      await reconciler.close();
+      await modules.close();
+      await admissionClosed;
+      api.close();
+    },
+  };
+}
+
+/** The prerequisites for reading the cluster. */
+type Ground = {
+  readonly api: ApiServer;
+  readonly namespace: string;
+  readonly adsName: string;
+  readonly identity: Identity;
+  readonly discovery: Discovery;
+};
+
+async function prepareGround(
+  options: OperatorOptions,
+  onStep: (doing: string) => void,
+  signal: AbortSignal,
+): Promise<Ground | undefined> {
+  const cluster = await reachCluster(options, signal);
+  if (signal.aborted) return undefined;
+  const { api } = cluster;
+  const namespace = options.namespace ?? cluster.namespace ?? options.defaultNamespace;
+  const adsName = options.adsName ?? `gatewright.${namespace}.svc`;
+  onStep("reading the CA");
+  const identity = await findIdentity(
+    options,
+    api,
+    { namespace, serverNames: [...new Set([adsName, serverNameIn(namespace)])] },
+    signal,
+  );
+  onStep("discovering kinds");
+  const discovery = createDiscovery({
+    api,
+    kinds: Object.keys(storedKinds)
+      .filter(isStoredKind)
+      .filter((kind) => options.clusterTrustBundles || kind !== "ClusterTrustBundle"),
+    logger: options.logger,
+    intervalMs: options.discoveryIntervalMs,
+  });
+  await abortable(discovery.start(), signal);
+  if (!signal.aborted) return { api, namespace, adsName, identity, discovery };
+  discovery.close();
+  return undefined;
+}
+
+function createPipeline(
+  { logger, controllerName, dashboardPort }: OperatorOptions,
+  namespace: string,
+  clusterDomain: string | undefined,
+  modules: Delivery,
+): { readonly ads: AdsServer; readonly reconciler: Reconciler } {
+  const ads = createAdsServer({ logger, authorize: authorizeProxy, ...modules.serving });
+  const reconciler = createReconciler({
+    logger,
+    settings: {
+      controllerName,
+      rootNamespace: namespace,
+      ...(clusterDomain !== undefined && { clusterDomain }),
+      ...(dashboardPort !== undefined && { observation: {} }),
+    },
+    checkExtension,
+    publisher: ads,
+    modules,
+  });
+  return { ads, reconciler };
+}
+
+type Writers = {
+  readonly statuses: StatusWriter;
+  readonly events: EventRecorder;
+  readonly applier: Applier;
+  readonly finalizers: ClassFinalizers;
+};
+
+function createWriters(
+  options: OperatorOptions,
+  { api, namespace, discovery }: Ground,
+  { reconciler, election: { isLeader }, others }: Candidacy & { readonly reconciler: Reconciler },
+): Writers {
+  const { logger, controllerName } = options;
+  const common = { api, logger, isLeader, clock: systemClock };
+  const applier = createApplier({
+    ...common,
+    controllerName,
+    isOwnClass: (label) =>
+      [...reconciler.store.objects.GatewayClass.keys()].some(
+        (name) =>
+          labelValue(name) === label &&
+          reconciler.store.objects.GatewayClass.get(name)?.spec.controllerName === controllerName,
+      ),
+    kinds: infraKinds,
+    reservedPorts,
+    // While its class is missing, the Gateway may still be ours.
+    isOurs: (gateway) =>
+      reconciler.statuses.get(`Gateway ${gateway}`) !== undefined || reconciler.unclaimed.get(gateway) !== undefined,
+    onPlacement: reconciler.place,
+    onState: reconciler.report,
+  });
+  const now = () => new Date();
+  const events = createEventRecorder({ ...common, controllerName, instance: instanceOf(options), now });
+  const statuses = createStatusWriter({
+    ...common,
+    now,
+    statuses: reconciler.statuses,
+    store: reconciler.store,
+    versionOf: (kind) => discovery.served().get(kind)?.version,
+    controllerName,
+    ...(others && { isReporter: createReporter(namespace, others) }),
+    onWritten: events.record,
+  });
+  return { statuses, events, applier, finalizers: createClassFinalizers({ ...common, controllerName }) };
+}

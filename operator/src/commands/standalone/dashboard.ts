@@ -1,0 +1,59 @@
+import {
+  createDashboard,
+  createRecentRequests,
+  createReporting,
+  ownerOfFiles,
+  serveOnLoopback,
+} from "../../inspect/dashboard/index.ts";
+import { askAdmin } from "../../serve/envoy/index.ts";
+import { gatewayOf } from "../../core/ir/index.ts";
+import type { Logger } from "../../core/lib/index.ts";
+import type { FileSource } from "../../cluster/source/index.ts";
+import { keepPipe, requestPipe } from "./run-folder.ts";
+import type { Session } from "./session.ts";
+
+export type LocalDashboardOptions = {
+  /** 0: any that is free. */
+  readonly port: number;
+  readonly version: string;
+  readonly controllerName: string;
+  readonly folder: string;
+  readonly files: FileSource;
+  readonly logger: Logger;
+};
+
+export type LocalDashboard = { readonly link: string; readonly filesChanged: () => void; readonly close: () => void };
+
+/** Serves the dashboard on loopback. Call it before the first round. */
+export async function startDashboard(session: Session, options: LocalDashboardOptions): Promise<LocalDashboard> {
+  const requests = createRecentRequests();
+  const report = createReporting({
+    replica: "",
+    clients: session.clients,
+    scrape: async ({ proxy }, path) => {
+      const socketPath = session.members().get(gatewayOf(proxy))?.adminSocketPath;
+      // The Envoy of a deleted Gateway has nothing to add.
+      return socketPath === undefined ? "" : (await askAdmin({ socketPath }, "GET", path))?.body;
+    },
+  });
+  const { handle, filesChanged } = await createDashboard({
+    ...options,
+    reconciler: session.reconciler,
+    requests,
+    reports: async () => [await report()],
+    reportIntervalMs: 1_000,
+    // The server has checked the key.
+    authenticate: async () => ownerOfFiles,
+  });
+  const pipe = keepPipe(options.folder, requests.add, requestPipe);
+  await session.keepFile(pipe.restore);
+  const server = await serveOnLoopback(options.port, options.logger, handle);
+  return {
+    link: server.link,
+    filesChanged,
+    close: () => {
+      server.close();
+      pipe.close();
+    },
+  };
+}

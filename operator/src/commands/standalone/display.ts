@@ -1,0 +1,108 @@
+import { type Logger, more } from "../../core/lib/index.ts";
+import { formatProblem, type GatewayRow, type Problem, type RouteRow, type Row } from "../../inspect/overview/index.ts";
+import type { RowChange } from "./board.ts";
+
+/** Shows the current state: as a table that is redrawn, or as log lines for changes. */
+export type Display = {
+  readonly show: (changes: readonly RowChange[]) => void;
+  /** Sets all problems of files. */
+  readonly showFileProblems: (problems: readonly Problem[]) => void;
+  readonly close: () => void;
+};
+
+/** At most this many lines of one type are logged at once; the rest is counted. */
+const maxLines = 20;
+
+/** Where to find the problems that are only counted. */
+const tellsAll = ": see `gatewright check`";
+
+/** Logs changes, for output that is not a terminal. */
+export function createLogDisplay(logger: Logger): Display {
+  let fileProblems: Problems = new Map();
+
+  function showProblems(before: Problems, after: Problems): void {
+    limited(linesOnlyIn(after, before), "problem", (line) => logger.warn({}, line), tellsAll);
+    limited(linesOnlyIn(before, after), "solved problem", (line) => logger.info({}, `solved: ${line}`));
+  }
+
+  function limited(lines: readonly string[], what: string, say: (line: string) => void, hint = ""): void {
+    for (const line of lines.slice(0, maxLines)) say(line);
+    if (lines.length > maxLines) say(`… and ${more(lines.length - maxLines, what)}${hint}`);
+  }
+
+  return {
+    show: (changes) => {
+      // Scripts wait for the line with a Gateway's address, so it is never left out.
+      for (const line of linesOf(changes.filter(isOfGateway))) logger.info({}, line);
+      limited(linesOf(changes.filter((change) => !isOfGateway(change))), "change", (line) => logger.info({}, line));
+      showProblems(problemsIn(changes, "before"), problemsIn(changes, "after"));
+    },
+    showFileProblems: (problems) => {
+      const now = byIdentity(problems);
+      showProblems(fileProblems, now);
+      fileProblems = now;
+    },
+    close: () => undefined,
+  };
+}
+
+/** The text of each problem, by an identity without the line number: a problem that moved is neither new nor solved. */
+type Problems = ReadonlyMap<string, string>;
+
+const byIdentity = (problems: readonly Problem[]): Problems =>
+  new Map(
+    problems.map((problem) => {
+      const file = problem.place?.replace(/(?::\d+)+$/, "");
+      return [formatProblem({ ...problem, ...(file === undefined ? {} : { place: file }) }), formatProblem(problem)];
+    }),
+  );
+
+const problemsIn = (changes: readonly RowChange[], side: "before" | "after"): Problems =>
+  byIdentity(changes.flatMap((change) => change[side]?.problems ?? []));
+
+const linesOnlyIn = (problems: Problems, others: Problems): readonly string[] =>
+  [...problems].flatMap(([identity, line]) => (others.has(identity) ? [] : [line]));
+
+const isGateway = (row: Row | undefined): boolean => row?.kind === "gateway" && row.name === row.gateway;
+
+const isOfGateway = ({ before, after }: RowChange): boolean => isGateway(after ?? before);
+
+const linesOf = (changes: readonly RowChange[]): readonly string[] =>
+  changes.flatMap((change) => describeChange(change) ?? []);
+
+function describeChange({ before, after }: RowChange): string | undefined {
+  if (after === undefined)
+    return before === undefined || before.kind === "other" ? undefined : `${nameOf(before)} was deleted`;
+  const now = describe(after);
+  return before !== undefined && now === describe(before) ? undefined : now;
+}
+
+const nameOf = (row: Row): string => (isGateway(row) ? `Gateway ${row.name}` : row.name);
+
+function describe(row: Row): string | undefined {
+  switch (row.kind) {
+    case "gateway":
+      return describeGateway(row);
+    case "route":
+      return describeRoute(row);
+    default:
+      return undefined;
+  }
+}
+
+/** Nothing is logged for a Gateway or ListenerSet that does not serve: its problems are logged instead. */
+function describeGateway(row: GatewayRow): string | undefined {
+  const { isServing, listeners } = row;
+  if (!isServing) return undefined;
+  const serving = listeners.filter((listener) => listener.isServing);
+  const parts = serving.map(({ name: listener, url, hostname, note }) => {
+    const host = hostname === "*" ? "" : ` for ${hostname}`;
+    return `${listener} at ${url}${host}${note === undefined ? "" : ` (${note})`}`;
+  });
+  return `${nameOf(row)} serves ${parts.join(", ")}`;
+}
+
+function describeRoute({ name, gateways, hostnames, isAttached }: RouteRow): string {
+  const hosts = hostnames.length === 0 ? "" : ` for ${hostnames.join(", ")}`;
+  return isAttached ? `${name} is attached to ${gateways.join(", ")}${hosts}` : `${name} is not attached`;
+}

@@ -1,0 +1,229 @@
+import { join } from "node:path";
+import type { Placement, ProxyState } from "../../gatewayapi/index.ts";
+import type { GatewayKey } from "../../core/ir/index.ts";
+import { deepEqual, type Logger } from "../../core/lib/index.ts";
+import { type EnvoyProcess, type EnvoyProcessOptions, startEnvoyProcess } from "../../serve/envoy/index.ts";
+import { type Host, probePort, type PortState } from "./host.ts";
+import { placementOf, planPlacements, socketKey, type Spot, type Want } from "./placement.ts";
+
+export type FleetOptions = {
+  /** Returns the Gateways to serve. */
+  readonly wants: () => readonly Want[];
+  readonly place: (gateway: GatewayKey, placement: Placement | undefined) => void;
+  /** Resolves when the configuration for all placements so far is published. */
+  readonly published: () => Promise<void>;
+  readonly report: (gateway: GatewayKey, state: ProxyState | undefined) => void;
+  readonly host: Host;
+  readonly bindAddress: string;
+  readonly envoy: Pick<
+    EnvoyProcessOptions,
+    "binary" | "concurrency" | "verbose" | "guard" | "backoff" | "stdout" | "prepare"
+  > & {
+    readonly bootstrap: (gateway: GatewayKey, adminSocketPath: string) => string;
+  };
+  /** Contains a folder for each Envoy. */
+  readonly folder: string;
+  /** How long running requests may take when a Gateway is deleted. */
+  readonly drainMs: number;
+  readonly logger: Logger;
+  /** Called when the result of `members` has changed. */
+  readonly onChange: () => void;
+  /** Checks whether a socket can be bound. */
+  readonly probe?: (address: string, port: number) => Promise<PortState>;
+  /** How long to wait before trying a port again that another process uses. */
+  readonly retryMs?: number;
+};
+
+export type Member = {
+  readonly spot: Spot;
+  readonly state: ProxyState;
+  readonly pid: number | undefined;
+  readonly adminSocketPath: string | undefined;
+  /** How often its Envoy has exited by itself. */
+  readonly restarts: number;
+};
+
+/** The Envoys of this host, one for each Gateway. */
+export type Fleet = {
+  /** Starts and stops Envoys as needed. Call it whenever the result of `wants` may have changed. */
+  readonly refresh: () => void;
+  readonly members: () => ReadonlyMap<GatewayKey, Member>;
+  /** Resolves when all Gateways of this moment have an address. */
+  readonly planned: () => Promise<void>;
+  /** Drains and stops all Envoys. */
+  readonly close: () => Promise<void>;
+  /** Kills all Envoys at once. */
+  readonly kill: () => void;
+};
+
+export function createFleet(options: FleetOptions): Fleet {
+  const { host, bindAddress, logger, place, report, onChange } = options;
+  const probe = options.probe ?? probePort;
+  const retryMs = options.retryMs ?? 1_000;
+  const envoys = new Map<GatewayKey, EnvoyProcess>();
+  const states = new Map<GatewayKey, ProxyState>();
+  /** Envoys of deleted Gateways that are still draining. */
+  const leaving = new Map<GatewayKey, Promise<void>>();
+  let spots: ReadonlyMap<GatewayKey, Spot> = new Map();
+  let planned: readonly Want[] = [];
+  let busy = new Map<string, string>();
+  let retry: NodeJS.Timeout | undefined;
+  let started = 0;
+  let isClosed = false;
+  // Only one plan at a time, since planning probes sockets asynchronously.
+  let work = Promise.resolve();
+
+  function refresh(): void {
+    const wants = options.wants();
+    if (isClosed || deepEqual(wants, planned)) return;
+    planned = wants;
+    replan();
+  }
+
+  function replan(): void {
+    work = work
+      .then(plan)
+      .catch((error: unknown) => logger.error({ err: error }, "addresses could not be assigned to Gateways"));
+  }
+
+  async function plan(): Promise<void> {
+    if (isClosed) return;
+    const wants = planned;
+    const next = await findPlaces(wants);
+    if (isClosed) return;
+    const before = spots;
+    spots = next;
+    for (const key of before.keys()) if (!next.has(key)) leave(key);
+    for (const [key, spot] of next) if (!deepEqual(before.get(key), spot)) settle(key, spot, before.get(key));
+    clearTimeout(retry);
+    if (busy.size > 0)
+      retry = setTimeout(() => {
+        busy = new Map();
+        replan();
+      }, retryMs).unref();
+    onChange();
+  }
+
+  /** Plans, probes new sockets, and plans again without those that cannot be bound. */
+  async function findPlaces(wants: readonly Want[]): Promise<ReadonlyMap<GatewayKey, Spot>> {
+    const held = new Set([...spots.values()].flatMap(socketsOf));
+    for (;;) {
+      const next = planPlacements({ wants, previous: spots, host, bindAddress, busy });
+      let isNews = false;
+      for (const [address, port] of [...next.values()].flatMap(addressesOf)) {
+        const socket = socketKey(address, port);
+        if (held.has(socket)) continue;
+        const state = await probe(address, port);
+        if (state === "free") {
+          held.add(socket);
+          continue;
+        }
+        busy.set(socket, explain(state, address, port));
+        isNews = true;
+      }
+      if (!isNews) return next;
+    }
+  }
+
+  function settle(key: GatewayKey, spot: Spot, before: Spot | undefined): void {
+    // The status shows it, too; the log helps if there are no statuses.
+    for (const problem of problemsOf(spot)) {
+      if (before === undefined || !problemsOf(before).includes(problem)) logger.debug({ gateway: key }, problem);
+    }
+    place(key, placementOf(spot, host));
+    if (spot.kind === "unplaced") leaveProcess(key);
+    else if (!envoys.has(key)) start(key);
+  }
+
+  function start(key: GatewayKey): void {
+    const { bootstrap, ...common } = options.envoy;
+    const launch = () => {
+      if (isClosed || spots.get(key)?.kind !== "placed" || envoys.has(key)) return;
+      const envoy = startEnvoyProcess({
+        ...common,
+        folder: join(options.folder, `envoy-${started++}`),
+        bootstrap: (adminSocketPath) => bootstrap(key, adminSocketPath),
+        logger: logger.child({ gateway: key }),
+        onState: (state) => {
+          if (envoys.get(key) === envoy) setState(key, state);
+        },
+      });
+      envoys.set(key, envoy);
+      setState(key, { kind: "pending", message: "Envoy is starting" });
+    };
+    // If a Gateway is recreated at once, its old Envoy still has the sockets.
+    // An Envoy that connects before its listeners are published gets none, and reports itself ready without them.
+    void Promise.all([leaving.get(key), options.published()]).then(launch);
+  }
+
+  function setState(key: GatewayKey, state: ProxyState): void {
+    states.set(key, state);
+    report(key, state);
+    onChange();
+  }
+
+  function leave(key: GatewayKey): void {
+    place(key, undefined);
+    leaveProcess(key);
+  }
+
+  function leaveProcess(key: GatewayKey): void {
+    const envoy = envoys.get(key);
+    envoys.delete(key);
+    states.delete(key);
+    report(key, undefined);
+    if (envoy === undefined) return;
+    logger.info({ gateway: key }, "Gateway deleted; draining its Envoy");
+    const left = envoy
+      .stop(options.drainMs)
+      .catch((error: unknown) => logger.error({ gateway: key, err: error }, "Envoy could not be stopped"))
+      .finally(() => leaving.delete(key));
+    leaving.set(key, left);
+  }
+
+  return {
+    refresh,
+    planned: () => work,
+    members: () =>
+      new Map(
+        [...spots].map(([key, spot]): [GatewayKey, Member] => {
+          const envoy = envoys.get(key);
+          const state = states.get(key) ?? { kind: "pending", message: "Envoy has not started" };
+          const restarts = envoy?.restarts() ?? 0;
+          return [key, { spot, state, pid: envoy?.pid(), adminSocketPath: envoy?.admin.socketPath, restarts }];
+        }),
+      ),
+    close: async () => {
+      isClosed = true;
+      clearTimeout(retry);
+      await work;
+      const running = [...envoys.values()];
+      await Promise.all([...running.map((envoy) => envoy.stop(options.drainMs)), ...leaving.values()]);
+    },
+    kill: () => {
+      isClosed = true;
+      for (const envoy of envoys.values()) envoy.kill();
+    },
+  };
+}
+
+const addressesOf = (spot: Spot): [string, number][] =>
+  spot.kind === "unplaced"
+    ? []
+    : [...spot.ports.values()].flatMap((at): [string, number][] =>
+        at.kind === "bound" ? [[spot.address, at.port]] : [],
+      );
+
+const socketsOf = (spot: Spot): string[] => addressesOf(spot).map(([address, port]) => socketKey(address, port));
+
+/** Problems of a Gateway's address and ports. */
+export const problemsOf = (spot: Spot): readonly string[] =>
+  spot.kind === "unplaced"
+    ? [spot.reason]
+    : [...spot.ports.values()].flatMap((at) => (at.kind === "unavailable" ? [at.reason] : []));
+
+function explain(state: Exclude<PortState, "free">, address: string, port: number): string {
+  if (state === "noAddress") return `${address} is not an address of this host`;
+  const why = state === "busy" ? "is in use by another process" : "needs privileges that you lack";
+  return `port ${port} of ${address} ${why}`;
+}

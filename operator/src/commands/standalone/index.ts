@@ -1,0 +1,6 @@
+export { type EnvoyResolution, envoyVersion, resolveEnvoy, type ResolveEnvoyOptions } from "../../serve/envoy/index.ts";
+export { runStandalone, type StandaloneEnd, type StandaloneOptions } from "./run.ts";
+export type { Terminal } from "./terminal-display.ts";
+export { createLogDisplay } from "./display.ts";
+export { createRunFolder, removeRunFolder } from "./run-folder.ts";
+export { startSession } from "./session.ts";

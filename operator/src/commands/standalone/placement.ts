@@ -1,0 +1,202 @@
+import type { GatewaySpecAddress } from "@gatewright/crd-types/gateway/v1";
+import { addressRequest, type Placement } from "../../gatewayapi/index.ts";
+import { requestKey } from "../../core/ir/index.ts";
+import { compareText, isAnyAddress } from "../../core/lib/index.ts";
+import type { Host } from "./host.ts";
+
+/** A Gateway that needs an address. */
+export type Want = {
+  /** `namespace/name`. */
+  readonly key: string;
+  /** The ports of its listeners. */
+  readonly ports: readonly number[];
+  readonly requested: readonly GatewaySpecAddress[];
+};
+
+export type Spot =
+  | {
+      readonly kind: "placed";
+      readonly address: string;
+      /** By the listener's port. */
+      readonly ports: ReadonlyMap<number, PortSpot>;
+      readonly unusable: UnusableAddresses;
+    }
+  | { readonly kind: "unplaced"; readonly reason: string; readonly unusable: UnusableAddresses };
+
+/** Requested addresses that are not available, by `requestKey`, with the reason. */
+type UnusableAddresses = ReadonlyMap<string, string>;
+
+export type PortSpot =
+  | {
+      readonly kind: "bound";
+      readonly port: number;
+      /** Why it is not the listener's port. */
+      readonly note?: string;
+    }
+  | { readonly kind: "unavailable"; readonly reason: string };
+
+export type PlanInput = {
+  readonly wants: readonly Want[];
+  /** The current plan. Gateways keep their sockets. */
+  readonly previous: ReadonlyMap<string, Spot>;
+  readonly host: Host;
+  /** The address of Gateways that request none. */
+  readonly bindAddress: string;
+  /** Sockets (`socketKey`) that cannot be bound, with the reason. */
+  readonly busy: ReadonlyMap<string, string>;
+};
+
+export const socketKey = (address: string, port: number): string => `${address} ${port}`;
+
+/** Added to ports that the user may not bind. */
+const lowPortShift = 10_000;
+
+/**
+ * Assigns an address to each Gateway. The first one gets the default address. If another needs the same port, it gets
+ * the next loopback address, or the next port if the host has only one such address. Existing Gateways are never moved.
+ */
+export function planPlacements({ wants, previous, host, bindAddress, busy }: PlanInput): ReadonlyMap<string, Spot> {
+  const owners = new Map<string, string>();
+  const addresses = new Map<string, string>();
+  const bound = new Map<string, Map<number, PortSpot>>();
+  const plan = new Map<string, Spot>();
+  const sorted = wants.toSorted((left, right) => compareText(left.key, right.key));
+
+  const preferredPort = (port: number): number => (port < host.firstFreePort ? port + lowPortShift : port);
+  const ownerOf = (address: string, port: number): string | undefined =>
+    owners.get(socketKey(address, port)) ?? [...owners].find(([key]) => overlaps(key, address, port))?.[1];
+
+  const claim = (want: Want, address: string, stated: number, spot: PortSpot): void => {
+    bound.get(want.key)?.set(stated, spot);
+    if (spot.kind === "bound") owners.set(socketKey(address, spot.port), want.key);
+  };
+
+  // First, existing Gateways keep their address and the ports that they still need.
+  for (const want of sorted) {
+    const before = previous.get(want.key);
+    const requested = requestedAddress(want, host);
+    if (requested.kind === "unusable") {
+      plan.set(want.key, { kind: "unplaced", reason: requested.reason, unusable: whyUnusable(want, host) });
+      continue;
+    }
+    if (before?.kind !== "placed" || (requested.kind === "address" && requested.address !== before.address)) continue;
+    addresses.set(want.key, before.address);
+    bound.set(want.key, new Map());
+    for (const port of want.ports) {
+      const spot = before.ports.get(port);
+      if (spot?.kind === "bound" && !busy.has(socketKey(before.address, spot.port)))
+        claim(want, before.address, port, spot);
+    }
+  }
+
+  // Then new Gateways choose an address with all their ports.
+  for (const want of sorted) {
+    if (plan.has(want.key)) continue;
+    const requested = requestedAddress(want, host);
+    const fixed = requested.kind === "address" ? requested.address : undefined;
+    const address = addresses.get(want.key) ?? fixed ?? chooseAddress(want);
+    addresses.set(want.key, address);
+    const spots = bound.get(want.key) ?? new Map<number, PortSpot>();
+    bound.set(want.key, spots);
+    // Ports that need no shift come first, so that a shifted port never takes one that a listener names.
+    const byPreference = want.ports.toSorted(
+      (left, right) => preferredPort(left) - left - (preferredPort(right) - right) || left - right,
+    );
+    for (const port of byPreference)
+      if (!spots.has(port)) claim(want, address, port, choosePort(address, port, fixed !== undefined));
+    plan.set(want.key, { kind: "placed", address, ports: spots, unusable: whyUnusable(want, host) });
+  }
+  return plan;
+
+  function chooseAddress(want: Want): string {
+    const isFree = (address: string) => want.ports.every((port) => ownerOf(address, preferredPort(port)) === undefined);
+    if (!host.wholeLoopback || bindAddress !== "127.0.0.1" || isFree(bindAddress)) return bindAddress;
+    for (let last = 2; last < 255; last++) if (isFree(`127.0.0.${last}`)) return `127.0.0.${last}`;
+    return bindAddress;
+  }
+
+  function choosePort(address: string, stated: number, isFixed: boolean): PortSpot {
+    const preferred = preferredPort(stated);
+    const shift = preferred === stated ? undefined : `port ${stated} needs privileges`;
+    const problem = busy.get(socketKey(address, preferred));
+    if (problem !== undefined) return { kind: "unavailable", reason: problem };
+    const owner = ownerOf(address, preferred);
+    if (owner === undefined)
+      return shift === undefined ? { kind: "bound", port: preferred } : { kind: "bound", port: preferred, note: shift };
+    if (isFixed) return { kind: "unavailable", reason: `port ${preferred} of ${address} is used by Gateway ${owner}` };
+    for (let port = preferred + 1; port < 65_536; port++) {
+      if (ownerOf(address, port) === undefined && !busy.has(socketKey(address, port)))
+        return { kind: "bound", port, note: `port ${preferred} is used by Gateway ${owner}` };
+    }
+    return { kind: "unavailable", reason: `no port is left on ${address}` };
+  }
+}
+
+/** Whether the socket `key` occupies the port of `address`, too: one on all addresses does. */
+function overlaps(key: string, address: string, port: number): boolean {
+  const [otherAddress = "", otherPort] = key.split(" ");
+  return (
+    Number(otherPort) === port && (otherAddress === address || isAnyAddress(otherAddress) || isAnyAddress(address))
+  );
+}
+
+function requestedAddress(
+  { requested }: Want,
+  host: Host,
+):
+  | { readonly kind: "none" }
+  | { readonly kind: "address"; readonly address: string }
+  | { readonly kind: "unusable"; readonly reason: string } {
+  if (requested.length === 0) return { kind: "none" };
+  const possible = requested.filter((entry) => problemOf(entry) === undefined);
+  if (possible.length === 0) return { kind: "unusable", reason: requested.flatMap(formatProblem).join("; ") };
+  // An entry without a value requests any address of its type.
+  const values = possible.filter(({ value = "" }) => value !== "");
+  if (values.length === 0) return { kind: "none" };
+  const usable = values.find(({ type = "IPAddress", value = "" }) => type === "IPAddress" && host.hasAddress(value));
+  if (usable?.value !== undefined) return { kind: "address", address: usable.value };
+  return { kind: "unusable", reason: `${values.map(({ value }) => value).join(", ")} is not an address of this host` };
+}
+
+/** Why an address cannot exist outside of a cluster. */
+function problemOf(entry: GatewaySpecAddress): string | undefined {
+  const request = addressRequest(entry);
+  if (request.kind === "unsupported") return request.why;
+  return request.routability === "Cluster" ? "there is no cluster" : undefined;
+}
+
+function formatProblem(entry: GatewaySpecAddress): readonly string[] {
+  const why = problemOf(entry);
+  return why === undefined ? [] : [`an address of routability ${entry.routability} cannot be assigned: ${why}`];
+}
+
+/** Why each requested address would be unavailable. Translation ignores the one that is assigned. */
+const whyUnusable = ({ requested }: Want, host: Host): UnusableAddresses =>
+  new Map(
+    requested.map((entry) => {
+      const { type = "IPAddress", value = "" } = entry;
+      const isForeign = type === "IPAddress" && value !== "" && !host.hasAddress(value);
+      const other = isForeign ? "it is not an address of this host" : "a Gateway has one address here";
+      return [requestKey(entry), problemOf(entry) ?? other];
+    }),
+  );
+
+/** Converts the plan for a Gateway to a placement. Without an address, the status of the Gateway says why. */
+export function placementOf(spot: Spot, host: Host): Placement {
+  const { unusable: unusableAddresses } = spot;
+  if (spot.kind === "unplaced")
+    return { addresses: [], unusableAddresses, bind: (port) => ({ address: "127.0.0.1", port }) };
+  const { address, ports } = spot;
+  const unavailable = [...ports].flatMap(([port, at]): [number, string][] =>
+    at.kind === "unavailable" ? [[port, at.reason]] : [],
+  );
+  return {
+    addresses: [{ type: "IPAddress", value: isAnyAddress(address) ? host.mainAddress : address }],
+    bind: (port) => {
+      const at = ports.get(port);
+      return { address, port: at?.kind === "bound" ? at.port : port };
+    },
+    unusableAddresses,
+    unavailablePorts: new Map(unavailable),
+  };
+}

@@ -1,0 +1,250 @@
+import { statSync } from "node:fs";
+import { open } from "node:fs/promises";
+import { isIP } from "node:net";
+import { isAbsolute, join, relative, resolve, sep } from "node:path";
+import { type Settings, withInvalidObjects } from "../../gatewayapi/index.ts";
+import {
+  createLogger,
+  type LogFormat,
+  type Logger,
+  type LogLevel,
+  messageOf,
+  printable,
+  printableLines,
+} from "../../core/lib/index.ts";
+import {
+  createLooseEnds,
+  invalidObjects,
+  placeIn,
+  type Problem,
+  problemsOfFiles,
+  withDefaultClass,
+} from "../../inspect/overview/index.ts";
+import { createFileSource, type FileSource, memoryProblem } from "../../cluster/source/index.ts";
+import type { Board } from "./board.ts";
+import type { LocalDashboard } from "./dashboard.ts";
+import { createLogDisplay, type Display } from "./display.ts";
+import { createGuard, resolveEnvoy } from "../../serve/envoy/index.ts";
+import { probePort } from "./host.ts";
+import { createRunFolder, openOutputPipe, removeRunFolder, requestPipe } from "./run-folder.ts";
+import { type Session, type SessionOptions, startSession } from "./session.ts";
+import { keepStatusFiles } from "./status-files.ts";
+import { createTerminalDisplay, type Terminal } from "./terminal-display.ts";
+
+export type StandaloneOptions = {
+  /** Folders and files. */
+  readonly paths: readonly string[];
+  readonly envoyPath: string | undefined;
+  readonly statusFolder: string | undefined;
+  readonly bindAddress: string;
+  readonly adminPort: number | undefined;
+  /** Port 0 is any that is free. Default: no dashboard. */
+  readonly dashboard?: { readonly port: number; readonly version: string };
+  readonly concurrency: number;
+  readonly drainMs: number;
+  readonly gatewayClass: string;
+  readonly settings: Settings;
+  readonly strict: boolean;
+  /** The terminal for the table; undefined to log changes instead. */
+  readonly terminal: Terminal | undefined;
+  /** Without a level, only warnings are logged beside a table, and everything otherwise. */
+  readonly log: { readonly level: LogLevel | undefined; readonly format: LogFormat };
+  readonly out: (text: string) => void;
+  readonly err: (text: string) => void;
+  readonly env: NodeJS.ProcessEnv;
+  /** Calls the listener when the process should end. Returns a function that unsubscribes. */
+  readonly onEndRequest: (listener: () => void) => () => void;
+};
+
+/** `ended`: on request. `problems`: with `strict`, because there are problems. */
+export type StandaloneEnd =
+  { readonly kind: "ended" | "problems" } | { readonly kind: "failed"; readonly message: string };
+
+/** Serves manifests on this host until it is asked to end. */
+export async function runStandalone(options: StandaloneOptions): Promise<StandaloneEnd> {
+  const { terminal, log, env } = options;
+  const screen: { display?: Display & { readonly log?: (line: string) => void } } = {};
+  const write = (line: string) => (screen.display?.log ?? options.err)(line);
+  const logger = createLogger({ level: log.level ?? (terminal ? "warn" : "info"), format: log.format, write });
+
+  const obstacle = await findObstacle(options);
+  if (obstacle !== undefined) return { kind: "failed", message: obstacle };
+  const envoy = await resolveEnvoy({
+    path: options.envoyPath,
+    env,
+    report: (line) => options.err(`${printable(line)}\n`),
+  });
+  if (envoy.kind === "unavailable") return { kind: "failed", message: envoy.message };
+  if (envoy.warning !== undefined) logger.warn({}, envoy.warning);
+
+  const title = `gatewright standalone · ${options.paths.join(" ")} · Envoy ${envoy.version}`;
+  const display = (board: Board): Display =>
+    (screen.display = terminal
+      ? createTerminalDisplay({ terminal, board: () => board, title: () => title, color: wantsColor(env) })
+      : createLogDisplay(logger));
+  // Resources from here on are released in `finally`.
+  const request = listenForEnd(options.onEndRequest);
+  const folder = await createRunFolder(env);
+  const guard = createGuard(folder);
+  const out = (text: string) => (screen.display?.log ?? options.out)(text);
+  const pipe = await openOutputPipe(folder, (line) => out(`${printableLines(line)}\n`));
+  try {
+    return await serve({ ...options, out }, logger, request, {
+      envoy: envoy.path,
+      folder,
+      guard,
+      env,
+      stdout: pipe.fd,
+      display,
+      verbose: log.level === "debug",
+      logger,
+      settings: {
+        ...options.settings,
+        ...(options.dashboard && { observation: { logPath: join(folder, requestPipe) } }),
+      },
+      concurrency: options.concurrency,
+      drainMs: options.drainMs,
+      bindAddress: options.bindAddress,
+      ...(options.adminPort === undefined ? {} : { adminPort: options.adminPort }),
+    });
+  } finally {
+    pipe.close();
+    await removeRunFolder(folder);
+    guard.close();
+    request.stop();
+  }
+}
+
+async function serve(
+  options: StandaloneOptions,
+  logger: Logger,
+  request: EndRequest,
+  sessionOptions: Omit<SessionOptions, "place">,
+): Promise<StandaloneEnd> {
+  const { paths, gatewayClass, settings, statusFolder } = options;
+  const fallback = withDefaultClass(gatewayClass, settings.controllerName);
+  let tooMuch: string | undefined;
+  let isServing = false;
+  let dashboard: LocalDashboard | undefined;
+  const source: FileSource = createFileSource({
+    paths,
+    logger,
+    watch: true,
+    onChanges: (changes) => {
+      if (!isServing) tooMuch ??= memoryProblem(changes);
+      if (tooMuch !== undefined) return;
+      const all = fallback.apply(changes);
+      session.reconciler.apply(all);
+      looseEnds.apply(all);
+      if (looseEnds.problems() !== shown) showProblems();
+    },
+    onMoved: () => {
+      session.refreshPlaces();
+      looseEnds.refreshPlaces();
+      showProblems();
+    },
+    onProblems: (problems) => {
+      session.reconciler.invalidate(invalidObjects(problemsOfFiles(problems)));
+      showProblems();
+    },
+  });
+  const looseEnds = createLooseEnds(settings.controllerName, placeIn(source), { hasNodes: false });
+  let shown = looseEnds.problems();
+  const session = await startSession({ ...sessionOptions, place: placeIn(source) });
+  const { reconciler } = session;
+  const statusFiles =
+    statusFolder === undefined ? undefined : keepStatusFiles(reconciler, statusFolder, settings, logger);
+  reconciler.apply([fallback.initial]);
+  looseEnds.apply([fallback.initial]);
+
+  function showProblems(): void {
+    shown = looseEnds.problems();
+    session.display.showFileProblems(fileProblems());
+    dashboard?.filesChanged();
+  }
+
+  function fileProblems(): readonly Problem[] {
+    const ofFiles = problemsOfFiles(source.problems());
+    const invalid = invalidObjects(ofFiles);
+    return [...ofFiles, ...withInvalidObjects(shown, (name) => invalid.has(name))];
+  }
+
+  const isAskedToEnd = request.first.then(() => true);
+  try {
+    if (options.dashboard !== undefined) {
+      const { startDashboard } = await import("./dashboard.ts");
+      const { folder } = sessionOptions;
+      dashboard = await startDashboard(session, { ...options.dashboard, ...settings, folder, files: source, logger });
+      options.out(`Dashboard: ${dashboard.link}\n`);
+    }
+    if (await Promise.race([source.start().then(() => false), isAskedToEnd])) return { kind: "ended" };
+    if (tooMuch !== undefined) return { kind: "failed", message: tooMuch };
+    isServing = true;
+    reconciler.synced();
+    void session.settled().then(() => statusFiles?.open());
+    if (options.strict && (await Promise.race([hasProblems(session, fileProblems), request.first.then(() => false)])))
+      return { kind: "problems" };
+    await request.first;
+    return { kind: "ended" };
+  } finally {
+    await source.close();
+    // A second request ends everything at once.
+    await Promise.race([session.close(), request.second.then(session.kill)]);
+    dashboard?.close();
+    await statusFiles?.close();
+  }
+}
+
+async function hasProblems({ settled, board }: Session, fileProblems: () => readonly Problem[]): Promise<boolean> {
+  await settled();
+  return [...fileProblems(), ...board.problems()].some(({ isWarning }) => !isWarning);
+}
+
+type EndRequest = { readonly first: Promise<void>; readonly second: Promise<void>; readonly stop: () => void };
+
+function listenForEnd(onEndRequest: StandaloneOptions["onEndRequest"]): EndRequest {
+  const first = Promise.withResolvers<void>();
+  const second = Promise.withResolvers<void>();
+  let requests = 0;
+  const stop = onEndRequest(() => (++requests === 1 ? first : second).resolve());
+  return { first: first.promise, second: second.promise, stop };
+}
+
+async function findObstacle(options: StandaloneOptions): Promise<string | undefined> {
+  const { paths, bindAddress, statusFolder, settings } = options;
+  const missing = paths.filter((path) => !isFileOrFolder(path));
+  if (missing.length > 0) return `no such file or folder: ${missing.join(", ")}`;
+  const around = statusFolder === undefined ? undefined : paths.find((path) => isInside(statusFolder, path));
+  if (around !== undefined)
+    return `--status-dir ${statusFolder}: it must not be in ${around}, or statuses would be read as manifests`;
+  if (isIP(bindAddress) === 0) return `--bind ${bindAddress}: it must be an IP address`;
+  if ((await probePort(bindAddress, 0)) !== "free") return `--bind ${bindAddress}: it is not an address of this host`;
+  if (options.dashboard && (await probePort("127.0.0.1", options.dashboard.port)) !== "free")
+    return `--dashboard-port ${options.dashboard.port}: the port is in use, or needs privileges`;
+  return await logObstacle(settings.accessLogPath);
+}
+
+/** Envoy rejects every listener whose log file it cannot write. */
+async function logObstacle(path: string | undefined): Promise<string | undefined> {
+  if (path === undefined || path === "stdout") return undefined;
+  try {
+    await (await open(path, "a")).close();
+    return undefined;
+  } catch (error) {
+    return `--access-log ${path}: it cannot be written: ${messageOf(error)}`;
+  }
+}
+
+/** Pipes and devices cannot be watched, and reading one may block forever. */
+function isFileOrFolder(path: string): boolean {
+  const found = statSync(path, { throwIfNoEntry: false });
+  return found !== undefined && (found.isFile() || found.isDirectory());
+}
+
+function isInside(path: string, folder: string): boolean {
+  const way = relative(resolve(folder), resolve(path));
+  return way === "" || (!isAbsolute(way) && way.split(sep)[0] !== "..");
+}
+
+/** https://no-color.org */
+const wantsColor = (env: NodeJS.ProcessEnv): boolean => !env["NO_COLOR"] && env["TERM"] !== "dumb";

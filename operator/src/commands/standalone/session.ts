@@ -1,0 +1,190 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { type AdsServer, createAdsServer } from "../../serve/ads/index.ts";
+import { createDelivery } from "../../serve/delivery/index.ts";
+import type { Settings } from "../../gatewayapi/index.ts";
+import { configurationOf } from "../../core/ir/index.ts";
+import type { Logger } from "../../core/lib/index.ts";
+import { userStoreOptions } from "../../modules/index.ts";
+import { listenersOf, type RowContext } from "../../inspect/overview/index.ts";
+import { createReconciler, type Reconciler } from "../../serve/reconcile/index.ts";
+import { buildBootstrap, checkExtension } from "../../xds/index.ts";
+import { type AdminPorts, createAdminPorts } from "./admin-ports.ts";
+import { type Board, createBoard } from "./board.ts";
+import { createBoardFeed } from "./board-feed.ts";
+import type { Display } from "./display.ts";
+import { createFleet, type Fleet } from "./fleet.ts";
+import type { Guard } from "../../serve/envoy/index.ts";
+import { inspectHost } from "./host.ts";
+import type { Want } from "./placement.ts";
+import { createFolderKeeper, type FolderKeeper } from "./run-folder.ts";
+
+export type SessionOptions = {
+  readonly settings: Settings;
+  /** Path of Envoy's binary. */
+  readonly envoy: string;
+  /** A folder for sockets that only this user can access. */
+  readonly folder: string;
+  readonly guard: Guard;
+  /** Locates the module cache and registry credentials. Default: that of this process. */
+  readonly env?: NodeJS.ProcessEnv;
+  /** File descriptor for the standard output of Envoys. */
+  readonly stdout?: number;
+  readonly concurrency: number;
+  readonly verbose: boolean;
+  readonly drainMs: number;
+  readonly bindAddress: string;
+  readonly adminPort?: number;
+  readonly logger: Logger;
+  readonly display: (board: Board) => Display;
+  /** Returns `file:line` of an object. */
+  readonly place: RowContext["place"];
+};
+
+/** Everything between objects and Envoys: `reconciler.apply` changes what is served. */
+export type Session = {
+  readonly reconciler: Reconciler;
+  readonly board: Board;
+  readonly display: Display;
+  /** The Gateways with their Envoys. */
+  readonly members: Fleet["members"];
+  readonly clients: AdsServer["clients"];
+  readonly keepFile: FolderKeeper["keep"];
+  /** Shows problems with their new lines, after objects have moved in their files. */
+  readonly refreshPlaces: () => void;
+  /** Resolves when everything applied so far is published, and each new Envoy listens or has failed. */
+  readonly settled: () => Promise<void>;
+  /** Drains and stops everything. */
+  readonly close: () => Promise<void>;
+  /** Kills all Envoys at once. */
+  readonly kill: () => void;
+};
+
+export async function startSession(options: SessionOptions): Promise<Session> {
+  const { logger, folder, settings } = options;
+  const modules = createDelivery({ ...userStoreOptions(options.env ?? process.env), logger, sharesDisk: true });
+  const ads = createAdsServer({ logger: quietly(logger), ...modules.serving });
+  const adsPath = join(folder, "ads.sock");
+  const keeper = createFolderKeeper(folder);
+  await keeper.keep(async () => {
+    if (!existsSync(adsPath)) await ads.listen(`unix:${adsPath}`);
+  });
+  const reconciler = createReconciler({ logger, settings, checkExtension, publisher: ads, modules });
+  const board = createBoard(rowContext(reconciler, () => fleet, options.place));
+  const display = options.display(board);
+  const feed = createBoardFeed({ board, statusOf: reconciler.statuses.get, show: display.show });
+  const adminPorts = options.adminPort === undefined ? undefined : createAdminPorts(options.adminPort, logger);
+  const waiting = new Set<() => void>();
+
+  const fleet: Fleet = createFleet({
+    wants: () => wantsOf(reconciler),
+    place: reconciler.place,
+    published: reconciler.settled,
+    report: reconciler.report,
+    host: await inspectHost(),
+    bindAddress: options.bindAddress,
+    envoy: {
+      binary: options.envoy,
+      concurrency: options.concurrency,
+      verbose: options.verbose,
+      guard: options.guard,
+      prepare: keeper.check,
+      ...(options.stdout === undefined ? {} : { stdout: options.stdout }),
+      bootstrap: (gateway, adminPath) =>
+        JSON.stringify(
+          buildBootstrap({
+            nodeId: gateway,
+            nodeCluster: configurationOf(gateway),
+            ads: { path: adsPath },
+            admin: { path: adminPath },
+          }),
+        ),
+    },
+    folder,
+    drainMs: options.drainMs,
+    logger,
+    onChange: () => {
+      updateAdminPorts(adminPorts, fleet);
+      display.show(board.refreshGateways());
+      for (const wake of waiting) wake();
+    },
+  });
+
+  const stopRounds = reconciler.onRound(({ statuses }) => {
+    fleet.refresh();
+    feed.push(statuses);
+  });
+
+  /** Whether an Envoy is starting for the first time. Those that have exited are not waited for. */
+  const isBusy = () =>
+    [...fleet.members().values()].some(
+      ({ spot, state, restarts }) => spot.kind === "placed" && state.kind === "pending" && restarts === 0,
+    );
+
+  async function settled(): Promise<void> {
+    await reconciler.settled();
+    await fleet.planned();
+    await modules.settled();
+    while (isBusy()) await new Promise<void>((resolve) => waiting.add(resolve)).finally(() => waiting.clear());
+    await reconciler.settled();
+    await feed.settled();
+  }
+
+  return {
+    reconciler,
+    board,
+    display,
+    members: fleet.members,
+    clients: ads.clients,
+    keepFile: keeper.keep,
+    refreshPlaces: () => feed.push(board.troubled()),
+    settled,
+    close: async () => {
+      stopRounds();
+      adminPorts?.close();
+      await fleet.close();
+      await keeper.close();
+      await reconciler.close();
+      await ads.close(0);
+      await modules.close();
+      display.close();
+    },
+    kill: fleet.kill,
+  };
+}
+
+function wantsOf({ ir, store }: Reconciler): readonly Want[] {
+  return [...ir.proxies.keys()].map((key) => ({
+    key,
+    ports: [...new Set(ir.proxies.get(key)?.ports.map(({ port }) => port))],
+    requested: store.objects.Gateway.get(key)?.spec.addresses ?? [],
+  }));
+}
+
+function rowContext({ store }: Reconciler, fleet: () => Fleet, place: RowContext["place"]): RowContext {
+  return {
+    member: (gateway) => fleet().members().get(gateway),
+    listeners: listenersOf(store),
+    hostnames: (kind, key) =>
+      kind === "HTTPRoute" || kind === "GRPCRoute" || kind === "TLSRoute"
+        ? (store.objects[kind].get(key)?.spec.hostnames ?? [])
+        : [],
+    place,
+  };
+}
+
+function updateAdminPorts(ports: AdminPorts | undefined, fleet: Fleet): void {
+  const paths = [...fleet.members()].flatMap(([key, { adminSocketPath }]): [string, string][] =>
+    adminSocketPath === undefined ? [] : [[key, adminSocketPath]],
+  );
+  ports?.update(new Map(paths));
+}
+
+/** Connections of Envoys are logged at debug level, because the table shows their state. */
+const quietly = (logger: Logger): Logger => ({
+  debug: (fields, message) => logger.debug(fields, message),
+  info: (fields, message) => logger.debug(fields, message),
+  warn: (fields, message) => logger.warn(fields, message),
+  error: (fields, message) => logger.error(fields, message),
+  child: (fields) => quietly(logger.child(fields)),
+});

@@ -1,0 +1,60 @@
+import { kinds } from "@gatewright/crd-types";
+import type { Settings } from "../../gatewayapi/index.ts";
+import { type Clock, type Logger, systemClock } from "../../core/lib/index.ts";
+import type { Reconciler } from "../../serve/reconcile/index.ts";
+import { createStatusFiles, type StatusFiles } from "../../cluster/writer/index.ts";
+
+export type StatusFileKeeper = Pick<StatusFiles, "close"> & {
+  /**
+   * Starts to write. Call it when Envoys are ready: before that every Gateway is pending, and all files would be
+   * written twice.
+   */
+  readonly open: () => void;
+};
+
+/** How long to wait for Envoys before writing anyway. */
+const patienceMs = 10_000;
+
+/** Writes changed statuses to files once it is opened. */
+export function keepStatusFiles(
+  { onRound, statuses }: Pick<Reconciler, "onRound" | "statuses">,
+  directory: string,
+  { controllerName }: Settings,
+  logger: Logger,
+  clock: Clock = systemClock,
+): StatusFileKeeper {
+  const files = createStatusFiles({
+    directory,
+    controllerName,
+    apiVersionOf: (kind) => kinds[kind].apiVersion,
+    clock,
+    now: () => new Date(),
+    logger,
+  });
+  const waiting = new Set<string>();
+  let isOpen = false;
+  const write = (keys: Iterable<string>) => files.write([...keys].map((key) => [key, statuses.get(key)] as const));
+
+  function open(): void {
+    if (isOpen) return;
+    isOpen = true;
+    write(waiting);
+    waiting.clear();
+    // Objects may have been deleted since the last run.
+    void files.prune(new Set(statuses.keys()));
+  }
+
+  onRound(({ statuses: changed }) => {
+    if (isOpen) write(changed);
+    else for (const key of changed) waiting.add(key);
+  });
+  const cancel = clock.after(patienceMs, open);
+  return {
+    open,
+    // If the run ends early, it writes nothing, because it does not know all objects.
+    close: async () => {
+      cancel();
+      await files.close();
+    },
+  };
+}

@@ -1,8 +1,0 @@
-export { agentSocket } from "./agent.ts";
-export { type BootstrapNeeds, bootstrapNeeds, managementPort, proxyFolders, reservedPorts } from "./bootstrap-needs.ts";
-export type { DesiredObject } from "../lib/index.ts";
-export { desiredInfra, infraKinds } from "./desired-infra.ts";
-export type { InfraSettings } from "./infra-settings.ts";
-export { keepInternal } from "./keep-internal.ts";
-export { infraName, labelValue } from "./names.ts";
-export { addressServices, type ServiceSurroundings } from "./service.ts";

@@ -1,0 +1,94 @@
+import { type ConfigurationKey, gatewayOf, nodesConfiguration, parseUseKey } from "../../core/ir/index.ts";
+import type { Change } from "../../core/store/index.ts";
+import { staticConfig } from "../../xds/index.ts";
+import type { Told } from "./reporter.ts";
+import type { Translated } from "./translate.ts";
+
+/** Returns why Envoy rejects a whole configuration, or undefined if it accepts it. */
+export type Validate = (config: object) => Promise<string | undefined>;
+
+export type Rendering = {
+  readonly changes: readonly Change[];
+  readonly translated: Translated;
+  readonly translate: (changes: readonly Change[]) => Translated;
+};
+
+/** A later kind has no effect without the earlier ones, so a bad filter is blamed and not its route. */
+const suspectKinds = [
+  "ListenerSet",
+  "HTTPRoute",
+  "GRPCRoute",
+  "TLSRoute",
+  "TCPRoute",
+  "UDPRoute",
+  "BackendTLSPolicy",
+  "ServicePolicy",
+  "HTTPFilter",
+  "TrafficExtension",
+];
+
+/** The limit for each configuration, because every rejection needs a search. */
+const maxRejections = 10;
+
+/** Gives Envoy the configuration of each Gateway and of the mesh, and finds the objects that make it reject one. */
+export async function askEnvoy(stated: Rendering, validate: Validate): Promise<readonly Told[]> {
+  const rendering = stated.translated.mesh.get(nodesConfiguration) ? withClusterIPs(stated) : stated;
+  const { xds } = rendering.translated;
+  const told: Told[] = [];
+  for (const proxy of new Set([...xds.listener.keys()].map((key) => parseUseKey(key).proxy))) {
+    if (proxy !== nodesConfiguration && rendering.translated.gateways.get(gatewayOf(proxy)) === undefined) continue;
+    if ((await validate(staticConfig(xds, proxy))) !== undefined)
+      told.push(...(await blame(proxy, rendering, validate)));
+  }
+  return told;
+}
+
+/** The mesh has listeners only for Services with an address, which manifests leave to the cluster. */
+function withClusterIPs({ changes: stated, translate }: Rendering): Rendering {
+  const changes = stated.map((change, index): Change => {
+    if (change.kind !== "Service" || change.object === undefined) return change;
+    const clusterIP = `240.${index >> 16}.${(index >> 8) & 255}.${index & 255}`;
+    return { ...change, object: { ...change.object, spec: { clusterIP, ...change.object.spec } } };
+  });
+  return { changes, translate, translated: translate(changes) };
+}
+
+async function blame(
+  proxy: ConfigurationKey,
+  { changes, translate, translated }: Rendering,
+  validate: Validate,
+): Promise<readonly Told[]> {
+  const others = changes.filter(({ kind }) => !suspectKinds.includes(kind));
+  const suspects = suspectKinds.flatMap((suspect) => changes.filter(({ kind }) => kind === suspect));
+  const withFirst = (count: number) =>
+    validate(staticConfig(translate([...others, ...suspects.slice(0, count)]).xds, proxy));
+  const told: Told[] = [];
+  while (told.length < maxRejections) {
+    const rejection = await firstRejection(suspects.length, withFirst);
+    if (rejection === undefined) break;
+    const [culprit] = rejection.count === 0 ? [] : suspects.splice(rejection.count - 1, 1);
+    const { kind, key } = culprit ?? ownerOf(proxy, translated);
+    told.push({ kind, key, field: "spec", rule: "envoy", message: `Envoy rejects it: ${rejection.reason}` });
+    if (culprit === undefined) break;
+  }
+  return told;
+}
+
+const ownerOf = (proxy: ConfigurationKey, { mesh }: Translated) =>
+  proxy === nodesConfiguration
+    ? { kind: "GatewayClass", key: mesh.get(proxy)?.className ?? "" }
+    : { kind: "Gateway", key: gatewayOf(proxy) };
+
+/** Bisects for the smallest number of suspects with which Envoy rejects the configuration. */
+async function firstRejection(total: number, withFirst: (count: number) => ReturnType<Validate>) {
+  let reason = await withFirst(total);
+  if (reason === undefined) return undefined;
+  let [accepted, rejected] = [-1, total];
+  while (rejected - accepted > 1) {
+    const middle = Math.floor((accepted + rejected) / 2);
+    const answer = await withFirst(middle);
+    if (answer === undefined) accepted = middle;
+    else [rejected, reason] = [middle, answer];
+  }
+  return { count: rejected, reason };
+}

@@ -1,0 +1,109 @@
+import { type Change, storedKinds } from "../../core/store/index.ts";
+import { messageOf } from "../../core/lib/index.ts";
+import { askEnvoy, type Validate } from "./ask-envoy.ts";
+import { assume } from "./assumed.ts";
+import { arrange, type Finding, type Identity, nobody } from "./finding.ts";
+import type { WrittenObject } from "./documents.ts";
+import { tellLooseEnds } from "./loose.ts";
+import { type Input, readInputs } from "./read.ts";
+import { createReporter } from "./reporter.ts";
+import { createTally } from "./tally.ts";
+import { memoryProblem } from "../../cluster/source/index.ts";
+import { type Channel, createServed } from "./served.ts";
+import { tellTranslated } from "./tell.ts";
+import { translateOnce } from "./translate.ts";
+
+export type CheckOptions = {
+  readonly channel: Channel;
+  /** The minor version of Kubernetes. Default: the newest known. */
+  readonly kubernetesMinor?: number;
+  /** Reports references to objects outside the files as missing. */
+  readonly isComplete: boolean;
+  readonly controllerName: string;
+  /** The GatewayClass that is assumed to exist. */
+  readonly gatewayClass: string;
+  readonly rootNamespace: string;
+  /** For warnings about the validity of certificates. */
+  readonly nowMs: number;
+};
+
+export type Verdict = {
+  /** Sorted, without duplicates. */
+  readonly findings: readonly Finding[];
+  readonly objects: readonly (WrittenObject & Identity)[];
+  readonly files: number;
+  /** The number of objects of unknown kinds. */
+  readonly passedOver: number;
+};
+
+/** Validates the objects in these files as a cluster, the operator and Envoy would. Bad input never throws. */
+export const check = (inputs: readonly Input[], options: CheckOptions): Verdict => judge(inputs, options).verdict();
+
+/** As `check`, and a real Envoy validates the configuration of each Gateway. */
+export async function checkWithEnvoy(
+  inputs: readonly Input[],
+  options: CheckOptions,
+  validate: Validate,
+): Promise<Verdict> {
+  const { verdict, rendered } = judge(inputs, options);
+  if (rendered !== undefined) for (const told of await askEnvoy(rendered, validate)) rendered.reporter.tell(told);
+  return verdict();
+}
+
+function judge(inputs: readonly Input[], options: CheckOptions) {
+  const { controllerName, gatewayClass, rootNamespace, nowMs, isComplete } = options;
+  const served = createServed(options.channel, options.kubernetesMinor);
+  const tally = createTally();
+  const { objects, changes, written, passedOver } = readInputs(inputs, served, tally);
+  const verdict = (): Verdict => ({ findings: arrange(tally.findings()), objects, files: inputs.length, passedOver });
+  const tooMuch = memoryProblem(changes);
+  if (tooMuch !== undefined) {
+    const [first, ...others] = inputs.map(({ name }) => name);
+    const file = others.length === 0 && first !== undefined ? first : `${inputs.length} files`;
+    tally.add({ ...nowhere, file, rule: "file", message: tooMuch });
+    return { verdict };
+  }
+  const reporter = createReporter({
+    tally,
+    written,
+    isComplete,
+    mayAllowMore: !isComplete && !changes.some(({ kind }) => kind === "MeshConfig"),
+  });
+  const isWritten = (kind: string, key: string) =>
+    written.has(`${kind} ${key}`) || (kind === "GatewayClass" && key === gatewayClass);
+  const own = written.has(`GatewayClass ${gatewayClass}`) ? [] : [classOf(gatewayClass, controllerName)];
+  const present = [...own, ...changes];
+  const assumed = assume(present, { controllerName, className: gatewayClass, isWritten });
+  const all = [...present, ...assumed.changes];
+  const translate = (some: readonly Change[]) =>
+    translateOnce(some, {
+      controllerName,
+      rootNamespace,
+      nowMs,
+      absent: served.absent,
+      onError: (table, key, error) => tally.add(bugOf(table, key, error)),
+    });
+  const translated = translate(all);
+  tellTranslated(translated, { reporter, assumed: assumed.names, isWritten, isComplete });
+  tellLooseEnds(present, { reporter, controllerName });
+  return { verdict, rendered: { changes: all, translated, translate, reporter } };
+}
+
+function classOf(name: string, controllerName: string): Change {
+  const apiVersion = `${storedKinds.GatewayClass.group}/v1`;
+  const object = {
+    apiVersion,
+    kind: "GatewayClass",
+    metadata: { name, generation: 1 },
+    spec: { controllerName },
+  } as const;
+  return { kind: "GatewayClass", key: name, object: { ...object, apiVersion: "gateway.networking.k8s.io/v1" } };
+}
+
+const nowhere = { ...nobody, severity: "error", file: "", line: 1, column: 1, field: "" } as const;
+
+const bugOf = (table: string, key: string, error: unknown): Finding => ({
+  ...nowhere,
+  rule: "internal",
+  message: `a bug: a translation step failed (${table}, ${key}): ${messageOf(error)}`,
+});

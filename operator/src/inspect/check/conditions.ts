@@ -1,0 +1,154 @@
+import { PolicyReasonTargetNotFound } from "@gatewright/crd-types/gateway/v1";
+import {
+  disallowancesOf,
+  type ParentView,
+  parseParentKey,
+  parseRouteKey,
+  type Problem,
+  problemsIn,
+  type RulesView,
+} from "../../gatewayapi/index.ts";
+import type { StoredKind } from "../../core/store/index.ts";
+import { tellExtensions } from "./extensions.ts";
+import type { Reporter } from "./reporter.ts";
+import type { Translated } from "./translate.ts";
+
+export type ConditionOptions = {
+  readonly reporter: Reporter;
+  /** Names of objects that are in no file. */
+  readonly assumed: ReadonlySet<string>;
+  readonly isWritten: (kind: StoredKind, key: string) => boolean;
+  readonly isComplete: boolean;
+};
+
+/** Reports the problems in all objects' conditions, and the configuration that Envoy would reject. */
+export function tellConditions(translated: Translated, options: ConditionOptions): void {
+  tellRoutes(translated, options);
+  tellFilters(translated, options);
+  tellPolicies(translated, options);
+  tellExtensions(translated, options.reporter);
+  tellStatuses(translated, options);
+  tellEnvoy(translated, options);
+}
+
+function tellRoutes(translated: Translated, options: ConditionOptions): void {
+  const { attachments, rules, classFilters, store } = translated;
+  const { reporter } = options;
+  for (const routeKey of attachments.keys()) {
+    const { kind, key } = parseRouteKey(routeKey);
+    const route = store.objects[kind].get(key);
+    if (route === undefined) continue;
+    const view = rules.get(routeKey);
+    for (const parent of attachments.get(routeKey)?.parents ?? []) {
+      tellParent(kind, key, parent, route.spec.parentRefs ?? [], { ...options, store });
+      for (const problem of view === undefined ? [] : disallowancesOf(view, classFilters.get(parent.gateway)))
+        reporter.tellProblem(kind, key, problem);
+    }
+    for (const problem of problemsOf(view)) reporter.tellProblem(kind, key, problem);
+    for (const remark of view?.remarks ?? [])
+      reporter.tell({ kind, key, rule: "no-effect", severity: "warning", ...remark });
+  }
+}
+
+function problemsOf(view: RulesView | undefined): readonly Problem[] {
+  if (view === undefined) return [];
+  if (view.problems !== undefined) return view.problems;
+  return [view.resolvedRefs, view.accepted].filter((outcome) => outcome.kind !== "ok");
+}
+
+type ParentRefs = readonly { readonly name: string; readonly sectionName?: string; readonly port?: number }[];
+
+function tellParent(
+  kind: StoredKind,
+  key: string,
+  { accepted, parent, parentRef }: ParentView,
+  refs: ParentRefs,
+  { reporter, assumed, isWritten, isComplete, store }: ConditionOptions & Pick<Translated, "store">,
+): void {
+  if (accepted.status === "True" || assumed.has(parent)) return;
+  const { name, namespace, sectionName, port } = parentRef;
+  const index = refs.findIndex(
+    (ref) =>
+      ref.name === name &&
+      ("namespace" in ref ? ref.namespace : undefined) === namespace &&
+      ref.sectionName === sectionName &&
+      ref.port === port,
+  );
+  const field = index === -1 ? "spec.parentRefs" : `spec.parentRefs[${index}]`;
+  const { reason, message } = accepted;
+  const ownNamespace = key.slice(0, key.indexOf("/"));
+  const hangsOnLabels =
+    reason === "NotAllowedByListeners" &&
+    !isComplete &&
+    !isWritten("Namespace", ownNamespace) &&
+    selects(store, parent);
+  const subject = problemsIn([accepted]).find((problem) => problem.subject?.kind === "Service")?.subject;
+  if (!hangsOnLabels) reporter.tellProblem(kind, key, { reason, field, message, ...(subject && { subject }) });
+  else {
+    const hint = `Namespace ${ownNamespace} is not in the files, and its labels decide`;
+    reporter.tell({ kind, key, field, message, rule: "NotAllowedByListeners", severity: "warning", hint });
+  }
+}
+
+/** Whether listeners choose the namespaces of their routes by labels. */
+function selects({ objects }: Translated["store"], parent: string): boolean {
+  const { kind, key } = parseParentKey(parent);
+  const owner = kind === "ListenerSet" ? objects.ListenerSet.get(key) : objects.Gateway.get(key);
+  return (owner?.spec.listeners ?? []).some(({ allowedRoutes }) => allowedRoutes?.namespaces?.from === "Selector");
+}
+
+/** Reports each violation of Envoy's rules in a filter at its field. */
+function tellFilters({ filters }: Translated, { reporter }: ConditionOptions): void {
+  for (const key of filters.keys()) {
+    const view = filters.get(key);
+    if (view?.kind !== "invalid") continue;
+    const rule = view.reason === "NotAllowed" ? view.reason : "envoy";
+    for (const problem of view.problems) {
+      const { field = "", message, subject } = problem;
+      if (subject === undefined) reporter.tell({ kind: "HTTPFilter", key, field, message, rule });
+      else reporter.tellProblem("HTTPFilter", key, { ...problem, reason: view.reason });
+    }
+  }
+}
+
+function tellPolicies({ tlsPolicies }: Translated, { reporter }: ConditionOptions): void {
+  const kind = "BackendTLSPolicy";
+  for (const key of tlsPolicies.keys()) {
+    const { conditions = [], unreached = [] } = tlsPolicies.get(key) ?? {};
+    const others = problemsIn(conditions).filter(({ reason }) => reason !== PolicyReasonTargetNotFound);
+    for (const problem of [...unreached, ...others]) reporter.tellProblem(kind, key, problem);
+  }
+}
+
+/** Routes and policies are reported from their translation instead. */
+function tellStatuses({ statuses, filters, store }: Translated, { reporter, assumed }: ConditionOptions): void {
+  // The rules that refer to the filter already report that it is not allowed.
+  const isToldElsewhere = (key: string, { subject }: Problem) =>
+    subject?.trouble === "not-allowed" && store.objects.HTTPFilter.get(key)?.spec.targetRefs === undefined;
+  for (const name of statuses.keys()) {
+    const desired = statuses.get(name);
+    if (desired === undefined || assumed.has(name)) continue;
+    const { kind, key, problems = [] } = desired;
+    if (kind === "TrafficExtension" || kind === "EnvoyFilter") continue;
+    if (kind === "HTTPFilter" && filters.get(key)?.kind === "invalid") continue;
+    for (const problem of problems)
+      if (kind !== "HTTPFilter" || !isToldElsewhere(key, problem)) reporter.tellProblem(kind, key, problem);
+  }
+}
+
+function tellEnvoy({ xds }: Translated, { reporter }: ConditionOptions): void {
+  for (const key of xds.problems.keys()) {
+    const problem = xds.problems.get(key);
+    if (problem?.origin === undefined) continue;
+    const { origin, effect, violations } = problem;
+    const outcome = effect === "answers-500" ? "its requests would get 500" : "it would be left out";
+    for (const { path, message } of violations)
+      reporter.tell({
+        kind: origin.kind,
+        key: `${origin.namespace}/${origin.name}`,
+        field: origin.field ?? "",
+        rule: "envoy",
+        message: `${path === "" ? "" : `${path}: `}${message}; ${outcome}`,
+      });
+  }
+}

@@ -1,0 +1,58 @@
+import type { Path } from "@gatewright/crd-types/schema";
+import { createLocator } from "../../cluster/source/index.ts";
+
+/** A document of a file, with the positions of its fields. */
+export type Document = {
+  readonly file: string;
+  /** Locates the field or its nearest existing parent, with the text of its line and scalar. */
+  readonly locate: (path: Path) => Located;
+};
+
+export type Located = {
+  readonly line: number;
+  readonly column: number;
+  readonly lineText: string;
+  readonly source?: string;
+};
+
+/** Computes positions lazily. */
+export function createDocument(file: string, text: string, linesBefore: number): Document {
+  let locator: ReturnType<typeof createLocator> | undefined;
+  return {
+    file,
+    locate: (path) => {
+      locator ??= createLocator(text);
+      const place = locator(path);
+      return { ...place, line: linesBefore + place.line };
+    },
+  };
+}
+
+/** Objects in memory have no lines, so findings have only a field path. */
+export const unwritten = (file: string): Document => ({
+  file,
+  locate: () => ({ line: 1, column: 1, lineText: "" }),
+});
+
+/** An object as it is written in the files. */
+export type WrittenObject = {
+  readonly document: Document;
+  /** The path in the document; the object may be an item of a List. */
+  readonly path: Path;
+  readonly value: Readonly<Record<string, unknown>>;
+};
+
+const part = /\.?([^.[\]]+)|\[(\d+)\]|\["((?:[^"\\]|\\.)*)"\]|\[([^\]]+)\]/y;
+
+/** Parses `spec.rules[0].matches` and `metadata.labels[a/b]`. The path ends at the first part that cannot be parsed. */
+export function parsePath(text: string): Path {
+  const path: (string | number)[] = [];
+  part.lastIndex = 0;
+  while (part.lastIndex < text.length) {
+    const match = part.exec(text);
+    if (match === null) break;
+    const [, name, index, quoted, key] = match;
+    path.push(index === undefined ? (name ?? quoted ?? key ?? "") : Number(index));
+  }
+  return path;
+}

@@ -1,0 +1,25 @@
+import { judgeExtension, type Problem, statusKey } from "../../gatewayapi/index.ts";
+import type { Reporter } from "./reporter.ts";
+import type { Translated } from "./translate.ts";
+
+/** The Gateway may be in other files, and the object may be meant for Istio. */
+const mild: ReadonlySet<string> = new Set(["TargetNotFound", "NoMatchingListener", "UnsupportedValue"]);
+
+/** Reports the problems of TrafficExtensions and EnvoyFilters. A script is checked even if it selects no Gateway in the files. */
+export function tellExtensions({ store, statuses }: Translated, reporter: Reporter): void {
+  for (const kind of ["TrafficExtension", "EnvoyFilter"] as const)
+    for (const key of store.objects[kind].keys()) {
+      const object = store.objects[kind].get(key);
+      const own =
+        object?.kind === "TrafficExtension" ? judgeExtension(object, [object.metadata.namespace ?? ""]) : undefined;
+      const all: readonly Problem[] = [
+        ...(own?.problems ?? []),
+        ...(own?.warnings ?? []).map(asWarning),
+        ...(statuses.get(statusKey(kind, key))?.problems ?? []),
+      ];
+      for (const problem of new Map(all.map((each) => [`${each.field} ${each.message}`, each])).values())
+        reporter.tellProblem(kind, key, mild.has(problem.reason) ? asWarning(problem) : problem);
+    }
+}
+
+const asWarning = (problem: Problem): Problem => ({ ...problem, isWarning: true });

@@ -1,0 +1,55 @@
+import { compareText } from "../../core/lib/index.ts";
+import type { RuleId } from "./rules.ts";
+
+/** The object of a finding. All fields are empty if there is none; `group` is empty for the core group. */
+export type Identity = {
+  readonly group: string;
+  readonly kind: string;
+  /** Empty for kinds without namespaces. */
+  readonly namespace: string;
+  readonly name: string;
+};
+
+export const nobody: Identity = { group: "", kind: "", namespace: "", name: "" };
+
+/** An error or warning about the files. */
+export type Finding = Identity & {
+  readonly severity: "error" | "warning";
+  /** The path as it was given, or found in a folder. */
+  readonly file: string;
+  /** One-based. The position of the field, or of its nearest existing parent. */
+  readonly line: number;
+  readonly column: number;
+  /** `spec.rules[0].matches`; empty where it is about no single field. */
+  readonly field: string;
+  readonly rule: RuleId;
+  readonly message: string;
+  /** How to fix it. */
+  readonly hint?: string;
+};
+
+/** Sorted by place, then by all other members, so that the order is always the same. */
+const compareFindings = (left: Finding, right: Finding): number =>
+  compareText(left.file, right.file) ||
+  left.line - right.line ||
+  left.column - right.column ||
+  compareText(left.severity, right.severity) ||
+  compareText(textOf(left), textOf(right));
+
+const textOf = ({ group, kind, namespace, name, field, rule, message }: Finding): string =>
+  [group, kind, namespace, name, field, rule, message].join("\n");
+
+/** Sorts findings and removes duplicates. */
+export function arrange(findings: readonly Finding[]): readonly Finding[] {
+  const byText = new Map(
+    findings.map((finding) => [[finding.file, finding.line, finding.column, textOf(finding)].join("\n"), finding]),
+  );
+  return [...byText.values()].toSorted(compareFindings);
+}
+
+/** `HTTPRoute team-a/x`. */
+export const formatIdentity = ({ kind, namespace, name }: Identity): string =>
+  [kind, [namespace, name].filter((part) => part !== "").join("/")].filter((part) => part !== "").join(" ");
+
+/** For formats without a field for hints. */
+export const withHint = ({ message, hint }: Finding): string => (hint === undefined ? message : `${message} (${hint})`);

@@ -1,0 +1,58 @@
+import { statSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import { normalize } from "node:path";
+import {
+  isBlank,
+  isStdin,
+  isStream,
+  pathsProblem,
+  readStream,
+  listFolder,
+  maxFileBytes,
+} from "../../cluster/source/index.ts";
+import { messageOf } from "../../core/lib/index.ts";
+import type { Input } from "./read.ts";
+
+export type Inputs =
+  | { readonly kind: "inputs"; readonly inputs: readonly Input[] }
+  /** Nothing can be checked: there is no such file. */
+  | { readonly kind: "unreadable"; readonly message: string };
+
+/** Reads files, folders (recursively), standard input for `-`, and process substitutions such as `<(command)`. */
+export async function collectInputs(paths: readonly string[], readStdin: () => Promise<Uint8Array>): Promise<Inputs> {
+  const message = pathsProblem(paths);
+  if (message !== undefined) return { kind: "unreadable", message };
+  const inputs = new Map<string, Input>();
+  for (const path of paths) {
+    if (isStdin(path)) inputs.set("-", { name: "standard input", bytes: await readStdin() });
+    else if (isStream(path)) inputs.set(path, await readInput(path, readStream));
+    else for (const input of await readPath(normalize(path))) inputs.set(input.name, input);
+  }
+  const empty = paths.filter(isStream).map((path) => inputs.get(isStdin(path) ? "-" : path));
+  const [first] = empty.filter((input) => input !== undefined && "bytes" in input && isBlank(input.bytes));
+  return first === undefined
+    ? { kind: "inputs", inputs: [...inputs.values()] }
+    : { kind: "unreadable", message: `no input from ${first.name}` };
+}
+
+async function readPath(path: string): Promise<readonly Input[]> {
+  if (statSync(path).isFile()) return [await readInput(path, readWhole)];
+  const { files, failures } = await listFolder(path);
+  const inputs: Input[] = failures.map(({ path: name, message }) => ({ name, message }));
+  for (const file of files) inputs.push(await readInput(file, readWhole));
+  return inputs;
+}
+
+async function readInput(name: string, read: (path: string) => Promise<Uint8Array | string>): Promise<Input> {
+  try {
+    const content = await read(name);
+    return typeof content === "string" ? { name, message: content } : { name, bytes: content };
+  } catch (error) {
+    return { name, message: messageOf(error) };
+  }
+}
+
+async function readWhole(path: string): Promise<Uint8Array | string> {
+  const { size } = statSync(path);
+  return size > maxFileBytes ? `the file is larger than ${maxFileBytes / 1024 / 1024} MiB` : readFile(path);
+}

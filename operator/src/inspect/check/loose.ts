@@ -1,0 +1,25 @@
+import { createLooseEnds, type Problem } from "../overview/index.ts";
+import type { Change } from "../../core/store/index.ts";
+import type { Reporter } from "./reporter.ts";
+
+export type LooseOptions = {
+  readonly reporter: Reporter;
+  readonly controllerName: string;
+};
+
+/** Reports dangling references in valid objects. */
+export function tellLooseEnds(changes: readonly Change[], { reporter, controllerName }: LooseOptions): void {
+  const looseEnds = createLooseEnds(controllerName, () => undefined);
+  looseEnds.apply(changes);
+  tellEnds(looseEnds.problems(), reporter);
+}
+
+export function tellEnds(looseEnds: readonly Problem[], reporter: Reporter): void {
+  for (const { object = "", field = "", message, subject } of looseEnds) {
+    const [kind = "", key = ""] = object.split(" ");
+    // A cluster makes EndpointSlices by itself.
+    if (kind === "Service") continue;
+    if (subject === undefined) reporter.tell({ kind, key, field, message, rule: "no-effect", severity: "warning" });
+    else reporter.tellProblem(kind, key, { reason: "", field, message, subject });
+  }
+}

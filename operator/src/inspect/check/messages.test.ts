@@ -1,0 +1,71 @@
+// Programs read problems, people read messages: with every message replaced, the verdicts are the same.
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
+import path from "node:path";
+import type { Table } from "../../core/lib/index.ts";
+import { assume } from "./assumed.ts";
+import { tellConditions } from "./conditions.ts";
+import { readInputs } from "./read.ts";
+import { createReporter } from "./reporter.ts";
+import { createServed } from "./served.ts";
+import { createTally } from "./tally.ts";
+import { translateOnce, type Translated } from "./translate.ts";
+
+const folder = path.resolve(import.meta.dirname, "../../../../test/golden/check");
+
+function withoutWords(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutWords);
+  if (typeof value !== "object" || value === null || value instanceof Map || value instanceof Set) return value;
+  return Object.fromEntries(
+    Object.entries(value).map(([name, each]) => [name, name === "message" ? "other words" : withoutWords(each)]),
+  );
+}
+
+const mute = <T>(table: Table<T>): Table<T> =>
+  new Proxy(table, {
+    get: (target, name) => {
+      const member: unknown = Reflect.get(target, name);
+      if (typeof member !== "function") return member;
+      return name === "get"
+        ? (key: string) => withoutWords(target.get(key))
+        : (...args: unknown[]): unknown => Reflect.apply(member, target, args);
+    },
+  });
+
+describe("tellConditions()", () => {
+  it("reads no message", () => {
+    const files = readdirSync(folder).filter((name) => name.endsWith(".in.yaml"));
+    const inputs = files.map((name) => ({ name, bytes: readFileSync(path.join(folder, name)) }));
+    const verdicts = (change: (translated: Translated) => Translated) => {
+      const tally = createTally();
+      const { changes, written } = readInputs(inputs, createServed("experimental", undefined), tally);
+      const options = { controllerName: "gatewright.dev/gateway-controller", rootNamespace: "gatewright-system" };
+      const isWritten = (kind: string, key: string) => written.has(`${kind} ${key}`);
+      const assumed = assume(changes, { ...options, className: "gatewright", isWritten });
+      const translated = translateOnce([...changes, ...assumed.changes], {
+        ...options,
+        nowMs: Date.parse("2026-12-01"),
+        absent: [],
+        onError: (_table, _key, error) => assert.fail(String(error)),
+      });
+      const reporter = createReporter({ tally, written, isComplete: false, mayAllowMore: true });
+      tellConditions(change(translated), { reporter, assumed: assumed.names, isWritten, isComplete: false });
+      return tally.findings().map(({ file, line, column, rule, severity, hint }) => {
+        return [file, line, column, rule, severity, hint].join(" ");
+      });
+    };
+    const usual = verdicts((translated) => translated);
+    assert.ok(usual.length > 10);
+    assert.deepEqual(
+      verdicts((translated) => ({
+        ...translated,
+        attachments: mute(translated.attachments),
+        rules: mute(translated.rules),
+        filters: mute(translated.filters),
+        tlsPolicies: mute(translated.tlsPolicies),
+        statuses: mute(translated.statuses),
+      })),
+      usual,
+    );
+  });
+});

@@ -1,0 +1,273 @@
+import { groupOf, versionOf } from "@gatewright/crd-types";
+import type { Path } from "@gatewright/crd-types/schema";
+import {
+  countProblem,
+  type CustomProblem,
+  decode,
+  type DocumentText,
+  guessObject,
+  hintFor,
+  itemsOfList,
+  maxFileBytes,
+  type ObjectProblem,
+  parseDocument,
+  type PlacedRemark,
+  readCustom,
+  readObjects,
+  splitDocuments,
+} from "../../cluster/source/index.ts";
+import { type Change, storedKindOf, storedKinds } from "../../core/store/index.ts";
+import { type Fields, fieldsOf, isFields, textOf } from "../../core/lib/index.ts";
+import { type Definition, readDefinition } from "./definitions.ts";
+import { createDocument, type Document, parsePath, unwritten, type WrittenObject } from "./documents.ts";
+import { type Finding, type Identity, nobody } from "./finding.ts";
+import type { RuleId } from "./rules.ts";
+import type { KnownKind, Served } from "./served.ts";
+import type { Tally } from "./tally.ts";
+
+/** The input: the bytes of a file or stream, JSON objects in memory, or the reason why it is unreadable. */
+export type Input = { readonly name: string } & (
+  | { readonly bytes: Uint8Array }
+  | { readonly values: readonly unknown[] }
+  | { readonly message: string }
+);
+
+export type ReadObjects = {
+  /** All objects, including invalid ones. */
+  readonly objects: readonly (WrittenObject & Identity)[];
+  /** The valid objects of translated kinds. */
+  readonly changes: readonly Change[];
+  /** By `kind key`, as translation names them; refused ones too. */
+  readonly written: ReadonlyMap<string, WrittenObject & Identity>;
+  /** The number of objects of unknown kinds. */
+  readonly passedOver: number;
+};
+
+/** Reads everything and judges each object by itself, as the API server would. */
+export function readInputs(inputs: readonly Input[], served: Served, tally: Tally): ReadObjects {
+  const reader = createReader(served, tally);
+  for (const input of inputs) reader.readFile(input);
+  return reader.finish();
+}
+
+type Parsed = WrittenObject & Identity;
+
+function createReader(served: Served, { add: report, isOpen }: Tally) {
+  const objects: Parsed[] = [];
+  const definitions = new Map<string, Extract<Definition, { kind: "definition" }>>();
+  const changes: Change[] = [];
+  const written = new Map<string, Parsed>();
+  const places = new Map<string, Parsed>();
+  let passedOver = 0;
+
+  function readFile(input: Input): void {
+    const { name: file } = input;
+    const refuse = (rule: RuleId, message: string, line = 1) =>
+      report({ ...nobody, severity: "error", file, line, column: 1, field: "", rule, message });
+    if ("message" in input) return refuse("file", input.message);
+    if ("values" in input) return readValues(file, input.values);
+    if (input.bytes.length > maxFileBytes)
+      return refuse("file", `the file is larger than ${maxFileBytes / 1024 / 1024} MiB`);
+    const text = decode(input.bytes);
+    if (typeof text !== "string") return refuse("file", text.message, text.line);
+    const parts = splitDocuments(text);
+    const tooMany = countProblem(parts.length);
+    if (tooMany !== undefined) return refuse("file", tooMany);
+    for (const part of parts) readDocument(file, part);
+  }
+
+  function readValues(file: string, values: readonly unknown[]): void {
+    for (const root of values) for (const { value, path } of objectsIn(root)) readOne(unwritten(file), value, path);
+  }
+
+  function readDocument(file: string, part: DocumentText): void {
+    const { text, linesBefore } = part;
+    const parsed = parseDocument(part, !isOpen(file));
+    const tell = (severity: Finding["severity"], { line, column, message }: PlacedRemark) =>
+      report({
+        ...guessIdentity(text),
+        severity,
+        file,
+        line: linesBefore + line,
+        column,
+        field: "",
+        rule: "yaml",
+        message,
+      });
+    if (parsed.kind === "problem") return tell("error", parsed);
+    for (const warning of parsed.warnings) tell("warning", warning);
+    const document = createDocument(file, text, linesBefore);
+    for (const { value, path } of objectsIn(parsed.value)) readOne(document, value, path);
+  }
+
+  function readOne(document: Document, value: unknown, path: Path): void {
+    if (!isFields(value) || textOf(value["apiVersion"]) === "" || textOf(value["kind"]) === "") {
+      // Report why the value is not an object.
+      for (const problem of readObjects(value, path).problems) reportAt(document, nobody, [], problem);
+      return;
+    }
+    const object: Parsed = { document, path, value, ...identify(value) };
+    objects.push(object);
+    const definition = readDefinition(value);
+    if (definition?.kind === "definition") definitions.set(`${definition.group}/${definition.of}`, definition);
+    else if (definition !== undefined) {
+      const { field, message } = definition;
+      const problem = { severity: "error", rule: "crd", field, path: parsePath(field), message } as const;
+      reportAt(document, object, path, problem);
+    }
+  }
+
+  /** `base` is the object's path in the document; the problems' paths are relative to it. */
+  function reportAt(document: Document, identity: Identity, base: Path, problem: Problem): void {
+    const { severity, rule, field = "", path, message } = strictly(problem);
+    const place = isOpen(document.file) ? document.locate([...base, ...path]) : { line: 1, column: 1, lineText: "" };
+    const hint = /^ \((.*)\)$/s.exec(hintFor(message, place))?.[1];
+    const { group, kind, namespace, name } = identity;
+    report({
+      severity,
+      file: document.file,
+      line: place.line,
+      column: place.column,
+      group,
+      kind,
+      namespace,
+      name,
+      field,
+      rule,
+      message: withoutField(message, field),
+      ...(hint !== undefined && { hint }),
+    });
+  }
+
+  function judge(object: Parsed): void {
+    const { document, path, value, group, kind } = object;
+    const apiVersion = textOf(value["apiVersion"]);
+    const stored = storedKindOf(apiVersion, kind);
+    if (stored !== undefined) return judgeStored(object);
+    const other = definitions.get(`${group}/${kind}`) ?? served.otherKind(group, kind);
+    if (other !== undefined) judgeCustom(object, other);
+    const { problems } = readObjects(value, path, served);
+    for (const problem of problems) reportAt(document, object, [], problem);
+    if (other === undefined && problems.length === 0 && kind !== "CustomResourceDefinition") passedOver++;
+  }
+
+  function judgeStored(object: Parsed): void {
+    const { document, path, value } = object;
+    const { objects: read, problems } = readObjects(value, path, served);
+    for (const problem of problems) reportAt(document, object, [], problem);
+    const key = object.namespace === "" ? object.name : `${object.namespace}/${object.name}`;
+    const name = `${object.kind} ${key}`;
+    if (written.has(name)) return;
+    written.set(name, object);
+    for (const { kind, object: whole } of read) changes.push(...withGeneration(kind, key, whole));
+  }
+
+  function judgeCustom(object: Parsed, { versions }: KnownKind): void {
+    const { document, path, value, kind } = object;
+    const apiVersion = textOf(value["apiVersion"]);
+    const custom = versions.get(versionOf(apiVersion));
+    if (custom === undefined) {
+      const others = versions.size === 0 ? "" : ` (there is ${[...versions.keys()].join(", ")})`;
+      const message = `no matches for kind "${kind}" in version "${apiVersion}"${others}`;
+      const problem = { severity: "error", rule: "unserved-version", field: "apiVersion", message } as const;
+      return reportAt(document, object, path, { ...problem, path: ["apiVersion"] });
+    }
+    for (const problem of readCustom(value, custom)) reportAt(document, object, path, softened(problem));
+  }
+
+  function noteDuplicate(object: Parsed): void {
+    const { document, path } = object;
+    if (object.name === "") return;
+    const name = [object.group, object.kind, object.namespace, object.name].join(" ");
+    const first = places.get(name);
+    if (first === undefined) return void places.set(name, object);
+    const at = first.document.locate(first.path);
+    const message = `duplicate of the object in ${first.document.file}:${at.line}`;
+    const problem = { severity: "error", rule: "duplicate-object", message } as const;
+    reportAt(document, object, path, { ...problem, path: [] });
+  }
+
+  function finish(): ReadObjects {
+    const all = objects.map((object) => placed(object, definitions));
+    for (const object of all) {
+      noteDuplicate(object);
+      judge(object);
+    }
+    return { objects: all, changes, written, passedOver };
+  }
+
+  return { readFile, finish };
+}
+
+/** The objects of a document: itself, or the items of a List. */
+export function* objectsIn(
+  value: unknown,
+  path: Path = [],
+): Generator<{ readonly value: unknown; readonly path: Path }> {
+  if (value === null || value === undefined) return;
+  const items = itemsOfList(value);
+  if (items === undefined) yield { value, path };
+  else for (const [index, item] of items.entries()) yield* objectsIn(item, [...path, "items", index]);
+}
+
+function identify(value: Fields): Identity {
+  const { namespace, name } = fieldsOf(value["metadata"]);
+  const [apiVersion, kind] = [textOf(value["apiVersion"]), textOf(value["kind"])];
+  return { group: groupOf(apiVersion), kind, namespace: textOf(namespace), name: textOf(name) };
+}
+
+/** Defaults the namespace of namespaced objects to `default`, and removes it from cluster-scoped ones. */
+function placed(object: Parsed, definitions: ReadonlyMap<string, Extract<Definition, { kind: "definition" }>>): Parsed {
+  const stored = storedKindOf(textOf(object.value["apiVersion"]), object.kind);
+  const [custom] = definitions.get(`${object.group}/${object.kind}`)?.versions.values() ?? [];
+  const isNamespaced = stored === undefined ? custom?.isNamespaced : storedKinds[stored].namespaced;
+  if (isNamespaced === undefined) return object;
+  return { ...object, namespace: isNamespaced ? object.namespace || "default" : "" };
+}
+
+function guessIdentity(text: string): Identity {
+  const [kind = "", key = ""] = (guessObject(text) ?? "").split(" ");
+  const slash = key.indexOf("/");
+  const apiVersion = /^apiVersion: *["']?([\w./-]+)/m.exec(text)?.[1] ?? "";
+  return {
+    group: groupOf(apiVersion),
+    kind,
+    namespace: slash === -1 ? "" : key.slice(0, slash),
+    name: key.slice(slash + 1),
+  };
+}
+
+type Problem = Omit<ObjectProblem | CustomProblem, "rule"> & { readonly rule: RuleId };
+
+/** A cluster rejects metadata that is only a warning where files are served. */
+function strictly(problem: Problem): Problem {
+  if (problem.rule !== "metadata" || problem.severity !== "warning") return problem;
+  return {
+    ...problem,
+    severity: "error",
+    rule: problem.message.startsWith("unknown field") ? "unknown-field" : "metadata",
+  };
+}
+
+/** A finding has a separate field for the path. */
+export const withoutField = (message: string, field: string): string =>
+  field !== "" && message.startsWith(`${field}: `) ? message.slice(field.length + 2) : message;
+
+/** Third-party rules may use functions that only the API server has. Their result is unknown. */
+const softened = (problem: CustomProblem): CustomProblem | (Omit<CustomProblem, "rule"> & { readonly rule: RuleId }) =>
+  problem.rule === "cel" &&
+  / evaluating rule: /.test(problem.message) &&
+  /unbound|overload|unknown/i.test(problem.message)
+    ? { ...problem, severity: "warning", rule: "cel-not-judged" }
+    : problem;
+
+function withGeneration(kind: Change["kind"], key: string, object: NonNullable<Change["object"]>): readonly Change[] {
+  const change = { kind, key, object: { ...object, metadata: { ...object.metadata, generation: 1 } } };
+  return isChange(change) ? [change] : [];
+}
+
+type ChangeOfSome = { readonly kind: Change["kind"]; readonly key: string; readonly object: unknown };
+
+/** `kind` and `object` come from the same document, so they match. */
+const isChange = (change: ChangeOfSome): change is Change =>
+  isFields(change.object) && change.object["kind"] === change.kind;

@@ -1,0 +1,96 @@
+import type { Problem, Subject } from "../../gatewayapi/index.ts";
+import { parsePath, type WrittenObject } from "./documents.ts";
+import type { Identity } from "./finding.ts";
+import { type RuleId, ruleOfReason } from "./rules.ts";
+import type { Tally } from "./tally.ts";
+
+/** A finding of translation about an object in the files. */
+export type Told = {
+  /** `HTTPRoute`, with its key. Objects that are in no file get no findings. */
+  readonly kind: string;
+  readonly key: string;
+  readonly field: string;
+  readonly rule: RuleId;
+  readonly message: string;
+  readonly severity?: "error" | "warning";
+  readonly hint?: string;
+};
+
+export type Reporter = {
+  readonly tell: (told: Told) => void;
+  /** Reports an object's problem, like `tell`. References to objects outside the files are not errors. */
+  readonly tellProblem: (kind: string, key: string, problem: Problem) => void;
+};
+
+export type ReporterOptions = {
+  readonly tally: Tally;
+  /** By `kind key`. */
+  readonly written: {
+    readonly get: (name: string) => (Omit<WrittenObject, "value"> & Identity) | undefined;
+    readonly has: (name: string) => boolean;
+    readonly values: () => Iterable<Identity>;
+  };
+  /** Reports references to objects outside the files as missing. */
+  readonly isComplete: boolean;
+  /** A MeshConfig that may be in the cluster may allow more filters. */
+  readonly mayAllowMore: boolean;
+};
+
+const warningRules: Readonly<Record<string, RuleId>> = { certificate: "certificate", OverlappingHostnames: "overlap" };
+const allowHint = "a MeshConfig may allow it, but the files contain none";
+const missingHint = "a cluster may have it; with --complete this is an error";
+
+export function createReporter({ tally, written, isComplete, mayAllowMore }: ReporterOptions): Reporter {
+  const namespaces = new Set([...written.values()].map(({ namespace }) => namespace));
+
+  function tell({ kind, key, field, rule, message, severity = "error", hint }: Told): void {
+    const object = written.get(`${kind} ${key}`);
+    if (object === undefined) return;
+    const { document, path, group, namespace, name } = object;
+    const { line, column } = tally.isOpen(document.file)
+      ? document.locate([...path, ...parsePath(field)])
+      : { line: 1, column: 1 };
+    const identity = { group, kind: object.kind, namespace, name };
+    const at = { severity, file: document.file, line, column };
+    tally.add({ ...at, ...identity, field, rule, message, ...(hint !== undefined && { hint }) });
+  }
+
+  function tellProblem(kind: string, key: string, problem: Problem): void {
+    const { reason, field = "spec", message, subject } = problem;
+    const told = { kind, key, field, message };
+    if (problem.isWarning === true)
+      return tell({ ...told, rule: warningRules[reason] ?? "no-effect", severity: "warning" });
+    if (subject === undefined) return tell({ ...told, rule: ruleOfReason(reason) });
+    switch (subject.trouble) {
+      case "missing":
+        return tellMissing(told, subject);
+      case "not-granted":
+        return tellUngranted(told, subject);
+      case "not-allowed":
+        return tell({
+          ...told,
+          rule: ruleOfReason(reason),
+          ...(mayAllowMore && { severity: "warning", hint: allowHint }),
+        });
+      case "invalid":
+        // An HTTPFilter reports its own problems.
+        if (subject.kind !== "HTTPFilter") tell({ ...told, rule: ruleOfReason(reason) });
+    }
+  }
+
+  function tellMissing(told: Omit<Told, "rule">, { kind, key }: Subject): void {
+    // An invalid object is reported at its own place.
+    if (written.has(`${kind} ${key}`)) return;
+    const severity = isComplete ? "error" : "warning";
+    tell({ ...told, rule: "not-among-files", severity, ...(!isComplete && { hint: missingHint }) });
+  }
+
+  function tellUngranted(told: Omit<Told, "rule">, { key }: Subject): void {
+    const namespace = key.slice(0, key.indexOf("/"));
+    const mayBeGranted = !isComplete && !namespaces.has(namespace);
+    const hint = `the ReferenceGrant belongs in namespace ${namespace}, and the files contain nothing of it`;
+    tell({ ...told, rule: "RefNotPermitted", ...(mayBeGranted && { severity: "warning", hint }) });
+  }
+
+  return { tell, tellProblem };
+}

@@ -1,0 +1,58 @@
+import { get } from "node:https";
+import { networkInterfaces } from "node:os";
+import type { Identity } from "../../../cluster/identity/index.ts";
+import { fieldOf, type Logger, messageOf, parseJson } from "../../../core/lib/index.ts";
+import type { Store } from "../../../core/store/index.ts";
+import type { Report } from "../model/report.ts";
+import { operatorService, serverNameOf } from "./contract.ts";
+import { readBody, responseTo } from "./responses.ts";
+
+export const reportPath = "/replica/report";
+
+export type ReplicaOptions = {
+  readonly namespace: string;
+  /** The dashboard's port, the same for all replicas. */
+  readonly port: number;
+  readonly identity: Identity;
+  readonly logger: Logger;
+};
+
+/** Asks the other replicas for their reports, over mTLS. Undefined stands for one that does not answer. */
+export function askReplicas(store: Store, options: ReplicaOptions): readonly Promise<Report | undefined>[] {
+  const { namespace, port, identity, logger } = options;
+  const servername = serverNameOf(namespace);
+  return otherReplicas(store, namespace).map(async (host) => {
+    try {
+      const { certificate, privateKey } = await identity.replicaCertificate();
+      const tls = { ca: identity.bundle(), cert: certificate, key: privateKey.reveal(), servername };
+      const signal = AbortSignal.timeout(8_000);
+      const request = get({ host, port, path: reportPath, headers: { host: servername }, signal, ...tls });
+      const report = parseJson(await readBody(await responseTo(request)));
+      return isReport(report) ? report : undefined;
+    } catch (error) {
+      logger.debug({ replica: host, failure: messageOf(error) }, "a replica did not report its Envoys");
+      return undefined;
+    }
+  });
+}
+
+const isReport = (value: unknown): value is Report =>
+  Array.isArray(fieldOf(value, "clients")) && Array.isArray(fieldOf(value, "traffic"));
+
+/** One address of each other pod of the operator's Service. */
+function otherReplicas({ objects }: Store, namespace: string): readonly string[] {
+  const own = new Set(Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address)));
+  const pods = new Map<string, string>();
+  for (const key of objects.EndpointSlice.keys()) {
+    const slice = key.startsWith(`${namespace}/`) ? objects.EndpointSlice.get(key) : undefined;
+    if (slice?.metadata.labels?.["kubernetes.io/service-name"] !== operatorService) continue;
+    for (const {
+      addresses: [address],
+      conditions,
+      targetRef,
+    } of slice.endpoints ?? [])
+      if (address !== undefined && !own.has(address) && conditions?.serving !== false)
+        pods.set(targetRef?.name ?? address, address);
+  }
+  return [...pods.values()];
+}

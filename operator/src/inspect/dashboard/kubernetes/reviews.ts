@@ -1,0 +1,88 @@
+import { hash } from "node:crypto";
+import { kinds } from "@gatewright/crd-types";
+import { apiFailure, type ApiServer, isSuccess } from "../../../cluster/kubernetes/index.ts";
+import { type Fields, fieldOf, fieldsOf, listOf, messageOf, textOf } from "../../../core/lib/index.ts";
+import { isStoredKind } from "../../../core/store/index.ts";
+import { HttpError } from "../http.ts";
+import { inParallel } from "../in-parallel.ts";
+import type { Authenticate, Viewer } from "../viewer.ts";
+import { audience } from "./contract.ts";
+
+const keptMs = 60_000;
+/** Anyone who reaches the port can cause a TokenReview. */
+const maxPendingReviews = 16;
+const maxViewers = 1_000;
+
+type Api = Pick<ApiServer, "request">;
+
+/** Asks the API server who has a token and what they may list, and keeps its answers for a minute. */
+export function createAuthenticator(api: Api, nowMs: () => number = () => performance.now()): Authenticate {
+  const known = new Map<string, { readonly viewer: Viewer; readonly untilMs: number }>();
+  let pending = 0;
+  return async (token) => {
+    if (token === "") return undefined;
+    for (const [key, { untilMs }] of known) if (untilMs <= nowMs() || known.size > maxViewers) known.delete(key);
+    const key = hash("sha256", token);
+    const found = known.get(key);
+    if (found !== undefined) return found.viewer;
+    if (pending >= maxPendingReviews) throw new HttpError(429, "too many tokens are being checked: try again");
+    pending++;
+    const user = await userOf(api, token).finally(() => pending--);
+    if (user === undefined) return undefined;
+    const viewer = createViewer(api, user);
+    known.set(key, { viewer, untilMs: nowMs() + keptMs });
+    return viewer;
+  };
+}
+
+/** https://kubernetes.io/docs/reference/kubernetes-api/authentication-resources/token-review-v1/ */
+async function userOf(api: Api, token: string): Promise<Fields | undefined> {
+  const ask = (spec: Fields) => review(api, "authentication.k8s.io", "TokenReview", spec);
+  const usual = await ask({ token });
+  if (usual["authenticated"] === true) return fieldsOf(usual["user"]);
+  const own = await ask({ token, audiences: [audience] });
+  return own["authenticated"] === true && listOf(own["audiences"]).includes(audience)
+    ? fieldsOf(own["user"])
+    : undefined;
+}
+
+function createViewer(api: Api, { username, uid, groups, extra }: Fields): Viewer {
+  /** By `kind namespace`. */
+  const rights = new Map<string, boolean>();
+
+  async function learn(right: string): Promise<void> {
+    const [kind = "", namespace = ""] = right.split(" ");
+    if (!isStoredKind(kind)) return void rights.set(right, false);
+    const resourceAttributes = { verb: "list", group: kinds[kind].group, resource: kinds[kind].plural, namespace };
+    const spec = { user: username, uid, groups, extra, resourceAttributes };
+    rights.set(right, (await review(api, "authorization.k8s.io", "SubjectAccessReview", spec))["allowed"] === true);
+  }
+
+  return {
+    user: textOf(username),
+    see: async (look) => {
+      for (;;) {
+        const unknown = new Set<string>();
+        const seen = await look((kind, namespace) => {
+          // One review is enough for a user who may list the kind in all namespaces.
+          const right = rights.get(`${kind} `) === false ? `${kind} ${namespace}` : `${kind} `;
+          if (!rights.has(right)) unknown.add(right);
+          return rights.get(right) === true;
+        });
+        if (unknown.size === 0) return seen;
+        await inParallel(unknown, learn);
+      }
+    },
+  };
+}
+
+/** Resolves to the review's status. */
+async function review(api: Api, group: string, kind: string, spec: Fields): Promise<Fields> {
+  const fail = (why: string) => new HttpError(503, `the operator cannot create a ${kind}: ${why}`);
+  const body = { apiVersion: `${group}/v1`, kind, spec };
+  const response = await api
+    .request({ method: "POST", path: `/apis/${group}/v1/${kind.toLowerCase()}s`, body, timeoutMs: 10_000 })
+    .catch((error: unknown) => Promise.reject(fail(messageOf(error))));
+  if (!isSuccess(response)) throw fail(apiFailure(response));
+  return fieldsOf(fieldOf(response.body, "status"));
+}

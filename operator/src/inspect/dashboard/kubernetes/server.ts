@@ -1,0 +1,89 @@
+import { once } from "node:events";
+import { get, type IncomingMessage } from "node:http";
+import { createServer } from "node:https";
+import { TLSSocket } from "node:tls";
+import type { AdsClient } from "../../../serve/ads/index.ts";
+import { isReplica } from "../../../cluster/identity/index.ts";
+import type { Reconciler } from "../../../serve/reconcile/index.ts";
+import { createDashboard } from "../dashboard.ts";
+import { guard, HttpError, maxHeaderSize, sendJson } from "../http.ts";
+import { createReporting, type ReportOptions } from "../model/report.ts";
+import { type AuthorityOptions, publishAuthority } from "./authority.ts";
+import { serverNameOf } from "./contract.ts";
+import { askReplicas, type ReplicaOptions, reportPath } from "./replicas.ts";
+import { readBody, responseTo } from "./responses.ts";
+import { createAuthenticator } from "./reviews.ts";
+
+export type DashboardServerOptions = AuthorityOptions &
+  ReplicaOptions &
+  Omit<ReportOptions, "scrape"> & {
+    readonly reconciler: Reconciler;
+    readonly version: string;
+    /** Where the pods of Envoys serve their metrics. */
+    readonly envoyMetricsPort: number;
+  };
+
+export type DashboardServer = { readonly listen: () => Promise<void>; readonly close: () => void };
+
+/** The operator's port for the dashboard: TLS, with bearer tokens for users and client certificates for replicas. */
+export async function createDashboardServer(options: DashboardServerOptions): Promise<DashboardServer> {
+  const { api, namespace, identity, reconciler, logger } = options;
+  const report = createReporting({
+    ...options,
+    scrape: (client, path) => scrape(client, options.envoyMetricsPort, path),
+  });
+  const { handle } = await createDashboard({
+    ...options,
+    authenticate: createAuthenticator(api),
+    reports: () => Promise.all([report(), ...askReplicas(reconciler.store, options)]),
+    reportIntervalMs: 2_000,
+  });
+  const context = () => {
+    const { certificate, privateKey, authorities } = identity.credentials.material();
+    return { cert: certificate, key: privateKey.reveal(), ca: authorities, minVersion: "TLSv1.3" } as const;
+  };
+  const server = createServer(
+    // Users have no client certificate; `isFromReplica` checks it where one is needed.
+    {
+      ...context(),
+      requestCert: true,
+      rejectUnauthorized: false,
+      handshakeTimeout: 10_000,
+      headersTimeout: 10_000,
+      maxHeaderSize,
+    },
+    guard([serverNameOf(namespace)], logger, async (request, response, url) => {
+      if (url.pathname !== reportPath) return handle(request, response, url);
+      if (!isFromReplica(request)) throw new HttpError(403, "only for replicas of the operator");
+      sendJson(response, await report());
+    }),
+  );
+  server.maxConnections = 256;
+  const stopReloading = identity.credentials.onChange(() => server.setSecureContext(context()));
+  let publishing: NodeJS.Timeout | undefined;
+  return {
+    listen: async () => {
+      await once(server.listen(options.port), "listening");
+      publishing = setInterval(() => void publishAuthority(reconciler.store, options), 10_000).unref();
+      await publishAuthority(reconciler.store, options);
+      logger.info({ port: options.port }, "serving the dashboard");
+    },
+    close: () => {
+      clearInterval(publishing);
+      stopReloading();
+      server.close();
+      server.closeAllConnections();
+    },
+  };
+}
+
+const isFromReplica = ({ socket }: IncomingMessage): boolean =>
+  socket instanceof TLSSocket && socket.authorized && isReplica(socket.getPeerCertificate().subjectaltname);
+
+/** The address is the one that the Envoy's authenticated xDS connection comes from. */
+function scrape({ address }: AdsClient, port: number, path: string): Promise<string | undefined> {
+  const host = address.slice(0, address.lastIndexOf(":")).replace(/^::ffff:/, "");
+  return responseTo(get({ host, port, path, signal: AbortSignal.timeout(2_000) }))
+    .then(readBody)
+    .catch(() => undefined);
+}

@@ -1,0 +1,41 @@
+import { X509Certificate } from "node:crypto";
+import type { Translation } from "../../../gatewayapi/index.ts";
+import { parseUseKey, type TlsCertificate } from "../../../core/ir/index.ts";
+import type { CertificateItem } from "../items.ts";
+import { opaqueId, parseName } from "./names.ts";
+
+type Facts = Pick<CertificateItem, "hostnames" | "expiresMs">;
+
+const parsed = new WeakMap<TlsCertificate, Facts>();
+
+/** The certificates that Envoys are sent, once for each Gateway or ListenerSet that uses them. */
+export function* certificateItems({ listenerGroups, ir }: Translation): Generator<CertificateItem> {
+  function* itemOf(parent: string, secret: string, listeners: readonly string[]): Generator<CertificateItem> {
+    const certificate = ir.secrets.get(secret);
+    if (certificate === undefined) return;
+    const facts = parsed.get(certificate) ?? readChain(certificate.certificateChain);
+    parsed.set(certificate, facts);
+    const id = opaqueId(parent, secret, ...listeners);
+    yield { type: "certificate", id, object: parseName(parent), secret, listeners, ...facts };
+  }
+  for (const parent of listenerGroups.keys()) {
+    const listeners = listenerGroups.get(parent)?.listeners ?? [];
+    for (const secret of new Set(listeners.flatMap(({ certificates }) => certificates))) {
+      const names = listeners.filter(({ certificates }) => certificates.includes(secret)).map(({ name }) => name);
+      yield* itemOf(parent, secret, names);
+    }
+  }
+  for (const use of ir.secretUses.keys()) {
+    const { proxy, name } = parseUseKey(use);
+    if (ir.secretUses.get(use)?.has(proxy)) yield* itemOf(`Gateway ${proxy}`, name, []);
+  }
+}
+
+function readChain(pem: string): Facts {
+  const chain = pem.split(/(?=-----BEGIN CERTIFICATE-----)/).map((text) => new X509Certificate(text));
+  const names = chain[0]?.subjectAltName?.split(", ") ?? [];
+  return {
+    hostnames: names.filter((name) => name.startsWith("DNS:")).map((name) => name.slice("DNS:".length)),
+    expiresMs: Math.min(...chain.map(({ validToDate }) => validToDate.getTime())),
+  };
+}

@@ -1,0 +1,94 @@
+import { parseQuarantineKey, parseRouteKey, type Problem, type Translation } from "../../../gatewayapi/index.ts";
+import { configurationKey, nodesConfiguration, parseConfigurationKey } from "../../../core/ir/index.ts";
+import { fieldOf, listOf, textOf } from "../../../core/lib/index.ts";
+import type { Reconciler } from "../../../serve/reconcile/index.ts";
+import { isStoredKind, keyOf } from "../../../core/store/index.ts";
+import type { EnvoyItem, Rejection, TrafficItem } from "../items.ts";
+import { nameOf, parseName } from "./names.ts";
+import type { Report } from "./report.ts";
+import { addTraffic, type TrafficTable } from "./traffic.ts";
+
+/** The Envoys of all replicas, and an entry for each Gateway that has none. */
+export function* envoyItems(reconciler: Reconciler, reports: readonly Report[]): Generator<EnvoyItem> {
+  const { quarantined, ir } = reconciler;
+  const leftOut = [...quarantined.keys()].map((what) => ({
+    gateways: new Set(gatewaysUsing(what, reconciler)),
+    rejection: { what, object: parseName(what), message: quarantined.get(what)?.message ?? "" },
+  }));
+  const unattended = new Set(ir.proxies.keys());
+  for (const { replica, clients } of reports)
+    for (const { proxy, nodeId, isCurrent, rejected: resources } of clients) {
+      unattended.delete(proxy);
+      const object = parseConfigurationKey(proxy);
+      const rejected: readonly Rejection[] = [
+        ...leftOut.filter(({ gateways }) => gateways.has(proxy)).map(({ rejection }) => rejection),
+        ...resources.map(({ type, name, message }) => ({
+          what: `${type} ${name}`,
+          ...(type === "listener" && { object }),
+          message,
+        })),
+      ];
+      const state = rejected.length > 0 ? "rejected" : isCurrent ? "current" : "behind";
+      yield { type: "envoy", id: `${proxy} ${nodeId}`, object, name: nodeId, replica, state, rejected };
+    }
+  for (const id of unattended)
+    yield {
+      type: "envoy",
+      id,
+      object: nameOf("Gateway", id),
+      name: "",
+      replica: "",
+      state: "disconnected",
+      rejected: [],
+    };
+}
+
+/** The Gateways whose configuration lacks something because this object is left out. */
+function* gatewaysUsing(object: string, { translation, store }: Reconciler): Generator<string> {
+  const { rules, attachments, listenerGroups, statuses } = translation;
+  const { kind, key } = parseQuarantineKey(object);
+  const sites = Array.from(translation.sitesSelectedBy(kind, key), parseName);
+  if (sites.length > 0)
+    return yield* sites.map((site) => (site.kind === "Gateway" ? configurationKey(site) : nodesConfiguration));
+  const { namespace } = parseName(object);
+  const spec = isStoredKind(kind) ? fieldOf(store.objects[kind].get(key), "spec") : undefined;
+  const targets = listOf(fieldOf(spec, "targetRefs")).map(
+    (ref) => `${textOf(fieldOf(ref, "kind"))} ${namespace}/${textOf(fieldOf(ref, "name"))}`,
+  );
+  const affected = new Set([object, ...targets]);
+  const refers = (problems: readonly Problem[] = []) =>
+    problems.some(({ subject }) => subject?.kind === kind && subject.key === key);
+
+  for (const id of rules.keys()) {
+    const route = parseRouteKey(id);
+    const { problems, clusters = [] } = rules.get(id) ?? {};
+    const names = [
+      `${route.kind} ${route.key}`,
+      ...clusters.map(({ origin }) => `${origin.kind} ${origin.namespace}/${origin.name}`),
+    ];
+    if (refers(problems) || names.some((name) => affected.has(name)))
+      for (const { gateway, listeners } of attachments.get(id)?.parents ?? []) if (listeners.length > 0) yield gateway;
+  }
+  for (const parent of listenerGroups.keys()) {
+    const gateway = listenerGroups.get(parent)?.gateway ?? "";
+    if (affected.has(parent) || refers(statuses.get(parent)?.problems) || meshConfigOf(gateway, translation) === object)
+      yield gateway;
+  }
+}
+
+function meshConfigOf(gateway: string, { classes, gateways }: Translation): string | undefined {
+  const mesh = classes.get(gateways.get(gateway)?.className ?? "")?.mesh;
+  return mesh && `MeshConfig ${keyOf(mesh)}`;
+}
+
+/** The traffic of all replicas. Envoys keep the counters of deleted routes, which are left out here. */
+export function* trafficItems({ store }: Reconciler, reports: readonly Report[]): Generator<TrafficItem> {
+  const total: TrafficTable = new Map();
+  for (const { traffic } of reports) for (const [id, counts] of traffic) addTraffic(total, id, counts);
+  for (const [id, traffic] of total) {
+    const [namespace = "", name = "", rule] = id.split("/");
+    const kinds = rule === undefined ? (["Gateway"] as const) : (["HTTPRoute", "GRPCRoute"] as const);
+    const kind = kinds.find((each) => store.objects[each].get(`${namespace}/${name}`) !== undefined);
+    if (kind !== undefined) yield { type: "traffic", id, object: { kind, namespace, name }, ...traffic };
+  }
+}

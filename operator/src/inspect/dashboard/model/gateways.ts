@@ -1,0 +1,39 @@
+import type { Translation } from "../../../gatewayapi/index.ts";
+import { fieldOf, listOf, textOf } from "../../../core/lib/index.ts";
+import type { GatewayItem, ListenerItem } from "../items.ts";
+import { listenerId, parseName } from "./names.ts";
+
+/** Gateways and their listeners, in the states that their statuses report. */
+export function* gatewayItems({ listenerGroups, statuses }: Translation): Generator<GatewayItem | ListenerItem> {
+  for (const parent of listenerGroups.keys()) {
+    const { gateway = "", listeners = [] } = listenerGroups.get(parent) ?? {};
+    const object = parseName(parent);
+    const status = statuses.get(parent)?.status;
+    if (object.kind === "Gateway") {
+      const addresses = listOf(status?.["addresses"]).map((address) => textOf(fieldOf(address, "value")));
+      yield { type: "gateway", id: gateway, object, addresses, ...failureOf(status) };
+    }
+    for (const { name, protocol, port, hostname } of listeners) {
+      const own = listOf(status?.["listeners"]).find((listener) => fieldOf(listener, "name") === name);
+      yield {
+        type: "listener",
+        id: listenerId(parent, name),
+        object,
+        gateway,
+        name,
+        protocol,
+        port,
+        ...(hostname !== undefined && { hostname }),
+        attachedRoutes: Number(fieldOf(own, "attachedRoutes") ?? 0),
+        ...failureOf(own),
+      };
+    }
+  }
+}
+
+function failureOf(status: unknown): { readonly failure?: string } {
+  const programmed = listOf(fieldOf(status, "conditions")).find((each) => fieldOf(each, "type") === "Programmed");
+  return fieldOf(programmed, "status") === "True"
+    ? {}
+    : { failure: textOf(fieldOf(programmed, "reason")) || "Pending" };
+}

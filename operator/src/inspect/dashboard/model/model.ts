@@ -1,0 +1,119 @@
+import type { ServedFiles } from "../../check/index.ts";
+import type { Logger } from "../../../core/lib/index.ts";
+import type { Reconciler } from "../../../serve/reconcile/index.ts";
+import type { EnvoyItem, Item } from "../items.ts";
+import { certificateItems } from "./certificates.ts";
+import { envoyItems, trafficItems } from "./envoys.ts";
+import { gatewayItems } from "./gateways.ts";
+import { trackProblems } from "./problems.ts";
+import type { Report } from "./report.ts";
+import type { RecentRequests } from "./requests.ts";
+import { backendItems, routeItems } from "./routes.ts";
+
+export type ModelOptions = {
+  readonly reconciler: Reconciler;
+  readonly controllerName: string;
+  /** The reports of all replicas; undefined for one that does not answer. */
+  readonly reports: () => Promise<readonly (Report | undefined)[]>;
+  /** How often to ask for them while a page is open. */
+  readonly reportIntervalMs: number;
+  readonly files?: ServedFiles;
+  readonly requests?: RecentRequests;
+  readonly logger: Logger;
+};
+
+export type Snapshot = {
+  /** A section stays the same array until it is computed again. */
+  readonly sections: readonly (readonly Item[])[];
+  readonly gaps: readonly string[];
+};
+
+export type Model = {
+  readonly snapshot: () => Promise<Snapshot>;
+  readonly envoys: () => Promise<readonly EnvoyItem[]>;
+  /** Call it when objects have moved in their files, or problems of files have changed. */
+  readonly filesChanged: () => void;
+};
+
+/** Computes items on demand, and once for all viewers. */
+export function createModel(options: ModelOptions): Model {
+  const { reconciler, requests, reportIntervalMs, logger } = options;
+  const { translation, ir } = reconciler;
+  const map = createSection(() => [
+    ...gatewayItems(translation),
+    ...routeItems(reconciler),
+    ...certificateItems(translation),
+  ]);
+  const backends = createSection(() => [...backendItems(ir)]);
+  const problems = createSection(trackProblems(reconciler, options.controllerName, options.files));
+  const mapInputs = [translation.statuses, translation.rules, translation.attachments, ir.secrets].map((table) =>
+    table.watch(),
+  );
+  reconciler.onRound(() => {
+    if (mapInputs.filter((changes) => changes.take().size > 0).length > 0) map.outdate();
+    backends.outdate();
+    problems.outdate();
+  });
+  let observed = { items: [] as readonly Item[], gaps: [] as readonly string[], atMs: Number.NEGATIVE_INFINITY };
+  let observing: Promise<void> | undefined;
+
+  async function collect(): Promise<void> {
+    const answers = await options.reports();
+    const reports = answers.filter((report) => report !== undefined);
+    const items = await reconciler.read(() => [
+      ...envoyItems(reconciler, reports),
+      ...trafficItems(reconciler, reports),
+    ]);
+    const gaps = [
+      ...(reports.length < answers.length
+        ? ["A replica of the operator does not answer: its Envoys are missing."]
+        : []),
+      ...(reports.some(({ unread }) => unread > 0)
+        ? ["Traffic is incomplete: the counters of some Envoys cannot be read."]
+        : []),
+    ];
+    observed = { items, gaps, atMs: performance.now() };
+  }
+
+  const observe = () => (observing ??= collect().finally(() => (observing = undefined)));
+
+  return {
+    snapshot: async () => {
+      const ageMs = performance.now() - observed.atMs;
+      // Not awaited: a slow Envoy must not delay the map.
+      if (ageMs >= reportIntervalMs)
+        observe().catch((error: unknown) => logger.error({ err: error }, "the dashboard failed to list Envoys"));
+      const { items, gaps } = ageMs > maxReportAgeMs ? { items: [], gaps: [] } : observed;
+      const sections = await reconciler.read(() => [map.get(), backends.get(), problems.get()]);
+      return { sections: [...sections, items, requests?.items() ?? []], gaps };
+    },
+    envoys: async () => {
+      await observe();
+      return observed.items.filter((item) => item.type === "envoy");
+    },
+    filesChanged: problems.outdate,
+  };
+}
+
+/** An older report is from the last time that a page was open. */
+const maxReportAgeMs = 30_000;
+
+/** After it was computed, a section rests nine times as long, so that it takes a tenth of the time at most. */
+function createSection(compute: () => readonly Item[]) {
+  let items: readonly Item[] = [];
+  let isOutdated = true;
+  let restsUntilMs = 0;
+  return {
+    outdate: () => {
+      isOutdated = true;
+    },
+    get: () => {
+      const startMs = performance.now();
+      if (!isOutdated || startMs < restsUntilMs) return items;
+      items = compute();
+      isOutdated = false;
+      restsUntilMs = startMs + 10 * (performance.now() - startMs);
+      return items;
+    },
+  };
+}

@@ -1,0 +1,32 @@
+import { checkRunning, type ServedFiles } from "../../check/index.ts";
+import { createLooseEnds } from "../../overview/index.ts";
+import type { Reconciler } from "../../../serve/reconcile/index.ts";
+import { watchChanges } from "../../../core/store/index.ts";
+import type { ProblemItem } from "../items.ts";
+import { opaqueId } from "./names.ts";
+
+/** Returns a function that lists the current problems. Call this before the first round. */
+export function trackProblems(
+  { translation, store, xds, onRound }: Reconciler,
+  controllerName: string,
+  files: ServedFiles | undefined,
+): () => readonly ProblemItem[] {
+  const looseEnds = createLooseEnds(controllerName, () => undefined);
+  const takeChanges = watchChanges(store);
+  onRound(() => looseEnds.apply(takeChanges()));
+  // In a cluster, a controller writes the EndpointSlices, and those of a Service without pods have no ports.
+  const ends = () => looseEnds.problems().filter(({ object }) => files || !object?.startsWith("EndpointSlice "));
+  return () =>
+    checkRunning({ ...translation, store, xds }, ends(), files).map(
+      ({ kind, namespace, name, severity, field, message, hint, file, line }) => ({
+        type: "problem",
+        id: opaqueId(file, line, kind, namespace, name, field, message),
+        object: { kind, namespace, name },
+        severity,
+        field,
+        message,
+        ...(hint !== undefined && { hint }),
+        ...(file !== "" && { place: `${file}:${line}` }),
+      }),
+    );
+}

@@ -1,0 +1,42 @@
+import type { AdsClient } from "../../../serve/ads/index.ts";
+import { nodesConfiguration } from "../../../core/ir/index.ts";
+import { inParallel } from "../in-parallel.ts";
+import type { Traffic } from "../items.ts";
+import { createMeter, countersPath, parseCounters, type TrafficTable } from "./traffic.ts";
+
+/** What a replica knows of the Envoys that are connected to it. */
+export type Report = {
+  readonly replica: string;
+  readonly clients: readonly AdsClient[];
+  readonly traffic: readonly (readonly [id: string, traffic: Traffic])[];
+  /** How many Envoys did not send their counters. */
+  readonly unread: number;
+};
+
+export type ReportOptions = {
+  /** The name of this replica; empty in standalone mode. */
+  readonly replica: string;
+  readonly clients: () => readonly AdsClient[];
+  /** Gets a path of an Envoy; undefined if it does not answer. */
+  readonly scrape: (client: AdsClient, path: string) => Promise<string | undefined>;
+};
+
+/** Returns a function that makes this replica's report. Concurrent callers share one. */
+export function createReporting({ replica, clients, scrape }: ReportOptions): () => Promise<Report> {
+  const meter = createMeter();
+  let running: Promise<Report> | undefined;
+
+  async function report(): Promise<Report> {
+    const tables = new Map<string, TrafficTable>();
+    let unread = 0;
+    const counting = clients().filter(({ proxy }) => proxy !== nodesConfiguration);
+    await inParallel(counting, async (client) => {
+      const text = await scrape(client, countersPath);
+      if (text === undefined) unread++;
+      else tables.set(`${client.proxy} ${client.nodeId}`, parseCounters(text, client.proxy));
+    });
+    return { replica, clients: clients(), traffic: [...meter(tables, performance.now())], unread };
+  }
+
+  return () => (running ??= report().finally(() => (running = undefined)));
+}

@@ -1,0 +1,125 @@
+import type { BackendRef } from "@gatewright/crd-types/gateway/v1";
+import {
+  type AttachmentView,
+  parseBackendKey,
+  parseRouteKey,
+  type Problem,
+  type RulesView,
+} from "../../../gatewayapi/index.ts";
+import type { Ir, RouteMatch } from "../../../core/ir/index.ts";
+import type { Reconciler } from "../../../serve/reconcile/index.ts";
+import type { Attachment, BackendItem, ListenerItem, RouteItem, Rule, RuleBackend } from "../items.ts";
+import { listenerId, nameOf, parseName } from "./names.ts";
+
+type StatedRule = { readonly name?: string; readonly backendRefs?: readonly BackendRef[] };
+
+/** By a route's `spec`, so that only the rules of changed routes are described again. */
+const described = new WeakMap<object, { readonly view: RulesView; readonly rules: readonly Rule[] }>();
+
+/** Routes with a parent of ours, and the ports of Services that are their parents in the mesh. */
+export function* routeItems({ translation, store }: Reconciler): Generator<RouteItem | ListenerItem> {
+  const { rules, attachments, listenerGroups } = translation;
+  for (const id of rules.keys()) {
+    const view = rules.get(id);
+    const { kind, key } = parseRouteKey(id);
+    const route = store.objects[kind].get(key);
+    // The mesh also has rules that come from no route.
+    if (view === undefined || route === undefined) continue;
+    const object = nameOf(kind, key);
+    const parents = attachments.get(id)?.parents ?? [];
+    const attached: Attachment[] = [];
+    for (const { parent, listeners } of parents) {
+      const group = listenerGroups.get(parent);
+      for (const { listener: name, port, hosts } of listeners) {
+        const listener = listenerId(parent, name);
+        const protocol = group?.listeners.find((each) => each.name === name)?.protocol ?? "HTTP";
+        if (group === undefined) {
+          const service = parseName(parent);
+          yield {
+            type: "listener",
+            id: listener,
+            object: service,
+            gateway: "",
+            name,
+            protocol,
+            port,
+            attachedRoutes: 0,
+          };
+        }
+        if (hosts.length > 0 && !attached.some((each) => each.listener === listener))
+          attached.push({ listener, protocol, port, hosts });
+      }
+    }
+    const stated: readonly StatedRule[] = route.spec.rules ?? [];
+    const last = described.get(route.spec);
+    const own =
+      last?.view === view ? last.rules : stated.map((rule, index) => describeRule(rule, index, view, object.namespace));
+    described.set(route.spec, { view, rules: own });
+    const failure = attached.length === 0 && { failure: whyUnattached(parents) };
+    yield { type: "route", id, object, attachments: attached, rules: own, ...failure };
+  }
+}
+
+const whyUnattached = (parents: AttachmentView["parents"]): string =>
+  parents.find(({ accepted }) => accepted.status !== "True")?.accepted.reason ?? "its listeners do not serve its hosts";
+
+function describeRule({ name, backendRefs = [] }: StatedRule, index: number, view: RulesView, namespace: string): Rule {
+  const routes = view.rules[index]?.routes.map(({ route }) => route) ?? [];
+  const action = routes[0]?.action;
+  const [sample] = routes.flatMap(({ match }) => sampleOf(match) ?? []);
+  const total = backendRefs.reduce((sum, { weight = 1 }) => sum + weight, 0);
+  const backends = backendRefs.map((ref, at): RuleBackend => {
+    const problem = view.problems?.find(({ field }) => field?.startsWith(`spec.rules[${index}].backendRefs[${at}]`));
+    return {
+      id: `${ref.namespace ?? namespace}/${ref.name}:${ref.port ?? ""}`,
+      share: total === 0 ? 0 : (ref.weight ?? 1) / total,
+      ...(problem && { failure: failureOf(problem) }),
+    };
+  });
+  return {
+    name: name ?? String(index),
+    matches: routes.map(({ match }) => describeMatch(match)),
+    ...(sample && { sample }),
+    ...(action !== undefined && action.kind !== "forward" && { answers: action.status }),
+    backends,
+  };
+}
+
+const failureOf = ({ subject, reason }: Problem): string =>
+  subject?.kind === "Service" ? subject.trouble.replace("-", " ") : reason;
+
+const pathSigns = { exact: "= ", prefix: "", regex: "~ " } as const;
+
+const describeMatch = ({ method, path, headers, queryParams }: RouteMatch): string =>
+  [
+    ...(method === undefined ? [] : [method]),
+    pathSigns[path.kind] + path.value,
+    ...queryParams.map(({ name, kind, value }) => `?${name}${kind === "exact" ? "=" : "~"}${value}`),
+    ...headers.map(({ name, kind, value }) => `${name}${kind === "exact" ? ":" : " ~"} ${value}`),
+  ].join(" ");
+
+function sampleOf({ method, path, headers, queryParams }: RouteMatch): Rule["sample"] {
+  if ([path, ...headers, ...queryParams].some(({ kind }) => kind === "regex")) return undefined;
+  const query = queryParams.map(({ name, value }) => `${name}=${value}`.replaceAll(" ", "%20")).join("&");
+  return {
+    path: query === "" ? path.value : `${path.value}?${query}`,
+    ...(method !== undefined && { method }),
+    ...(headers.length > 0 && { headers: headers.map(({ name, value }) => `${name}: ${value}`) }),
+  };
+}
+
+/** The ports of Services that Envoys connect to. */
+export function* backendItems({ clusters, endpoints }: Ir): Generator<BackendItem> {
+  for (const name of clusters.keys()) {
+    const cluster = clusters.get(name);
+    if (cluster?.origin.kind !== "Service") continue;
+    const { service, port } = parseBackendKey(name);
+    const ready = endpoints.get(name)?.addresses.filter(({ isDraining }) => !isDraining).length ?? 0;
+    yield {
+      type: "backend",
+      id: `${service}:${port}`,
+      object: nameOf("Service", service),
+      ...(cluster.endpoints.kind !== "dns" && { endpoints: ready }),
+    };
+  }
+}

@@ -1,0 +1,69 @@
+import { storedKinds } from "../../core/store/index.ts";
+import type { EnvoyItem, Item, ObjectName, RouteItem } from "./items.ts";
+import { nameOf, parseName } from "./model/names.ts";
+import type { MayRead } from "./viewer.ts";
+
+/** An item as a viewer gets it: not at all, or without the names of what they may not read in other namespaces. */
+export function redact(item: Item, mayRead: MayRead): Item | undefined {
+  const { kind, namespace } = item.object;
+  if (!mayRead(kind === "Nodes" ? "Gateway" : kind, namespace)) return undefined;
+  const mayName = (other: ObjectName) => other.namespace === namespace || mayRead(other.kind, other.namespace);
+  switch (item.type) {
+    case "listener":
+      return item.gateway === "" || mayName(nameOf("Gateway", item.gateway)) ? item : { ...item, gateway: "" };
+    case "route":
+      return redactRoute(item, mayName);
+    case "certificate":
+      return mayName(nameOf("Secret", item.secret)) ? item : { ...item, secret: "" };
+    case "problem":
+      return {
+        ...item,
+        message: redactText(item.message, mayName),
+        ...(item.hint !== undefined && { hint: redactText(item.hint, mayName) }),
+      };
+    case "envoy":
+      return redactEnvoy(item, mayRead);
+    case "gateway":
+    case "backend":
+    case "traffic":
+    case "request":
+      return item;
+  }
+}
+
+type MayName = (object: ObjectName) => boolean;
+
+function redactRoute(route: RouteItem, mayName: MayName): RouteItem {
+  const isOpenParent = ({ listener }: { readonly listener: string }) => mayName(parseName(listener));
+  const isOpenBackend = ({ id }: { readonly id: string }) => mayName(nameOf("Service", id));
+  const { attachments, rules } = route;
+  if (attachments.every(isOpenParent) && rules.every(({ backends }) => backends.every(isOpenBackend))) return route;
+  return {
+    ...route,
+    attachments: attachments.map((each) => (isOpenParent(each) ? each : { ...each, listener: "" })),
+    rules: rules.map((rule) => ({
+      ...rule,
+      backends: rule.backends.map((each) => (isOpenBackend(each) ? each : { ...each, id: "" })),
+    })),
+  };
+}
+
+/** A resource that is not attributed to one object may contain the routes of any namespace. */
+const redactEnvoy = (envoy: EnvoyItem, mayRead: MayRead): EnvoyItem => ({
+  ...envoy,
+  rejected: envoy.rejected.map((rejection) => {
+    const { kind, namespace } = rejection.object ?? { kind: "HTTPRoute", namespace: "" };
+    return mayRead(kind, namespace) ? rejection : { what: "an object of another namespace", message: "" };
+  }),
+});
+
+const kinds = Object.keys(storedKinds).join("|");
+const mention = new RegExp(
+  String.raw`(?:listener \S+ of )?\b(${kinds}) ([a-z0-9-]+)/([a-z0-9.-]*[a-z0-9])(?: spec[\w.[\]]*)?`,
+  "g",
+);
+
+const redactText = (text: string, mayName: MayName): string =>
+  text.replace(mention, (whole, kind: string, namespace: string, name: string) =>
+    mayName({ kind, namespace, name }) ? whole : `${/^[EH]/.test(kind) ? "an" : "a"} ${kind} of another namespace`,
+  );

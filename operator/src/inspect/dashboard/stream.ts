@@ -1,0 +1,45 @@
+import { setTimeout } from "node:timers/promises";
+import { deepEqual } from "../../core/lib/index.ts";
+import type { Item, Update } from "./items.ts";
+import type { Model } from "./model/model.ts";
+import { redact } from "./redact.ts";
+import type { Viewer } from "./viewer.ts";
+
+/** After an update, and after a look that found no change. */
+const pauseMs = { sent: 250, idle: 100 };
+/** Without changes, an update still tells the page that it is up to date. */
+const heartbeatMs = 1_000;
+
+type Sent = { readonly section: readonly Item[]; readonly viewer: Viewer; readonly items: ReadonlyMap<string, Item> };
+
+/**
+ * Yields all that a viewer may see, and then what changes, until their token is no longer valid. Nothing queues up for
+ * a slow reader: each update leads from what it has to what there is now.
+ */
+export async function* updates(
+  model: Pick<Model, "snapshot">,
+  identify: () => Promise<Viewer | undefined>,
+): AsyncGenerator<Update> {
+  const sent: Sent[] = [];
+  let sentAtMs = Number.NEGATIVE_INFINITY;
+  for (let viewer = await identify(); viewer !== undefined; viewer = await identify()) {
+    const { sections, gaps } = await model.snapshot();
+    const put: Item[] = [];
+    const remove: Update["remove"][number][] = [];
+    for (const [index, section] of sections.entries()) {
+      const before = sent[index];
+      if (before?.section === section && before.viewer === viewer) continue;
+      const visible = await viewer.see((mayRead) => section.flatMap((item) => redact(item, mayRead) ?? []));
+      const items = new Map(visible.map((item) => [`${item.type} ${item.id}`, item]));
+      for (const [key, item] of items) if (!deepEqual(before?.items.get(key), item)) put.push(item);
+      for (const [key, { type, id }] of before?.items ?? []) if (!items.has(key)) remove.push({ type, id });
+      sent[index] = { section, viewer, items };
+    }
+    const isDue = put.length + remove.length > 0 || performance.now() - sentAtMs >= heartbeatMs;
+    if (isDue) {
+      yield { asOfMs: Date.now(), ...(viewer.user !== undefined && { user: viewer.user }), gaps, put, remove };
+      sentAtMs = performance.now();
+    }
+    await setTimeout(isDue ? pauseMs.sent : pauseMs.idle, undefined, { ref: false });
+  }
+}

@@ -1,0 +1,51 @@
+import { fieldsOf, parseJson, textOf } from "../../core/lib/index.ts";
+
+/** A request in an access log. Fields that the log lacks are empty. */
+export type Logged = Readonly<Record<keyof typeof jsonNames, string>>;
+
+/** The usual names of the members in a JSON log. */
+const jsonNames = {
+  method: ["method"],
+  path: ["x-envoy-origin-path", "path"],
+  authority: ["authority", ":authority", "host"],
+  userAgent: ["user_agent", "user-agent"],
+  status: ["response_code", "status"],
+  details: ["response_code_details"],
+  client: ["downstream_remote_address"],
+  id: ["request_id", "x-request-id"],
+  route: ["route_name", "route"],
+  cluster: ["upstream_cluster"],
+  endpoint: ["upstream_host"],
+} as const;
+
+/** The default format of `xds/access-log.ts`. */
+const textLine =
+  /^\[[^\]]+\] "(?<method>\S+) (?<path>\S+) \S+" (?<status>\S+) \S+ (?<details>\S+) \S+ \S+ \S+ "(?<client>[^"]*)" "(?<authority>[^"]*)" "(?<userAgent>.*)" "(?<id>[^"]*)" "(?<route>[^"]*)" "(?<cluster>[^"]*)" "(?<endpoint>[^"]*)"$/;
+
+/** What kubectl logs, stern and container runtimes put before a line: names of pods, times and streams. */
+const prefix = /^(?:(?:\[pod\/\S+\]|\w[\w.:+-]*) ){1,4}(?=[[{])/;
+
+/** Undefined if the line is not that of an HTTP request. */
+export function parseLogLine(saved: string): Logged | undefined {
+  const line = saved.replace(prefix, "");
+  const groups = textLine.exec(line)?.groups;
+  const json = line.startsWith("{") ? fieldsOf(parseJson(line)) : {};
+  const read = (field: keyof Logged): string => {
+    const value = groups?.[field] ?? jsonNames[field].map((name) => json[name]).find(Boolean);
+    return typeof value === "number" ? String(value) : textOf(value).replace(/^-$/, "");
+  };
+  const logged = {
+    method: read("method"),
+    path: read("path"),
+    authority: read("authority"),
+    userAgent: read("userAgent"),
+    status: read("status"),
+    details: read("details"),
+    client: read("client"),
+    id: read("id"),
+    route: read("route"),
+    cluster: read("cluster"),
+    endpoint: read("endpoint"),
+  };
+  return logged.method !== "" && logged.authority !== "" && logged.path.startsWith("/") ? logged : undefined;
+}

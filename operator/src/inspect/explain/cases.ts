@@ -1,0 +1,115 @@
+// Files of requests: a YAML list with expectations, a request on each line, or an access log.
+import { isFields, listOf } from "../../core/lib/index.ts";
+import { readYaml } from "../../core/text/index.ts";
+import { type Logged, parseLogLine } from "./access-log.ts";
+import { expectationProblem } from "./outcome.ts";
+import { parseQuestion, type QuestionOptions, type RequestQuestion } from "./question.ts";
+import { withoutPort } from "./replay/index.ts";
+import { type Invalid, invalid } from "./target.ts";
+
+export type Case = {
+  readonly kind: "case";
+  /** `file:line`. */
+  readonly place?: string;
+  /** Several if a log does not say by which listener the request came. */
+  readonly questions: readonly RequestQuestion[];
+  readonly expect: readonly string[];
+  readonly loggedRoute?: string;
+};
+
+export type CaseOptions = {
+  readonly file: string;
+  readonly defaults: QuestionOptions;
+  /** The HTTP and HTTPS ports of the Gateways. */
+  readonly ports: readonly { readonly scheme: string; readonly port: number }[];
+};
+
+/** `skipped` counts lines of a log that are not valid HTTP requests. */
+export type Cases = { readonly kind: "cases"; readonly cases: readonly Case[]; readonly skipped: number };
+
+export function parseCases(text: string, options: CaseOptions): Cases | Invalid {
+  const lines = text
+    .split("\n")
+    .map((line, index) => ({ line: line.trim(), place: `${options.file}:${index + 1}` }))
+    .filter(({ line }) => line !== "" && !line.startsWith("#"));
+  const isList = /^(-|\[\s*($|[{"\]]))/.test(lines[0]?.line ?? "");
+  if (!isList && lines.some(({ line }) => parseLogLine(line) !== undefined)) {
+    const cases = lines.flatMap(({ line, place }) => caseOfLog(parseLogLine(line), place, options) ?? []);
+    return cases.length === 0
+      ? invalid(`${options.file} has no valid requests`)
+      : { kind: "cases", cases, skipped: lines.length - cases.length };
+  }
+  const results = isList
+    ? casesOfList(text, options)
+    : lines.map(({ line, place }) => caseOf(line, place, options.defaults));
+  if (results.length === 0) return invalid(`${options.file} has no requests`);
+  return (
+    results.find((result) => result.kind === "invalid") ?? {
+      kind: "cases",
+      cases: results.filter((result) => result.kind === "case"),
+      skipped: 0,
+    }
+  );
+}
+
+function casesOfList(text: string, { file, defaults }: CaseOptions): readonly (Case | Invalid)[] {
+  let [line, counted] = [1, 0];
+  const placeAt = (offset = 0) => {
+    for (; counted < offset; counted++) if (text[counted] === "\n") line++;
+    return `${file}:${line}`;
+  };
+  const document = readYaml(text, { isTraced: true });
+  if (document.kind === "problem") return [invalid(`${placeAt(document.offset)}: ${document.message}`)];
+  const [remark] = document.remarks;
+  if (remark !== undefined) return [invalid(`${placeAt(remark.offset)}: ${remark.message}`)];
+  return listOf(document.value).map((item, index) =>
+    caseOf(item, placeAt(document.spot?.items?.[index]?.offset), defaults),
+  );
+}
+
+const textFields = ["request", "method", "grpc", "sni", "from", "fromNamespace", "gateway"];
+
+const isScalar = (value: unknown): value is string | number | boolean =>
+  ["string", "number", "boolean"].includes(typeof value);
+
+function caseOf(item: unknown, place: string, defaults: QuestionOptions): Case | Invalid {
+  const wrong = (message: string) => invalid(`${place}: ${message}`);
+  const { headers = [], expect = [], ...others } = isFields(item) ? item : { request: item };
+  const texts: Record<string, string> = {};
+  for (const [name, value] of Object.entries(others)) {
+    if (!textFields.includes(name))
+      return wrong(`unknown field ${name}; the fields are ${textFields.join(", ")}, headers, expect`);
+    if (typeof value !== "string") return wrong(`${name} must be a string`);
+    texts[name] = value;
+  }
+  const lines = isFields(headers)
+    ? Object.entries(headers).map(([name, value]) => isScalar(value) && `${name}: ${value}`)
+    : [headers].flat();
+  if (!lines.every((line) => typeof line === "string"))
+    return wrong('headers must be a map, or a list of "name: value" in quotes');
+  const expected = [expect].flat().map((value) => (isScalar(value) ? String(value) : ""));
+  const problem = expected.map(expectationProblem).find(Boolean);
+  if (problem !== undefined) return wrong(problem);
+  const { request, ...stated } = texts;
+  if (request === undefined) return wrong("request is missing");
+  const question = parseQuestion(request, { ...defaults, ...stated, headers: [...(defaults.headers ?? []), ...lines] });
+  if (question.kind === "request") return { kind: "case", place, questions: [question], expect: expected };
+  return wrong(question.kind === "invalid" ? question.message : "expected a request, not an object");
+}
+
+function caseOfLog(logged: Logged | undefined, place: string, { defaults, ports }: CaseOptions): Case | undefined {
+  if (logged === undefined) return undefined;
+  const { method, path, authority, userAgent, route } = logged;
+  const host = withoutPort(authority);
+  const named = ports.filter(({ port }) => authority.endsWith(`:${port}`));
+  const origins = (named.length > 0 ? named : ports).map(({ scheme, port }) => `${scheme}://${host}:${port}`);
+  const headers = [
+    ...(defaults.headers ?? []),
+    `host: ${authority}`,
+    ...(userAgent === "" ? [] : [`user-agent: ${userAgent}`]),
+  ];
+  const questions = [...new Set(origins.length > 0 ? origins : [`http://${authority}`, `https://${authority}`])]
+    .map((origin) => parseQuestion(origin + path, { ...defaults, method, headers }))
+    .filter((question) => question.kind === "request");
+  return questions.length === 0 ? undefined : { kind: "case", place, questions, expect: [], loggedRoute: route };
+}

@@ -1,0 +1,57 @@
+import type { Route } from "../../core/ir/index.ts";
+import type { GatewayListener } from "../../gatewayapi/index.ts";
+import type { Entry } from "./entry.ts";
+import type { Backend, Branch, RequestExplanation, Source, Step } from "./explanation.ts";
+import type { Event, Request } from "./replay/index.ts";
+
+type Mutable<T> = { -readonly [K in keyof T]: T[K] };
+
+/** An explanation while it is written. If the replay cannot go on, what it has found so far stays. */
+export type Draft = Mutable<Omit<RequestExplanation, "steps" | "backends" | "branches" | "notes">> & {
+  readonly steps: Step[];
+  readonly backends: Backend[];
+  readonly branches: Branch[];
+  readonly notes: string[];
+};
+
+/** How far a request has come, with nothing hidden: what other routes are compared with. */
+export type Position = {
+  readonly entry: Entry | undefined;
+  /** From the Host header, or the SNI of a connection. */
+  host: string;
+  listener?: GatewayListener | undefined;
+  routeTable?: string | undefined;
+  /** The domain of the virtual host. */
+  domain?: string | undefined;
+  /** As routes see it. */
+  request?: Request;
+  winner?: Route | undefined;
+  /** A route of a user takes it. */
+  isRouted?: boolean;
+};
+
+export const createDraft = (request: string): Draft => ({
+  v: 1,
+  kind: "request",
+  request,
+  summary: "",
+  certainty: "certain",
+  on: [],
+  steps: [],
+  backends: [],
+  branches: [],
+  lost: [],
+  moreLost: 0,
+  notes: [],
+});
+
+export function addBranch(draft: Draft, branch: Branch): void {
+  const { on: _, status: __, route: ___, ...step } = branch;
+  draft.branches.push(branch);
+  draft.steps.push({ label: "or", ...step });
+}
+
+export function addEvent(draft: Draft, { label, text, on, status }: Event, source: Source = {}): void {
+  if (on === undefined) draft.steps.push({ label, text, ...source });
+  else addBranch(draft, { on, text, ...(status !== undefined && { status }), ...source });
+}

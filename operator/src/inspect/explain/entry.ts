@@ -1,0 +1,101 @@
+// Where a request enters Envoy: a port of a Gateway, or a captured port of a Service.
+import { isIP } from "node:net";
+import { type GatewayListener, listenersOfGateway } from "../../gatewayapi/index.ts";
+import {
+  capturedListenerKey,
+  capturedRouteTable,
+  consumerChain,
+  consumerOf,
+  listenerKey,
+  type Listener,
+} from "../../core/ir/index.ts";
+import { fieldOf, listOf } from "../../core/lib/index.ts";
+import { type Context, isVisible, parseRef, type Ref } from "./context.ts";
+import type { RequestQuestion } from "./question.ts";
+import { objectAt } from "./references.ts";
+import type { Target } from "./target.ts";
+
+export type Entry = {
+  /** The Gateway or Service. */
+  readonly owner: Ref;
+  readonly port: number;
+  /** Undefined if Envoy does not listen there. */
+  readonly listener: Listener | undefined;
+  /** The Gateway's listeners on that port, served or not. */
+  readonly listeners: readonly GatewayListener[];
+  readonly peer: string | undefined;
+  /** As in `Connection`. */
+  readonly chain?: string;
+};
+
+/** The Gateways that the request may reach. */
+export function gatewayEntries(context: Context, question: RequestQuestion, target: Target): readonly Entry[] {
+  const transport = target.scheme === "udp" ? "udp" : "tcp";
+  const keys = [...context.gateways.keys()].filter((key) => (question.gateway ?? key) === key).toSorted();
+  const entries = keys.flatMap((key): readonly Entry[] => {
+    const all = listenersOfGateway(context.listenerGroups, key).filter(
+      ({ protocol }) => (protocol === "UDP") === (transport === "udp"),
+    );
+    // Standalone mode binds another port where it may not bind the stated one.
+    const bound = all.find(
+      (each) => context.ir.listeners.get(listenerKey(key, each.port, transport))?.bind.port === target.port,
+    );
+    const { port } = bound ?? target;
+    const listeners = all.filter((each) => each.port === port);
+    return listeners.length === 0
+      ? []
+      : [
+          {
+            owner: { kind: "Gateway", key },
+            port,
+            listener: context.ir.listeners.get(listenerKey(key, port, transport)),
+            listeners,
+            peer: question.from,
+          },
+        ];
+  });
+  const addressed = entries.filter(({ owner }) =>
+    listOf(context.statuses.get(`Gateway ${owner.key}`)?.status["addresses"]).some(
+      (address) => fieldOf(address, "value") === target.host,
+    ),
+  );
+  return addressed.length > 0 ? addressed : entries;
+}
+
+/** Resolves the host as the DNS of a pod in `namespace` does. Undefined if it is no Service. */
+export function serviceEntry(
+  context: Context,
+  namespace: string,
+  { host, port, scheme }: Target,
+  from: string | undefined,
+): Entry | undefined {
+  const services = context.store.objects.Service;
+  const [name, stated = namespace, domain = "svc"] = host.replace(/\.$/, "").split(".");
+  const key = isIP(host)
+    ? [...services.keys()].find((each) =>
+        [services.get(each)?.spec?.clusterIP, ...(services.get(each)?.spec?.clusterIPs ?? [])].includes(host),
+      )
+    : domain === "svc" && `${stated}/${name}`;
+  if (!key || services.get(key) === undefined || !isVisible(context, { kind: "Service", key })) return undefined;
+  const listener = scheme === "udp" ? undefined : context.ir.listeners.get(capturedListenerKey({ service: key, port }));
+  const isConsumer = listener?.captures?.consumers.includes(namespace) === true;
+  const isCaptured = isConsumer || listener?.captures?.others !== undefined;
+  return {
+    owner: { kind: "Service", key },
+    port,
+    listener: isCaptured ? listener : undefined,
+    listeners: [],
+    peer: from,
+    ...(isConsumer && { chain: consumerChain(namespace) }),
+  };
+}
+
+/** The key under which routes attach to a filter chain of a captured port. Undefined for Gateways. */
+export const capturedTableOf = ({ captures, name, port }: Listener, chain: string): string | undefined =>
+  captures && capturedRouteTable({ service: name.replace(/:\d+$/, ""), port }, consumerOf(chain));
+
+export function refOfListener({ store }: Context, { parent, name }: GatewayListener): Ref {
+  const ref = parseRef(parent);
+  const stated = listOf(fieldOf(fieldOf(objectAt(store, ref), "spec"), "listeners"));
+  return { ...ref, field: `spec.listeners[${stated.findIndex((each) => fieldOf(each, "name") === name)}]` };
+}

@@ -1,0 +1,70 @@
+import type { Any } from "@bufbuild/protobuf/wkt";
+import { parseExtensionName, type RequestFilter } from "../../core/ir/index.ts";
+import { buildRequestFilter } from "../../xds/index.ts";
+import { clusterTitle } from "./backends.ts";
+import { type Context, isVisible, nameOf, type Ref, refOf, sourceOf } from "./context.ts";
+import { addEvent, type Draft } from "./draft.ts";
+import { failedConditions, problemStep } from "./problems.ts";
+import { objectAt, referencesOf } from "./references.ts";
+import { type Event, filterNameOf } from "./replay/index.ts";
+
+export type FilterSources = {
+  readonly isSecret: (config: Any) => boolean;
+  /** Adds the event with the object that causes it. */
+  readonly tell: (draft: Draft, event: Event) => void;
+};
+
+/** Gatewright adds these in support of other filters. */
+const isAuxiliary = (name: string, source: RequestFilter | undefined): boolean =>
+  ["set_filter_state", "error_page_body", "query_credentials"].includes(name) &&
+  !(source?.kind === "extension" && source.filter.endsWith(name));
+
+/** Traces the filters that Envoy is sent back to their objects. `holder` is the listener or rule that has them. */
+export function traceFilters(context: Context, filters: readonly RequestFilter[], holder: Ref): FilterSources {
+  const built = filters.flatMap((filter) =>
+    buildRequestFilter(filter).map(({ typedConfig }) => ({ filter, config: typedConfig })),
+  );
+  const find = ({ typeUrl, value }: Any) =>
+    built
+      .filter(({ config }) => config?.typeUrl === typeUrl && Buffer.from(config.value ?? []).equals(value))
+      .map(({ filter }) => filter);
+  const objectOf = (filter: RequestFilter | undefined): Ref =>
+    filter && "origin" in filter ? refOf(filter.origin) : holder;
+  const hasSecrets = (ref: Ref) =>
+    !isVisible(context, ref) ||
+    (ref !== holder &&
+      referencesOf(ref, objectAt(context.store, ref)).some(
+        ({ to }) => to.kind === "Secret" || (to.kind === "ConfigMap" && !isVisible(context, to)),
+      ));
+  return {
+    isSecret: (config) => find(config).map(objectOf).some(hasSecrets),
+    tell: (draft, event) => {
+      if (event.filter === undefined) return addEvent(draft, event);
+      const [filter] = find(event.filter);
+      if (isAuxiliary(filterNameOf(event.filter), filter)) return;
+      const extension = parseExtensionName(event.name?.replace(/@.*/, "") ?? "");
+      const ref = extension === undefined ? objectOf(filter) : { kind: "TrafficExtension", key: extension };
+      if (!isVisible(context, ref))
+        return addEvent(draft, {
+          ...event,
+          text: event.on
+            ? `${event.status ?? "another response"}, if that filter rejects the request`
+            : nameOf(context, ref),
+        });
+      if (event.on !== undefined) return addEvent(draft, event);
+      const text = filter?.kind === "respond" ? "an invalid filter blocks all requests" : event.text;
+      const parts = [
+        ref !== holder && nameOf(context, ref),
+        filter && "cluster" in filter && `asks ${clusterTitle(context, filter.cluster)}`,
+        text,
+      ];
+      addEvent(draft, { ...event, text: parts.filter(Boolean).join(", ") }, sourceOf(context, ref));
+      if (extension !== undefined)
+        draft.steps.push(
+          ...failedConditions(context, ref)
+            .slice(0, 1)
+            .map((problem) => problemStep(context, ref, problem)),
+        );
+    },
+  };
+}

@@ -1,0 +1,253 @@
+// Puts the replay of an HTTP request into words, with the objects behind each step.
+import type { Route as SentRoute } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import type { Problem } from "../../gatewayapi/index.ts";
+import { type Route, virtualHostKey } from "../../core/ir/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
+import { ambiguousPathRoute, filtersOfRoute } from "../../xds/index.ts";
+import { clusterTitle, describeCluster, shareLabel, tellPolicy } from "./backends.ts";
+import { type Context, isVisible, nameOf, type Ref, refOf, sourceOf } from "./context.ts";
+import { addBranch, type Draft, type Position } from "./draft.ts";
+import type { Backend, LocalResponse } from "./explanation.ts";
+import { traceFilters } from "./filter-sources.ts";
+import { labelOf, mismatchOf } from "./lost.ts";
+import { problemsOfRule, problemStep, requireRead } from "./problems.ts";
+import { objectAt } from "./references.ts";
+import {
+  type Arrival,
+  CannotSay,
+  compareHeaders,
+  followRoute,
+  formatPercent,
+  fractionOf,
+  isGrpc,
+  isUnsettled,
+  type Outcome,
+  type Request,
+  type Routing,
+  selectRoute,
+  type Sent,
+} from "./replay/index.ts";
+import { describeTries } from "./tries.ts";
+
+export type HttpScene = {
+  readonly context: Context;
+  readonly sent: Sent;
+  readonly proxy: string;
+  readonly draft: Draft;
+  readonly position: Position;
+  /** The listener, or the Service in a mesh. */
+  readonly holder: Ref;
+  /** As the client sends it. */
+  readonly original: Request;
+};
+
+export function explainHttp(scene: HttpScene, arrival: Arrival): void {
+  const { context, draft, position, holder } = scene;
+  const host = hostOf(scene);
+  const filters = traceFilters(context, host.filters, holder);
+  const routing = selectRoute(arrival, filters.isSecret);
+  for (const event of routing.events) filters.tell(draft, event);
+  const { route, request, response } = routing;
+  if (response !== undefined && response.details !== "route_not_found") return respond(scene, response);
+  if (route?.name !== ambiguousPathRoute) position.request = request;
+
+  // An HTTPRoute and a GRPCRoute can have the same name.
+  const byName = Map.groupBy(host.routes, ({ name }) => name);
+  const ruleOf = ({ name }: SentRoute) =>
+    byName.get(name)?.find((rule) => mismatchOf(rule, request) === undefined) ?? byName.get(name)?.at(-1);
+  tellOpenRoutes(scene, routing, ruleOf);
+  const rule = route && ruleOf(route);
+  position.winner = rule;
+  const unowned =
+    route && (rule === undefined || rule.origin.kind === "Gateway")
+      ? followRoute(routing, route, filters.isSecret)[0]
+      : undefined;
+  for (const event of unowned?.events ?? []) filters.tell(draft, event);
+  if (route === undefined || rule === undefined || unowned !== undefined)
+    return respond(scene, unowned?.response ?? response);
+  position.isRouted = true;
+  if (isVisible(context, refOf(rule.origin))) explainRule(scene, routing, route, rule);
+  else draft.summary = "A route of another namespace takes the request.";
+}
+
+function hostOf({ context, position: { routeTable = "", domain = "" } }: HttpScene) {
+  const { filters = [], routes = [] } = context.ir.virtualHosts.get(virtualHostKey(routeTable, domain)) ?? {};
+  return { filters, routes };
+}
+
+function tellOpenRoutes(
+  { context, draft }: HttpScene,
+  routing: Routing,
+  ruleOf: (route: SentRoute) => Route | undefined,
+): void {
+  for (const { route: other, mismatch } of new Map(routing.open.map((open) => [open.route.name, open])).values()) {
+    const origin = ruleOf(other)?.origin;
+    const isShown = origin !== undefined && isVisible(context, refOf(origin));
+    const text = `${labelOf(other.name)}, depending on a value that is set on the way: ${mismatch.text}`;
+    addBranch(
+      draft,
+      isShown
+        ? { on: "header", text, route: other.name, ...sourceOf(context, refOf(origin)) }
+        : { on: "header", text: "a route of another namespace" },
+    );
+  }
+}
+
+function causeOf({ status, details }: LocalResponse, { host, domain }: Position): string {
+  if (details === "direct_response" && status === 421) return `the SNI selects a listener that does not own ${host}`;
+  if (details === "direct_response" && status === 400)
+    return "the path's parameters (;) could lead the request past the guards of a rule";
+  if (details === "direct_response" || details === "route_not_found")
+    return domain === undefined ? `no route is attached for ${host}` : "no rule matches the request";
+  if (details.endsWith("underscore")) return "the Gateway rejects header names with an underscore";
+  if (details !== "path_normalization_failed") return "a filter answers before any rule gets the request";
+  return status === 307
+    ? "Envoy redirects escaped slashes before routing; spec.paths.escapedSlashes of a MeshConfig can keep them"
+    : "Envoy rejects the path before routing";
+}
+
+/** https://github.com/grpc/grpc/blob/master/doc/http-grpc-status-mapping.md */
+const grpcStatuses: Readonly<Record<number, string>> = {
+  400: "INTERNAL",
+  401: "UNAUTHENTICATED",
+  403: "PERMISSION_DENIED",
+  404: "UNIMPLEMENTED",
+  429: "UNAVAILABLE",
+  502: "UNAVAILABLE",
+  503: "UNAVAILABLE",
+  504: "UNAVAILABLE",
+};
+
+const statusText = ({ original }: HttpScene, { status, location }: LocalResponse): string =>
+  `${status}${isGrpc(original) ? ` (gRPC ${grpcStatuses[status] ?? "UNKNOWN"})` : ""}${location === undefined ? "" : ` to ${location}`}`;
+
+function respond(scene: HttpScene, response: LocalResponse | undefined): void {
+  if (response === undefined) throw new CannotSay("a route that belongs to no rule");
+  scene.draft.response = response;
+  scene.draft.summary = `${statusText(scene, response)}: ${causeOf(response, scene.position)}`;
+}
+
+function explainRule(scene: HttpScene, routing: Routing, route: SentRoute, rule: Route): void {
+  const { context, draft, proxy } = scene;
+  const ref = refOf(rule.origin);
+  tellWinner(scene, route.name, ref);
+  tellIgnoredParameters(draft, rule, routing.request);
+  const problems = problemsOfRule(context, ref, proxy);
+  requireRead(context, problems);
+  const filters = traceFilters(context, filtersOfRoute(rule), ref);
+  const all = followRoute(routing, route, filters.isSecret);
+  const isOneResponse = all.every(({ response }) => response !== undefined && deepEqual(response, all[0]?.response));
+  const outcomes = isOneResponse ? all.slice(0, 1) : all;
+  const total = outcomes.reduce((sum, { weight }) => sum + weight, 0);
+  const isUniform = outcomes.every(
+    ({ cluster, events }) => cluster === undefined || deepEqual(events, outcomes[0]?.events),
+  );
+
+  for (const [index, outcome] of outcomes.entries()) {
+    if (!isUniform) draft.steps.push({ label: "share", text: `for ${clusterTitle(context, outcome.cluster ?? "")}:` });
+    if (!isUniform || index === 0) for (const event of outcome.events) filters.tell(draft, event);
+    const { text, ...backend } =
+      outcome.response === undefined ? toBackend(scene, outcome) : toResponse(scene, outcome.response, ref, problems);
+    const { status = 0, object, place, reason } = backend;
+    draft.steps.push({
+      label: isOneResponse ? "answer" : shareLabel(outcome.weight, total),
+      text,
+      ...(object && { object }),
+      ...(place && { place }),
+      ...(status >= 400 && { isProblem: true }),
+    });
+    if (isOneResponse && outcome.response) draft.response = { ...outcome.response, ...(reason && { reason }) };
+    else draft.backends.push({ share: outcome.weight / total, ...backend });
+  }
+  if (!outcomes.some(({ response }) => response && isFailure(response)))
+    draft.steps.push(...problems.map((problem) => problemStep(context, ref, problem)));
+  if (draft.response === undefined) tellForwarding(scene, route, rule);
+  else tellLoop(scene, draft.response, ref);
+}
+
+function tellWinner({ context, draft, holder }: HttpScene, route: string, rule: Ref): void {
+  // The mesh adds a route for a Service that has only filters.
+  const isImplicit = objectAt(context.store, rule) === undefined || rule.kind === "Service";
+  const summary = isImplicit ? `The default route of ${nameOf(context, holder)}` : `${rule.kind} ${labelOf(route)}`;
+  Object.assign(draft, { route, summary }, sourceOf(context, isImplicit ? holder : rule));
+}
+
+function tellIgnoredParameters(draft: Draft, rule: Route, request: Request): void {
+  const text = "matches without its parameters (;), which a guarded or failing rule ignores";
+  if (mismatchOf(rule, request)?.by === "path") draft.steps.push({ label: "path", text });
+}
+
+type Told = Omit<Backend, "share"> & { readonly text: string };
+
+const isFailure = ({ status, details }: LocalResponse): boolean =>
+  details === "cluster_not_found" || (details === "direct_response" && status >= 500);
+
+function toResponse(scene: HttpScene, response: LocalResponse, rule: Ref, problems: readonly Problem[]): Told {
+  const status = statusText(scene, response);
+  if (!isFailure(response)) return { ...response, text: `${status}, by Envoy; no backend is asked` };
+  const [first] = problems;
+  if (first === undefined)
+    return { ...response, text: `${status}: the rule has no usable backend with a weight above 0` };
+  const causes = new Set(problems.map(({ message, reason }) => `${message} [${reason}]`));
+  return {
+    ...response,
+    reason: first.reason,
+    text: `${status}: ${[...causes].join("; ")}`,
+    ...sourceOf(scene.context, { ...rule, field: first.field }),
+  };
+}
+
+function toBackend(scene: HttpScene, { cluster = "", request }: Outcome): Told {
+  const { context, sent, draft, original } = scene;
+  const { text, isEmpty, data } = describeCluster(context, sent, cluster);
+  draft.path ??= request.path;
+  const { set, removed } = compareHeaders(original.headers, request.headers);
+  const all = request.authority === original.authority ? set : [["host", request.authority] as const, ...set];
+  const isOpaque = ([name, value]: (typeof all)[number]) => value === undefined || isUnsettled(request, name);
+  const backend = {
+    ...data,
+    ...(request.path !== draft.path && { path: request.path }),
+    setHeaders: Object.fromEntries(
+      all.filter((header) => !isOpaque(header)).map(([name, value = ""]) => [name, value]),
+    ),
+    opaqueHeaders: [...new Set([...all.filter(isOpaque).map(([name]) => name), ...request.unsettled])].filter(Boolean),
+    removedHeaders: removed,
+  };
+  const unavailable = { status: 503, details: "no_healthy_upstream" };
+  return isEmpty
+    ? { ...backend, ...unavailable, text: `${statusText(scene, unavailable)}: ${text}` }
+    : { ...backend, text };
+}
+
+function tellForwarding({ context, draft, original }: HttpScene, route: SentRoute, rule: Route): void {
+  if (route.action.case !== "route") return;
+  const action = route.action.value;
+  for (const { cluster, runtimeFraction } of action.requestMirrorPolicies) {
+    const fraction = runtimeFraction?.defaultValue ? fractionOf(runtimeFraction.defaultValue) : 1;
+    draft.steps.push({ label: "mirror", text: `${formatPercent(fraction)} to ${clusterTitle(context, cluster)}` });
+  }
+  for (const { cluster } of rule.action.kind === "forward" ? rule.action.backends : [])
+    tellPolicy(context, draft, cluster);
+  draft.steps.push({ label: "time", text: describeTries(route, action, rule, original.method) });
+}
+
+function tellLoop(
+  { context, draft, original, position, holder }: HttpScene,
+  { location = "", status }: LocalResponse,
+  rule: Ref,
+): void {
+  const { scheme, authority, path, method } = original;
+  const isSameUrl =
+    URL.canParse(location) && URL.parse(location)?.href === URL.parse(`${scheme}://${authority}${path}`)?.href;
+  // Other redirects turn the request into a GET, which another rule may take.
+  if (!isSameUrl || (method !== "GET" && status < 307 && position.winner?.match.method !== undefined)) return;
+  const where =
+    position.listener && isVisible(context, holder) ? `listener ${position.listener.name}` : nameOf(context, holder);
+  const text = `redirects to itself without end, because the route is attached to ${where}; sectionName in parentRefs can limit it to another listener`;
+  draft.steps.push({
+    label: "problem",
+    text,
+    isProblem: true,
+    ...sourceOf(context, { ...rule, field: "spec.parentRefs" }),
+  });
+}

@@ -1,0 +1,101 @@
+import { createDiscovery } from "../../../cluster/discovery/index.ts";
+import {
+  apiFailure,
+  type ApiServer,
+  ClusterError,
+  isRawObject,
+  isSuccess,
+  resourcePath,
+  type ResourcePath,
+} from "../../../cluster/kubernetes/index.ts";
+import { fieldOf, listOf, silentLogger, textOf } from "../../../core/lib/index.ts";
+import { readClusterObject } from "../../../cluster/source/kubernetes/index.ts";
+import { type Change, isStoredKind, type StoredKind, storedKinds } from "../../../core/store/index.ts";
+import { namespaceOf } from "../context.ts";
+import { referencesOf } from "../references.ts";
+
+/** What a user may read of a cluster. */
+export type Snapshot = {
+  readonly changes: readonly Change[];
+  /** Kinds that the user may not read everywhere. */
+  readonly forbidden: readonly StoredKind[];
+  readonly isUnread: (kind: string, namespace: string) => boolean;
+};
+
+/** Only those that something refers to are read. */
+const readByName: readonly StoredKind[] = ["Secret", "ConfigMap"];
+
+/** Lists each kind in all namespaces, or else in those that are given, can be listed, or are referred to. */
+export async function readSnapshot(api: ApiServer, ownNamespaces: readonly string[]): Promise<Snapshot> {
+  const served = await discover(api);
+  const changes: Change[] = [];
+  /** By `kind namespace`, where the empty namespace stands for all. */
+  const permitted = new Map<string, boolean>();
+
+  async function read(kind: StoredKind, namespace = "", name?: string): Promise<void> {
+    const at = served.get(kind);
+    const items =
+      at === undefined ? [] : await readItems(api, { ...at, ...(namespace && { namespace }), ...(name && { name }) });
+    if (items === undefined || name === undefined) permitted.set(`${kind} ${namespace}`, items !== undefined);
+    for (const item of items?.filter(isRawObject) ?? []) {
+      const reading = readClusterObject(kind, item, true);
+      if (reading.kind === "change") changes.push(reading.change);
+    }
+  }
+  const targetsFrom = (start: number) =>
+    changes.slice(start).flatMap((change) => referencesOf(change, change.object).map(({ to }) => to));
+  const isUnread = (kind: string, namespace: string) =>
+    (permitted.get(`${kind} ${namespace}`) ?? permitted.get(`${kind} `)) === false;
+
+  await Promise.all(allKinds.filter((kind) => !readByName.includes(kind)).map((kind) => read(kind)));
+  const restricted = allKinds.filter((kind) => storedKinds[kind].namespaced && isUnread(kind, ""));
+  const namespaces = new Set([
+    ...ownNamespaces,
+    ...changes.filter(({ kind }) => kind === "Namespace").map(({ key }) => key),
+  ]);
+  let followed = 0;
+  for (const namespace of restricted.length > 0 ? namespaces : []) {
+    await Promise.all(restricted.map((kind) => read(kind, namespace)));
+    for (const { key } of targetsFrom(followed)) namespaces.add(namespaceOf(key) || namespace);
+    followed = changes.length;
+  }
+  const targets = targetsFrom(0);
+  for (const kind of readByName) {
+    const keys = new Set(targets.filter((target) => target.kind === kind).map(({ key }) => key)).values();
+    const worker = async () => {
+      for (const key of keys) await read(kind, namespaceOf(key), key.slice(key.indexOf("/") + 1));
+    };
+    await Promise.all(Array.from({ length: 8 }, worker));
+  }
+  const forbidden = allKinds.filter((kind) =>
+    [...permitted].some(([scope, isPermitted]) => !isPermitted && scope.startsWith(`${kind} `)),
+  );
+  return { changes, forbidden, isUnread };
+}
+
+const allKinds = Object.keys(storedKinds).filter(isStoredKind);
+
+async function discover(api: ApiServer) {
+  const discovery = createDiscovery({ api, kinds: allKinds, logger: silentLogger });
+  await discovery.probe().finally(discovery.close);
+  const { problem } = discovery.state();
+  if (problem !== undefined) throw new ClusterError(`cannot read the cluster: ${problem}`);
+  return discovery.served();
+}
+
+/** Undefined if it is forbidden. */
+async function readItems(api: ApiServer, at: ResourcePath): Promise<readonly unknown[] | undefined> {
+  const items: unknown[] = [];
+  let next = "";
+  do {
+    const query = at.name === undefined ? { limit: 500, continue: next || undefined } : {};
+    const response = await api.request({ method: "GET", path: resourcePath(at), query });
+    if (response.status === 403) return undefined;
+    // A reference can have a name that no object can have.
+    if (response.status === 404 || (response.status === 400 && at.name !== undefined)) return [];
+    if (!isSuccess(response)) throw new ClusterError(`cannot read ${at.plural}: ${apiFailure(response)}`);
+    items.push(...(at.name === undefined ? listOf(fieldOf(response.body, "items")) : [response.body]));
+    next = textOf(fieldOf(fieldOf(response.body, "metadata"), "continue"));
+  } while (next !== "");
+  return items;
+}

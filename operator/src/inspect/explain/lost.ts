@@ -1,0 +1,237 @@
+import { create } from "@bufbuild/protobuf";
+import { RouteMatchSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import {
+  comparePrecedence,
+  compareSpecificity,
+  covers,
+  decidingCriterion,
+  type ParentView,
+  type Standing,
+} from "../../gatewayapi/index.ts";
+import type { Route } from "../../core/ir/index.ts";
+import { compareText, fieldOf, listOf, textOf } from "../../core/lib/index.ts";
+import { buildMatch } from "../../xds/index.ts";
+import { type Context, isSame, isVisible, parseRef, type Ref, refOf, sourceOf } from "./context.ts";
+import type { Position } from "./draft.ts";
+import type { Criterion, Lost } from "./explanation.ts";
+import { problemsOfRule, routeKeyOf, routeKinds } from "./problems.ts";
+import { objectAt } from "./references.ts";
+import { findMismatch, type Request } from "./replay/index.ts";
+
+type Verdict = { readonly by: Criterion; readonly text: string; readonly distance: number };
+type Loser = Verdict & { readonly ref: Ref; readonly route: string };
+
+/** Routes that the author most likely expected come first. */
+const distances = { detached: 0, preceded: 1, condition: 2, path: 3, elsewhere: 4, otherHost: 5 };
+
+export const mismatchOf = ({ match }: Route, request: Request) =>
+  findMismatch(create(RouteMatchSchema, buildMatch(match)), request);
+
+export const hostnamesOf = ({ store }: Context, ref: Ref): readonly string[] =>
+  listOf(fieldOf(fieldOf(objectAt(store, ref), "spec"), "hostnames")).map(textOf);
+
+/** `demo/shop, rule cart` of `demo/shop/cart/0`. */
+export function labelOf(route: string): string {
+  const [namespace, name, rule, match = "0"] = route.split("/");
+  return `${namespace}/${name}${rule === undefined ? "" : `, rule ${rule}`}${match === "0" ? "" : `, match ${match}`}`;
+}
+
+const routesOf = ({ store }: Context, kinds = routeKinds): readonly Ref[] =>
+  kinds.flatMap((kind) => [...store.objects[kind].keys()].map((key) => ({ kind, key })));
+
+/** Why each other route does not get the request. Only the rules of routes for its host are compared. */
+export function findLost(
+  context: Context,
+  position: Position,
+): { readonly lost: readonly Lost[]; readonly moreLost: number } {
+  const { maxLost = 50 } = context;
+  if (maxLost === 0) return { lost: [], moreLost: 0 };
+  const winner = position.winner
+    ? standingOfRoute(context, position, position.winner)
+    : connectionWinner(context, position);
+  const losers = routesOf(context)
+    .filter((ref) => isVisible(context, ref))
+    .flatMap((ref): readonly Loser[] => {
+      const standing = standingOf(context, position, ref);
+      if (standing === undefined) return [{ ref, route: ref.key, ...whyNotHere(context, position, ref) }];
+      if (position.request !== undefined) return losingRules(context, position, position.request, standing, winner);
+      return winner === undefined || isSame(winner.ref, ref)
+        ? []
+        : [{ ref, route: ref.key, ...precededBy(context, winner, standing) }];
+    })
+    .toSorted((left, right) => left.distance - right.distance || compareText(left.ref.key, right.ref.key));
+  const lost = losers
+    .slice(0, maxLost)
+    .map(({ ref, route, by, text }) => ({ route, label: labelOf(route), by, text, ...sourceOf(context, ref) }));
+  return { lost, moreLost: losers.length - lost.length };
+}
+
+type Candidate = Standing & { readonly ref: Ref };
+
+const anyMatch = {
+  path: "prefix",
+  pathLength: 0,
+  hasMethod: false,
+  headerCount: 0,
+  queryParamCount: 0,
+  rule: 0,
+  match: 0,
+} as const;
+
+/** Undefined unless the route is attached to the request's listener for its host. */
+function standingOf(context: Context, { listener, routeTable, host }: Position, ref: Ref): Candidate | undefined {
+  const key = routeKeyOf(ref);
+  const [statedHost] = (context.attachments.get(key)?.parents ?? [])
+    .filter(({ parent }) => (listener?.parent ?? parent) === parent)
+    .flatMap(({ listeners }) => listeners)
+    .filter(
+      (attached) => attached.routeTable === routeTable && (listener?.name ?? attached.listener) === attached.listener,
+    )
+    .flatMap(({ hosts, statedHosts }) => statedHosts.filter((_, index) => covers(hosts[index] ?? "", host)))
+    .toSorted(compareSpecificity);
+  return statedHost === undefined
+    ? undefined
+    : { ref, key: ref.key, statedHost, createdAt: context.rules.get(key)?.createdAt ?? "", rank: anyMatch };
+}
+
+function standingOfRoute(context: Context, position: Position, { origin, name }: Route): Candidate | undefined {
+  const standing = standingOf(context, position, refOf(origin));
+  const ranked = context.rules
+    .get(routeKeyOf(refOf(origin)))
+    ?.rules.flatMap(({ routes }) => routes)
+    .find(({ route }) => route.name === name);
+  return standing && ranked && { ...standing, rank: ranked.rank };
+}
+
+/** The TCPRoute, TLSRoute or UDPRoute behind a filter chain, whose name Envoy is not sent. */
+export const connectionWinner = (context: Context, position: Position): Candidate | undefined =>
+  routesOf(context, ["TLSRoute", "TCPRoute", "UDPRoute"])
+    .flatMap((ref) => {
+      const rules = context.rules.get(routeKeyOf(ref));
+      return ((rules?.tcp ?? rules?.udp) && standingOf(context, position, ref)) ?? [];
+    })
+    .toSorted(comparePrecedence)[0];
+
+function losingRules(
+  context: Context,
+  position: Position,
+  request: Request,
+  standing: Candidate,
+  winner: Candidate | undefined,
+): readonly Loser[] {
+  return (context.rules.get(routeKeyOf(standing.ref))?.rules ?? []).flatMap(({ name, routes }, index) => {
+    const ref = { ...standing.ref, field: `spec.rules[${index}]` };
+    if (winner !== undefined && isSame(winner.ref, ref) && winner.rank.rule === index) return [];
+    const invalid = (): Verdict => {
+      const [problem] = problemsOfRule(context, ref, position.entry?.owner.key ?? "");
+      return { by: "invalid", text: problem?.message ?? "it is not sent to Envoy", distance: distances.condition };
+    };
+    if (routes.length === 0) return [{ ref, route: `${ref.key}/${name ?? index}`, ...invalid() }];
+    return routes.map(({ route, rank }): Loser => {
+      const about = { ref, route: route.name };
+      const mismatch = mismatchOf(route, request);
+      if (mismatch !== undefined)
+        return { ...about, ...mismatch, distance: mismatch.by === "path" ? distances.path : distances.condition };
+      if (position.winner?.origin.kind === "Gateway")
+        return {
+          ...about,
+          by: "host-owner",
+          text: `another listener owns ${position.host}`,
+          distance: distances.detached,
+        };
+      const own = { ...standing, rank };
+      return {
+        ...about,
+        ...(winner && comparePrecedence(winner, own) <= 0 ? precededBy(context, winner, own) : invalid()),
+      };
+    });
+  });
+}
+
+const pathKinds = { exact: "an exact path", regex: "a regular expression", prefix: "a prefix" };
+
+function precededBy(context: Context, winner: Candidate, loser: Candidate): Verdict {
+  const by = decidingCriterion(winner, loser);
+  const isGrpc = winner.ref.kind === "GRPCRoute" && loser.ref.kind === "GRPCRoute";
+  const winningHost = isVisible(context, winner.ref) ? winner.statedHost : "a more specific hostname";
+  const reasons = {
+    host: `a route for ${winningHost} precedes one for ${loser.statedHost === "*" ? "any host" : loser.statedHost}`,
+    "path-kind": isGrpc
+      ? "a match of both service and method precedes it"
+      : `${pathKinds[winner.rank.path]} precedes ${pathKinds[loser.rank.path]}`,
+    length: isGrpc
+      ? "a named service precedes a named method, and a longer name a shorter one"
+      : "the longer path wins",
+    method: "a match with a method precedes one without",
+    header: "the match with more headers wins",
+    query: "the match with more query parameters wins",
+    age: "the older route wins",
+    name: "of routes of the same age the first by namespace and name wins",
+    place: "the earlier rule wins",
+  };
+  return { by, text: `matches too, but ${reasons[by]}`, distance: distances.preceded };
+}
+
+export const noParent = "its parentRefs name nothing that exists and that Gatewright serves";
+
+function whyNotHere(context: Context, position: Position, ref: Ref): Verdict {
+  const { entry, host } = position;
+  const hostnames = hostnamesOf(context, ref);
+  if (hostnames.length > 0 && entry?.owner.kind !== "Service" && !hostnames.some((hostname) => covers(hostname, host)))
+    return {
+      by: ref.kind === "TLSRoute" ? "sni" : "host",
+      text: `is only for ${hostnames.join(", ")}`,
+      distance: distances.otherHost,
+    };
+  const distance = hostnames.length > 0 ? distances.detached : distances.elsewhere;
+  const parents = context.attachments.get(routeKeyOf(ref))?.parents ?? [];
+  if (parents.length === 0) return { by: "not-attached", text: `is not attached: ${noParent}`, distance };
+  const here = parents.filter(
+    ({ parent, gateway }) =>
+      entry === undefined ||
+      (entry.owner.kind === "Service" ? isSame(parseRef(parent), entry.owner) : gateway === entry.owner.key),
+  );
+  if (here.length === 0)
+    return {
+      by: "gateway",
+      text: `belongs to ${[...new Set(parents.map(({ parent }) => parent))].join(", ")}`,
+      distance: distances.elsewhere,
+    };
+  const ports = new Set(here.flatMap(({ listeners }) => listeners.map(({ port }) => port)));
+  const refused = here.find(({ listeners }) => listeners.length === 0)?.accepted;
+  if (entry !== undefined && ports.has(entry.port)) return { ...whyNotOnPort(context, position, here), distance };
+  if (refused !== undefined)
+    return {
+      by: "not-attached",
+      text: `is not attached: ${refused.message} [${refused.reason}]`,
+      distance: distances.detached,
+    };
+  return {
+    by: "port",
+    text: `is attached to ${ref.kind === "UDPRoute" ? "UDP " : ""}port ${[...ports].join(", ")}`,
+    distance,
+  };
+}
+
+function whyNotOnPort(
+  context: Context,
+  { entry, listener, host }: Position,
+  parents: readonly ParentView[],
+): Omit<Verdict, "distance"> {
+  if (entry?.owner.kind === "Service") return { by: "client", text: "does not apply to clients in this namespace" };
+  const attached = (entry?.listeners ?? []).filter(({ parent, name }) =>
+    parents.some((view) => view.parent === parent && view.listeners.some((each) => each.listener === name)),
+  );
+  if (attached.length === 0)
+    return { by: "port", text: "is attached to the same port of the other transport protocol" };
+  const covering = attached.find(({ hostname = "*" }) => covers(hostname, host));
+  if (covering === undefined)
+    return { by: "host", text: `its listener is not for ${host || "connections without SNI"}` };
+  if (!covering.programmable || (listener?.closesHost && attached.includes(listener)))
+    return { by: "not-attached", text: "its listener is not served" };
+  if (listener === undefined) return { by: "sni", text: "the connection does not reach its listener" };
+  const other = isVisible(context, parseRef(listener.parent)) ? `listener ${listener.name}` : "another listener";
+  return listener.protocol === "HTTP"
+    ? { by: "host-owner", text: `is not attached to ${other}, which owns ${host}` }
+    : { by: "sni", text: `is not attached to ${other}, which the SNI selects` };
+}

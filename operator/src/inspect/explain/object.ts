@@ -1,0 +1,144 @@
+import { hostsOwnedByOthers, listenersOfGateway, problemsIn } from "../../gatewayapi/index.ts";
+import { storedKinds } from "../../core/store/index.ts";
+import { type Context, isSame, isVisible, nameOf, namespaceOf, parseRef, type Ref, sourceOf } from "./context.ts";
+import { refOfListener } from "./entry.ts";
+import type { ObjectExplanation, Step } from "./explanation.ts";
+import { hostnamesOf, noParent } from "./lost.ts";
+import { failedConditions, problemsOfRule, problemStep, requireRead, routeKeyOf } from "./problems.ts";
+import type { ObjectQuestion } from "./question.ts";
+import { CannotSay } from "./replay/index.ts";
+import { servedBy } from "./served.ts";
+import { type Invalid, invalid } from "./target.ts";
+import { explainUsage } from "./usage.ts";
+
+type Findings = Pick<ObjectExplanation, "summary" | "inEffect" | "steps" | "served">;
+
+export function explainObject(
+  context: Context,
+  { objectKind: kind, name, namespace }: ObjectQuestion,
+): ObjectExplanation | Invalid {
+  const keys = [...context.store.objects[kind].keys()]
+    .filter(
+      (key) =>
+        key === (storedKinds[kind].namespaced ? `${namespace ?? namespaceOf(key)}/${name}` : name) &&
+        isVisible(context, { kind, key }),
+    )
+    .toSorted();
+  const [key] = keys;
+  if (key === undefined)
+    return invalid(`${kind} ${namespace === undefined ? "" : `${namespace}/`}${name} was not found`);
+  if (keys.length > 1)
+    return invalid(
+      `several objects have this name; choose one of ${keys.map((each) => `${kind.toLowerCase()}/${each}`).join(", ")}`,
+    );
+  const ref = { kind, key };
+  const common = { v: 1, kind: "object", certainty: "certain", on: [], notes: [], ...sourceOf(context, ref) } as const;
+  try {
+    const { steps, ...findings } = findingsOf(context, ref);
+    return {
+      ...common,
+      ...findings,
+      steps: [...new Map(steps.map((step) => [`${step.label} ${step.text}`, step])).values()],
+    };
+  } catch (error) {
+    if (!(error instanceof CannotSay)) throw error;
+    return {
+      ...common,
+      certainty: "unknown",
+      summary: `Cannot say: explain does not evaluate ${error.message}.`,
+      inEffect: false,
+      steps: [],
+      served: [],
+    };
+  }
+}
+
+function findingsOf(context: Context, ref: Ref): Findings {
+  if (routeKeyOf(ref) !== "") return explainRoute(context, ref);
+  return ref.kind === "Gateway" || ref.kind === "ListenerSet"
+    ? explainListeners(context, ref)
+    : { ...explainUsage(context, ref), served: [] };
+}
+
+const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
+
+function explainRoute(context: Context, ref: Ref): Findings {
+  const attachment = context.attachments.get(routeKeyOf(ref)) ?? { parents: [] };
+  const problem = (text: string, field: string): Step => ({
+    label: "problem",
+    text,
+    isProblem: true,
+    ...sourceOf(context, { ...ref, field }),
+  });
+  const parents = attachment.parents.flatMap(({ parent, listeners, accepted }): readonly Step[] => {
+    if (listeners.length === 0)
+      return [problem(`not attached to ${parent}: ${accepted.message} [${accepted.reason}]`, "spec.parentRefs")];
+    return listeners.map(({ listener, port }) => {
+      const view = context.listenerGroups.get(parent)?.listeners.find(({ name }) => name === listener);
+      const isShown = view !== undefined && isVisible(context, parseRef(parent));
+      const where = `${parent}${isShown ? `, listener ${listener}` : ""}, port ${port}`;
+      if (view === undefined || (view.programmable && !view.blocked))
+        return {
+          label: "attached",
+          text: where,
+          ...sourceOf(context, view && refOfListener(context, { ...view, parent })),
+        };
+      const [cause] = isShown ? [...problemsIn(view.conditions), ...failedConditions(context, parseRef(parent))] : [];
+      return problem(`${where} is not served${cause ? `: ${cause.message}` : ""}`, "spec.parentRefs");
+    });
+  });
+  const problems = attachment.parents.flatMap(({ gateway }) => problemsOfRule(context, ref, gateway));
+  requireRead(context, problems);
+  const owned = hostsOwnedByOthers(context.listenerGroups, attachment, hostnamesOf(context, ref));
+  const mayNameListeners = attachment.parents.every(({ parent }) => isVisible(context, parseRef(parent)));
+  const steps = [
+    ...(parents.length === 0 ? [problem(noParent, "spec.parentRefs")] : parents),
+    ...owned.map(({ message, field }) =>
+      problem(mayNameListeners ? message : `another listener owns the host in ${field}`, field),
+    ),
+    ...problems.map((each) => problemStep(context, ref, each)),
+  ];
+  const rows = servedBy(context, ref);
+  const isForRequests = ref.kind === "HTTPRoute" || ref.kind === "GRPCRoute";
+  if (rows.length === 0 && !steps.some(({ isProblem }) => isProblem))
+    steps.push(
+      problem(
+        isForRequests
+          ? "no rule of it is sent to Envoy"
+          : "another route of the listener precedes it by hostname, age or name",
+        "spec",
+      ),
+    );
+  const hosts = new Set(
+    rows.filter(({ isShadowed }) => !isShadowed).map(({ served }) => (served.host === "*" ? "any host" : served.host)),
+  );
+  const traffic = isForRequests ? "requests" : "traffic";
+  const summary = `${nameOf(context, ref)} gets ${hosts.size === 0 ? `no ${traffic}` : `${traffic} for ${[...hosts].join(", ")}`}.`;
+  return { summary, inEffect: hosts.size > 0, steps, served: rows.map(({ served }) => served) };
+}
+
+function explainListeners(context: Context, ref: Ref): Findings {
+  const group = context.listenerGroups.get(`${ref.kind} ${ref.key}`);
+  const steps = failedConditions(context, ref).map((problem) => problemStep(context, ref, problem));
+  if (group === undefined) {
+    const cause = `its ${ref.kind === "Gateway" ? "GatewayClass" : "Gateway"} does not exist or belongs to another controller`;
+    return { summary: `${nameOf(context, ref)} is not served: ${cause}.`, inEffect: false, steps, served: [] };
+  }
+  const listeners = listenersOfGateway(context.listenerGroups, group.gateway).filter(
+    ({ parent }) => isSame(parseRef(parent), ref) || (ref.kind === "Gateway" && isVisible(context, parseRef(parent))),
+  );
+  for (const listener of listeners) {
+    const { name, protocol, port, hostname = "any host", programmable, conditions } = listener;
+    const at = refOfListener(context, listener);
+    const text = `${name}${isSame(at, ref) ? "" : ` of ${listener.parent}`}: ${protocol} ${port} for ${hostname}${programmable ? "" : ", not served"}`;
+    steps.push(
+      { label: "listener", text, ...sourceOf(context, at) },
+      ...problemsIn(conditions).map((problem) => problemStep(context, at, { ...problem, field: at.field ?? "" })),
+    );
+  }
+  const rows = servedBy(context, ref);
+  const routes = new Set(rows.filter(({ isShadowed }) => !isShadowed).map(({ served }) => served.object));
+  const open = listeners.filter(({ programmable }) => programmable).length;
+  const summary = `${nameOf(context, ref)} serves ${counted(routes.size, "route")}${context.mayRead ? " that you may read" : ""} on ${counted(open, "listener")}.`;
+  return { summary, inEffect: open > 0, steps, served: rows.map(({ served }) => served) };
+}

@@ -1,0 +1,58 @@
+// Compares explanations with expectations, with each other, and with what Envoy logged.
+import { deepEqual } from "../../core/lib/index.ts";
+import type { Logged } from "./access-log.ts";
+import type { RequestExplanation } from "./explanation.ts";
+
+export const expectationProblem = (expected: string): string | undefined =>
+  /^([1-5]\d\d|none|Service\/[a-z\d-]+\/[a-z\d-]+|[a-z\d-]+\/[a-z\d.-]+(\/[a-z\d.-]+(\/\d+)?)?)$/.test(expected)
+    ? undefined
+    : `cannot expect ${JSON.stringify(expected)}: use namespace/route[/rule], Service/namespace/name, a status that Envoy answers, or none`;
+
+/** A status or a Service must hold for all shares. */
+export function meets({ route, response, backends }: RequestExplanation, expected: string): boolean {
+  if (expected === "none") return route === undefined && backends.length === 0;
+  if (expected.startsWith("Service/"))
+    return backends.length > 0 && backends.every(({ object }) => object === expected.replace("/", " "));
+  if (expected.includes("/")) return `${route}/`.startsWith(`${expected}/`);
+  const ends = response === undefined ? backends : [response];
+  return ends.length > 0 && ends.every(({ status }) => String(status) === expected);
+}
+
+const treatments = new Set(["filter", "or", "response", "mirror", "time", "policy"]);
+
+/** Without what changes when rules merely move, or pods come and go. */
+const essenceOf = ({ certainty, route, path, response, backends, steps }: RequestExplanation) => ({
+  isKnown: certainty !== "unknown",
+  rule: route?.split("/").filter((part, index) => index < 2 || !/^\d+$/.test(part)),
+  path,
+  response: [response?.status, response?.location],
+  backends: backends
+    .map(({ share, cluster, status, path: own, setHeaders, opaqueHeaders, removedHeaders }) =>
+      JSON.stringify([share, cluster, status, own, setHeaders, opaqueHeaders, removedHeaders]),
+    )
+    .toSorted(),
+  treatment: steps.filter(({ label }) => treatments.has(label)).map(({ text }) => text),
+});
+
+export const isSameOutcome = (left: RequestExplanation, right: RequestExplanation): boolean =>
+  deepEqual(essenceOf(left), essenceOf(right));
+
+/** Whether what Envoy did is one of the explained outcomes. `isGrpc`: Envoy's own responses are logged as 200. */
+export function agreesWithLog(
+  { route, response, backends, branches }: RequestExplanation,
+  logged: Logged,
+  isGrpc: boolean,
+): boolean {
+  const hasStatus = (status: number | undefined) =>
+    status !== undefined && String(isGrpc ? 200 : status) === logged.status;
+  if (branches.some((branch) => branch.route === logged.route)) return true;
+  if (route !== undefined && route !== logged.route) return false;
+  const isForwarded = logged.endpoint !== "";
+  if (branches.some(({ on, status }) => on === "program" || (!isForwarded && (on === "server" || hasStatus(status)))))
+    return true;
+  if (response !== undefined) return !isForwarded && hasStatus(response.status);
+  const backendOf = (cluster = "") => cluster.split("|", 2).join("|");
+  return backends.some(({ status, cluster }) =>
+    isForwarded ? status === undefined && backendOf(cluster) === backendOf(logged.cluster) : hasStatus(status),
+  );
+}

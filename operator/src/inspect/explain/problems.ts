@@ -1,0 +1,65 @@
+import { disallowancesOf, type Problem, routeKey, type RouteKindName } from "../../gatewayapi/index.ts";
+import { fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
+import { type Context, isSame, isUnread, isVisible, nameOf, type Ref, refOf, sourceOf } from "./context.ts";
+import type { Step } from "./explanation.ts";
+import { objectAt, referencesOf } from "./references.ts";
+import { CannotSay } from "./replay/index.ts";
+
+export const routeKinds: readonly RouteKindName[] = ["HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"];
+
+/** Empty for objects that are not routes. */
+export function routeKeyOf({ kind, key }: Ref): string {
+  const known = routeKinds.find((each) => each === kind);
+  return known === undefined ? "" : routeKey(known, key);
+}
+
+/** Why a rule, or a whole route, is not served as written. */
+export function problemsOfRule(context: Context, rule: Ref, gateway: string): readonly Problem[] {
+  const rules = context.rules.get(routeKeyOf(rule));
+  if (rules === undefined) return [];
+  const { accepted, problems = [] } = rules;
+  if (accepted.kind === "problem" && problems.length === 0) return [accepted];
+  const unsendable = [...context.xds.problems.keys()].flatMap((key): readonly Problem[] => {
+    const { origin, violations = [] } = context.xds.problems.get(key) ?? {};
+    if (origin === undefined || !isSame(refOf(origin), rule)) return [];
+    return violations.map(({ message }) => ({ reason: "Invalid", field: origin.field ?? "", message }));
+  });
+  return [...problems, ...disallowancesOf(rules, context.classFilters.get(gateway)), ...unsendable].filter(
+    ({ field = "" }) => field.startsWith(rule.field ?? ""),
+  );
+}
+
+/** Throws `CannotSay` if a problem may exist only because something could not be read. */
+export function requireRead(context: Context, problems: readonly Problem[]): void {
+  for (const { subject } of problems) {
+    if (subject === undefined) continue;
+    const needed =
+      subject.trouble === "invalid"
+        ? referencesOf(subject, objectAt(context.store, subject)).map(({ to }) => to)
+        : [subject];
+    const unread = needed.find((ref) => isUnread(context, ref) && objectAt(context.store, ref) === undefined);
+    if (unread !== undefined) throw new CannotSay(`${nameOf(context, unread)}, which you may not read`);
+  }
+}
+
+export const problemStep = (context: Context, ref: Ref, { message, reason, field, isWarning }: Problem): Step => ({
+  label: isWarning ? "warning" : "problem",
+  text: isVisible(context, ref) ? `${message} [${reason}]` : `a ${nameOf(context, ref)} has a problem`,
+  isProblem: true,
+  ...sourceOf(context, { ...ref, field: field ?? ref.field }),
+});
+
+/** The conditions in an object's status that should be true and are not. */
+export function failedConditions(
+  context: Context,
+  { kind, key }: Ref,
+): readonly (Problem & { readonly type: string })[] {
+  const status = context.statuses.get(`${kind} ${key}`)?.status ?? {};
+  return [status, ...listOf(status["ancestors"])]
+    .flatMap((holder) => listOf(fieldOf(holder, "conditions")).map(fieldsOf))
+    .filter(
+      (condition) =>
+        condition["status"] === "False" && /^(Accepted|ResolvedRefs|Programmed|Ready)$/.test(textOf(condition["type"])),
+    )
+    .map(({ type, reason, message }) => ({ type: textOf(type), reason: textOf(reason), message: textOf(message) }));
+}

@@ -1,0 +1,156 @@
+import { isIP } from "node:net";
+import { type Fields, fieldsOf, isHeaderValue, isToken, listOf, textOf } from "../../core/lib/index.ts";
+import { isStoredKind, type StoredKind, storedKinds } from "../../core/store/index.ts";
+import { parseCurl } from "./curl.ts";
+import { type Invalid, invalid, isEncrypted, isHttp, parseTarget, type Target } from "./target.ts";
+
+export type Question = RequestQuestion | ObjectQuestion;
+
+export type RequestQuestion = {
+  readonly kind: "request";
+  readonly url: string;
+  readonly method: string;
+  /** `name: value`. */
+  readonly headers: readonly string[];
+  /** Default: the URL's host, unless that is an IP address. Empty: none. */
+  readonly sni?: string;
+  /** The client's IP address. */
+  readonly from?: string;
+  /** The request goes from a pod of this namespace to a Service, and not to a Gateway. */
+  readonly fromNamespace?: string;
+  /** `namespace/name`. */
+  readonly gateway?: string;
+};
+
+export type ObjectQuestion = {
+  readonly kind: "object";
+  readonly objectKind: StoredKind;
+  readonly name: string;
+  /** Default: any, if the name is unique. */
+  readonly namespace?: string;
+};
+
+export type QuestionOptions = Partial<Omit<RequestQuestion, "kind" | "url">> & {
+  /** `package.Service/Method`. */
+  readonly grpc?: string;
+  readonly namespace?: string;
+};
+
+/** Below Envoy's default limits for the size and number of headers. */
+const maxRequestLength = 60_000;
+const maxHeaders = 500;
+
+/** Parses a URL, `METHOD URL`, a curl command, or `kind/[namespace/]name`. */
+export function parseQuestion(line: string, options: QuestionOptions = {}): Question | Invalid {
+  const text = line.trim().replace(/^\$ +/, "");
+  if (text.length > maxRequestLength) return tooLarge;
+  if (/^curl(?:\.exe)?\s/.test(text)) {
+    const curl = parseCurl(text);
+    if (curl.kind === "invalid") return curl;
+    const headers = [...curl.headers, ...(options.headers ?? [])];
+    return requestTo(curl.url, { ...options, method: options.method ?? curl.method, headers });
+  }
+  const [, method, url] = /^(?:([A-Z]+) +)?([a-zA-Z]+:.*?)(?: HTTP\/[\d.]+)?$/s.exec(text) ?? [];
+  if (url !== undefined) return requestTo(url, { ...options, ...(method !== undefined && { method }) });
+  const [, kind, namespace = options.namespace, name] =
+    /^([a-z]+)[/ ](?:([^/]+)\/)?([^/]+)$/i.exec(withoutGroup(text)) ?? [];
+  if (kind === undefined)
+    return invalid(
+      "expected a URL such as http://shop.io/cart, a curl command in quotes, or an object such as httproute/shop",
+    );
+  return readQuestion({ kind: "object", objectKind: kindNamed(kind) ?? kind, namespace, name });
+}
+
+/** kubectl prints `httproute.gateway.networking.k8s.io/shop`. */
+const withoutGroup = (text: string): string =>
+  text.replace(/^([a-z]+)\.([a-z\d.-]+)/i, (whole, kind: string, stated) =>
+    Object.values(storedKinds).some(({ group }) => group === stated) ? kind : whole,
+  );
+
+const tooLarge = invalid(`a request can have at most ${maxRequestLength} characters and ${maxHeaders} headers`);
+
+function requestTo(url: string, { grpc, method, headers = [], ...options }: QuestionOptions): Question | Invalid {
+  if (grpc === undefined) return readRequest({ ...options, url, method, headers });
+  if (!/^\/?[\w.]+\/\w+$/.test(grpc)) return invalid("a gRPC method must have the form package.Service/Method");
+  if (!/^https?:\/\/[^/?#]+\/?$/i.test(url)) return invalid("a gRPC call needs an http or https URL without a path");
+  return readRequest({
+    ...options,
+    url: `${url.replace(/\/$/, "")}/${grpc.replace(/^\//, "")}`,
+    method: "POST",
+    headers: [...headers, "content-type: application/grpc", "te: trailers"],
+  });
+}
+
+const shortNames = new Map(
+  Object.entries({
+    gtw: "Gateway",
+    gw: "Gateway",
+    gc: "GatewayClass",
+    svc: "Service",
+    cm: "ConfigMap",
+    ns: "Namespace",
+    refgrant: "ReferenceGrant",
+    btlspolicy: "BackendTLSPolicy",
+    lset: "ListenerSet",
+  }),
+);
+
+function kindNamed(word: string): string | undefined {
+  const lower = word.toLowerCase();
+  const singulars = new Set([lower, lower.replace(/s$/, ""), lower.replace(/es$/, ""), lower.replace(/ies$/, "y")]);
+  return shortNames.get(lower) ?? Object.keys(storedKinds).find((kind) => singulars.has(kind.toLowerCase()));
+}
+
+/** Validates a question from an untrusted source. */
+export function readQuestion(value: unknown): Question | Invalid {
+  const fields = fieldsOf(value);
+  if (fields["kind"] === "request") return readRequest(fields);
+  if (fields["kind"] !== "object") return invalid("the kind of a question must be request or object");
+  const [objectKind = "", name = "", namespace = ""] = ["objectKind", "name", "namespace"].map((key) =>
+    textOf(fields[key]),
+  );
+  if (!isStoredKind(objectKind))
+    return invalid(`${objectKind} is not one of the kinds ${Object.keys(storedKinds).join(", ")}`);
+  return name === ""
+    ? invalid("the object has no name")
+    : { kind: "object", objectKind, name, ...(namespace && { namespace }) };
+}
+
+const optionalFields = {
+  sni: { accepts: (text: string) => /^[\w.-]{0,253}$/.test(text), form: "a hostname" },
+  from: { accepts: (text: string) => isIP(text) !== 0, form: "an IP address" },
+  fromNamespace: { accepts: (text: string) => /^[a-z\d-]{1,63}$/.test(text), form: "the name of a namespace" },
+  gateway: { accepts: (text: string) => /^[a-z\d-]+\/[a-z\d.-]+$/.test(text), form: "of the form namespace/name" },
+};
+
+function readRequest(fields: Fields): RequestQuestion | Invalid {
+  const url = textOf(fields["url"]);
+  const method = textOf(fields["method"] ?? "GET");
+  const headers = listOf(fields["headers"]).map(textOf);
+  if (headers.length > maxHeaders || url.length + headers.join("").length > maxRequestLength) return tooLarge;
+  const target = parseTarget(url);
+  if ("kind" in target) return target;
+  if (!/^[A-Z-]+$/.test(method)) return invalid("the method must be in upper case, such as POST");
+  const bad = headers.map(splitHeader).findIndex(([name, value]) => !isToken(name) || !isHeaderValue(value));
+  if (bad !== -1) return invalid(`header ${bad + 1} must have the form "name: value"`);
+  if (!isHttp(target) && (headers.length > 0 || method !== "GET" || target.path !== "/"))
+    return invalid(`a ${target.scheme} connection has no method, path or headers`);
+  if (!isEncrypted(target) && fields["sni"] !== undefined) return invalid("sni needs an https or tls URL");
+  const optional: Record<string, string> = {};
+  for (const [name, { accepts, form }] of Object.entries(optionalFields)) {
+    const value = fields[name];
+    if (value === undefined) continue;
+    if (typeof value !== "string" || !accepts(value)) return invalid(`${name} must be ${form}`);
+    optional[name] = value;
+  }
+  return { kind: "request", url, method, headers, ...optional };
+}
+
+/** The name is in lower case, and empty if the line has no colon. */
+export function splitHeader(line: string): readonly [name: string, value: string] {
+  const colon = line.indexOf(":");
+  return [line.slice(0, Math.max(colon, 0)).toLowerCase(), line.slice(colon + 1).trim()];
+}
+
+export const sniOf = ({ sni }: RequestQuestion, target: Target): string =>
+  isEncrypted(target) ? (sni?.toLowerCase() ?? (isIP(target.host) ? "" : target.host.replace(/\.$/, ""))) : "";

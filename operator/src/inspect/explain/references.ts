@@ -1,0 +1,51 @@
+import { fieldOf, type Fields, isFields, textOf } from "../../core/lib/index.ts";
+import { isStoredKind, type Store, storedKinds } from "../../core/store/index.ts";
+import { namespaceOf, type Ref } from "./context.ts";
+
+/** `from.field` is where the reference stands. */
+export type Reference = { readonly from: Ref; readonly to: Ref; readonly fields: Fields };
+
+export const objectAt = ({ objects }: Store, { kind, key }: Ref): unknown =>
+  isStoredKind(kind) ? objects[kind].get(key) : undefined;
+
+/** The kinds of references that name none, by the name of their field. */
+const defaultKinds: readonly (readonly [RegExp, string])[] = [
+  [/^parentRefs?$/, "Gateway"],
+  [/^(backend|target)Refs?$/, "Service"],
+  [/^clusterTrustBundleRef$/, "ClusterTrustBundle"],
+  [/(Refs?|From)$/, "Secret"],
+];
+
+/** All references of an object, found by the API convention that their fields end in Ref, Refs or From. */
+export function referencesOf({ kind, key }: Ref, object: unknown): readonly Reference[] {
+  const found: Reference[] = [];
+  function add(field: string, fields: Fields, defaultKind: string): void {
+    const target = textOf(fields["kind"]) || defaultKind;
+    const name = textOf(fields["name"]);
+    const isGlobal = isStoredKind(target) && !storedKinds[target].namespaced;
+    const to = { kind: target, key: isGlobal ? name : `${textOf(fields["namespace"]) || namespaceOf(key)}/${name}` };
+    if (name !== "") found.push({ from: { kind, key, field }, to, fields });
+  }
+  function visit(value: unknown, field: string, name: string): void {
+    if (Array.isArray(value)) for (const [index, item] of value.entries()) visit(item, `${field}[${index}]`, name);
+    if (name === "gatewayClassName") add(field, { name: value }, "GatewayClass");
+    if (name === "imagePullSecret") add(field, { name: value }, "Secret");
+    if (!isFields(value) || name.endsWith("Config")) return;
+    const defaultKind = defaultKinds.find(([pattern]) => pattern.test(name))?.[1];
+    if (defaultKind !== undefined) add(field, value, defaultKind);
+    for (const [inner, item] of Object.entries(value)) visit(item, `${field}.${inner}`, inner);
+  }
+  visit(fieldOf(object, "spec"), "spec", "spec");
+  if (kind === "EndpointSlice")
+    add(
+      "metadata.labels",
+      { name: fieldOf(fieldOf(fieldOf(object, "metadata"), "labels"), "kubernetes.io/service-name") },
+      "Service",
+    );
+  return found;
+}
+
+export const allReferences = (store: Store): readonly Reference[] =>
+  Object.entries(store.objects).flatMap(([kind, table]) =>
+    [...table.keys()].flatMap((key) => referencesOf({ kind, key }, table.get(key))),
+  );

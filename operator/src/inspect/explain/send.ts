@@ -1,0 +1,89 @@
+import { open } from "node:fs/promises";
+import { request as httpRequest } from "node:http";
+import { request as httpsRequest } from "node:https";
+import { isIPv4 } from "node:net";
+import { setTimeout } from "node:timers/promises";
+import { messageOf } from "../../core/lib/index.ts";
+import { type Logged, parseLogLine } from "./access-log.ts";
+import { type RequestQuestion, sniOf, splitHeader } from "./question.ts";
+import { type Invalid, invalid, isHttp, parseTarget, type Target } from "./target.ts";
+
+const responseTimeoutMs = 30_000;
+/** Envoy flushes its log five times a second in standalone mode. */
+const logTimeoutMs = 5_000;
+
+const isLoopback = (host: string): boolean => host === "::1" || (isIPv4(host) && host.startsWith("127."));
+
+/**
+ * Sends a request without a body to an Envoy on loopback, and returns its line of the access log. Envoy replaces a
+ * client's request id, and an added header could change routing, so the client's port identifies the line.
+ */
+export async function sendRequest(
+  question: RequestQuestion,
+  accessLog: string,
+  to: string | undefined,
+): Promise<Logged | Invalid> {
+  const target = parseTarget(question.url);
+  if ("kind" in target || !isHttp(target)) return invalid("--send needs an http or https URL");
+  const envoy =
+    to === undefined
+      ? { ...target, host: isLoopback(target.host) ? target.host : "127.0.0.1" }
+      : parseTarget(`tcp://${to}`);
+  if ("kind" in envoy || !isLoopback(envoy.host))
+    return invalid("--send-to must be a loopback address with a port, such as 127.0.0.1:8080");
+  try {
+    const log = await open(accessLog);
+    try {
+      const { size: start } = await log.stat();
+      const port = await exchange(question, target, envoy);
+      for (const deadline = Date.now() + logTimeoutMs; Date.now() < deadline; await setTimeout(50)) {
+        const { buffer } = await log.read({
+          buffer: Buffer.alloc(Math.max(0, (await log.stat()).size - start)),
+          position: start,
+        });
+        const logged = buffer
+          .toString()
+          .split("\n")
+          .map(parseLogLine)
+          .find((line) => line?.client.endsWith(`:${port}`));
+        if (logged !== undefined) return logged;
+      }
+      return invalid(
+        `the request was sent, but ${accessLog} does not show it: it must be this Envoy's access log, in the default format`,
+      );
+    } finally {
+      await log.close();
+    }
+  } catch (error) {
+    return invalid(
+      `cannot send the request: ${messageOf(error)}; is gatewright standalone running with --access-log ${accessLog}?`,
+    );
+  }
+}
+
+/** Resolves with the client's port. */
+function exchange(question: RequestQuestion, target: Target, { host, port }: Target): Promise<number | undefined> {
+  const stated = question.headers.map(splitHeader).filter(([name]) => name !== "content-length");
+  const headers = [...(stated.some(([name]) => name === "host") ? [] : ["host", target.authority]), ...stated.flat()];
+  const options = {
+    host,
+    port,
+    headers,
+    method: question.method,
+    path: target.path,
+    agent: false,
+    signal: AbortSignal.timeout(responseTimeoutMs),
+  };
+  return new Promise((resolve, reject) => {
+    // The peer is on this machine, and its certificate is not what is being tested.
+    const request =
+      target.scheme === "https"
+        ? httpsRequest({ ...options, servername: sniOf(question, target), rejectUnauthorized: false })
+        : httpRequest(options);
+    const finish = () => {
+      resolve(request.socket?.localPort);
+      request.socket?.destroy();
+    };
+    request.on("error", reject).on("response", finish).on("upgrade", finish).end();
+  });
+}

@@ -1,0 +1,154 @@
+import { compareSpecificity, type GatewayListener, listenersOfGateway, ownerOfHost } from "../../gatewayapi/index.ts";
+import {
+  type FilterChain,
+  type Listener,
+  nodesConfiguration,
+  type Route,
+  type RouteMatch,
+  type ValueMatch,
+  type VirtualHost,
+} from "../../core/ir/index.ts";
+import { compareText } from "../../core/lib/index.ts";
+import { clusterTitle } from "./backends.ts";
+import { type Context, isSame, isVisible, parseRef, type Ref, refOf, sentTo, sourceOf } from "./context.ts";
+import { capturedTableOf } from "./entry.ts";
+import type { Served } from "./explanation.ts";
+import { connectionWinner, labelOf } from "./lost.ts";
+import { routeKeyOf } from "./problems.ts";
+import { handlerOf, readListener, readRouteTable, readVirtualHost } from "./replay/index.ts";
+
+export type Row = { readonly served: Served; readonly isShadowed: boolean };
+
+type Item = {
+  readonly ref: Ref;
+  readonly host: string;
+  readonly route: string;
+  readonly text: string;
+  readonly isShadowed: boolean;
+};
+
+/** What a Gateway, ListenerSet or route serves, in the order of the resources that Envoy is sent. */
+export function servedBy(context: Context, subject: Ref): readonly Row[] {
+  const group = context.listenerGroups.get(`${subject.kind} ${subject.key}`);
+  const attached = context.attachments.get(routeKeyOf(subject))?.parents.flatMap(({ listeners }) => listeners) ?? [];
+  const isWanted = (ref: Ref) => group !== undefined || isSame(ref, subject);
+  const hasHost = ({ routeTable, host }: VirtualHost) =>
+    group !== undefined || attached.some((each) => each.routeTable === routeTable && each.hosts.includes(host));
+  return [...context.ir.listeners.keys()]
+    .flatMap((key) => context.ir.listeners.get(key) ?? [])
+    .filter(
+      ({ proxy, port }) =>
+        proxy === group?.proxy || attached.some((each) => each.proxy === proxy && each.port === port),
+    )
+    .toSorted((left, right) => compareText(left.proxy, right.proxy) || left.port - right.port)
+    .flatMap((listener) => {
+      const { proxy, port, udp } = listener;
+      const stated = listenersOfGateway(context.listenerGroups, proxy).filter(
+        (each) => each.port === port && (each.protocol === "UDP") === (udp !== undefined),
+      );
+      const gateway = proxy !== nodesConfiguration &&
+        isVisible(context, { kind: "Gateway", key: proxy }) && { gateway: proxy };
+      const chains = udp
+        ? [{ name: "", serverNames: [] }]
+        : listener.filterChains.toSorted((left, right) =>
+            compareSpecificity(left.serverNames[0] ?? "*", right.serverNames[0] ?? "*"),
+          );
+      const sent = readListener(sentTo(context, proxy), listener.name);
+      return chains.flatMap((chain: FilterChain) => {
+        const sentChain = sent?.filterChains.find(({ name }) => name === chain.name);
+        const handler = sentChain && handlerOf(sentChain);
+        if (handler === undefined && udp === undefined) return [];
+        const items =
+          handler?.kind === "http"
+            ? httpItems(context, listener, chain, readRouteTable(sentTo(context, proxy), handler.manager), hasHost)
+            : connectionItems(context, listener, chain, stated);
+        return items.flatMap(({ ref, isShadowed, ...item }): readonly Row[] => {
+          if (!isWanted(ref) || !isVisible(context, ref)) return [];
+          const parent = ownerOfHost(stated, item.host)?.parent;
+          if (subject.kind === "ListenerSet" && parent !== `ListenerSet ${subject.key}`) return [];
+          const name = parent === undefined || isVisible(context, parseRef(parent)) ? chain.name : "";
+          return [{ isShadowed, served: { ...gateway, port, chain: name, ...item, ...sourceOf(context, ref) } }];
+        });
+      });
+    });
+}
+
+function httpItems(
+  context: Context,
+  { proxy }: Listener,
+  chain: FilterChain,
+  table: ReturnType<typeof readRouteTable>,
+  hasHost: (host: VirtualHost) => boolean,
+): readonly Item[] {
+  const exactness = (host: string) => (host.startsWith("*") ? host : "");
+  return [...(context.ir.virtualHostsOf.get(chain.http?.routeTable ?? "") ?? [])]
+    .flatMap((key) => context.ir.virtualHosts.get(key) ?? [])
+    .filter(hasHost)
+    .toSorted(
+      (left, right) =>
+        compareSpecificity(exactness(left.host), exactness(right.host)) || compareText(left.host, right.host),
+    )
+    .flatMap(({ host, routes }) => {
+      const byName = Map.groupBy(
+        routes.filter(({ origin }) => origin.kind !== "Gateway"),
+        ({ name }) => name,
+      );
+      const sent =
+        readVirtualHost(sentTo(context, proxy), table, host)?.routes.filter(
+          ({ match }) => !match?.filterState.length,
+        ) ?? [];
+      const firstByMatch = new Map<string, Route>();
+      return [...new Set(sent.map(({ name }) => name))]
+        .flatMap((name) => byName.get(name) ?? [])
+        .map((route) => {
+          const match = describeMatch(route.match);
+          const earlier =
+            firstByMatch.get(match) ??
+            firstByMatch.get("prefix /") ??
+            firstByMatch.get("regex .*") ??
+            firstByMatch.get("regex /.*");
+          if (earlier === undefined) firstByMatch.set(match, route);
+          const winner =
+            earlier &&
+            (isVisible(context, refOf(earlier.origin)) ? labelOf(earlier.name) : "a route of another namespace");
+          const text = `${match}: ${winner ? `never reached, because ${winner} precedes it` : describeAction(context, route)}`;
+          return { ref: refOf(route.origin), host, route: route.name, text, isShadowed: earlier !== undefined };
+        });
+    });
+}
+
+function connectionItems(
+  context: Context,
+  sent: Listener,
+  { name: chain, serverNames: [host = "*"], tcp }: FilterChain,
+  stated: readonly GatewayListener[],
+): readonly Item[] {
+  const listener = ownerOfHost(stated, host);
+  const ref = connectionWinner(context, {
+    entry: undefined,
+    host,
+    listener,
+    routeTable: listener?.routeTable ?? capturedTableOf(sent, chain),
+  })?.ref;
+  const clusters = tcp?.backends.map(({ cluster }) => cluster) ?? [sent.udp?.cluster ?? ""];
+  const text = `${listener?.protocol ?? "TCP"}: ${clusters.map((name) => clusterTitle(context, name)).join(", ") || "closed"}`;
+  return ref === undefined ? [] : [{ ref, host, route: ref.key, text, isShadowed: false }];
+}
+
+function describeMatch({ path, method, headers, queryParams }: RouteMatch): string {
+  const values = (what: string, matches: readonly ValueMatch[]) =>
+    matches.map(({ name, kind, value }) => `${what} ${name}${kind === "exact" ? "=" : "~"}${value}`).toSorted();
+  return [method, `${path.kind} ${path.value}`, ...values("header", headers), ...values("query", queryParams)]
+    .filter(Boolean)
+    .join(", ");
+}
+
+function describeAction(context: Context, { action }: Route): string {
+  if (action.kind !== "forward") return `${action.kind === "redirect" ? "redirects with" : "answers"} ${action.status}`;
+  const { backends, failing } = action;
+  const shares = [
+    ...backends.map(({ cluster, weight }) => ({ to: clusterTitle(context, cluster), weight })),
+    ...(failing ? [{ to: String(failing.status ?? 500), weight: failing.weight }] : []),
+  ];
+  return shares.map(({ to, weight }) => (shares.length === 1 ? to : `${to} (weight ${weight})`)).join(", ");
+}

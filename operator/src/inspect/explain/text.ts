@@ -1,0 +1,62 @@
+import { printable } from "../../core/lib/index.ts";
+import type { Dependency, Explanation, ObjectExplanation, RequestExplanation } from "./explanation.ts";
+import { labelOf } from "./lost.ts";
+
+const width = 80;
+
+/** Wraps text at 80 columns after a lead, and puts the place at the right margin. */
+export function formatLine(lead: string, text: string, place?: string): string {
+  const indent = " ".repeat(lead.length);
+  const room = width - lead.length;
+  const pieces = printable(text).match(new RegExp(String.raw`\S.{0,${room - 1}}(?= |$)|\S{1,${room}}`, "gu")) ?? [""];
+  // Wrapping can move a command for a CI system to the start of a line.
+  const lines = pieces.map((piece, index) => printable((index === 0 ? lead : indent) + piece.trimEnd()));
+  if (place !== undefined) {
+    const shown = printable(place);
+    const start = (lines.at(-1) ?? "").length + shown.length + 2 <= width ? (lines.pop() ?? "") : "";
+    lines.push(start + shown.padStart(width - start.length));
+  }
+  return `${lines.join("\n")}\n`;
+}
+
+const dependencies: Readonly<Record<Dependency, string>> = {
+  share: "chance",
+  server: "a server's answer",
+  filter: "a filter's decision",
+  program: "a program",
+  header: "a value that is set on the way",
+  client: "the client",
+  gateway: "the Gateway that DNS leads to",
+  assumption: "the assumptions below",
+};
+
+export function formatExplanation(explanation: Explanation): string {
+  const { summary, place, steps, on, notes } = explanation;
+  return [
+    formatLine("", summary, place),
+    ...steps.map((step) => formatLine(`  ${step.label.slice(0, 30).padEnd(9)} `, step.text, step.place)),
+    ...(explanation.kind === "request" ? lostLines(explanation) : servedLines(explanation)),
+    ...(on.length > 0
+      ? [formatLine("", `The outcome depends on ${on.map((each) => dependencies[each]).join(" and ")}.`)]
+      : []),
+    ...notes.map((note) => formatLine("Note: ", note)),
+  ].join("");
+}
+
+const lostLines = ({ lost, moreLost }: RequestExplanation): readonly string[] => [
+  ...(lost.length > 0 ? ["Not these:\n"] : []),
+  ...lost.map(({ label, text, place }) => formatLine("  ", label, place) + formatLine("    ", text)),
+  ...(moreLost > 0 ? [`  ${moreLost} more with --all\n`] : []),
+];
+
+function servedLines({ served }: ObjectExplanation): readonly string[] {
+  const groups = Map.groupBy(
+    served,
+    ({ gateway, port, chain, host }) =>
+      `${gateway ? `Gateway ${gateway}, port` : "Port"} ${port}${chain && `, chain ${chain}`}, host ${host}:`,
+  );
+  return [...groups].flatMap(([title, rows]) => [
+    formatLine("", title),
+    ...rows.map(({ route, text, place }) => formatLine("  ", labelOf(route), place) + formatLine("    ", text)),
+  ]);
+}

@@ -1,0 +1,148 @@
+// Explains objects that take effect through references: Services, Secrets, filters, policies, grants and classes.
+import { parseUseKey } from "../../core/ir/index.ts";
+import { isStoredKind, storedKinds } from "../../core/store/index.ts";
+import { describeCluster } from "./backends.ts";
+import { type Context, isSame, isVisible, nameOf, namespaceOf, type Ref, sentTo, sourceOf } from "./context.ts";
+import type { ObjectExplanation, Step } from "./explanation.ts";
+import { failedConditions, problemsOfRule, problemStep, requireRead, routeKeyOf } from "./problems.ts";
+import { allReferences, objectAt, type Reference } from "./references.ts";
+
+/** An object through which another one takes effect. */
+type Link = { readonly label: string; readonly via: Ref; readonly text: string };
+
+/** With these an object attaches itself to another one, and does not use it. */
+const isAttachment = ({ from }: Reference): boolean => /^(spec\.(target|parent)Ref|metadata)/.test(from.field ?? "");
+
+/** These can take effect without any reference; their status says whether they do. */
+const selectingKinds = new Set(["TrafficExtension", "EnvoyFilter", "XMesh"]);
+
+export function explainUsage(
+  context: Context,
+  subject: Ref,
+): Pick<ObjectExplanation, "summary" | "inEffect" | "steps"> {
+  requireRead(context, [{ reason: "", message: "", subject: { ...subject, trouble: "invalid" } }]);
+  const references = allReferences(context.store);
+  const describe = (ref: Ref) =>
+    `${nameOf(context, ref)}${ref.field && isVisible(context, ref) ? `, ${ref.field}` : ""}`;
+
+  function linksOf(ref: Ref): readonly Link[] {
+    return references.flatMap((reference): readonly Link[] => {
+      const { from, to } = reference;
+      if (ref.kind === "ReferenceGrant")
+        return permits(context, ref.key, reference)
+          ? [{ label: "permits", via: from, text: `${describe(from)} to use ${describe(to)}` }]
+          : [];
+      if (ref.kind === "Namespace")
+        return namespaceOf(from.key) === ref.key && /^spec\.(parentRef|gatewayClass)/.test(from.field ?? "")
+          ? [{ label: "contains", via: from, text: nameOf(context, from) }]
+          : [];
+      if (isAttachment(reference) && routeKeyOf(from) === "")
+        return isSame(from, ref) ? [{ label: "target", via: to, text: describe(to) }] : [];
+      return isSame(to, ref) ? [{ label: "used by", via: from, text: describe(from) }] : [];
+    });
+  }
+
+  /** Why no traffic comes by way of this object or field; undefined if it does. */
+  function obstacleOf(ref: Ref, path: readonly Ref[]): string | undefined {
+    if (objectAt(context.store, ref) === undefined) return "it does not exist";
+    if (routeKeyOf(ref) !== "") return obstacleOfRoute(context, ref);
+    if (ref.kind === "Gateway" || ref.kind === "ListenerSet") return obstacleOfListeners(context, ref);
+    if (failedConditions(context, ref).some(({ type }) => type === "Accepted")) return "it is not accepted";
+    if (selectingKinds.has(ref.kind))
+      return context.statuses.get(`${ref.kind} ${ref.key}`)
+        ? failedConditions(context, ref)[0]?.message
+        : "it applies to nothing that Gatewright serves";
+    if (ref.kind === "Service")
+      return clustersOf(context, ref).length > 0 || isCaptured(context, ref)
+        ? undefined
+        : "no served route sends traffic to it";
+    const links = linksOf(ref).filter(({ via }) => !path.some((seen) => isSame(seen, via)));
+    if (links.length === 0) return ref.kind === "ReferenceGrant" ? "no reference needs it" : "nothing refers to it";
+    return links.some(({ via }) => obstacleOf(via, [...path, ref]) === undefined)
+      ? undefined
+      : "nothing that it applies to is served";
+  }
+
+  const steps: readonly Step[] = [
+    ...failedConditions(context, subject).map((problem) => problemStep(context, subject, problem)),
+    ...ownSteps(context, subject),
+    ...linksOf(subject).map(({ label, via, text }): Step => {
+      const obstacle = isVisible(context, via) ? obstacleOf(via, [subject]) : undefined;
+      return {
+        label,
+        text: obstacle ? `${text}, but ${obstacle}` : text,
+        ...(obstacle && { isProblem: true }),
+        ...sourceOf(context, via),
+      };
+    }),
+    ...references
+      .filter(({ from, to }) => isSame(to, subject) && from.field?.startsWith("spec.targetRef"))
+      .map(({ from }) => ({ label: "target of", text: nameOf(context, from), ...sourceOf(context, from) })),
+  ];
+  const obstacle = obstacleOf(subject, []);
+  return {
+    summary: `${nameOf(context, subject)} is ${obstacle ? `not in effect: ${obstacle}` : "in effect"}.`,
+    inEffect: obstacle === undefined,
+    steps,
+  };
+}
+
+function obstacleOfRoute(context: Context, ref: Ref): string | undefined {
+  const parents =
+    context.attachments
+      .get(routeKeyOf(ref))
+      ?.parents.filter(({ listeners }) => listeners.some(({ hosts }) => hosts.length > 0)) ?? [];
+  if (parents.length === 0) return "the route gets no traffic";
+  const problems = parents.map(({ gateway }) => problemsOfRule(context, ref, gateway)[0]?.message);
+  return problems.includes(undefined) ? undefined : problems[0];
+}
+
+function obstacleOfListeners({ listenerGroups }: Context, { kind, key, field = "" }: Ref): string | undefined {
+  const index = /^spec\.listeners\[(\d+)\]/.exec(field)?.[1];
+  const listeners =
+    listenerGroups.get(`${kind} ${key}`)?.listeners.filter((_, at) => index === undefined || at === Number(index)) ??
+    [];
+  if (listeners.some(({ programmable, blocked }) => programmable && !blocked)) return undefined;
+  return listeners[0]?.conditions.find(({ problem }) => problem)?.message ?? "it is not served";
+}
+
+const isCaptured = ({ ir }: Context, { key }: Ref): boolean =>
+  [...ir.listeners.keys()].some((listener) => listener.endsWith(`|${key}`));
+
+/** The clusters that Envoys are sent with endpoints of a Service. */
+function clustersOf({ xds, rules }: Context, { key }: Ref): readonly ReturnType<typeof parseUseKey>[] {
+  const merged = [...rules.keys()]
+    .flatMap((route) => rules.get(route)?.weighted ?? [])
+    .filter(({ shares }) => shares.some(({ cluster }) => cluster.startsWith(`${key}|`)))
+    .map(({ cluster }) => cluster.name);
+  return [...xds.cluster.keys()]
+    .map(parseUseKey)
+    .filter(({ name }) => [`${key}|`, ...merged].some((start) => name.startsWith(start)));
+}
+
+function ownSteps(context: Context, ref: Ref): readonly Step[] {
+  const filter = ref.kind === "HTTPFilter" ? context.filters.get(ref.key) : undefined;
+  if (filter?.kind === "valid") return [{ label: "filter", text: filter.filter }];
+  return (ref.kind === "Service" ? clustersOf(context, ref) : []).map(({ proxy, name }) => {
+    const { text, isEmpty } = describeCluster(context, sentTo(context, proxy), name);
+    return { label: "backend", text, ...(isEmpty && { isProblem: true }) };
+  });
+}
+
+function permits({ store }: Context, grant: string, reference: Reference): boolean {
+  const { from, to } = reference;
+  const spec = store.objects.ReferenceGrant.get(grant)?.spec;
+  const namespace = namespaceOf(grant);
+  const isKind = (stated: { readonly group: string; readonly kind: string }, { kind }: Ref) =>
+    stated.kind === kind && isStoredKind(kind) && storedKinds[kind].group === stated.group;
+  return (
+    spec !== undefined &&
+    !isAttachment(reference) &&
+    namespaceOf(to.key) === namespace &&
+    namespaceOf(from.key) !== namespace &&
+    spec.from.some((stated) => isKind(stated, from) && stated.namespace === namespaceOf(from.key)) &&
+    spec.to.some(
+      (stated) => isKind(stated, to) && (stated.name === undefined || `${namespace}/${stated.name}` === to.key),
+    )
+  );
+}

@@ -1,0 +1,275 @@
+import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
+import type { Gateway } from "@gatewright/crd-types/gateway/v1";
+import { hasPortOf, type Subject } from "../../gatewayapi/index.ts";
+import { createGraph, deepEqual, type Table } from "../../core/lib/index.ts";
+import { type Change, createStore, type StoredKind } from "../../core/store/index.ts";
+import type { Problem, RowContext } from "./rows.ts";
+
+/**
+ * Dangling references, such as routes to missing Gateways and Gateways without a controller. In a cluster another controller may claim
+ * them, so they get no status. Authors of files need a message.
+ */
+export type LooseEnds = {
+  readonly apply: (changes: readonly Change[]) => void;
+  /** Call it when objects have moved within their files. */
+  readonly refreshPlaces: () => void;
+  /** The current problems. Returns the same array until something changes. */
+  readonly problems: () => readonly Problem[];
+};
+
+type End = {
+  readonly field?: string;
+  readonly message: string;
+  readonly subject?: Subject;
+  /** Something that the author relies on has no effect. */
+  readonly isError?: true;
+};
+
+const serviceLabel = "kubernetes.io/service-name";
+const gatewayGroup = "gateway.networking.k8s.io";
+const filterGroup = "config.aether.io";
+const routeKinds = ["HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"] as const;
+const lookedAt = [
+  ...routeKinds,
+  "Gateway",
+  "ListenerSet",
+  "HTTPFilter",
+  "BackendTLSPolicy",
+  "EndpointSlice",
+  "Service",
+] as const;
+
+export function createLooseEnds(
+  controllerName: string,
+  place: RowContext["place"],
+  { hasNodes = true } = {},
+): LooseEnds {
+  const graph = createGraph();
+  const store = createStore(graph);
+  const { objects } = store;
+  const keyTables = lookedAt.map((kind) => keysOf(kind, objects[kind]));
+  const users = ([...routeKinds, "Gateway", "ListenerSet"] as const).map((kind) => objects[kind]);
+  // Indexes the references of routes and listeners that the checks below need.
+  const filterUsers = users.map((table) =>
+    graph.index<unknown>(`filters of ${table.name}`, table, (user, key) => filtersIn(user, namespaceOf(key))),
+  );
+  const serviceUsers = [...users, objects.HTTPFilter].map((table) =>
+    graph.index<unknown>(`backends of ${table.name}`, table, (user, key) => servicesIn(user, namespaceOf(key))),
+  );
+  const slices = graph.index("slices of Services", objects.EndpointSlice, ({ metadata }, key) => {
+    const service = metadata.labels?.[serviceLabel];
+    return service === undefined ? [] : [`${namespaceOf(key)}/${service}`];
+  });
+  const enablers = hasNodes
+    ? [
+        graph.index("own XMeshes", objects.XMesh, ({ spec }) =>
+          spec.controllerName === controllerName ? ["mesh"] : [],
+        ),
+        graph.index("MeshConfigs with a mesh", objects.MeshConfig, ({ spec }) => (spec?.mesh?.enabled ? ["mesh"] : [])),
+      ]
+    : [];
+  const ends = graph.derive<readonly End[]>("loose ends", {
+    keysOf: keyTables,
+    compute: (name) => {
+      const blank = name.indexOf(" ");
+      const found = endsOf(name.slice(0, blank), name.slice(blank + 1));
+      return found.length === 0 ? undefined : found;
+    },
+    equal: deepEqual,
+  });
+  const changed = ends.watch();
+  let known: readonly Problem[] = [];
+
+  function keysOf(kind: StoredKind, table: Table<unknown>): Table<unknown> {
+    return graph.index<unknown>(`names of ${kind}`, table, (_, key) => [`${kind} ${key}`]);
+  }
+
+  function endsOf(kind: string, key: string): readonly End[] {
+    switch (kind) {
+      case "Gateway":
+        return gatewayEnds(objects.Gateway.get(key));
+      case "HTTPFilter":
+        return filterEnds(
+          objects.HTTPFilter.get(key),
+          filterUsers.some((table) => table.get(key) !== undefined),
+        );
+      case "ListenerSet": {
+        const { parentRef } = objects.ListenerSet.get(key)?.spec ?? {};
+        return parentRef === undefined ? [] : parentEnds(parentRef, "spec.parentRef", namespaceOf(key));
+      }
+      case "BackendTLSPolicy":
+        return policyEnds(key);
+      case "EndpointSlice":
+        return sliceEnds(key);
+      case "Service":
+        return serviceEnds(key);
+      default:
+        return isRouteKind(kind) ? routeEnds(kind, key) : [];
+    }
+  }
+
+  function gatewayEnds(gateway: Gateway | undefined): readonly End[] {
+    if (gateway === undefined) return [];
+    const name = gateway.spec.gatewayClassName;
+    const gatewayClass = objects.GatewayClass.get(name);
+    if (gatewayClass === undefined) return missing("GatewayClass", name, "spec.gatewayClassName");
+    const controller = gatewayClass.spec.controllerName;
+    if (controller === controllerName) return [];
+    return [
+      { field: "spec.gatewayClassName", message: `GatewayClass ${name} belongs to another controller, ${controller}` },
+    ];
+  }
+
+  function routeEnds(kind: (typeof routeKinds)[number], key: string): readonly End[] {
+    const route = objects[kind].get(key);
+    if (route === undefined) return [];
+    const { parentRefs = [] } = route.spec;
+    if (parentRefs.length === 0)
+      return [{ field: "spec.parentRefs", message: "it has no parent Gateway and no effect" }];
+    return parentRefs.flatMap((ref, index) => parentEnds(ref, `spec.parentRefs[${index}]`, namespaceOf(key)));
+  }
+
+  type ParentRef = {
+    readonly group?: string;
+    readonly kind?: string;
+    readonly namespace?: string;
+    readonly name: string;
+  };
+
+  function parentEnds(
+    { group = gatewayGroup, kind = "Gateway", namespace, name }: ParentRef,
+    field: string,
+    ownNamespace: string,
+  ): readonly End[] {
+    const key = `${namespace ?? ownNamespace}/${name}`;
+    if (group === gatewayGroup && (kind === "Gateway" || kind === "ListenerSet")) return missing(kind, key, field);
+    if ((group === "" || group === "core") && kind === "Service")
+      return enablers.some((table) => table.get("mesh"))
+        ? []
+        : [{ field, message: "a Service as parent needs a cluster whose XMesh or MeshConfig enables the mesh" }];
+    return [{ field, message: `routes cannot be attached to a ${kind}${group === "" ? "" : ` of ${group}`}` }];
+  }
+
+  function sliceEnds(key: string): readonly End[] {
+    const slice = objects.EndpointSlice.get(key);
+    if (slice === undefined) return [];
+    const service = slice.metadata.labels?.[serviceLabel];
+    return service === undefined
+      ? [
+          {
+            field: "metadata.labels",
+            message: `it has no label ${serviceLabel}, so its endpoints belong to no Service`,
+          },
+        ]
+      : [
+          ...missing("Service", `${namespaceOf(key)}/${service}`, `metadata.labels.${serviceLabel}`),
+          ...unservedPorts(`${namespaceOf(key)}/${service}`),
+        ];
+  }
+
+  /** Referenced ports that no EndpointSlice of the Service has. */
+  function unservedPorts(key: string): readonly End[] {
+    const service = objects.Service.get(key);
+    if (service === undefined || service.spec?.type === "ExternalName") return [];
+    const own = [...(slices.get(key) ?? [])].flatMap((slice) => objects.EndpointSlice.get(slice) ?? []);
+    return (service.spec?.ports ?? [])
+      .filter(({ port }) => isUsed(`${key} ${port}`))
+      .filter((port) => !own.some((slice) => hasPortOf(slice, port)))
+      .map(({ name = "", port, protocol = "TCP" }) => ({
+        field: "ports",
+        message: `it has no ${protocol} port ${name === "" ? "without a name" : `named ${name}`}, as port ${port} of Service ${key} is: requests to that are answered 503`,
+      }));
+  }
+
+  /** Reports targets of a policy that none of our Gateways reaches; its status covers the others. */
+  function policyEnds(key: string): readonly End[] {
+    const { targetRefs = [] } = objects.BackendTLSPolicy.get(key)?.spec ?? {};
+    return targetRefs.flatMap(({ group, kind, name }, index): readonly End[] => {
+      const field = `spec.targetRefs[${index}]`;
+      const service = `${namespaceOf(key)}/${name}`;
+      if (group !== "" || kind !== "Service")
+        return [{ field, message: `it applies only to Services, not to a ${kind}`, isError: true }];
+      return isUsed(service) ? [] : missing("Service", service, field).map((end) => ({ ...end, isError: true }));
+    });
+  }
+
+  /** In a cluster a controller creates EndpointSlices. In files they are easy to forget. */
+  function serviceEnds(key: string): readonly End[] {
+    if (!isUsed(key) || objects.Service.get(key)?.spec?.type === "ExternalName" || slices.get(key) !== undefined)
+      return [];
+    return [{ message: "it has no EndpointSlice, so its requests are answered 503" }];
+  }
+
+  /** Whether a Service, or a port of it, is referred to. */
+  const isUsed = (key: string): boolean => serviceUsers.some((table) => table.get(key) !== undefined);
+
+  const missing = (kind: StoredKind, key: string, field: string): readonly End[] =>
+    objects[kind].get(key) === undefined
+      ? [{ field, subject: { kind, key, trouble: "missing" }, message: `${kind} ${key} does not exist` }]
+      : [];
+
+  function problemsNow(): readonly Problem[] {
+    return [...ends.keys()].toSorted().flatMap((object) => {
+      const blank = object.indexOf(" ");
+      const at = place(object.slice(0, blank), object.slice(blank + 1));
+      return (ends.get(object) ?? []).map(
+        ({ isError = false, ...end }): Problem => ({
+          object,
+          ...end,
+          ...(at === undefined ? {} : { place: at }),
+          isWarning: !isError,
+        }),
+      );
+    });
+  }
+
+  return {
+    apply: (changes) => {
+      store.apply(changes);
+      graph.settle();
+    },
+    refreshPlaces: () => {
+      known = problemsNow();
+    },
+    problems: () => {
+      if (changed.take().size > 0) known = problemsNow();
+      return known;
+    },
+  };
+}
+
+const namespaceOf = (key: string): string => key.slice(0, key.indexOf("/"));
+
+const isRouteKind = (kind: string): kind is (typeof routeKinds)[number] => routeKinds.some((one) => one === kind);
+
+/** A filter with targets or scope `chain` reports its problems in its status. */
+function filterEnds(filter: HTTPFilter | undefined, isUsed: boolean): readonly End[] {
+  if (filter === undefined || isUsed) return [];
+  const { scope = "", targetRefs = [] } = filter.spec;
+  return /chain/i.test(scope) || targetRefs.length > 0 ? [] : [{ message: "no route or listener refers to it" }];
+}
+
+/** The keys of the HTTPFilters that a route, Gateway or ListenerSet refers to. */
+const filtersIn = (user: unknown, namespace: string): readonly string[] =>
+  refsIn(user, ["extensionRef"]).flatMap(({ group, kind, name }) =>
+    group === filterGroup && kind === "HTTPFilter" ? [`${namespace}/${String(name)}`] : [],
+  );
+
+/** The keys of the Services and ports that backends, mirrors and listener filters refer to. */
+const servicesIn = (user: unknown, namespace: string): readonly string[] =>
+  refsIn(user, ["backendRefs", "backendRef"]).flatMap(
+    ({ group = "", kind = "Service", namespace: at = namespace, name, port }) => {
+      const key = `${String(at)}/${String(name)}`;
+      return group === "" && kind === "Service" ? [key, `${key} ${String(port)}`] : [];
+    },
+  );
+
+type Ref = Readonly<Record<string, unknown>>;
+
+/** The values of fields with these names, at any depth. */
+function refsIn(value: unknown, fields: readonly string[], isRef = false): readonly Ref[] {
+  if (Array.isArray(value)) return value.flatMap((item) => refsIn(item, fields, isRef));
+  if (typeof value !== "object" || value === null) return [];
+  const below = Object.entries(value).flatMap(([field, inner]) => refsIn(inner, fields, fields.includes(field)));
+  return isRef ? [{ ...value }, ...below] : below;
+}

@@ -1,0 +1,32 @@
+import type { Place, SourceProblem } from "../../cluster/source/index.ts";
+import { isStoredKind, storedKinds } from "../../core/store/index.ts";
+import type { Problem, RowContext } from "./rows.ts";
+
+/** Converts the problems of files to the common form for display. */
+export const problemsOfFiles = (problems: readonly SourceProblem[]): readonly Problem[] =>
+  problems.map(({ severity, file, line, column, object, message }) => ({
+    place: [file, line, column].filter((part) => part !== undefined).join(":"),
+    ...(object === undefined ? {} : { object }),
+    message,
+    ...(severity === "warning" ? { isWarning: true } : {}),
+  }));
+
+/** Invalid objects in files, as `HTTPFilter team-a/x`. */
+export const invalidObjects = (problems: readonly Problem[]): ReadonlySet<string> =>
+  new Set(
+    problems.flatMap(({ object, isWarning }) => (object === undefined || isWarning ? [] : withNamespace(object))),
+  );
+
+/** Problems name objects as their authors did. */
+function withNamespace(object: string): string {
+  const [kind = "", key = ""] = object.split(" ");
+  return key.includes("/") || !isStoredKind(kind) || !storedKinds[kind].namespaced ? object : `${kind} default/${key}`;
+}
+
+/** `file:line` of objects. */
+export const placeIn =
+  (source: { readonly place: (kind: string, key: string) => Place | undefined }): RowContext["place"] =>
+  (kind, key) => {
+    const place = source.place(kind, key);
+    return place && `${place.file}:${place.line}`;
+  };

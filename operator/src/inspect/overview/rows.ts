@@ -1,0 +1,278 @@
+import type { DesiredStatus, ProxyState, Subject } from "../../gatewayapi/index.ts";
+import { isAnyAddress } from "../../core/lib/index.ts";
+
+/** One object as the table and the log show it. */
+export type Row = GatewayRow | RouteRow | OtherRow;
+
+/** The row of a Gateway or ListenerSet. */
+export type GatewayRow = {
+  readonly kind: "gateway";
+  /** `namespace/name`, for a ListenerSet with the kind before it. */
+  readonly name: string;
+  /** Key of the Gateway. */
+  readonly gateway: string;
+  /** In words: `serving`, or what it waits for. */
+  readonly state: string;
+  readonly isServing: boolean;
+  readonly listeners: readonly ListenerRow[];
+  readonly problems: readonly Problem[];
+};
+
+export type ListenerRow = {
+  readonly name: string;
+  readonly protocol: string;
+  /** For example `http://127.0.0.1:8080`; undefined where nothing is bound. */
+  readonly url?: string;
+  /** Why the port is not the one that the Gateway states. */
+  readonly note?: string;
+  readonly hostname: string;
+  readonly routes: number;
+  readonly isServing: boolean;
+};
+
+export type RouteRow = {
+  readonly kind: "route";
+  /** `HTTPRoute namespace/name`. */
+  readonly name: string;
+  readonly gateways: readonly string[];
+  readonly hostnames: readonly string[];
+  readonly isAttached: boolean;
+  readonly problems: readonly Problem[];
+};
+
+export type OtherRow = { readonly kind: "other"; readonly name: string; readonly problems: readonly Problem[] };
+
+/** A problem for the user to fix. */
+export type Problem = {
+  /** `HTTPRoute namespace/name`, where it is an object's. */
+  readonly object?: string;
+  /** `file:line`, where it is known. */
+  readonly place?: string;
+  /** Path in the object or name of the part, such as `listener http`. */
+  readonly field?: string;
+  readonly reason?: string;
+  readonly message: string;
+  /** The referenced object, if the problem concerns one. */
+  readonly subject?: Subject;
+  /** The object still works. */
+  readonly isWarning?: boolean;
+};
+
+/** The displayed state of a Gateway's local Envoy. */
+type ShownMember = {
+  readonly spot:
+    | {
+        readonly kind: "placed";
+        readonly address: string;
+        /** By the port that the Gateway states. */
+        readonly ports: ReadonlyMap<number, ShownPort>;
+      }
+    | { readonly kind: "unplaced"; readonly reason: string };
+  readonly state: ProxyState;
+};
+
+type ShownPort =
+  { readonly kind: "bound"; readonly port: number; readonly note?: string } | { readonly kind: "unavailable" };
+
+export type RowContext = {
+  readonly member: (gateway: string) => ShownMember | undefined;
+  readonly listeners: (kind: ListenerOwner, key: string) => ListenersSpec | undefined;
+  readonly hostnames: (kind: string, key: string) => readonly string[];
+  /** `file:line` of an object. */
+  readonly place: (kind: string, key: string) => string | undefined;
+};
+
+type ListenerOwner = "Gateway" | "ListenerSet";
+
+/** The displayed part of a Gateway's or ListenerSet's spec. */
+export type ListenersSpec = {
+  /** Key of the Gateway that serves them. */
+  readonly gateway: string;
+  readonly listeners: readonly {
+    readonly name: string;
+    readonly port: number;
+    readonly protocol: string;
+    readonly hostname?: string;
+  }[];
+};
+
+type Condition = { readonly type: string; readonly status: string; readonly reason: string; readonly message: string };
+
+/** Converts a status to a row. */
+export function rowOf(desired: DesiredStatus, context: RowContext): Row {
+  const { kind, key, status } = desired;
+  const name = `${kind} ${key}`;
+  const place = context.place(kind, key);
+  const problemAt = (condition: Condition, field?: string): Problem => ({
+    object: name,
+    ...(place === undefined ? {} : { place }),
+    ...(field === undefined ? {} : { field }),
+    reason: condition.reason,
+    message: condition.message,
+  });
+  if (kind === "Gateway" || kind === "ListenerSet") return gatewayRow(kind, key, status, context, problemAt);
+  if (kind.endsWith("Route")) {
+    const parents = recordsIn(status["parents"]);
+    const conditions = parents.flatMap((parent) => conditionsOf(parent));
+    return {
+      kind: "route",
+      name,
+      gateways: [...new Set(parents.map((parent) => parentName(parent, key)))],
+      hostnames: context.hostnames(kind, key),
+      isAttached: conditions.some(({ type, status: value }) => type === "Accepted" && value === "True"),
+      problems: unique(conditions.filter(isProblem).map((condition) => problemAt(condition))),
+    };
+  }
+  // Policies have conditions for each Gateway that they reach.
+  const ofAncestors = recordsIn(status["ancestors"]).flatMap(conditionsOf);
+  const problems = [...conditionsOf(status), ...ofAncestors].filter(isProblem).map((condition) => problemAt(condition));
+  return { kind: "other", name, problems: unique([...problems, ...remarksIn(ofAncestors, problemAt)]) };
+}
+
+function gatewayRow(
+  kind: ListenerOwner,
+  key: string,
+  status: DesiredStatus["status"],
+  context: RowContext,
+  problemAt: (condition: Condition, field?: string) => Problem,
+): GatewayRow {
+  const { gateway = key, listeners: stated = [] } = context.listeners(kind, key) ?? {};
+  const member = context.member(gateway);
+  const states = new Map(recordsIn(status["listeners"]).map((entry) => [String(entry["name"]), entry]));
+  const isUp = member?.state.kind === "ready";
+  // Its ports may be bound, but for other listeners.
+  const isLeftOut =
+    kind === "ListenerSet" &&
+    conditionsOf(status).some(({ type, status: value }) => type === "Accepted" && value === "False");
+  const listeners = (isLeftOut ? [] : stated).map(({ name, port, protocol, hostname }): ListenerRow => {
+    const entry = states.get(name) ?? {};
+    const spot = member?.spot.kind === "placed" ? member.spot.ports.get(port) : undefined;
+    const isProgrammed = conditionsOf(entry).some(
+      ({ type, status: value }) => type === "Programmed" && value === "True",
+    );
+    const routes = entry["attachedRoutes"];
+    return {
+      name,
+      protocol,
+      hostname: hostname ?? "*",
+      routes: typeof routes === "number" ? routes : 0,
+      // A listener that has just become valid waits for its port.
+      isServing: isUp && isProgrammed && spot?.kind === "bound",
+      ...(spot?.kind === "bound" && member?.spot.kind === "placed"
+        ? {
+            url: urlOf(protocol, member.spot.address, spot.port),
+            ...(spot.note === undefined ? {} : { note: spot.note }),
+          }
+        : {}),
+    };
+  });
+  const ofListeners = [...states].flatMap(([name, entry]) =>
+    conditionsOf(entry)
+      .filter(isProblem)
+      .map((condition) => problemAt(condition, `listener ${name}`)),
+  );
+  const remarks = [...states].flatMap(([name, entry]) =>
+    remarksIn(conditionsOf(entry), (condition) => problemAt(condition, `listener ${name}`)),
+  );
+  const own = conditionsOf(status)
+    .filter(isProblem)
+    .map((condition) => problemAt(condition));
+  const placing =
+    // The Gateway reports this once for all its ListenerSets.
+    member?.spot.kind === "unplaced" && kind === "Gateway"
+      ? [problemAt({ type: "", status: "", reason: "AddressNotAssigned", message: member.spot.reason })]
+      : [];
+  const isServing = isUp && listeners.some((listener) => listener.isServing);
+  return {
+    kind: "gateway",
+    name: kind === "Gateway" ? key : `${kind} ${key}`,
+    gateway,
+    state: isLeftOut ? "not accepted" : stateOf(member, isServing),
+    isServing,
+    listeners,
+    // The Gateway's own conditions repeat those of its listeners.
+    problems: unique([...(placing.length > 0 ? placing : ofListeners.length > 0 ? ofListeners : own), ...remarks]),
+  };
+}
+
+function stateOf(member: ShownMember | undefined, isServing: boolean): string {
+  if (isServing) return "serving";
+  if (member === undefined) return "waiting for an address";
+  if (member.spot.kind === "unplaced") return "no address";
+  return member.state.kind === "ready" ? "not serving" : member.state.message;
+}
+
+function urlOf(protocol: string, address: string, port: number): string {
+  const host = isAnyAddress(address) ? "127.0.0.1" : address.includes(":") ? `[${address}]` : address;
+  const scheme = protocol === "HTTP" ? "http" : protocol === "HTTPS" ? "https" : protocol.toLowerCase();
+  return `${scheme}://${host}:${port}`;
+}
+
+/** Reasons of `Programmed` that repeat other conditions, or are transient. */
+const echoes = [
+  "Pending",
+  "Invalid",
+  "ListenersNotValid",
+  "AddressNotAssigned",
+  "AddressNotUsable",
+  "ParentNotProgrammed",
+];
+
+/** Whether a condition reports a problem. Some types have negative polarity; pending is not a problem. */
+function isProblem({ type, status, reason }: Condition): boolean {
+  if (["Conflicted", "PartiallyInvalid", "OverlappingTLSConfig"].includes(type)) return status === "True";
+  return status === "False" && !(type === "Programmed" && echoes.includes(reason));
+}
+
+/** Warnings in true conditions: targets that a policy misses, and problems of referenced objects. */
+const remarksIn = (
+  conditions: readonly Condition[],
+  problemAt: (condition: Condition) => Problem,
+): readonly Problem[] =>
+  conditions
+    .filter(
+      ({ type, status, message }) => ["Accepted", "ResolvedRefs"].includes(type) && status === "True" && message !== "",
+    )
+    .map((condition) => {
+      const { reason: _, ...problem } = problemAt(condition);
+      return condition.type === "ResolvedRefs" ? { ...problem, isWarning: true } : problem;
+    });
+
+function parentName(parent: Readonly<Record<string, unknown>>, routeKey: string): string {
+  const ref = isRecord(parent["parentRef"]) ? parent["parentRef"] : {};
+  const namespace = typeof ref["namespace"] === "string" ? ref["namespace"] : routeKey.slice(0, routeKey.indexOf("/"));
+  const prefix = ref["kind"] === "ListenerSet" ? "ListenerSet " : "";
+  return `${prefix}${namespace}/${String(ref["name"])}`;
+}
+
+function conditionsOf(holder: Readonly<Record<string, unknown>>): readonly Condition[] {
+  return recordsIn(holder["conditions"]).map(({ type, status, reason, message }) => ({
+    type: String(type),
+    status: String(status),
+    reason: String(reason),
+    message: String(message),
+  }));
+}
+
+const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === "object" && value !== null;
+
+const recordsIn = (value: unknown): readonly Readonly<Record<string, unknown>>[] =>
+  Array.isArray(value) ? value.filter(isRecord) : [];
+
+/** Removes duplicates: several conditions may have the same message with different reasons. */
+function unique(problems: readonly Problem[]): readonly Problem[] {
+  const byText = new Map<string, Problem>();
+  for (const problem of problems) {
+    const { reason: _, ...said } = problem;
+    const text = formatProblem(said);
+    if (!byText.has(text)) byText.set(text, problem);
+  }
+  return [...byText.values()];
+}
+
+/** One line: where, what, why. */
+export function formatProblem({ place, object, field, reason, message }: Problem): string {
+  const where = [place, object, field].filter((part) => part !== undefined).join(" ");
+  return `${where}${where === "" ? "" : ": "}${message}${reason === undefined ? "" : ` (${reason})`}`;
+}

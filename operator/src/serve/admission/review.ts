@@ -1,0 +1,127 @@
+import { deepEqual, type Fields, fieldsOf, isFields, textOf } from "../../core/lib/index.ts";
+import { readClusterObject } from "../../cluster/source/kubernetes/index.ts";
+import { storedKindOf, storedKinds } from "../../core/store/index.ts";
+import { isJudged, judge, type JudgedKind, type Judgement, type Remark, type Surroundings } from "./judges.ts";
+
+/** The result of an AdmissionReview. */
+export type Reviewed = {
+  /** Undefined for kinds that the webhook does not validate. */
+  readonly kind?: JudgedKind;
+  readonly outcome: "allowed" | "refused";
+  /** The AdmissionReview to send in response. */
+  readonly answer: object;
+};
+
+const apiVersion = "admission.k8s.io/v1";
+/** Bounds the recursion when two objects are compared. Validation rejects deeper objects. */
+const maxComparedDepth = 500;
+
+/**
+ * Answers an AdmissionReview. Returns undefined for any other text.
+ * https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/#webhook-request-and-response
+ */
+export function review(text: string, surroundings: Surroundings): Reviewed | undefined {
+  const request = requestIn(text);
+  const uid = request?.["uid"];
+  if (request === undefined || typeof uid !== "string") return undefined;
+  const kind = kindOf(request);
+  const { object, oldObject } = request;
+  if (kind === undefined || !isFields(object) || leavesSpec(object, oldObject))
+    return { ...(kind && { kind }), outcome: "allowed", answer: answerOf({ uid, allowed: true }) };
+  const { problems, warnings } = judgeObject(kind, { object, isNew: !isFields(oldObject) }, surroundings);
+  const said = warnings.length > 0 && { warnings: warnings.map(describe) };
+  if (problems.length === 0) return { kind, outcome: "allowed", answer: answerOf({ uid, allowed: true, ...said }) };
+  const status = statusOf(kind, object, problems);
+  return { kind, outcome: "refused", answer: answerOf({ uid, allowed: false, status, ...said }) };
+}
+
+function requestIn(text: string): Fields | undefined {
+  let parsed: unknown;
+  try {
+    parsed = JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+  if (!isFields(parsed) || parsed["apiVersion"] !== apiVersion || parsed["kind"] !== "AdmissionReview")
+    return undefined;
+  return isFields(parsed["request"]) ? parsed["request"] : undefined;
+}
+
+const answerOf = (response: object) => ({ apiVersion, kind: "AdmissionReview", response });
+
+/** Only creations and updates are reviewed; subresources such as status are not. */
+function kindOf({ kind: stated, subResource, operation }: Fields): JudgedKind | undefined {
+  if (!isFields(stated) || (subResource ?? "") !== "" || (operation !== "CREATE" && operation !== "UPDATE"))
+    return undefined;
+  const kind = storedKindOf(`${String(stated["group"])}/`, String(stated["kind"]));
+  return kind !== undefined && isJudged(kind) ? kind : undefined;
+}
+
+/** Labels and finalizers can always be changed, even if the stored spec is invalid. */
+const leavesSpec = (object: Fields, oldObject: unknown): boolean =>
+  isFields(oldObject) && !isDeep(oldObject["spec"]) && deepEqual(object["spec"], oldObject["spec"]);
+
+function isDeep(root: unknown): boolean {
+  let level: readonly unknown[] = [root];
+  for (let depth = 0; level.length > 0; depth++) {
+    if (depth > maxComparedDepth) return true;
+    level = level.flatMap((value) => (typeof value === "object" && value !== null ? Object.values(value) : []));
+  }
+  return false;
+}
+
+type Proposal = {
+  readonly object: Fields;
+  /** The operation is CREATE. */
+  readonly isNew: boolean;
+};
+
+function judgeObject(kind: JudgedKind, { object, isNew }: Proposal, surroundings: Surroundings): Judgement {
+  const { name, namespace, creationTimestamp, ...metadata } = fieldsOf(object["metadata"]);
+  const reading = readClusterObject(kind, {
+    ...object,
+    metadata: {
+      ...metadata,
+      ...(!isNew && { creationTimestamp }),
+      name: textOf(name),
+      namespace: textOf(namespace),
+      // A new object has no version yet.
+      resourceVersion: "",
+    },
+  });
+  if (reading.kind === "change") return judge(reading.change, surroundings);
+  // The cluster's CRDs are from another release; otherwise the API server would have rejected the object.
+  return { problems: reading.problems.map(remarkIn), warnings: [] };
+}
+
+/** Parses a message that starts with a field path. */
+function remarkIn(sentence: string): Remark {
+  const [, field, message] = /^([^\s:]+): (.*)$/s.exec(sentence) ?? [];
+  return field === undefined || message === undefined ? { message: sentence } : { field, message };
+}
+
+const describe = ({ field, message }: Remark): string => (field === undefined ? message : `${field}: ${message}`);
+
+/**
+ * Builds the Status that the API server returns for an invalid object: programs find each field in the causes, people read the message.
+ * https://github.com/kubernetes/apimachinery/blob/v0.37.2/pkg/api/errors/errors.go
+ */
+function statusOf(kind: JudgedKind, object: Fields, problems: readonly Remark[]) {
+  const { name, generateName } = fieldsOf(object["metadata"]);
+  return {
+    status: "Failure",
+    code: 422,
+    reason: "Invalid",
+    message: problems.map(describe).join("; "),
+    details: {
+      group: storedKinds[kind].group,
+      kind,
+      name: textOf(name) || textOf(generateName),
+      causes: problems.map(({ field, message }) => ({
+        reason: "FieldValueInvalid",
+        message,
+        ...(field !== undefined && { field }),
+      })),
+    },
+  };
+}

@@ -1,0 +1,69 @@
+import { ageOf, isIssuedBy, type ServerCredentials } from "../../cluster/identity/index.ts";
+import type { Clock } from "../../core/lib/index.ts";
+
+export type TrustedCredentialsOptions = {
+  /** The issued credentials, which change as soon as the CA does. */
+  readonly issued: ServerCredentials;
+  readonly clock: Clock;
+  /** Milliseconds since 1970. */
+  readonly now: () => number;
+};
+
+export type TrustedCredentials = {
+  readonly credentials: ServerCredentials;
+  /** The CAs that API servers trust now, in PEM. Undefined if no webhook is registered. */
+  readonly believe: (caBundle: string | undefined) => void;
+  readonly close: () => void;
+};
+
+/** API servers learn of a changed configuration by a watch, as we do. */
+const spreadMs = 5_000;
+
+/** A server certificate that is replaced only when API servers trust the issuer of the next. */
+export function createTrustedCredentials({ issued, clock, now }: TrustedCredentialsOptions): TrustedCredentials {
+  const listeners = new Set<() => void>();
+  let current = issued.material();
+  let isTold = false;
+  /** The bundle last written for API servers, and the bundle that all of them have by now. */
+  let latest: string | undefined;
+  let settled: string | undefined;
+  let cancel: (() => void) | undefined;
+
+  function settle(): void {
+    settled = latest;
+    update();
+  }
+
+  function update(): void {
+    const next = issued.material();
+    if (next.certificate === current.certificate) return;
+    const isExpired = ageOf(current.certificate, now()) >= 1;
+    if (settled !== undefined && !isExpired && !isIssuedBy(next.certificate, settled)) return;
+    current = next;
+    for (const listener of listeners) listener();
+  }
+
+  const stopListening = issued.onChange(update);
+  return {
+    credentials: {
+      material: () => current,
+      onChange: (listener) => {
+        listeners.add(listener);
+        return () => listeners.delete(listener);
+      },
+    },
+    believe: (caBundle) => {
+      if (isTold && caBundle === latest) return;
+      latest = caBundle;
+      cancel?.();
+      // All API servers already have a bundle that was stored before we started.
+      if (isTold && caBundle !== undefined) cancel = clock.after(spreadMs, settle);
+      else settle();
+      isTold = true;
+    },
+    close: () => {
+      stopListening();
+      cancel?.();
+    },
+  };
+}

@@ -1,0 +1,89 @@
+import { mentions } from "../../core/lib/index.ts";
+import type { Resource } from "./resource.ts";
+
+/** An error that mentions more names than this does not say which resource is bad. */
+const maxMentioned = 8;
+
+/** Only this much of an error is searched for names; Envoy truncates it too. */
+const maxText = 8192;
+
+type Doubtful = { readonly resource: Resource; readonly message: string; readonly acceptedBefore: number };
+
+/**
+ * Finds the bad resources in a rejected response by sending parts of it: Envoy rejects a response as a whole.
+ *
+ * Some resources are rejected only because another is missing, as when two virtual hosts swap a domain. So a resource
+ * that was rejected on its own is tried again if others were accepted after it.
+ */
+export class Bisection {
+  readonly #queue: (readonly Resource[])[];
+  #doubtful: Doubtful[] = [];
+  #accepted = 0;
+  readonly #retried = new Set<string>();
+
+  constructor(refused: readonly Resource[], message: string, isProven: (resource: Resource) => boolean) {
+    this.#queue = firstGroups(refused, message, isProven);
+  }
+
+  /** The resources to send next; undefined when the search is over. */
+  get group(): readonly Resource[] | undefined {
+    return this.#queue[0];
+  }
+
+  accepted(): void {
+    this.#queue.shift();
+    this.#accepted++;
+    this.#reconsider();
+  }
+
+  refused(message: string): void {
+    const group = this.#queue.shift() ?? [];
+    const [only, ...others] = group;
+    if (others.length > 0) this.#queue.unshift(...halves(group));
+    else if (only !== undefined) this.#doubtful.push({ resource: only, message, acceptedBefore: this.#accepted });
+    this.#reconsider();
+  }
+
+  /** Skips a group whose resources have all changed since. */
+  skipped(): void {
+    this.#queue.shift();
+    this.#reconsider();
+  }
+
+  /** The resources that were rejected on their own; empty until the search is over. */
+  get culprits(): readonly { readonly resource: Resource; readonly message: string }[] {
+    return this.#queue.length === 0 ? this.#doubtful : [];
+  }
+
+  #reconsider(): void {
+    if (this.#queue.length > 0) return;
+    const again = this.#doubtful.find(
+      ({ resource, acceptedBefore }) => acceptedBefore < this.#accepted && !this.#retried.has(resource.name),
+    );
+    if (again === undefined) return;
+    this.#retried.add(again.resource.name);
+    this.#doubtful = this.#doubtful.filter((one) => one !== again);
+    this.#queue.push([again.resource]);
+  }
+}
+
+function firstGroups(
+  refused: readonly Resource[],
+  message: string,
+  isProven: (resource: Resource) => boolean,
+): (readonly Resource[])[] {
+  const text = message.slice(0, maxText);
+  const named = refused.filter((resource) => mentions(text, resource.name));
+  // Resources that the error names are sent last, one by one: if the error is right, the search takes two responses.
+  if (named.length > 0 && named.length <= maxMentioned && named.length < refused.length)
+    return [refused.filter((resource) => !named.includes(resource)), ...named.map((resource) => [resource])];
+  const proven = refused.filter(isProven);
+  if (proven.length === 0 || proven.length === refused.length) return halves(refused);
+  return [proven, ...halves(refused.filter((resource) => !isProven(resource)))];
+}
+
+function halves(group: readonly Resource[]): (readonly Resource[])[] {
+  if (group.length === 1) return [group];
+  const middle = Math.ceil(group.length / 2);
+  return [group.slice(0, middle), group.slice(middle)];
+}

@@ -1,0 +1,135 @@
+import type { Logger } from "../../core/lib/index.ts";
+import { type Call, type CallHandlers, type Peer, status } from "./grpc/index.ts";
+import type { Pipe } from "./outflow.ts";
+import type { Relay, Relayed } from "./relay.ts";
+import { decodeRequest, type Node } from "./request-decoding.ts";
+import type { Protocol, Stream } from "./stream.ts";
+
+export type Admission =
+  | { readonly kind: "admitted"; readonly stream: Stream; readonly logger: Logger; readonly relay: Relay | undefined }
+  | { readonly kind: "refused"; readonly message: string };
+
+export type ConnectionOptions = {
+  readonly call: Call;
+  readonly protocol: Protocol;
+  readonly logger: Logger;
+  /** Called once, with the first request. */
+  readonly admit: (node: Node, peer: Peer) => Admission;
+  /** Called when a request has arrived; the caller then calls `serve`. */
+  readonly onRequest: () => void;
+  /** Called once when the stream ends, for any reason. `stream` is undefined if the client was not admitted. */
+  readonly onEnd: (stream: Stream | undefined, reason: string) => void;
+};
+
+export type Connection = {
+  /** Handles the waiting requests and sends what is due. */
+  readonly serve: () => void;
+  readonly send: (bytes: Buffer) => void;
+  /** Sends past the relay. */
+  readonly write: (bytes: Buffer) => void;
+  readonly end: Call["end"];
+  /** Closes the connection of a client that no longer reads, and so would not receive a status. */
+  readonly cut: (reason: string) => void;
+  readonly handlers: CallHandlers;
+};
+
+/** Requests that may wait for `serve`; when there are more, reading from the network pauses. */
+const maxWaiting = 16;
+
+/** Connects a gRPC call to a stream: decodes requests, sends responses, and ends both together. */
+export function createConnection(options: ConnectionOptions, pipe: Pipe): Connection {
+  const { call, protocol, logger, admit, onRequest, onEnd } = options;
+  let admission: Extract<Admission, { kind: "admitted" }> | undefined;
+  let waiting: Buffer[] = [];
+  let ended = false;
+  let isPaused = false;
+
+  function finish(reason: string): void {
+    if (ended) return;
+    ended = true;
+    waiting = [];
+    pipe.close();
+    admission?.stream.close();
+    admission?.relay?.close();
+    onEnd(admission?.stream, reason);
+  }
+
+  const end: Call["end"] = (code, details) => {
+    finish(details);
+    call.end(code, details);
+  };
+
+  function fail(error: unknown): void {
+    logger.error({ err: error }, "failed to serve an xDS client; this is a bug");
+    end(status.internal, "internal error");
+  }
+
+  function take(bytes: Buffer): void {
+    const decoded = decodeRequest(protocol, bytes);
+    if (decoded.kind === "malformed") return end(status.invalidArgument, decoded.message);
+    if (admission === undefined) {
+      if (decoded.node === undefined || decoded.node.id === "")
+        return end(status.invalidArgument, "the first request has no node");
+      const admitted = admit(decoded.node, call.peer());
+      if (admitted.kind === "refused") return end(status.permissionDenied, admitted.message);
+      admission = admitted;
+    }
+    const { stream, logger: own, relay } = admission;
+    relay?.observe(bytes);
+    switch (stream.receive(decoded.request)) {
+      case "too many":
+        return end(status.resourceExhausted, "too many requests before the first response");
+      case "ignored":
+        own.debug({ typeUrl: decoded.request.typeUrl }, "sending nothing: this type is not supported");
+        return;
+      case "taken":
+    }
+  }
+
+  function serve(): void {
+    if (ended) return;
+    const requests = waiting;
+    waiting = [];
+    try {
+      for (const bytes of requests) if (!ended) take(bytes);
+      admission?.stream.run();
+    } catch (error) {
+      fail(error);
+    }
+    if (ended || !isPaused) return;
+    isPaused = false;
+    call.resume();
+  }
+
+  function onMessage(bytes: Buffer): void {
+    if (ended) return;
+    waiting.push(bytes);
+    if (waiting.length >= maxWaiting && !isPaused) {
+      isPaused = true;
+      call.pause();
+    }
+    onRequest();
+  }
+
+  function dispatch(relayed: Relayed | Promise<Relayed>): void {
+    if (relayed instanceof Promise) return void relayed.then(dispatch).catch(fail);
+    if (ended) return;
+    // The stream expects an answer only after it has finished sending.
+    if (relayed.kind === "reject") queueMicrotask(() => onMessage(relayed.request));
+    if (relayed.kind !== "forward") return;
+    pipe.wrote(relayed.framed.length);
+    call.send(relayed.framed, pipe.drained);
+  }
+
+  return {
+    serve,
+    send: (framed) => dispatch(admission?.relay?.pass(framed) ?? { kind: "forward", framed }),
+    write: (framed) => dispatch({ kind: "forward", framed }),
+    end,
+    cut: (reason) => {
+      finish(reason);
+      call.cut();
+    },
+    handlers: { onMessage, onEnd: finish },
+  };
+}

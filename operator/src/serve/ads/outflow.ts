@@ -1,0 +1,92 @@
+import type { Clock } from "../../core/lib/index.ts";
+
+export type OutflowOptions = {
+  readonly clock: Clock;
+  /**
+   * Sending stops while this many bytes are unread, so that a thousand clients that connect at once are served in turn.
+   */
+  readonly maxBytes: number;
+  /** A client that has read nothing for this time is slow: its bytes no longer hold up other clients. */
+  readonly slowMs: number;
+  /** A client that has read nothing for this time is disconnected. */
+  readonly stuckMs: number;
+  /** Called when sending may continue. */
+  readonly onRoom: () => void;
+};
+
+export type Pipe = {
+  readonly wrote: (bytes: number) => void;
+  /** The network accepted this many bytes. */
+  readonly drained: (bytes: number) => void;
+  readonly close: () => void;
+};
+
+/** Limits the bytes that were sent and not read yet. */
+export class Outflow {
+  readonly #options: OutflowOptions;
+  /** Unread bytes of all clients that are not slow. */
+  #bytes = 0;
+  readonly #slow = new Set<Pipe>();
+
+  constructor(options: OutflowOptions) {
+    this.#options = options;
+  }
+
+  get hasRoom(): boolean {
+    return this.#bytes < this.#options.maxBytes;
+  }
+
+  get slow(): number {
+    return this.#slow.size;
+  }
+
+  /** `onStuck` must close the connection. */
+  open(onStuck: (unreadBytes: number) => void): Pipe {
+    const { clock, slowMs, stuckMs } = this.#options;
+    let unread = 0;
+    let cancel: (() => void) | undefined;
+    let isClosed = false;
+    const count = (bytes: number) => {
+      unread += bytes;
+      if (!this.#slow.has(pipe)) this.#bytes += bytes;
+    };
+    const stuck = () => onStuck(unread);
+    const quicken = () => {
+      if (!this.#slow.delete(pipe)) return;
+      this.#bytes += unread;
+    };
+    const becomeSlow = () => {
+      this.#bytes -= unread;
+      this.#slow.add(pipe);
+      cancel = clock.after(stuckMs - slowMs, stuck);
+      this.#options.onRoom();
+    };
+    const watch = () => {
+      cancel?.();
+      cancel = unread === 0 ? undefined : clock.after(slowMs, becomeSlow);
+    };
+    const pipe: Pipe = {
+      wrote: (bytes) => {
+        if (isClosed) return;
+        count(bytes);
+        if (cancel === undefined) watch();
+      },
+      drained: (bytes) => {
+        if (isClosed) return;
+        quicken();
+        count(-bytes);
+        watch();
+        if (this.hasRoom) this.#options.onRoom();
+      },
+      close: () => {
+        if (isClosed) return;
+        isClosed = true;
+        quicken();
+        count(-unread);
+        watch();
+        this.#options.onRoom();
+      },
+    };
+    return pipe;
+  }
+}

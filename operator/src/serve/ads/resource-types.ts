@@ -1,0 +1,85 @@
+import type { ResourceType } from "../../core/lib/index.ts";
+
+export type { ResourceType };
+
+/** The resource types served over ADS, in the order in which they are sent when several are due. */
+export const resourceTypes = [
+  "cluster",
+  "endpoint",
+  "secret",
+  "extension",
+  // Route tables precede listeners: a new listener needs its table.
+  "route",
+  "virtualHost",
+  "listener",
+] as const satisfies readonly ResourceType[];
+
+/**
+ * The steps in which a rollout sends a change. Resources come before those that refer to them:
+ *
+ * - `make`: clusters, endpoints and secrets. It ends when Envoy has answered and its new clusters have endpoints.
+ * - `listen`: filter configurations, listeners, and new route tables. This and later steps end with Envoy's answers.
+ * - `route`: changes of existing route tables.
+ * - `host`: virtual hosts.
+ *
+ * After the last step, clusters that no route uses any more are kept for `graceMs` and then removed. If Envoy does not
+ * answer a step within `stepTimeoutMs`, the rollout continues but removes no clusters; the next one does.
+ *
+ * https://www.envoyproxy.io/docs/envoy/v1.40.2/api-docs/xds_protocol#eventual-consistency-considerations
+ */
+export const steps = ["make", "listen", "route", "host"] as const;
+
+export type Step = (typeof steps)[number];
+
+type Traits = {
+  readonly typeUrl: string;
+  readonly step: Step;
+  /**
+   * Whether clients subscribe to all resources of the type; an empty first request means that too. Clients subscribe to
+   * other types by name and keep a resource until they unsubscribe: a draining filter chain uses its route table to the
+   * end.
+   */
+  readonly wildcard: boolean;
+  /**
+   * Whether Envoy 1.40 stops waiting for a resource when it is told that it does not exist. For other types it waits
+   * until it gets one, even one that it rejects: and while one listener waits, a starting Envoy serves none.
+   */
+  readonly goneEndsWaiting: boolean;
+};
+
+const prefix = "type.googleapis.com/";
+
+const discovery = `${prefix}envoy.config`;
+
+export const traits: Readonly<Record<ResourceType, Traits>> = {
+  cluster: row(`${discovery}.cluster.v3.Cluster`, "make", { wildcard: true, goneEndsWaiting: true }),
+  endpoint: row(`${discovery}.endpoint.v3.ClusterLoadAssignment`, "make", { wildcard: false, goneEndsWaiting: true }),
+  secret: row(`${prefix}envoy.extensions.transport_sockets.tls.v3.Secret`, "make", {
+    wildcard: false,
+    goneEndsWaiting: true,
+  }),
+  extension: row(`${discovery}.core.v3.TypedExtensionConfig`, "listen", { wildcard: false, goneEndsWaiting: false }),
+  listener: row(`${discovery}.listener.v3.Listener`, "listen", { wildcard: true, goneEndsWaiting: true }),
+  route: row(`${discovery}.route.v3.RouteConfiguration`, "route", { wildcard: false, goneEndsWaiting: false }),
+  virtualHost: row(`${discovery}.route.v3.VirtualHost`, "host", { wildcard: true, goneEndsWaiting: true }),
+};
+
+function row(typeUrl: string, step: Step, flags: Pick<Traits, "wildcard" | "goneEndsWaiting">): Traits {
+  return { typeUrl, step, ...flags };
+}
+
+const byTypeUrl = new Map(resourceTypes.map((type) => [traits[type].typeUrl, type]));
+
+export const typeOfUrl = (typeUrl: string): ResourceType | undefined => byTypeUrl.get(typeUrl);
+
+export function perType<T>(make: (type: ResourceType) => T): Readonly<Record<ResourceType, T>> {
+  return {
+    cluster: make("cluster"),
+    endpoint: make("endpoint"),
+    secret: make("secret"),
+    extension: make("extension"),
+    listener: make("listener"),
+    route: make("route"),
+    virtualHost: make("virtualHost"),
+  };
+}

@@ -1,0 +1,278 @@
+import type { Clock, Logger } from "../../core/lib/index.ts";
+import type { Resource } from "./resource.ts";
+import { routeTableOf } from "./snapshot.ts";
+import { resourceTypes, type ResourceType, type Step, steps, traits } from "./resource-types.ts";
+
+/** What a rollout needs of its stream. */
+export type RolloutTarget = {
+  readonly contentOf: (type: ResourceType, name: string) => Resource | undefined;
+  /** Lets the client have this content of a resource from now on. */
+  readonly reveal: (type: ResourceType, name: string, content: Resource | undefined) => void;
+  /** Whether the resource was not published before the changes that wait for a rollout. */
+  readonly isNew: (type: ResourceType, name: string) => boolean;
+  /** Removes clusters, or calls `Rollouts.retire` again if they are still needed. */
+  readonly removeClusters: (clusters: ReadonlySet<string>) => void;
+  readonly sendDue: () => void;
+  /** See `TypeSession`. */
+  readonly lastDue: (type: ResourceType) => number;
+  readonly isAnswered: (type: ResourceType, response: number) => boolean;
+  /** Clusters that wait for their endpoints. */
+  readonly warming: ReadonlySet<string>;
+};
+
+export type RolloutOptions = {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** How long a step waits for the client's answers before the next one starts. */
+  readonly stepTimeoutMs: number;
+  /** How long clusters are kept after their last route, for requests that are still running. */
+  readonly graceMs: number;
+};
+
+/** The longest pause between two rollouts. */
+const maxPauseMs = 250;
+
+type Rollout = {
+  /** The first rollout of a stream holds back the types of later steps; afterwards hidden changes alone keep the order. */
+  readonly isFirst: boolean;
+  step: Step;
+  /** The changes that the rollout reveals, with their content when it started. */
+  readonly contents: ReadonlyMap<ResourceType, ReadonlyMap<string, Resource | undefined>>;
+  /** Clusters that no route needs after this rollout. */
+  readonly unused: Set<string>;
+  /** Clusters of earlier rollouts whose grace period ended during this one. */
+  readonly expired: Set<string>;
+  /** For each type, the response whose answer the step waits for. Filled when the step first checks its answers. */
+  awaited: Map<ResourceType, number>;
+  /** Clusters whose endpoints the step waits for; undefined until the step has its answers. */
+  warming: Set<string> | undefined;
+  /** When the first changes of listeners or routes were sent. */
+  routesSince: number | undefined;
+  timedOut: boolean;
+};
+
+const startRollout = (start: Pick<Rollout, "isFirst" | "contents" | "unused">): Rollout => ({
+  ...start,
+  step: "make",
+  expired: new Set(),
+  awaited: new Map(),
+  warming: undefined,
+  routesSince: undefined,
+  timedOut: false,
+});
+
+/**
+ * Sends changes to a client in an order that never breaks traffic ("make before break").
+ *
+ * Clusters, endpoints and secrets are sent at once. When the client has them, the other changes follow step by step: listeners, route
+ * tables, virtual hosts; unused clusters are removed last. Changes published meanwhile wait for the next rollout, which takes the
+ * latest state. So each rollout is consistent, and frequent changes cannot starve it.
+ *
+ * Envoy processes routes and endpoints on one thread, and one changed route costs as much as its whole table. So rollouts pause for as
+ * long as the client needed for the last routes, which leaves it time for endpoints.
+ */
+export class Rollouts {
+  readonly #target: RolloutTarget;
+  readonly #options: RolloutOptions;
+  #current: Rollout | undefined;
+  readonly #changed = new Map<ResourceType, Set<string>>();
+  #unused = new Set<string>();
+  /** Clusters in their grace period, with the function that stops its timer. */
+  readonly #graces = new Map<Set<string>, () => void>();
+  #cancelDeadline: (() => void) | undefined;
+  #pauseUntil = 0;
+  #cancelPause: (() => void) | undefined;
+
+  constructor(target: RolloutTarget, options: RolloutOptions) {
+    this.#target = target;
+    this.#options = options;
+    this.#current = startRollout({ isFirst: true, contents: new Map(), unused: new Set() });
+  }
+
+  /** Whether responses of this type may be sent. */
+  maySend(type: ResourceType): boolean {
+    return (
+      this.#current === undefined ||
+      !this.#current.isFirst ||
+      steps.indexOf(traits[type].step) <= steps.indexOf(this.#current.step)
+    );
+  }
+
+  /** The current step; undefined when no rollout is running. */
+  get step(): Step | undefined {
+    return this.#current?.step;
+  }
+
+  /** Adds a changed resource to the next rollout. */
+  changed(type: ResourceType, name: string): void {
+    const names = this.#changed.get(type);
+    if (names === undefined) this.#changed.set(type, new Set([name]));
+    else names.add(name);
+  }
+
+  /** Removes a cluster after the next rollout and its grace period. */
+  retire(cluster: string): void {
+    // A new stream sends all routes in its first rollout, so the cluster can go after that one.
+    if (this.#current?.isFirst && this.#current.step === "make") this.#current.unused.add(cluster);
+    else this.#unused.add(cluster);
+  }
+
+  /** Keeps a cluster that is needed again. */
+  keep(cluster: string): void {
+    this.#unused.delete(cluster);
+    this.#current?.unused.delete(cluster);
+    this.#current?.expired.delete(cluster);
+    for (const clusters of this.#graces.keys()) clusters.delete(cluster);
+  }
+
+  /** The client subscribed to resources. New clusters need them to become warm, so the step waits for them, too. */
+  asked(type: ResourceType): void {
+    if (this.#current?.step === "make" && traits[type].step === "make") this.#current.awaited.delete(type);
+  }
+
+  /** Sends what is due and advances as far as the client's answers allow. */
+  run(): void {
+    this.#target.sendDue();
+    while (this.#current !== undefined || this.#startNext()) {
+      if (!this.#isStepDone()) return this.#startDeadline();
+      this.#advance();
+      this.#target.sendDue();
+    }
+  }
+
+  close(): void {
+    this.#stopDeadline();
+    for (const cancel of this.#graces.values()) cancel();
+    this.#graces.clear();
+    this.#cancelPause?.();
+    this.#current = undefined;
+  }
+
+  #startNext(): boolean {
+    if ((this.#changed.size === 0 && this.#unused.size === 0) || this.#isPaused()) return false;
+    const contents = new Map<ResourceType, ReadonlyMap<string, Resource | undefined>>();
+    for (const [type, names] of this.#changed)
+      contents.set(type, new Map([...names].map((name) => [name, this.#target.contentOf(type, name)])));
+    this.#changed.clear();
+    const unused = this.#unused;
+    this.#unused = new Set();
+    this.#current = startRollout({ isFirst: false, contents, unused });
+    return true;
+  }
+
+  #now(): number {
+    return this.#options.clock.now?.() ?? 0;
+  }
+
+  #isPaused(): boolean {
+    const pauseMs = this.#pauseUntil - this.#now();
+    if (pauseMs <= 0) return false;
+    this.#cancelPause ??= this.#options.clock.after(pauseMs, () => {
+      this.#cancelPause = undefined;
+      this.run();
+    });
+    return true;
+  }
+
+  /** Whether the client has answered every response that the step waits for. */
+  #isStepDone(): boolean {
+    const current = this.#current;
+    if (current === undefined) return true;
+    for (const type of resourceTypes) {
+      if (traits[type].step !== current.step) continue;
+      const response = current.awaited.get(type) ?? this.#responseToAwait(current, type);
+      current.awaited.set(type, response);
+      if (!this.#target.isAnswered(type, response)) return false;
+    }
+    return current.step !== "make" || this.#isWarm(current);
+  }
+
+  #responseToAwait(current: Rollout, type: ResourceType): number {
+    // A step waits for its own changes only. Before clusters are used or removed, everything that was sent must be answered.
+    const waits = current.isFirst || current.step === "make" || current.unused.size > 0 || current.contents.has(type);
+    return waits ? this.#target.lastDue(type) : 0;
+  }
+
+  #isWarm(current: Rollout): boolean {
+    current.warming ??= new Set(this.#target.warming);
+    for (const name of current.warming) {
+      if (this.#target.warming.has(name)) return false;
+      current.warming.delete(name);
+    }
+    return true;
+  }
+
+  #advance(): void {
+    const current = this.#current;
+    if (current === undefined) return;
+    this.#stopDeadline();
+    const next = steps[steps.indexOf(current.step) + 1];
+    if (next === undefined) return this.#finish(current);
+    current.step = next;
+    current.awaited = new Map();
+    current.routesSince ??= this.#now();
+    if (next === "listen") this.#revealNewTables(current);
+    for (const [type, contents] of current.contents)
+      if (traits[type].step === next) for (const [name, content] of contents) this.#target.reveal(type, name, content);
+  }
+
+  /** Sends new route tables before the listeners that switch to them: the client may still have an old version of the table. */
+  #revealNewTables({ contents }: Rollout): void {
+    const tables = new Set<string>();
+    for (const [name, content] of contents.get("route") ?? []) {
+      if (!this.#target.isNew("route", name)) continue;
+      tables.add(name);
+      this.#target.reveal("route", name, content);
+    }
+    for (const [name, content] of contents.get("virtualHost") ?? [])
+      if (tables.has(routeTableOf(name))) this.#target.reveal("virtualHost", name, content);
+  }
+
+  #finish(current: Rollout): void {
+    this.#current = undefined;
+    const { unused, expired, routesSince } = current;
+    const now = this.#now();
+    if (!current.isFirst) this.#pauseUntil = now + Math.min(now - (routesSince ?? now), maxPauseMs);
+    // The client may still have routes to these clusters: they are removed after the next rollout.
+    if (current.timedOut) for (const cluster of [...unused, ...expired]) this.#unused.add(cluster);
+    else {
+      if (expired.size > 0) this.#target.removeClusters(expired);
+      if (unused.size > 0) this.#startGrace(unused);
+    }
+  }
+
+  #startGrace(clusters: Set<string>): void {
+    const cancel = this.#options.clock.after(this.#options.graceMs, () => {
+      this.#graces.delete(clusters);
+      // The current rollout may switch a listener to an old route table that still uses the clusters: finish it first.
+      if (this.#current === undefined) this.#target.removeClusters(clusters);
+      else for (const cluster of clusters) this.#current.expired.add(cluster);
+      this.run();
+    });
+    this.#graces.set(clusters, cancel);
+  }
+
+  /** Continues without the client's answers after `stepTimeoutMs`. */
+  #startDeadline(): void {
+    this.#cancelDeadline ??= this.#options.clock.after(this.#options.stepTimeoutMs, () => {
+      const current = this.#current;
+      if (current === undefined) return;
+      current.timedOut = true;
+      this.#options.logger.warn(
+        {
+          step: current.step,
+          waitedMs: this.#options.stepTimeoutMs,
+          clusters: [...(current.warming ?? [])].slice(0, 5),
+        },
+        "Envoy has not answered in time; continuing without it",
+      );
+      this.#advance();
+      this.run();
+    });
+  }
+
+  #stopDeadline(): void {
+    this.#cancelDeadline?.();
+    this.#cancelDeadline = undefined;
+  }
+}

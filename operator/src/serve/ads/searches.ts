@@ -1,0 +1,48 @@
+import type { Clock } from "../../core/lib/index.ts";
+import type { ResourceType } from "./resource-types.ts";
+
+/** A search for the bad resource in a response that a client rejected. */
+export type RunningSearch = { readonly isOver: boolean };
+
+export type OwnSearch = RunningSearch & { readonly end: () => void };
+
+/**
+ * The running search of each type. Only one client of a proxy searches; the others that reject the same response wait
+ * for its result, or each of a thousand would be sent the bad resource again and again.
+ */
+export class Searches {
+  readonly #clock: Clock;
+  readonly #patienceMs: number;
+  readonly #onOver: () => void;
+  readonly #running = new Map<ResourceType, RunningSearch>();
+
+  /**
+   * A search ends after `patienceMs` at the latest, since its client may never answer. `onOver` must run the waiting
+   * streams.
+   */
+  constructor(clock: Clock, patienceMs: number, onOver: () => void) {
+    this.#clock = clock;
+    this.#patienceMs = patienceMs;
+    this.#onOver = onOver;
+  }
+
+  running(type: ResourceType): RunningSearch | undefined {
+    return this.#running.get(type);
+  }
+
+  begin(type: ResourceType): OwnSearch {
+    const search = { isOver: false, end: () => this.#end(type, search, cancel) };
+    const cancel = this.#clock.after(this.#patienceMs, search.end);
+    if (!this.#running.has(type)) this.#running.set(type, search);
+    return search;
+  }
+
+  #end(type: ResourceType, search: { isOver: boolean }, cancel: () => void): void {
+    if (search.isOver) return;
+    search.isOver = true;
+    cancel();
+    if (this.#running.get(type) !== search) return;
+    this.#running.delete(type);
+    this.#onOver();
+  }
+}

@@ -1,0 +1,365 @@
+import { type Clock, type Logger, systemClock, refusalMessage, type TableSubscriptions } from "../../core/lib/index.ts";
+import { type Admission, type Connection, createConnection } from "./connection.ts";
+import { type AdsCounters, createCounters } from "./counters.ts";
+import {
+  type Call,
+  type CallHandlers,
+  createGrpcServer,
+  type FindFile,
+  type Peer,
+  status,
+  type TlsCredentials,
+} from "./grpc/index.ts";
+import { Outflow } from "./outflow.ts";
+import { nameAndVersion, Proxy } from "./proxy.ts";
+import type { Refusal } from "./refusals.ts";
+import type { Relay, RelayClient } from "./relay.ts";
+import type { Node } from "./request-decoding.ts";
+import type { ResourceChange, Verdict } from "./resource.ts";
+import { Searches } from "./searches.ts";
+import type { ResourceType } from "./resource-types.ts";
+import { methodPaths } from "./service.ts";
+import { type Protocol, Stream } from "./stream.ts";
+import type { Tailor } from "./tailoring.ts";
+import type { Draft } from "./type-session.ts";
+import { Turns } from "./turns.ts";
+import { removeStaleSocket } from "./unix-socket.ts";
+
+export type AuthorizeRequest = { readonly nodeId: string; readonly nodeCluster: string; readonly peer: Peer };
+
+export type Authorization =
+  { readonly kind: "proxy"; readonly key: string } | { readonly kind: "refused"; readonly message: string };
+
+export type AdsServerOptions = {
+  readonly logger: Logger;
+  /** Decides which proxy's configuration a client gets. Default: that of its `node.cluster`. */
+  readonly authorize?: (request: AuthorizeRequest) => Authorization;
+  /** Finds the files that proxies download over the same connection, by path. Default: none. */
+  readonly findFile?: FindFile;
+  /** Other gRPC methods on the same port, by path. */
+  readonly methods?: Readonly<Record<string, (call: Call) => CallHandlers>>;
+  /** Called for each admitted client. Default: all clients get responses unchanged. */
+  readonly openRelay?: (client: RelayClient) => Relay;
+  readonly clock?: Clock;
+  /** How long a step of a rollout waits for a client; clusters may take a while to warm. Default: 10,000. */
+  readonly stepTimeoutMs?: number;
+  /** How long a cluster is kept after the last route to it is removed. Default: 5,000. */
+  readonly graceMs?: number;
+  /** How often an idle connection is probed, and how long the answer may take. Default: 30,000. */
+  readonly keepaliveMs?: number;
+  readonly limits?: Partial<AdsLimits>;
+};
+
+export type AdsLimits = {
+  /** Sending pauses while this many bytes are unread, slow clients aside. Default: 32 MiB. */
+  readonly maxBytesUnderWay: number;
+  /** A client that has read nothing for this time no longer holds up others. Default: 1,000. */
+  readonly slowMs: number;
+  /** A client that has read nothing for this time is disconnected. Default: 120,000. */
+  readonly stuckMs: number;
+};
+
+const defaultLimits: AdsLimits = {
+  maxBytesUnderWay: 32 * 1024 * 1024,
+  slowMs: 1_000,
+  stuckMs: 120_000,
+};
+
+export type ConnectionEvent = {
+  readonly kind: "connected" | "disconnected";
+  readonly proxy: string;
+  readonly nodeId: string;
+  readonly protocol: Protocol;
+  /** How many streams the proxy has now. */
+  readonly streams: number;
+};
+
+/** A connected Envoy. */
+export type AdsClient = {
+  readonly proxy: string;
+  readonly nodeId: string;
+  /** As in `Peer`. */
+  readonly address: string;
+  /** It has answered every response, and none is pending. */
+  readonly isCurrent: boolean;
+  /** What it does not get, because a client of its proxy has rejected it. */
+  readonly rejected: readonly Refusal[];
+};
+
+export type AdsServer = {
+  /** Publishes changes of a proxy's resources. Each client gets them when its rollout allows. */
+  readonly publish: (proxy: string, changes: readonly ResourceChange[]) => void;
+  /** Sets how the listeners of a published proxy differ for one of its clients; undefined: not at all. */
+  readonly tailor: (proxy: string, nodeId: string, tailor: Tailor | undefined) => void;
+  /** Removes a deleted proxy and disconnects its clients. */
+  readonly remove: (proxy: string) => void;
+  /** Sends a rejected resource again, if the cause was outside of it, such as a port in use. */
+  readonly retry: (proxy: string, type: ResourceType, name: string) => void;
+  /** Calls `listener` asynchronously with every verdict of a client. Returns a function that unsubscribes. */
+  readonly onVerdict: (listener: (verdict: Verdict) => void) => () => void;
+  readonly tableSubscriptions: TableSubscriptions;
+  readonly onConnection: (listener: (event: ConnectionEvent) => void) => () => void;
+  /**
+   * Listens on `unix:/path` or `host:port`, in plain text without credentials. Resolves to the port, 0 for a Unix
+   * socket.
+   */
+  readonly listen: (address: string, credentials?: TlsCredentials) => Promise<number>;
+  /** Ends all streams. Resolves when all connections are closed; those still open after `graceMs` are destroyed. */
+  readonly close: (graceMs: number) => Promise<void>;
+  readonly counters: AdsCounters;
+  readonly clients: () => readonly AdsClient[];
+  /** What is kept in memory, for tests against leaks. */
+  readonly held: () => {
+    readonly proxies: number;
+    readonly streams: number;
+    /** Clients that have stopped reading. */
+    readonly slow: number;
+  };
+};
+
+/** Envoy lists everything that it has when it reconnects: 640 kB for 10,000 clusters. gRPC's usual limit is 4 MiB. */
+const maxReceiveBytes = 64 * 1024 * 1024;
+
+/** Serves resources to Envoy over ADS, in the delta and the state-of-the-world protocol. */
+export function createAdsServer(options: AdsServerOptions): AdsServer {
+  const { logger, clock = systemClock, stepTimeoutMs = 10_000 } = options;
+  const authorize = options.authorize ?? (({ nodeCluster }): Authorization => ({ kind: "proxy", key: nodeCluster }));
+  const proxies = new Map<string, Proxy>();
+  const connections = new Map<Stream, Connection>();
+  const identities = new WeakMap<Stream, Pick<AdsClient, "nodeId" | "address">>();
+  const counters = createCounters();
+  const verdictListeners = new Set<(verdict: Verdict) => void>();
+  const tableListeners = new Set<Parameters<TableSubscriptions["onUnknown"]>[0]>();
+  const connectionListeners = new Set<(event: ConnectionEvent) => void>();
+  const limits = { ...defaultLimits, ...options.limits };
+  const outflow = new Outflow({
+    clock,
+    ...limits,
+    maxBytes: limits.maxBytesUnderWay,
+    onRoom: () => turns.resume(),
+  });
+  const turns = new Turns<Connection>(
+    (connection) => connection.serve(),
+    () => outflow.hasRoom,
+  );
+  let serial = 0;
+
+  function takeTurns(proxy: Pick<Proxy, "streams">): void {
+    turns.take([...proxy.streams].flatMap((stream) => connections.get(stream) ?? []));
+  }
+
+  function proxyOf(key: string): Proxy {
+    const known = proxies.get(key);
+    if (known !== undefined) return known;
+    const proxy = new Proxy(
+      key,
+      () => ++serial,
+      (own) => new Searches(clock, stepTimeoutMs, () => queueMicrotask(() => takeTurns(own))),
+    );
+    proxies.set(key, proxy);
+    return proxy;
+  }
+
+  /** Listeners run asynchronously: they may publish, which must not happen while a stream is working. */
+  function tell<T>(listeners: ReadonlySet<(event: T) => void>, event: T): void {
+    if (listeners.size === 0) return;
+    queueMicrotask(() => {
+      for (const listener of listeners) {
+        try {
+          listener(event);
+        } catch (error) {
+          logger.error({ err: error }, "an xDS listener callback failed");
+        }
+      }
+    });
+  }
+
+  function openStream(proxy: Proxy, nodeId: string, connection: Connection, protocol: Protocol, own: Logger): Stream {
+    let lastSerial = 0;
+    const deliver = (draft: Draft): string => {
+      const encoded = proxy.fanout.encode(proxy.tailoring.apply(nodeId, draft), lastSerial);
+      lastSerial = encoded.serial;
+      const count = counters.types[draft.type];
+      count.responses++;
+      count.bytes += encoded.framed.length;
+      count.resources += draft.resources.length;
+      count.removals += draft.removed.length;
+      connection.send(encoded.framed);
+      return encoded.nonce;
+    };
+    return new Stream({
+      protocol,
+      snapshot: proxy.snapshot,
+      refusals: proxy.refusals,
+      searches: proxy.searches,
+      publications: proxy.publications.open(),
+      clock,
+      logger: own,
+      stepTimeoutMs,
+      graceMs: options.graceMs ?? 5_000,
+      deliver,
+      hasVariant: (listener) => proxy.tailoring.hasVariant(nodeId, listener),
+      onAccepted: (type, resources, news) => {
+        counters.types[type].acks++;
+        // Each version is reported once: a thousand clients accept it, and each report costs as much as a translation.
+        const told = new Set([...news, ...proxy.accept(type, resources)]);
+        if (told.size === 0) return;
+        tell(verdictListeners, {
+          kind: "accepted",
+          proxy: proxy.key,
+          type,
+          resources: [...told].map(nameAndVersion),
+          message: "",
+        });
+      },
+      onUnknownTable: (name) => tell(tableListeners, { proxy: proxy.key, name }),
+      onRejected: (type, message) => {
+        counters.types[type].nacks++;
+        own.debug({ type, envoy: refusalMessage(message) }, "Envoy rejected a response");
+      },
+      onRefused: (type, resource, words) => {
+        const message = refusalMessage(words);
+        const verdict = proxy.refuse(type, resource, message);
+        if (verdict === undefined) return;
+        counters.types[type].refused++;
+        own.warn(
+          { type, resource: resource.name, version: resource.version, envoy: message },
+          "Envoy rejected a resource; it is not sent again until it changes",
+        );
+        tell(verdictListeners, verdict);
+        // Other clients of the proxy may be waiting for this result.
+        queueMicrotask(() => takeTurns(proxy));
+      },
+    });
+  }
+
+  function accept(call: Call, protocol: Protocol): CallHandlers {
+    let node: Node | undefined;
+    let proxy: Proxy | undefined;
+
+    function admit(from: Node, peer: Peer): Admission {
+      const authorization = authorize({ nodeId: from.id, nodeCluster: from.cluster, peer });
+      if (authorization.kind === "refused") {
+        counters.streams.refused++;
+        logger.warn({ node: from.id, peer: peer.address, reason: authorization.message }, "rejected an xDS client");
+        return authorization;
+      }
+      node = from;
+      proxy = proxyOf(authorization.key);
+      const own = logger.child({ proxy: proxy.key, node: from.id });
+      const stream = openStream(proxy, from.id, connection, protocol, own);
+      proxy.streams.add(stream);
+      connections.set(stream, connection);
+      identities.set(stream, { nodeId: from.id, address: peer.address });
+      counters.streams.open++;
+      counters.streams.total++;
+      own.info({ protocol, peer: peer.address }, "Envoy connected");
+      tellConnection("connected", proxy, from, protocol);
+      const reconnect = (reason: string) => connection.end(status.unavailable, reason);
+      const relay = options.openRelay?.({ proxy: proxy.key, node: from, protocol, reconnect, send: connection.write });
+      return { kind: "admitted", stream, logger: own, relay };
+    }
+
+    function onEnd(stream: Stream | undefined, reason: string): void {
+      turns.drop(connection);
+      if (stream === undefined) return;
+      connections.delete(stream);
+      counters.streams.open--;
+      if (proxy === undefined || node === undefined) return;
+      proxy.streams.delete(stream);
+      // A key without a publication is kept only while a client is connected.
+      if (proxy.streams.size === 0 && !proxy.snapshot.published) drop(proxy);
+      logger.info({ proxy: proxy.key, node: node.id, reason }, "Envoy disconnected");
+      tellConnection("disconnected", proxy, node, protocol);
+    }
+
+    function onStuck(unreadBytes: number): void {
+      counters.streams.stuck++;
+      logger.warn({ proxy: proxy?.key, node: node?.id, unreadBytes }, "disconnecting Envoy: it has stopped reading");
+      connection.cut("it has stopped reading");
+    }
+
+    const connection = createConnection(
+      { call, protocol, logger, admit, onEnd, onRequest: () => turns.take([connection]) },
+      outflow.open(onStuck),
+    );
+    return connection.handlers;
+  }
+
+  function tellConnection(kind: ConnectionEvent["kind"], proxy: Proxy, node: Node, protocol: Protocol): void {
+    tell(connectionListeners, { kind, proxy: proxy.key, nodeId: node.id, protocol, streams: proxy.streams.size });
+  }
+
+  function drop(proxy: Proxy): void {
+    if (proxies.get(proxy.key) === proxy) proxies.delete(proxy.key);
+  }
+
+  const server = createGrpcServer({
+    methods: {
+      ...options.methods,
+      [methodPaths.delta]: (call) => accept(call, "delta"),
+      [methodPaths.sotw]: (call) => accept(call, "sotw"),
+    },
+    maxReceiveBytes,
+    ...(options.findFile && { findFile: options.findFile }),
+    keepaliveMs: options.keepaliveMs ?? 30_000,
+  });
+
+  return {
+    publish: (key, changes) => {
+      const proxy = proxyOf(key);
+      const known = proxy.apply(changes);
+      if (known === undefined) return logger.debug({ proxy: key }, "sending nothing: the publication has no changes");
+      takeTurns(proxy);
+      for (const verdict of known) tell(verdictListeners, verdict);
+    },
+    tailor: (key, nodeId, tailor) => {
+      const proxy = proxyOf(key);
+      const streams = [...proxy.streams].filter((stream) => identities.get(stream)?.nodeId === nodeId);
+      proxy.tailoring.set(nodeId, tailor, streams);
+      takeTurns({ streams: new Set(streams) });
+    },
+    remove: (key) => {
+      const proxy = proxies.get(key);
+      if (proxy === undefined) return;
+      proxies.delete(key);
+      for (const stream of proxy.streams)
+        connections.get(stream)?.end(status.unavailable, "this proxy is no longer served");
+    },
+    retry: (key, type, name) => {
+      const proxy = proxies.get(key);
+      if (proxy === undefined) return;
+      proxy.retry(type, name);
+      takeTurns(proxy);
+    },
+    onVerdict: (listener) => subscribe(verdictListeners, listener),
+    tableSubscriptions: {
+      has: (key, name) => [...(proxies.get(key)?.streams ?? [])].some((stream) => stream.usesTable(name)),
+      onUnknown: (listener) => subscribe(tableListeners, listener),
+    },
+    onConnection: (listener) => subscribe(connectionListeners, listener),
+    listen: async (address, credentials) => {
+      if (address.startsWith("unix:")) await removeStaleSocket(address.slice("unix:".length));
+      return server.listen(address, credentials);
+    },
+    close: async (graceMs) => {
+      for (const connection of connections.values()) connection.end(status.unavailable, "the server is shutting down");
+      await server.close(graceMs);
+    },
+    counters,
+    clients: () =>
+      [...proxies.values()].flatMap((proxy) => {
+        const rejected = proxy.rejected();
+        return [...proxy.streams].flatMap((stream) => {
+          const identity = identities.get(stream);
+          return identity ? [{ ...identity, proxy: proxy.key, isCurrent: stream.isCurrent, rejected }] : [];
+        });
+      }),
+    held: () => ({ proxies: proxies.size, streams: connections.size, slow: outflow.slow }),
+  };
+}
+
+function subscribe<T>(listeners: Set<T>, listener: T): () => void {
+  listeners.add(listener);
+  return () => listeners.delete(listener);
+}

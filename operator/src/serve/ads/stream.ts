@@ -1,0 +1,397 @@
+import type { Clock, Logger } from "../../core/lib/index.ts";
+import { subscribeDelta } from "./delta-subscription.ts";
+import { awaiting, type Have } from "./have.ts";
+import { HostDiscovery } from "./host-discovery.ts";
+import { ModuleOrder } from "./module-order.ts";
+import type { PublicationReader } from "./publications.ts";
+import type { Refusals } from "./refusals.ts";
+import type { DeltaRequest, SotwRequest } from "./request.ts";
+import type { AppliedChange, Resource } from "./resource.ts";
+import { perType, resourceTypes, type ResourceType, traits, typeOfUrl } from "./resource-types.ts";
+import { Rollouts } from "./rollout.ts";
+import type { Searches } from "./searches.ts";
+import type { Snapshot } from "./snapshot.ts";
+import { subscribeSotw } from "./sotw-subscription.ts";
+import type { StreamParts } from "./stream-parts.ts";
+import { type Draft, type Form, TypeSession } from "./type-session.ts";
+import { type Desired, View } from "./view.ts";
+import { Warming } from "./warming.ts";
+
+export type Protocol = "delta" | "sotw";
+
+export type StreamOptions = {
+  readonly protocol: Protocol;
+  readonly snapshot: Snapshot;
+  readonly refusals: Refusals;
+  readonly searches: Searches;
+  /** Changes published from now on, already applied to the snapshot. */
+  readonly publications: PublicationReader;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly stepTimeoutMs: number;
+  readonly graceMs: number;
+  /** Whether `deliver` sends this client a variant of a listener. Default: no. */
+  readonly hasVariant?: (listener: Resource) => boolean;
+  /** Sends a response and returns its nonce. */
+  readonly deliver: (draft: Draft) => string;
+  /** `news` are the resources that no client of the proxy had accepted before. */
+  readonly onAccepted: (type: ResourceType, resources: readonly Resource[], news: readonly Resource[]) => void;
+  /** The client rejected a response; which of its resources is bad may not be known yet. */
+  readonly onRejected: (type: ResourceType, message: string) => void;
+  /** The client has connected with a route table that is not published. */
+  readonly onUnknownTable?: (name: string) => void;
+  /** This resource is the one that the client rejects. */
+  readonly onRefused: (type: ResourceType, resource: Resource, message: string) => void;
+};
+
+type Request = DeltaRequest | SotwRequest;
+
+/** Requests that a client may send before the first publication: far more than there are types. */
+const maxBacklog = 1000;
+
+/**
+ * The stream of one client, as a state machine without a network: requests, publications and time go in, responses come
+ * out.
+ */
+export class Stream {
+  readonly #options: StreamOptions;
+  readonly #parts: StreamParts;
+  #backlog: Request[] = [];
+  /** Types of which a response may be expected, with the number of responses sent before. */
+  readonly #expected = new Map<ResourceType, number>();
+  readonly #modules: ModuleOrder;
+  #started = false;
+  #closed = false;
+
+  constructor(options: StreamOptions) {
+    this.#options = options;
+    const { snapshot, refusals, logger } = options;
+    const clock = this.#upToDate(options.clock);
+    this.#modules = new ModuleOrder(
+      clock,
+      () => this.#parts,
+      () => this.run(),
+    );
+    const view = new View(snapshot, refusals);
+    const sessions = perType((type) => this.#session(type, view));
+    const warming = new Warming(view, sessions.endpoint);
+    const rollouts = new Rollouts(
+      {
+        contentOf: (type, name) => snapshot.get(type, name),
+        reveal: (type, name, content) => this.#reveal(type, name, content),
+        isNew: (type, name) => view.isHidden(type, name) && isUnused(view.hidden(type, name)),
+        removeClusters: (clusters) => this.#removeClusters(clusters),
+        sendDue: () => this.#sendDue(),
+        lastDue: (type) => sessions[type].lastDue(),
+        isAnswered: (type, response) => sessions[type].isAnswered(response),
+        warming: warming.names,
+      },
+      { clock, logger, stepTimeoutMs: options.stepTimeoutMs, graceMs: options.graceMs },
+    );
+    const hosts = new HostDiscovery(snapshot, view, sessions.route, sessions.virtualHost);
+    this.#parts = { snapshot, view, sessions, hosts, warming, rollouts };
+  }
+
+  /** A clock whose timers first process what was published meanwhile. */
+  #upToDate(clock: Clock): Clock {
+    return {
+      ...clock,
+      after: (delayMs, action) =>
+        clock.after(delayMs, () => {
+          this.#catchUp();
+          action();
+        }),
+    };
+  }
+
+  #session(type: ResourceType, view: View): TypeSession {
+    const { snapshot, refusals, searches, protocol } = this.#options;
+    return new TypeSession({
+      type,
+      form: formOf(protocol, type),
+      desired: (name, have) => this.#desired(type, view, name, have),
+      names: () => view.names(type),
+      contentOf: (name, version) => view.contentOf(type, name, version),
+      isProven: (resource) => snapshot.isProven(type, resource),
+      goesAlone: (resource) => this.#modules.goesAlone(type, resource),
+      isRefused: (resource) => refusals.has(type, resource),
+      onRefused: (resource, message) => this.#refused(type, resource, message),
+      searches,
+    });
+  }
+
+  /** A state-of-the-world response cannot leave a listener or cluster out. */
+  #canWait(type: ResourceType): boolean {
+    return formOf(this.#options.protocol, type) !== "whole";
+  }
+
+  #desired(type: ResourceType, view: View, name: string, have: Have): Desired {
+    const desired = type === "virtualHost" ? this.#parts.hosts.desired(name, have) : view.desired(type, name, have);
+    if (typeof desired !== "object") return desired;
+    if (type === "listener" && this.#canWait(type) && this.#modules.awaitsGuard(desired, have)) return "leave";
+    return this.#modules.due(type, desired, have) ?? "leave";
+  }
+
+  // ------------------------------------------------------------ requests and publications
+
+  /** Processes a request; the caller then calls `run`. */
+  receive(request: Request): "taken" | "ignored" | "too many" {
+    this.#catchUp();
+    if (!this.#options.snapshot.published) {
+      if (this.#backlog.length >= maxBacklog) return "too many";
+      this.#backlog.push(request);
+      this.#debug(typeOfUrl(request.typeUrl), "nothing has been published for this proxy yet");
+      return "taken";
+    }
+    const type = typeOfUrl(request.typeUrl);
+    const { protocol, hasVariant } = this.#options;
+    // VHDS exists in the delta protocol only.
+    if (type === undefined || (protocol === "sotw" && type === "virtualHost")) return "ignored";
+    this.#started = true;
+    const session = this.#parts.sessions[type];
+    const first = !session.asked;
+    session.asked = true;
+    const stale = protocol === "sotw" && !first && request.nonce !== session.nonce;
+    if (stale) {
+      this.#debug(type, "ignoring an answer to an earlier response");
+      return "taken";
+    }
+    const answers = session.awaited !== undefined && request.nonce === session.awaited;
+    if (first || !answers || request.error !== undefined) this.#expect(type);
+    if (answers) this.#answer(type, session, request.error);
+    if ("subscribe" in request) {
+      if (first) this.#claimed(type, request.initialVersions);
+      const held = subscribeDelta(this.#parts, type, request, first);
+      if (held.length > 0) this.#accept(type, held);
+    } else {
+      subscribeSotw(this.#parts, type, request, first);
+    }
+    // The client may have the shared version from an earlier stream.
+    if (first && type === "listener" && hasVariant) this.resendListeners(hasVariant);
+    this.#parts.rollouts.asked(type);
+    return "taken";
+  }
+
+  #claimed(type: ResourceType, versions: ReadonlyMap<string, string>): void {
+    this.#modules.claimed(type, versions.keys());
+    if (type !== "route") return;
+    const { snapshot, onUnknownTable } = this.#options;
+    for (const name of versions.keys()) if (snapshot.get("route", name) === undefined) onUnknownTable?.(name);
+  }
+
+  usesTable(name: string): boolean {
+    return this.#parts.sessions.route.names.has(name);
+  }
+
+  #catchUp(): void {
+    for (const changes of this.#options.publications.take()) if (this.#started) this.#process(changes);
+  }
+
+  #process(changes: readonly AppliedChange[]): void {
+    for (const { type } of changes) this.#expect(type);
+    for (const change of changes) if (change.type === "cluster") this.#applyNow(change);
+    for (const change of changes) {
+      if (traits[change.type].step !== "make") this.#hideUntilRollout(change);
+      else if (change.type !== "cluster") this.#applyNow(change);
+    }
+  }
+
+  /**
+   * What clients should have of a resource is about to change without a publication: it was rejected, or is to be tried
+   * again. The caller then calls `run`.
+   */
+  reconsider(type: ResourceType, name: string): void {
+    this.#catchUp();
+    if (!this.#started) return;
+    const { view, sessions } = this.#parts;
+    const shown = view.shown(type, name);
+    sessions[type].touch(name, typeof shown === "string" ? undefined : shown);
+  }
+
+  /** Sends the selected listeners again, although their shared content is unchanged. The caller then calls `run`. */
+  resendListeners(isSelected: (listener: Resource) => boolean): void {
+    this.#catchUp();
+    const { view, sessions } = this.#parts;
+    for (const name of view.names("listener")) {
+      const shown = view.shown("listener", name);
+      if (typeof shown === "object" && sessions.listener.wants(name) && isSelected(shown))
+        sessions.listener.know(name, awaiting);
+    }
+  }
+
+  /** Sends what is due. */
+  run(): void {
+    if (this.#closed) return;
+    this.#catchUp();
+    const backlog = this.#options.snapshot.published ? this.#backlog : [];
+    if (backlog.length > 0) this.#backlog = [];
+    for (const request of backlog) this.receive(request);
+    if (!this.#started) return;
+    this.#parts.rollouts.run();
+    this.#explain();
+  }
+
+  /** Whether the client has answered every response, and none is pending. */
+  get isCurrent(): boolean {
+    const { sessions, rollouts } = this.#parts;
+    return (
+      this.#started && rollouts.step === undefined && resourceTypes.every((type) => sessions[type].lastDue() === 0)
+    );
+  }
+
+  close(): void {
+    this.#closed = true;
+    this.#backlog = [];
+    this.#parts.rollouts.close();
+    this.#modules.close();
+    this.#options.publications.close();
+    for (const type of resourceTypes) this.#parts.sessions[type].close();
+  }
+
+  // ------------------------------------------------------------ changes
+
+  #hideUntilRollout({ type, name, before, good }: AppliedChange): void {
+    const { view, rollouts } = this.#parts;
+    if (!view.isHidden(type, name)) view.hide(type, name, view.given(type, before, good));
+    rollouts.changed(type, name);
+  }
+
+  #applyNow({ type, name, before, good, after }: AppliedChange): void {
+    const { view, sessions, rollouts, warming } = this.#parts;
+    const session = sessions[type];
+    const hidden = view.isHidden(type, name);
+    const seen = hidden ? view.given(type, view.hidden(type, name)) : view.given(type, before, good);
+    if (after !== undefined) {
+      view.unhide(type, name);
+      if (type === "cluster") rollouts.keep(name);
+    } else if (type === "cluster" && (session.mayHave(name) || rollouts.step !== undefined)) {
+      // The current rollout may bring routes that need the cluster, even if the cluster was not sent yet.
+      view.hide(type, name, seen);
+      rollouts.retire(name);
+      return;
+    } else if (type === "endpoint" && view.isHidden("cluster", name)) {
+      // The client may subscribe to the endpoints while it has the cluster.
+      view.hide(type, name, seen);
+      return;
+    } else if (type !== "secret") {
+      warming.done(name);
+    }
+    session.touch(name, seen);
+  }
+
+  #reveal(type: ResourceType, name: string, content: Resource | undefined): void {
+    const { snapshot, view, sessions, hosts } = this.#parts;
+    // An earlier change had the same content and has already revealed it.
+    if (!view.isHidden(type, name)) return;
+    const seen = view.given(type, view.hidden(type, name));
+    if (snapshot.get(type, name)?.version === content?.version) view.unhide(type, name);
+    else view.hide(type, name, content);
+    sessions[type].touch(name, type === "virtualHost" ? hosts.given(name, seen) : seen);
+  }
+
+  #removeClusters(clusters: ReadonlySet<string>): void {
+    const { view, sessions, warming, rollouts } = this.#parts;
+    if (this.#runsOldContent() || this.#modules.isHoldingBack) {
+      for (const name of clusters) rollouts.retire(name);
+      return;
+    }
+    for (const name of clusters) {
+      for (const type of ["cluster", "endpoint"] as const) {
+        if (!view.isHidden(type, name)) continue;
+        const seen = view.given(type, view.hidden(type, name));
+        view.unhide(type, name);
+        sessions[type].touch(name, seen);
+      }
+      warming.done(name);
+    }
+  }
+
+  /** Whether the client rejected a new version and still runs the old one, which may need the removed clusters. */
+  #runsOldContent(): boolean {
+    const { snapshot, refusals } = this.#options;
+    for (const { type, name, version } of refusals.all())
+      if (
+        traits[type].step !== "make" &&
+        snapshot.get(type, name)?.version === version &&
+        snapshot.goodOf(type, name) !== undefined &&
+        this.#parts.sessions[type].wants(name)
+      )
+        return true;
+    return false;
+  }
+
+  // ------------------------------------------------------------ responses and answers
+
+  #sendDue(): void {
+    const { sessions, rollouts, warming } = this.#parts;
+    for (const type of resourceTypes) {
+      if (!rollouts.maySend(type)) continue;
+      const sent = sessions[type].send(this.#options.deliver);
+      if (sent !== undefined && type === "cluster") warming.sent(sent);
+    }
+  }
+
+  #answer(type: ResourceType, session: TypeSession, error: string | undefined): void {
+    if (error !== undefined) {
+      const waiting = this.#modules.pause(type, error, this.#canWait(type) ? session.resourcesUnderWay() : []);
+      if (waiting.size > 0) return session.postponed(waiting);
+      this.#options.onRejected(type, error);
+      // Some of these clusters may be sent again, others never.
+      if (type === "cluster") for (const name of session.underWay()) this.#parts.warming.done(name);
+      session.refused(error);
+      return;
+    }
+    const { hosts, warming } = this.#parts;
+    const { resources, removed } = session.accepted();
+    if (type === "endpoint") for (const name of [...resources.map((one) => one.name), ...removed]) warming.done(name);
+    this.#accept(type, resources);
+    if (type === "route")
+      hosts.delivered(
+        resources.map(({ name }) => name).filter((name) => session.names.has(name) && !session.awaits(name)),
+      );
+  }
+
+  #accept(type: ResourceType, resources: readonly Resource[]): void {
+    for (const resource of resources) this.#modules.done(type, resource, true);
+    const news = resources.filter((resource) => this.#parts.snapshot.accepted(type, resource));
+    this.#options.onAccepted(type, resources, news);
+  }
+
+  #refused(type: ResourceType, resource: Resource, message: string): void {
+    this.#modules.done(type, resource, false);
+    // A cluster stops waiting for endpoints that were rejected.
+    if (type === "endpoint") this.#parts.warming.done(resource.name);
+    this.#options.onRefused(type, resource, message);
+  }
+
+  #expect(type: ResourceType): void {
+    if (!this.#expected.has(type)) this.#expected.set(type, this.#parts.sessions[type].sent);
+  }
+
+  /** Logs why nothing was sent where a response may be expected. */
+  #explain(): void {
+    for (const [type, sentBefore] of this.#expected) {
+      const session = this.#parts.sessions[type];
+      if (session.sent !== sentBefore) continue;
+      const { step } = this.#parts.rollouts;
+      if (!session.asked) this.#debug(type, "sending nothing: Envoy has not subscribed to this type");
+      else if (session.awaited !== undefined) this.#debug(type, "waiting: Envoy has not answered the last response");
+      else if (step !== undefined && step !== traits[type].step)
+        this.#debug(type, `waiting for another step: "${step}"`);
+      else this.#debug(type, "sending nothing: Envoy is up to date, or has rejected the rest");
+    }
+    this.#expected.clear();
+  }
+
+  #debug(type: ResourceType | undefined, message: string): void {
+    this.#options.logger.debug({ type }, message);
+  }
+}
+
+/** Whether no new connection can be using this version of a route table. */
+const isUnused = (table: Resource | undefined): boolean => table === undefined || table.isDraining === true;
+
+function formOf(protocol: Protocol, type: ResourceType): Form {
+  if (protocol === "delta") return "delta";
+  return traits[type].wildcard ? "whole" : "partial";
+}

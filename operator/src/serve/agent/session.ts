@@ -1,0 +1,120 @@
+import { fromBinary, toBinary } from "@bufbuild/protobuf";
+import {
+  DeltaDiscoveryRequestSchema,
+  DiscoveryRequestSchema,
+} from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
+import {
+  type Call,
+  type CallHandlers,
+  frameMessage,
+  methodPaths,
+  type Node,
+  type Protocol,
+  type Relayed,
+  status,
+} from "../ads/index.ts";
+import {
+  agentFeature,
+  type ConversionCounters,
+  createModuleRelay,
+  encodeReport,
+  envoyVersionOf,
+  type OperatorAccess,
+  ordersMethod,
+  parseOrders,
+  Probes,
+  withProbes,
+} from "../delivery/index.ts";
+import { type Logger, messageOf } from "../../core/lib/index.ts";
+import type { AgentModules } from "./agent-modules.ts";
+import { type ByteStream, connectToOperator, type OperatorClient } from "./operator-client.ts";
+
+export type SessionOptions = {
+  /** Called for each connection, since certificates are renewed. */
+  readonly access: () => OperatorAccess;
+  readonly modules: AgentModules;
+  readonly conversions: ConversionCounters;
+  readonly logger: Logger;
+};
+
+/** Passes one xDS stream between Envoy and the operator. When either side ends it, Envoy reconnects. */
+export function openSession(
+  call: Call,
+  protocol: Protocol,
+  { access, modules, conversions, logger }: SessionOptions,
+): CallHandlers {
+  const reconnect = (reason: string) => call.end(status.unavailable, reason);
+  const relay = createModuleRelay({ protocol, reconnect }, modules.resolve, conversions);
+  const send = (framed: Buffer) => call.send(framed, () => undefined);
+  const { observe, pass } = protocol === "delta" ? withProbes(relay, new Probes(send)) : relay;
+  let operator: OperatorClient | undefined;
+  let xds: ByteStream | undefined;
+  let unsubscribe: (() => void) | undefined;
+  let isOver = false;
+
+  /** A message that cannot be handled ends the stream, not the process. */
+  const guarded =
+    <T>(handle: (message: T) => void) =>
+    (message: T) => {
+      try {
+        if (!isOver) handle(message);
+      } catch (error) {
+        call.end(status.internal, messageOf(error));
+      }
+    };
+
+  function connect(first: Buffer): void {
+    const schema = protocol === "delta" ? DeltaDiscoveryRequestSchema : DiscoveryRequestSchema;
+    const request = fromBinary(schema, first);
+    if (request.node === undefined) return call.end(status.invalidArgument, "the first request has no node");
+    const isNew =
+      "versionInfo" in request ? request.versionInfo === "" : Object.keys(request.initialResourceVersions).length === 0;
+    if (isNew) modules.reset();
+    request.node.clientFeatures.push(agentFeature);
+    operator = connectToOperator(access(), reconnect);
+    followOrders(operator, request.node);
+    xds = operator.open(methodPaths[protocol], guarded(onResponse));
+    xds.once("metadata", () => logger.info({ protocol }, "connected Envoy to the operator"));
+    xds.write(Buffer.from(toBinary(schema, request)));
+  }
+
+  function followOrders(client: OperatorClient, node: Node): void {
+    const identity = { nodeId: node.id, nodeCluster: node.cluster, envoyVersion: envoyVersionOf(node) };
+    const onOrders = (message: Buffer): void => {
+      const orders = parseOrders(message);
+      if (orders === undefined) throw new Error("the operator's list of modules cannot be decoded");
+      modules.order(orders);
+      report();
+    };
+    const stream = client.open(ordersMethod, guarded(onOrders));
+    function report(): void {
+      stream.write(encodeReport({ ...identity, failures: modules.failures() }));
+      relay.refresh();
+    }
+    unsubscribe = modules.onChange(report);
+    report();
+  }
+
+  // The operator sends one response of a type at a time, so nothing piles up here if Envoy is slow.
+  const onResponse = (message: Buffer): void => dispatch(pass(frameMessage(message)));
+
+  function dispatch(relayed: Relayed | Promise<Relayed>): void {
+    if (relayed instanceof Promise) return void relayed.then(guarded(dispatch));
+    if (relayed.kind === "forward") send(relayed.framed);
+    if (relayed.kind === "reject") xds?.write(relayed.request);
+  }
+
+  return {
+    onMessage: guarded((request) => {
+      observe(request);
+      if (xds === undefined) connect(request);
+      else xds.write(request);
+    }),
+    onEnd: (reason) => {
+      isOver = true;
+      unsubscribe?.();
+      operator?.close();
+      logger.info({ reason }, "the xDS stream has ended; Envoy keeps its configuration");
+    },
+  };
+}

@@ -1,0 +1,95 @@
+import { readFileSync } from "node:fs";
+import { chmod, mkdir } from "node:fs/promises";
+import { dirname, join, resolve } from "node:path";
+import { createGrpcServer, methodPaths, removeStaleSocket } from "../ads/index.ts";
+import {
+  createConversionCounters,
+  getFromMirror,
+  mirrorPrefix,
+  moduleMetrics,
+  type OperatorAccess,
+} from "../delivery/index.ts";
+import type { Logger } from "../../core/lib/index.ts";
+import { createModuleStore, type HttpClient } from "../../modules/index.ts";
+import { createMetrics, serveMetrics } from "../../core/telemetry/index.ts";
+import { createAgentModules } from "./agent-modules.ts";
+import { openSession } from "./session.ts";
+
+export type AgentOptions = {
+  /** The Unix socket on which Envoy connects. */
+  readonly socket: string;
+  /** The name in the operator's certificate. */
+  readonly adsName: string;
+  /** Where to connect. Default: `adsName`. */
+  readonly adsHost?: string;
+  readonly adsPort: number;
+  /** Contains `tls.crt`, `tls.key` and `ca.crt`. */
+  readonly identityFolder: string;
+  /** Envoy must see it under the same path. */
+  readonly cacheFolder: string;
+  readonly architecture?: string;
+  readonly metricsPort?: number;
+  readonly logger: Logger;
+};
+
+export type Agent = { readonly close: () => Promise<void> };
+
+const maxReceiveBytes = 64 * 1024 * 1024;
+
+/** Starts the xDS proxy that runs beside an Envoy and gives it modules as local files. Rejects if it cannot run. */
+export async function startAgent(options: AgentOptions): Promise<Agent> {
+  const { socket, logger, metricsPort } = options;
+  const access = () => readAccess(options);
+  // Missing files are reported now, rather than with each connection.
+  access();
+  const cacheFolder = resolve(options.cacheFolder);
+  for (const folder of [cacheFolder, dirname(socket)]) await mkdir(folder, { recursive: true });
+  const mirror: HttpClient = {
+    get: ({ pathname }, { signal }) => getFromMirror(access(), pathname, signal),
+    isInsecure: () => false,
+  };
+  const store = createModuleStore({
+    ...options,
+    cacheFolder,
+    clientFor: (url) => (url.startsWith(mirrorPrefix) ? mirror : undefined),
+  });
+  const session = {
+    access,
+    logger,
+    modules: createAgentModules(store, options.architecture),
+    conversions: createConversionCounters(),
+  };
+  const server = createGrpcServer({
+    methods: {
+      [methodPaths.delta]: (call) => openSession(call, "delta", session),
+      [methodPaths.sotw]: (call) => openSession(call, "sotw", session),
+    },
+    maxReceiveBytes,
+    keepaliveMs: 30_000,
+  });
+  const metrics = createMetrics();
+  for (const definition of moduleMetrics(store, session.conversions)) metrics.define(definition);
+  try {
+    await removeStaleSocket(socket);
+    await server.listen(`unix:${socket}`);
+    // A client that connects gets the Gateway's certificates.
+    await chmod(socket, 0o600);
+    const endpoint = metricsPort === undefined ? undefined : await serveMetrics(metricsPort, metrics);
+    logger.info({ socket }, "waiting for Envoy");
+    return {
+      close: async () => {
+        await server.close(0);
+        await Promise.all([store.close(), endpoint?.close()]);
+      },
+    };
+  } catch (error) {
+    await Promise.all([server.close(0), store.close()]);
+    throw error;
+  }
+}
+
+function readAccess({ adsName, adsHost = adsName, adsPort, identityFolder }: AgentOptions): OperatorAccess {
+  const read = (name: string) => readFileSync(join(identityFolder, name));
+  const address = `${adsHost.includes(":") ? `[${adsHost}]` : adsHost}:${adsPort}`;
+  return { address, servername: adsName, ca: read("ca.crt"), cert: read("tls.crt"), key: read("tls.key") };
+}

@@ -1,0 +1,90 @@
+// Agent and operator exchange JSON on a gRPC stream of their own, so that no xDS resource contains credentials.
+import { fieldOf, fieldsOf, isFields, listOf, parseJson, Sensitive, textOf } from "../../core/lib/index.ts";
+import { failureReasons, type WantedModule } from "../../modules/index.ts";
+import type { OrderFailure } from "./roster.ts";
+
+export const ordersMethod = "/gatewright.modules.v1.Modules/StreamOrders";
+
+/** An agent adds it to Envoy's `node.client_features`: the operator then leaves modules to the agent. */
+export const agentFeature = "dev.gatewright.agent";
+
+/** An agent sends it first, and again whenever its failures change. */
+export type AgentReport = {
+  readonly nodeId: string;
+  readonly nodeCluster: string;
+  readonly envoyVersion: string;
+  readonly failures: readonly OrderFailure[];
+};
+
+/** All that an agent's Envoy needs, by order. */
+export type AgentOrders = ReadonlyMap<string, AgentOrder>;
+
+export type AgentOrder = WantedModule & {
+  /** The module was to come from the operator, which cannot get it. */
+  readonly isUnavailable?: boolean;
+  /** The operator's copy, for an agent that cannot reach the source. */
+  readonly mirrored?: { readonly request: WantedModule["request"]; readonly architecture: string };
+};
+
+const maxMessageLength = 700;
+
+export const encodeReport = (report: AgentReport): Buffer => Buffer.from(JSON.stringify(report));
+
+export function parseReport(bytes: Buffer): AgentReport | undefined {
+  const { nodeId, nodeCluster, envoyVersion, failures } = fieldsOf(parseJson(bytes.toString()));
+  if (!/^\d{1,4}\.\d{1,4}$/.test(textOf(envoyVersion))) return undefined;
+  return {
+    nodeId: textOf(nodeId),
+    nodeCluster: textOf(nodeCluster),
+    envoyVersion: textOf(envoyVersion),
+    failures: listOf(failures).flatMap((failure) => readFailure(failure) ?? []),
+  };
+}
+
+export const parseFailure = (text: string): OrderFailure | undefined => readFailure(parseJson(text));
+
+function readFailure(value: unknown): OrderFailure | undefined {
+  const { order, message, keepsPrevious } = fieldsOf(value);
+  const reason = failureReasons.find((known) => known === fieldOf(value, "reason"));
+  return (
+    reason && {
+      order: textOf(order),
+      reason,
+      message: textOf(message).slice(0, maxMessageLength),
+      keepsPrevious: keepsPrevious === true,
+    }
+  );
+}
+
+export function encodeOrders(orders: AgentOrders): Buffer {
+  const entries = [...orders].map(
+    ([
+      id,
+      {
+        request: { pullSecret, ...request },
+        ...rest
+      },
+    ]) => ({
+      id,
+      order: { request, ...rest },
+      pullSecret: pullSecret?.reveal(),
+    }),
+  );
+  return Buffer.from(JSON.stringify(entries));
+}
+
+export function parseOrders(bytes: Buffer): AgentOrders | undefined {
+  const entries = parseJson(bytes.toString());
+  if (!Array.isArray(entries)) return undefined;
+  const orders = new Map<string, AgentOrder>();
+  for (const { id, order, pullSecret } of entries.map(fieldsOf)) {
+    if (!isOrder(order)) return undefined;
+    const credentials = typeof pullSecret === "string" && { pullSecret: new Sensitive(pullSecret) };
+    orders.set(textOf(id), { ...order, request: { ...order.request, ...credentials } });
+  }
+  return orders;
+}
+
+/** The agent trusts the operator for the other fields, as Envoy trusts it for its whole configuration. */
+const isOrder = (value: unknown): value is AgentOrder =>
+  typeof fieldOf(fieldOf(value, "request"), "url") === "string" && isFields(fieldOf(value, "policy"));

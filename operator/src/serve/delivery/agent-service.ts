@@ -1,0 +1,93 @@
+import {
+  type Authorization,
+  type AuthorizeRequest,
+  type Call,
+  type CallHandlers,
+  frameMessage,
+  status,
+} from "../ads/index.ts";
+import { nodesConfiguration } from "../../core/ir/index.ts";
+import { ownArchitecture, type RunningModuleStore } from "../../modules/index.ts";
+import { type AgentOrder, encodeOrders, parseReport } from "./agent-protocol.ts";
+import { buildKey, type Order, type Orders } from "./orders.ts";
+import { formatReference } from "./reference.ts";
+import { usableOf } from "./resolution.ts";
+import type { Roster, Sighting } from "./roster.ts";
+
+export type DeliveryParts = {
+  readonly store: RunningModuleStore;
+  readonly orders: Orders;
+  readonly roster: Roster;
+  readonly authorize: (request: AuthorizeRequest) => Authorization;
+  readonly isReplica: (subjectAltName: string | undefined) => boolean;
+  /** Each is called when orders or their states have changed. */
+  readonly watchers: Set<() => void>;
+};
+
+/** Sends an agent the orders of its configuration, and records what it cannot get. */
+export function serveAgent(call: Call, { store, orders, roster, authorize, watchers }: DeliveryParts): CallHandlers {
+  let agent: Sighting | undefined;
+  let sent: Buffer | undefined;
+  let reported: readonly ReturnType<Roster["add"]>[] = [];
+
+  function sendOrders(): void {
+    if (agent === undefined) return;
+    const own = new Map<string, AgentOrder>();
+    for (const order of orders.byProxy.get(agent.proxy)?.values() ?? []) {
+      const forAgent = orderFor(order, agent.envoyVersion, store);
+      const { settings } = order.wanted;
+      if (forAgent !== undefined) own.set(order.id, { ...forAgent, ...(settings && { settings }) });
+    }
+    const message = encodeOrders(own);
+    if (sent?.equals(message) !== true) call.send(frameMessage(message), () => undefined);
+    sent = message;
+  }
+
+  function onMessage(bytes: Buffer): void {
+    const report = parseReport(bytes);
+    if (report === undefined) return call.end(status.invalidArgument, "the report cannot be decoded");
+    const authorization = authorize({ ...report, peer: call.peer() });
+    if (authorization.kind === "refused") return call.end(status.permissionDenied, authorization.message);
+    // Their key is in Envoy, where a dynamic module could use it to ask for pull secrets.
+    if (authorization.key === nodesConfiguration) return call.end(status.permissionDenied, "nodes have no agent");
+    const seen = (agent ??= { proxy: authorization.key, envoyVersion: report.envoyVersion });
+    const before = reported;
+    reported = [...(orders.byProxy.get(seen.proxy)?.keys() ?? [])]
+      .flatMap((id) => report.failures.find(({ order }) => order === id) ?? [])
+      .map((failure) => roster.add({ ...seen, failure }));
+    for (const withdraw of before) withdraw("now");
+    watchers.add(sendOrders);
+    sendOrders();
+  }
+
+  return {
+    onMessage,
+    onEnd: () => {
+      watchers.delete(sendOrders);
+      for (const withdraw of reported) withdraw("after reconnect");
+    },
+  };
+}
+
+/**
+ * Only delivery `Agent` reveals a module's source and credentials. Otherwise, and for files on the operator's disk, the
+ * agent downloads from the mirror. Undefined while the mirror is fetching.
+ */
+function orderFor({ id, wanted }: Order, envoyVersion: string, store: RunningModuleStore): AgentOrder | undefined {
+  const { architecture = ownArchitecture, ...policy } = { ...wanted.policy, envoyVersion };
+  const { kind, use, requester, failOpen = false } = wanted.request;
+  const request = { kind, use, requester, failOpen, url: "" };
+  const state = store.state(buildKey(id, envoyVersion));
+  const sha256 = usableOf(state)?.sha256;
+  // The operator has checked the version against annotations that the bare file lacks.
+  const copy = sha256 && {
+    ...request,
+    url: formatReference({ order: id, sha256 }),
+    sha256,
+    builtForEnvoy: envoyVersion,
+  };
+  if (policy.delivery === "Agent" && !/^file:/i.test(wanted.request.url))
+    return { request: wanted.request, policy, ...(copy && { mirrored: { request: copy, architecture } }) };
+  if (copy) return { request: copy, policy };
+  return state?.kind === "failed" ? { request, policy, isUnavailable: true } : undefined;
+}

@@ -1,0 +1,125 @@
+import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import type { Any } from "@bufbuild/protobuf/wkt";
+import {
+  DeltaDiscoveryRequestSchema,
+  DeltaDiscoveryResponseSchema,
+  DiscoveryRequestSchema,
+  DiscoveryResponseSchema,
+} from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
+import { frameMessage, type Protocol, status, substitutedSuffix, unframeMessage } from "../ads/index.ts";
+import { messageOf } from "../../core/lib/index.ts";
+import { mirrorPrefix, type ModuleReference } from "./reference.ts";
+import type { Resolution } from "./resolution.ts";
+import { type Resolve, rewriteModules } from "./rewrite.ts";
+
+export const extensionType = "type.googleapis.com/envoy.config.core.v3.TypedExtensionConfig";
+
+/** Envoy's error when it rejects a filter for a download. */
+const notCached = (sha256: string): string => `module not cached; background fetch in progress. SHA256: ${sha256}`;
+
+export type Lookup = { readonly reference: ModuleReference; readonly resolution: Resolution };
+
+export type Rejection = {
+  readonly kind: "pending" | "invalid";
+  readonly typeUrl: string;
+  readonly nonce: string;
+  readonly message: string;
+};
+
+/** What a response becomes, and the lookups that this depends on. */
+export type Conversion = { readonly lookups: readonly Lookup[] } & (
+  | {
+      readonly kind: "converted";
+      readonly framed: Buffer;
+      /** Routes lack their configuration for a module that is being downloaded. */
+      readonly pending?: Rejection;
+    }
+  | Rejection
+);
+
+/** Whether Envoy gets something other than the file that the resource names. */
+export const deviates = ({ reference, resolution }: Lookup): boolean =>
+  resolution.kind !== "ready" || resolution.sha256 !== reference.sha256;
+
+/** Resolves the modules of a response. Throws if the bytes are no response. */
+export function convertResponse(protocol: Protocol, framed: Buffer, resolve: Resolve): Conversion {
+  const lookups: Lookup[] = [];
+  if (!framed.includes(mirrorPrefix) && !framed.includes(extensionType)) return { kind: "converted", framed, lookups };
+  const { typeUrl, nonce, resources, encode } = decodeResponse(protocol, unframeMessage(framed));
+  const lookUp: Resolve = (reference) => {
+    const resolution = resolve(reference);
+    lookups.push({ reference, resolution });
+    return resolution;
+  };
+  let isChanged = false;
+  try {
+    for (const entry of resources) {
+      const before = lookups.length;
+      if (entry.resource && rewriteModules(entry.resource, lookUp) === "changed") isChanged = true;
+      // Envoy states its versions when it reconnects, and then gets this resource again.
+      if (lookups.slice(before).some(deviates)) entry.version += substitutedSuffix;
+    }
+  } catch (error) {
+    return {
+      kind: "invalid",
+      typeUrl,
+      nonce,
+      lookups,
+      message: `the resource cannot be converted: ${messageOf(error)}`,
+    };
+  }
+  // Uses Envoy's error text, so that the server sends the resources again.
+  const message = lookups
+    .filter(
+      ({ resolution }) =>
+        resolution.kind === "pending" || (resolution.kind === "obsolete" && typeUrl === extensionType),
+    )
+    .map(({ reference }) => notCached(reference.sha256))
+    .join("; ");
+  const pending = message === "" ? undefined : ({ kind: "pending", typeUrl, nonce, message } as const);
+  if (pending && typeUrl === extensionType) return { ...pending, lookups };
+  return {
+    kind: "converted",
+    lookups,
+    ...(pending && { pending }),
+    framed: isChanged ? frameMessage(encode()) : framed,
+  };
+}
+
+type Response = {
+  readonly typeUrl: string;
+  readonly nonce: string;
+  readonly resources: readonly { readonly resource?: Any | undefined; version: string }[];
+  readonly encode: () => Uint8Array;
+};
+
+function decodeResponse(protocol: Protocol, bytes: Uint8Array): Response {
+  if (protocol === "delta") {
+    const delta = fromBinary(DeltaDiscoveryResponseSchema, bytes);
+    return { ...delta, encode: () => toBinary(DeltaDiscoveryResponseSchema, delta) };
+  }
+  const whole = fromBinary(DiscoveryResponseSchema, bytes);
+  const resources = whole.resources.map((resource) => ({ resource, version: "" }));
+  return { ...whole, resources, encode: () => toBinary(DiscoveryResponseSchema, whole) };
+}
+
+/** In the state-of-the-world protocol every request repeats the accepted version and the subscribed names. */
+export type Subscription = { readonly versionInfo: string; readonly resourceNames: string[] };
+
+export function subscriptionOf(sotwRequest: Uint8Array): Subscription | undefined {
+  const { typeUrl, versionInfo, resourceNames } = fromBinary(DiscoveryRequestSchema, sotwRequest);
+  return typeUrl === extensionType ? { versionInfo, resourceNames } : undefined;
+}
+
+export function encodeNack(
+  protocol: Protocol,
+  { typeUrl, nonce, message }: Rejection,
+  subscription: Subscription | undefined,
+): Buffer {
+  const nack = { typeUrl, responseNonce: nonce, errorDetail: { code: status.internal, message } };
+  return Buffer.from(
+    protocol === "delta"
+      ? toBinary(DeltaDiscoveryRequestSchema, create(DeltaDiscoveryRequestSchema, nack))
+      : toBinary(DiscoveryRequestSchema, create(DiscoveryRequestSchema, { ...subscription, ...nack })),
+  );
+}

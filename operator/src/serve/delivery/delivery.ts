@@ -1,0 +1,192 @@
+import type { AdsServerOptions, Relay, RelayClient } from "../ads/index.ts";
+import { deepEqual, systemClock, textOf } from "../../core/lib/index.ts";
+import { createModuleStore, type ModuleState, type ModuleStore, type ModuleStoreOptions } from "../../modules/index.ts";
+import type { MetricDefinition } from "../../core/telemetry/index.ts";
+import { agentFeature, ordersMethod } from "./agent-protocol.ts";
+import { type DeliveryParts, serveAgent } from "./agent-service.ts";
+import { moduleMetrics } from "./metrics.ts";
+import { findMirrored } from "./mirror.ts";
+import { MirrorModules } from "./mirror-modules.ts";
+import { buildKey, Orders } from "./orders.ts";
+import { Probes } from "./probes.ts";
+import { withProbes } from "./probing-relay.ts";
+import { createConversionCounters, createModuleRelay } from "./relay.ts";
+import { resolveModule } from "./resolution.ts";
+import type { Resolve } from "./rewrite.ts";
+import { envoyVersionOf, Roster, type Sighting } from "./roster.ts";
+
+export type DeliveryOptions = ModuleStoreOptions & {
+  /** The same function as the xDS server's. */
+  readonly authorize?: DeliveryParts["authorize"];
+  /** Whether a client may copy the whole cache. Default: none may. */
+  readonly isReplica?: DeliveryParts["isReplica"];
+  /** Envoys can read this process's cache, so it acts as their agent. A download would crash an Envoy whose `TMPDIR` was deleted. */
+  readonly sharesDisk?: boolean;
+};
+
+/** Gets modules from their sources to Envoys. */
+export type Delivery = ModuleStore & {
+  /** Options for the xDS server. */
+  readonly serving: Required<Pick<AdsServerOptions, "findFile" | "methods" | "openRelay">>;
+  readonly metrics: readonly MetricDefinition[];
+  /** Resolves when every module is ready or has failed. A download from the source has ten seconds for that. */
+  readonly settled: () => Promise<void>;
+  /** The Envoys with modules that are connected to this replica. */
+  readonly sightings: () => readonly Sighting[];
+  /** Calls `listener` when `sightings` or `records` may have changed. */
+  readonly onSightings: (listener: () => void) => void;
+  readonly adopt: Roster["adopt"];
+  readonly records: Orders["records"];
+  readonly restore: Orders["restore"];
+};
+
+/** How long Envoys may take to switch to a new build. */
+const switchMs = 60_000;
+
+export function createDelivery(options: DeliveryOptions): Delivery {
+  const { clock = systemClock, authorize = ({ nodeCluster }) => ({ kind: "proxy", key: nodeCluster }) } = options;
+  const store = createModuleStore(options);
+  const roster = new Roster(clock, (proxies) => {
+    if (proxies.some((proxy) => orders.byProxy.has(proxy))) update();
+  });
+  const orders: Orders = new Orders(store, roster, (action) =>
+    clock.after(switchMs, () => {
+      action();
+      update();
+    }),
+  );
+  const watchers = new Set<() => void>();
+  const parts: DeliveryParts = {
+    store,
+    orders,
+    roster,
+    authorize,
+    watchers,
+    isReplica: options.isReplica ?? (() => false),
+  };
+  const conversions = createConversionCounters();
+  const listeners = new Set<(keys: readonly string[]) => void>();
+  const deadlines = new Map<string, ReadonlyMap<string, number>>();
+  let announced: ReadonlyMap<string, ModuleState | undefined> = new Map();
+  let isUsed = false;
+  let isClosed = false;
+
+  function update(): void {
+    if (isClosed) return;
+    orders.sync();
+    // Listeners may publish or end streams, which must not happen while a stream or a round is working.
+    queueMicrotask(announce);
+  }
+
+  function announce(): void {
+    const before = announced;
+    announced = new Map(orders.keys().map((key) => [key, orders.state(key)]));
+    const changed = orders.keys().filter((key) => !deepEqual(before.get(key), announced.get(key)));
+    if (changed.length > 0) for (const listener of listeners) listener(changed);
+    for (const watcher of watchers) watcher();
+  }
+
+  /** The downloads of an Envoy keep their deadlines when it reconnects. */
+  function keepDeadlines(envoy: string, sinceMs: Map<string, number>): void {
+    if (sinceMs.size === 0) return void deadlines.delete(envoy);
+    deadlines.set(envoy, sinceMs);
+    clock.after(switchMs, () => deadlines.get(envoy) === sinceMs && deadlines.delete(envoy));
+  }
+
+  /** For an Envoy that cannot be asked for its files, or reads ours. */
+  function resolveFromStore({ proxy, envoyVersion }: Sighting, downloadFolder: string | undefined): Resolve {
+    // A starting Envoy must not load a build that it will never run.
+    const obsolete = orders.replaced();
+    return ({ order }) => {
+      if (obsolete.has(order) && orders.replaced().has(order)) return { kind: "obsolete" };
+      const wanted = orders.byProxy.get(proxy)?.get(order)?.wanted;
+      return resolveModule(store, buildKey(order, envoyVersion), wanted, downloadFolder);
+    };
+  }
+
+  function openRelay(client: RelayClient): Relay {
+    const { proxy, node } = client;
+    const envoyVersion = envoyVersionOf(node);
+    const envoy = { proxy, envoyVersion };
+    const leave = roster.add(envoy);
+    const downloadFolder = options.sharesDisk ? undefined : textOf(node.metadata?.["TMPDIR"]) || "/tmp";
+    const hasAgent = node.clientFeatures.includes(agentFeature);
+    const probes = new Probes(client.send);
+    const id = `${proxy} ${node.id}`;
+    const sinceMs = new Map(deadlines.get(id));
+    const canProbe = !hasAgent && client.protocol === "delta";
+    const mirror =
+      canProbe && downloadFolder !== undefined
+        ? new MirrorModules({ ...parts, clock, probes, envoy, downloadFolder, sinceMs, onChange: refresh })
+        : undefined;
+    const relay = createModuleRelay(client, mirror?.resolve ?? resolveFromStore(envoy, downloadFolder), conversions);
+    const { observe, pass } = canProbe ? withProbes(relay, probes, mirror) : relay;
+    // The published fail strategy was meant for another version; it must not replace a module that this Envoy runs.
+    const isEarly = orders.isUndecided(proxy, envoyVersion);
+    function refresh(): void {
+      mirror?.report();
+      if (!isEarly) relay.refresh();
+      else if (!orders.isUndecided(proxy, envoyVersion))
+        client.reconnect(`modules were checked for Envoy ${envoyVersion}`);
+    }
+    watchers.add(refresh);
+    return {
+      observe: (request) => (isUsed ? observe(request) : relay.observe(request)),
+      pass: (framed) => {
+        if (isEarly) return { kind: "drop" };
+        return isUsed && !hasAgent ? pass(framed) : { kind: "forward", framed };
+      },
+      close: () => {
+        watchers.delete(refresh);
+        mirror?.close();
+        keepDeadlines(id, sinceMs);
+        leave("after reconnect");
+      },
+    };
+  }
+
+  function settled(): Promise<void> {
+    return new Promise((resolve) => {
+      const check = (): void => {
+        if (orders.keys().some((key) => orders.state(key)?.kind === "pending")) return;
+        watchers.delete(check);
+        resolve();
+      };
+      watchers.add(check);
+      check();
+    });
+  }
+
+  store.onChange(update);
+  return {
+    want: (modules) => {
+      isUsed ||= modules.size > 0;
+      orders.want(modules);
+      update();
+    },
+    state: (key) => orders.state(key),
+    onChange: (listener) => {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+    close: () => {
+      isClosed = true;
+      return store.close();
+    },
+    serving: {
+      openRelay,
+      findFile: (path, peer) => findMirrored(path, peer, parts),
+      methods: { [ordersMethod]: (call) => serveAgent(call, parts) },
+    },
+    metrics: moduleMetrics(store, conversions),
+    settled,
+    records: () => orders.records(),
+    restore: (records) => {
+      orders.restore(records);
+      update();
+    },
+    sightings: () => [...orders.byProxy.keys()].flatMap((proxy) => roster.own(proxy)),
+    onSightings: (listener) => void watchers.add(listener),
+    adopt: (replica, sightings) => roster.adopt(replica, sightings),
+  };
+}

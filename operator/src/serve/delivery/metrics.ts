@@ -1,0 +1,51 @@
+import type { RunningModuleStore } from "../../modules/index.ts";
+import type { MetricDefinition } from "../../core/telemetry/index.ts";
+import type { ConversionCounters } from "./relay.ts";
+
+const counter = (
+  name: string,
+  help: string,
+  label: string,
+  read: () => Iterable<readonly [string, number]>,
+): MetricDefinition => ({
+  name,
+  help,
+  kind: "counter",
+  labels: [label],
+  read: () => [...read()].map(([key, value]) => ({ labels: { [label]: key }, value })),
+});
+
+/** Operator and agent have the same metrics. */
+export const moduleMetrics = (
+  { counters, hashesInUse }: RunningModuleStore,
+  conversions: ConversionCounters,
+): readonly MetricDefinition[] => [
+  {
+    name: "gatewright_module_cache_entries",
+    help: "Cached modules that are in use.",
+    kind: "gauge",
+    read: () => [{ value: hashesInUse().size }],
+  },
+  counter("gatewright_module_cache_lookups_total", "Lookups in the module cache.", "hit", () => [
+    ["true", counters.hits],
+    ["false", counters.fetches],
+  ]),
+  counter(
+    "gatewright_module_fetches_total",
+    "Attempts to fetch a module from its source.",
+    "result",
+    () => counters.results,
+  ),
+  {
+    name: "gatewright_module_fetch_seconds_total",
+    help: "Time spent fetching modules.",
+    kind: "counter",
+    read: () => [{ value: counters.fetchSeconds }],
+  },
+  counter(
+    "gatewright_module_conversions_total",
+    "xDS responses whose modules were resolved for an Envoy.",
+    "result",
+    () => Object.entries(conversions),
+  ),
+];

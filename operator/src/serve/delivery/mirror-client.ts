@@ -1,0 +1,41 @@
+import { connect } from "node:http2";
+import { PassThrough, pipeline } from "node:stream";
+import { messageOf } from "../../core/lib/index.ts";
+import { type HttpResponse, ModuleFault } from "../../modules/index.ts";
+
+/** The operator's xDS port, and what a client needs for mTLS with it. */
+export type OperatorAccess = {
+  /** `host:port`. */
+  readonly address: string;
+  /** The name in the operator's certificate. */
+  readonly servername: string;
+  readonly ca: Buffer;
+  readonly cert: Buffer;
+  readonly key: Buffer;
+};
+
+/** A Service without ready pods may drop packets, and a starting replica must not wait long for it. */
+const stallMs = 3_000;
+
+/** Sends a GET request to the operator, on a connection of its own. */
+export const getFromMirror = (
+  { address, ...tls }: OperatorAccess,
+  path: string,
+  signal: AbortSignal,
+): Promise<HttpResponse> =>
+  new Promise((resolve, reject) => {
+    const fail = (error: unknown) =>
+      reject(
+        new ModuleFault("FetchFailed", `the operator cannot be reached: ${messageOf(error)}`, { isPassing: true }),
+      );
+    const session = connect(`https://${address}`, tls).on("error", fail);
+    session.setTimeout(stallMs, () => session.destroy(new Error("timeout")));
+    const stream = session.request({ ":path": path }, { signal }).on("error", fail);
+    // An HTTP/2 stream that closes before its reader starts counts as broken, although it has all its data.
+    const body = pipeline(stream, new PassThrough(), () => undefined).on("error", fail);
+    stream.on("response", (headers) => resolve({ status: headers[":status"] ?? 0, headers: {}, body }));
+    stream.on("close", () => {
+      session.close();
+      fail("it closed the stream");
+    });
+  });

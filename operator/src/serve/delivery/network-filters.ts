@@ -1,0 +1,92 @@
+import { fromBinary, toBinary } from "@bufbuild/protobuf";
+import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
+import {
+  type DeltaDiscoveryRequest,
+  type DeltaDiscoveryResponse,
+  DeltaDiscoveryResponseSchema,
+} from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
+import {
+  frameMessage,
+  hasCode,
+  hasGuard,
+  hasNetworkModule,
+  type Relayed,
+  substitutedSuffix,
+  unframeMessage,
+  withStaleGuard,
+} from "../ads/index.ts";
+import { parseExtensionName } from "../../core/ir/index.ts";
+import { encodeNack, extensionType } from "./convert.ts";
+import type { Probes } from "./probes.ts";
+
+/**
+ * Protects the listeners with network extensions on one delta stream.
+ *
+ * - When Envoy rejects any filter, it opens the listeners that wait for filters, and they close all connections. So while a listener may
+ *   be waiting, a probe tries all other code first.
+ * - A listener whose guard is a substitute gets other metadata, so that Envoy drains it again when the real guard arrives.
+ */
+export class NetworkFilters {
+  readonly #probes: Probes;
+  /** Those that Envoy has subscribed to and not got. */
+  readonly #awaited = new Set<string>();
+  readonly #substituted = new Set<string>();
+  /** Of an unanswered response with listeners, which may subscribe to more. */
+  #nonce: string | undefined;
+
+  constructor(probes: Probes) {
+    this.#probes = probes;
+  }
+
+  observe(request: DeltaDiscoveryRequest): void {
+    if (request.responseNonce === this.#nonce) this.#nonce = undefined;
+    if (request.typeUrl !== extensionType) return;
+    for (const name of request.resourceNamesUnsubscribe)
+      for (const names of [this.#awaited, this.#substituted]) names.delete(name);
+    for (const name of request.resourceNamesSubscribe)
+      if (parseExtensionName(name) !== undefined && !request.initialResourceVersions[name]) this.#awaited.add(name);
+  }
+
+  /** Takes a response whose modules are resolved. */
+  pass(relayed: Relayed): Relayed | Promise<Relayed> {
+    if (relayed.kind !== "forward") return relayed;
+    const { framed } = relayed;
+    if (!framed.includes(extensionType) && !hasNetworkModule({ body: framed })) return relayed;
+    const response = fromBinary(DeltaDiscoveryResponseSchema, unframeMessage(framed));
+    if (response.typeUrl === extensionType) return this.#passFilters(response, relayed);
+    if (!response.typeUrl.endsWith(".Listener")) return relayed;
+    this.#nonce = response.nonce;
+    return this.#substituted.size === 0 ? relayed : this.#markListeners(response);
+  }
+
+  #passFilters({ typeUrl, nonce, resources }: DeltaDiscoveryResponse, relayed: Relayed): Relayed | Promise<Relayed> {
+    const forward = (): Relayed => {
+      for (const { name, version } of resources) {
+        this.#awaited.delete(name);
+        if (version.endsWith(substitutedSuffix)) this.#substituted.add(name);
+        else this.#substituted.delete(name);
+      }
+      return relayed;
+    };
+    // A filter with code is alone in its response.
+    const { name, resource } = resources[0] ?? {};
+    const mayOthersWait = this.#nonce !== undefined || this.#awaited.values().some((each) => each !== name);
+    if (!mayOthersWait || resource === undefined || !hasCode({ body: resource.value })) return forward();
+    const { typedConfig } = fromBinary(TypedExtensionConfigSchema, resource.value);
+    if (typedConfig === undefined) return forward();
+    return this.#probes.load(typedConfig).then((message) => {
+      if (message === undefined) return forward();
+      return { kind: "reject", request: encodeNack("delta", { kind: "invalid", typeUrl, nonce, message }, undefined) };
+    });
+  }
+
+  #markListeners(response: DeltaDiscoveryResponse): Relayed {
+    for (const entry of response.resources)
+      for (const name of this.#substituted) {
+        if (entry.resource === undefined || !hasGuard({ body: entry.resource.value }, name)) continue;
+        entry.resource.value = withStaleGuard(entry.resource.value, name);
+        entry.version += substitutedSuffix;
+      }
+    return { kind: "forward", framed: frameMessage(toBinary(DeltaDiscoveryResponseSchema, response)) };
+  }
+}

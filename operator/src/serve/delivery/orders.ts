@@ -1,0 +1,244 @@
+import { createHash } from "node:crypto";
+import { compareText } from "../../core/lib/index.ts";
+import type { ModuleState, ProxyVerdict, ReadyModule, RunningModuleStore, WantedModule } from "../../modules/index.ts";
+import { formatReference, mirrorCluster } from "./reference.ts";
+import { usableOf } from "./resolution.ts";
+import type { Roster } from "./roster.ts";
+
+/** The code that one extension asks for. Its id is the same in all replicas, and reveals no credentials. */
+export type Order = { readonly id: string; readonly wanted: WantedModule };
+
+type Slot = {
+  readonly current: Order;
+  /** Serves until the current one is ready. */
+  previous: Order | undefined;
+  /** Served until a short while ago; some Envoys may still run them. The latest is first. */
+  replaced: readonly Order[];
+  /** The versions of Envoy that the module is checked for. They stay while no Envoy is connected. */
+  versions: readonly string[];
+};
+
+/** What translation needs to know of a verified file. */
+export type ModuleRecord = Pick<ReadyModule, "sha256" | "acceptsRouteConfig" | "startsThreads">;
+
+const ordersOf = ({ current, previous, replaced }: Slot): readonly Order[] =>
+  [current, previous ?? [], replaced].flat();
+
+/** A route table with overrides keeps each of these builds loaded. */
+const maxReplaced = { usual: 2, stuck: 8 };
+
+/** Failures of the source. A file that was verified earlier stays valid. */
+const sourceFailures = new Set(["FetchFailed", "Unauthorized", "NotFound"]);
+
+/** The store's key for an order and a version of Envoy. */
+export const buildKey = (order: string, envoyVersion: string): string => `${order} ${envoyVersion}`;
+
+/** Turns what extensions want into one build for each version of Envoy that their proxies report. */
+export class Orders {
+  readonly #store: RunningModuleStore;
+  readonly #roster: Roster;
+  readonly #afterSwitch: (action: () => void) => void;
+  #slots = new Map<string, Slot>();
+  #byProxy = new Map<string, Map<string, Order>>();
+  #replaced: ReadonlySet<string> = new Set();
+  #records: ReadonlyMap<string, ModuleRecord> = new Map();
+
+  /** `afterSwitch` runs an action, and then `sync`, when all Envoys should have switched to a new build. */
+  constructor(store: RunningModuleStore, roster: Roster, afterSwitch: (action: () => void) => void) {
+    this.#afterSwitch = afterSwitch;
+    this.#store = store;
+    this.#roster = roster;
+  }
+
+  /** The caller then calls `sync`. */
+  want(modules: ReadonlyMap<string, WantedModule>): void {
+    this.#slots = new Map([...modules].map(([key, wanted]) => [key, this.#nextSlot(key, wanted)]));
+  }
+
+  #nextSlot(key: string, wanted: WantedModule): Slot {
+    const current = { id: idOf(key, wanted), wanted };
+    const old = this.#slots.get(key);
+    if (old === undefined)
+      return { current, previous: undefined, replaced: [], versions: [wanted.policy.envoyVersion] };
+    const serving = this.#usable(old.current, old) ? old.current : old.previous;
+    // Code for another kind of filter cannot stand in.
+    const fits = ({ id, wanted: { request } }: Order) =>
+      id !== current.id && request.kind === wanted.request.kind && request.use === wanted.request.use;
+    const replaced = old.replaced.filter(fits);
+    if (replaced[0] !== undefined && replaced[0] !== old.replaced[0]) this.#expire(replaced[0]);
+    return { current, previous: serving && fits(serving) ? serving : undefined, replaced, versions: old.versions };
+  }
+
+  /** Tells the store what is needed now. */
+  sync(): void {
+    const builds = new Map<string, WantedModule>();
+    this.#byProxy = new Map();
+    for (const slot of this.#slots.values()) {
+      const { proxies = [] } = slot.current.wanted;
+      const reported = new Set(proxies.flatMap((proxy) => this.#roster.versions(proxy)));
+      if (reported.size > 0) slot.versions = this.#nextVersions(slot, reported);
+      if (this.#usable(slot.current, slot)) this.#retirePrevious(slot);
+      for (const order of ordersOf(slot)) {
+        const { id, wanted } = order;
+        for (const envoyVersion of slot.versions)
+          builds.set(buildKey(id, envoyVersion), { ...wanted, policy: { ...wanted.policy, envoyVersion } });
+        for (const proxy of proxies)
+          this.#byProxy.set(proxy, (this.#byProxy.get(proxy) ?? new Map<string, Order>()).set(id, order));
+      }
+    }
+    this.#replaced = new Set(this.#slots.values().flatMap(({ replaced }) => replaced.map(({ id }) => id)));
+    this.#store.want(builds);
+  }
+
+  #retirePrevious(slot: Slot): void {
+    const { previous } = slot;
+    if (previous === undefined) return;
+    slot.replaced = [previous, ...slot.replaced].slice(0, this.#isStuck(slot) ? maxReplaced.stuck : maxReplaced.usual);
+    slot.previous = undefined;
+    this.#expire(previous);
+  }
+
+  #expire(latest: Order, wasStuck = false): void {
+    this.#afterSwitch(() => {
+      const slot = this.#slots.values().find(({ replaced }) => replaced[0] === latest);
+      if (slot === undefined) return;
+      // An Envoy that moves to another replica is not reported as stuck for some seconds.
+      const isStuck = this.#isStuck(slot);
+      if (isStuck || wasStuck) this.#expire(latest, isStuck);
+      else slot.replaced = [];
+    });
+  }
+
+  /** Whether some Envoy runs a replaced build because it cannot get a later one. */
+  #isStuck(slot: Slot): boolean {
+    const ids = new Set(ordersOf(slot).map(({ id }) => id));
+    const sightings = (slot.current.wanted.proxies ?? []).flatMap((proxy) => this.#roster.all(proxy));
+    return sightings.some(({ failure }) => failure?.keepsPrevious === true && ids.has(failure.order));
+  }
+
+  /** The ids of the orders that Envoys are switching away from. */
+  replaced(): ReadonlySet<string> {
+    return this.#replaced;
+  }
+
+  /** The orders that this one has replaced, the latest first. */
+  before(id: string): readonly Order[] {
+    return (
+      this.#slots.values().find(({ current, previous }) => current.id === id || previous?.id === id)?.replaced ?? []
+    );
+  }
+
+  /** The verified file of each current order. */
+  records(): ReadonlyMap<string, ModuleRecord> {
+    const records = new Map<string, ModuleRecord>();
+    for (const slot of this.#slots.values()) {
+      const module = this.#usable(slot.current, slot);
+      if (module === undefined) continue;
+      const { sha256, acceptsRouteConfig, startsThreads } = module;
+      records.set(slot.current.id, { sha256, acceptsRouteConfig, ...(startsThreads && { startsThreads }) });
+    }
+    return records;
+  }
+
+  /** Takes the `records` of an earlier operator. The caller then calls `sync`. */
+  restore(records: ReadonlyMap<string, ModuleRecord>): void {
+    this.#records = records;
+  }
+
+  /** An earlier operator's record, while the source does not deliver the file. */
+  recorded(id: string, envoyVersion: string): ModuleRecord | undefined {
+    const build = this.#build({ id }, envoyVersion);
+    const isMissing = build.kind === "pending" || (build.kind === "failed" && sourceFailures.has(build.reason));
+    return isMissing ? this.#records.get(id) : undefined;
+  }
+
+  /** Old versions stay until the new ones are checked, so that a ready module does not become pending in between. */
+  #nextVersions({ current, versions }: Slot, reported: ReadonlySet<string>): readonly string[] {
+    const isChecked = reported.values().every((version) => this.#build(current, version).kind !== "pending");
+    return [...(isChecked ? reported : reported.union(new Set(versions)))].toSorted(compareText);
+  }
+
+  keys(): readonly string[] {
+    return [...this.#slots.keys()];
+  }
+
+  /** The orders of each configuration that has some, by id. */
+  get byProxy(): ReadonlyMap<string, ReadonlyMap<string, Order>> {
+    return this.#byProxy;
+  }
+
+  /** Whether no version can load one of this configuration's modules, and this version has not been checked yet. */
+  isUndecided(proxy: string, envoyVersion: string): boolean {
+    return this.#slots
+      .values()
+      .some(
+        (slot) =>
+          this.#byProxy.get(proxy)?.has(slot.current.id) === true &&
+          this.#build(slot.current, envoyVersion).kind === "pending" &&
+          slot.versions.some((version) => this.#build(slot.current, version).kind === "failed") &&
+          this.#usable(slot.current, slot) === undefined,
+      );
+  }
+
+  state(key: string): ModuleState | undefined {
+    const slot = this.#slots.get(key);
+    if (slot === undefined) return undefined;
+    const { current } = slot;
+    const proxies = this.#verdicts(current);
+    const builds = slot.versions.map((version) => this.#build(current, version));
+    const ready = builds.find((build) => build.kind === "ready");
+    if (ready !== undefined) return { ...this.#withReplaced(mirrored(current, ready), slot), proxies };
+    const serving = this.#usable(current, slot) ?? (slot.previous && this.#usable(slot.previous, slot));
+    const previous = serving && this.#withReplaced(serving, slot);
+    const failed = builds.every((build) => build.kind === "failed") ? builds[0] : undefined;
+    return { ...(failed ?? { kind: "pending" }), ...(previous && { previous }), proxies };
+  }
+
+  #withReplaced(module: ReadyModule, slot: Slot): ReadyModule {
+    const builds = slot.replaced.flatMap((order) => this.#usable(order, slot) ?? []);
+    const replaced = builds.filter(({ sha256 }) => sha256 !== module.sha256);
+    return replaced.length === 0 ? module : { ...module, replaced };
+  }
+
+  #build({ id }: Pick<Order, "id">, envoyVersion: string): ModuleState {
+    return this.#store.state(buildKey(id, envoyVersion)) ?? { kind: "pending" };
+  }
+
+  #usable(order: Order, { versions }: Slot): ReadyModule | undefined {
+    const [module] = versions.flatMap((version) => usableOf(this.#build(order, version)) ?? []);
+    if (module !== undefined) return mirrored(order, module);
+    const [record] = versions.flatMap((version) => this.recorded(order.id, version) ?? []);
+    const { settings } = order.wanted;
+    return record && mirrored(order, { kind: "ready", ...record, isLost: true, ...(settings && { settings }) });
+  }
+
+  #verdicts(order: Order): readonly ProxyVerdict[] {
+    return (order.wanted.proxies ?? []).flatMap((proxy) =>
+      this.#roster.versions(proxy).flatMap((envoyVersion) => {
+        const build = this.#build(order, envoyVersion);
+        if (build.kind === "pending" && build.previous === undefined) return [];
+        const ofAgent = this.#roster
+          .all(proxy)
+          .find((seen) => seen.envoyVersion === envoyVersion && seen.failure?.order === order.id);
+        const failure = build.kind === "failed" ? { reason: build.reason, message: build.message } : ofAgent?.failure;
+        return {
+          proxy,
+          envoyVersion,
+          ...(failure && { failure }),
+        };
+      }),
+    );
+  }
+}
+
+const mirrored = ({ id }: Order, module: Omit<ReadyModule, "source">): ReadyModule => ({
+  ...module,
+  source: { kind: "http", cluster: mirrorCluster, url: formatReference({ order: id, sha256: module.sha256 }) },
+});
+
+function idOf(key: string, { request: { kind, use, url, sha256, failOpen = false } }: WantedModule): string {
+  return createHash("sha256")
+    .update(JSON.stringify([key, kind, use, url, sha256, failOpen]))
+    .digest("hex")
+    .slice(0, 16);
+}

@@ -1,0 +1,179 @@
+import { readFileSync } from "node:fs";
+import { create, createRegistry, fromBinary, isMessage, type Message, toBinary } from "@bufbuild/protobuf";
+import { type Any, anyPack, AnySchema } from "@bufbuild/protobuf/wkt";
+import {
+  type AsyncDataSource,
+  type DataSource,
+  DataSourceSchema,
+} from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
+import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
+import {
+  FilterConfigSchema,
+  VirtualHostSchema,
+} from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import { RouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_pb";
+import {
+  DynamicModuleFilterPerRouteSchema,
+  DynamicModuleFilterSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/dynamic_modules/v3/dynamic_modules_pb";
+import { ExtensionWithMatcherSchema } from "@gatewright/crd-types/proto/envoy/extensions/common/matching/v3/extension_matcher_pb";
+import {
+  FilterChainConfigPerRouteSchema,
+  FilterChainConfigSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
+import { RBACSchema as HttpRbacSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
+import { WasmSchema as HttpWasmSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/wasm/v3/wasm_pb";
+import { DynamicModuleNetworkFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/dynamic_modules/v3/dynamic_modules_pb";
+import { RBACSchema as NetworkRbacSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/rbac/v3/rbac_pb";
+import { WasmSchema as NetworkWasmSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/wasm/v3/wasm_pb";
+import type { PluginConfig } from "@gatewright/crd-types/proto/envoy/extensions/wasm/v3/wasm_pb";
+import { buildSuffix, calloutsVariable } from "../../core/ir/index.ts";
+import { restrictCalls } from "../../modules/index.ts";
+import { buildNativeFilter } from "./native-filter.ts";
+import { downloadName, formatReference, type ModuleReference, parseReference } from "./reference.ts";
+import type { Resolution } from "./resolution.ts";
+
+export type Resolve = (reference: ModuleReference) => Resolution;
+
+/** The messages that name a module, and those that can contain one. */
+const registry = createRegistry(
+  DynamicModuleFilterSchema,
+  DynamicModuleFilterPerRouteSchema,
+  DynamicModuleNetworkFilterSchema,
+  HttpWasmSchema,
+  NetworkWasmSchema,
+  TypedExtensionConfigSchema,
+  ExtensionWithMatcherSchema,
+  FilterChainConfigSchema,
+  FilterChainConfigPerRouteSchema,
+  RouteConfigurationSchema,
+  VirtualHostSchema,
+  FilterConfigSchema,
+);
+
+/** `unusable`: a route's configuration for a module that this Envoy does not get. */
+type Outcome = "same" | "changed" | "unusable";
+
+/** Rewrites all modules in a resource, in place. Throws if it cannot be decoded, or names code that nobody has verified. */
+export function rewriteModules(any: Any, resolve: Resolve, isInRoutes = false): Outcome {
+  const schema = registry.getMessage(any.typeUrl.slice(any.typeUrl.lastIndexOf("/") + 1));
+  if (schema === undefined) return "same";
+  const message = fromBinary(schema, any.value);
+  if (isMessage(message, TypedExtensionConfigSchema) && message.typedConfig === undefined)
+    throw new Error(`${message.name} has no typed_config`);
+  const use = useOf(message);
+  const outcome =
+    use === undefined
+      ? rewriteFields(message, resolve, isInRoutes || isMessage(message, FilterChainConfigPerRouteSchema))
+      : rewriteUse(isInRoutes ? { ...use, place: "route" } : use, resolve);
+  if (typeof outcome === "object") {
+    Object.assign(any, outcome);
+    return "changed";
+  }
+  if (outcome === "changed") any.value = toBinary(schema, message);
+  return outcome;
+}
+
+function rewriteFields(value: unknown, resolve: Resolve, isInRoutes: boolean): Outcome {
+  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return "same";
+  if (isMessage(value, AnySchema)) return rewriteModules(value, resolve, isInRoutes);
+  const inner = isMessage(value, TypedExtensionConfigSchema) ? renaming(value, resolve) : resolve;
+  let result: Outcome = "same";
+  for (const [name, field] of Object.entries(value)) {
+    const outcome = rewriteFields(field, inner, isInRoutes);
+    if (outcome === "unusable") {
+      // The entry of `typed_per_filter_config` is removed, with all that wraps the module.
+      if (isMessage(value) || Array.isArray(value)) return outcome;
+      Reflect.deleteProperty(value, name);
+    }
+    if (outcome !== "same") result = "changed";
+  }
+  return result;
+}
+
+/** A filter that runs a previous build gets the name under which routes configure that build. */
+const renaming =
+  (filter: { name: string }, resolve: Resolve): Resolve =>
+  (reference) => {
+    const resolution = resolve(reference);
+    if (resolution.kind === "previous")
+      filter.name = filter.name.replace(buildSuffix(reference), buildSuffix(resolution.build));
+    return resolution;
+  };
+
+type Use = {
+  readonly place: "http" | "network" | "route";
+  readonly plugin?: PluginConfig | undefined;
+  readonly source: AsyncDataSource | undefined;
+};
+
+function useOf(message: Message): Use | undefined {
+  const place = message.$typeName.includes(".network.") ? "network" : "http";
+  if (isMessage(message, DynamicModuleFilterPerRouteSchema))
+    return { place: "route", source: message.dynamicModuleConfig?.module };
+  if (isMessage(message, DynamicModuleFilterSchema) || isMessage(message, DynamicModuleNetworkFilterSchema))
+    return { place, source: message.dynamicModuleConfig?.module };
+  if (isMessage(message, HttpWasmSchema) || isMessage(message, NetworkWasmSchema))
+    return { place, plugin: message.config, source: message.config?.vm.value?.code };
+  return undefined;
+}
+
+/** Returns an `Any` if another filter takes the module's place. */
+function rewriteUse(use: Use, resolve: Resolve): Outcome | Any {
+  const { place, source } = use;
+  if (source?.specifier.case === undefined) throw new Error("a module has neither a local nor a remote source");
+  if (source.specifier.case === "local") return "same";
+  const remote = source.specifier.value;
+  const reference = parseReference(remote.httpUri?.uri ?? "");
+  if (reference === undefined || remote.httpUri === undefined)
+    throw new Error("a remote module does not come from the operator");
+  const resolution = resolve(reference);
+  if (place === "route" && !(resolution.kind === "ready" && resolution.acceptsRouteConfig)) return "unusable";
+  if (resolution.kind === "previous") {
+    const filter = buildNativeFilter(resolution.build);
+    rewriteModules(filter, resolve);
+    return filter;
+  }
+  if (resolution.kind !== "ready") return buildFallback(place, resolution.kind === "failed" && resolution.failOpen);
+  const { sha256 } = resolution;
+  const specifier = localSource(use, resolution);
+  if (specifier !== undefined) {
+    source.specifier = { case: "local", value: create(DataSourceSchema, { specifier }) };
+    return "changed";
+  }
+  if (sha256 === reference.sha256) return "same";
+  remote.sha256 = sha256;
+  remote.httpUri.uri = formatReference({ ...reference, sha256 });
+  return "changed";
+}
+
+/** Undefined if Envoy downloads the module. */
+function localSource(
+  { place, plugin }: Use,
+  { sha256, path, downloadFolder }: Extract<Resolution, { kind: "ready" }>,
+): DataSource["specifier"] | undefined {
+  if (plugin !== undefined) {
+    const bytes = readFileSync(path);
+    const restricted = restrict(bytes, plugin);
+    // Envoy rejects wasm that it is still downloading with the same error as broken wasm, so it gets the bytes.
+    if (restricted !== undefined || downloadFolder !== undefined)
+      return { case: "inlineBytes", value: restricted ?? bytes };
+  }
+  if (downloadFolder === undefined) return { case: "filename", value: path };
+  // A route cannot have a remote source. It names the file that the filter's download leaves.
+  return place === "route" ? { case: "filename", value: `${downloadFolder}/${downloadName(sha256)}` } : undefined;
+}
+
+function restrict(bytes: Buffer, { vm, capabilityRestrictionConfig }: PluginConfig): Buffer | undefined {
+  const clusters = vm.value?.environmentVariables?.keyValues[calloutsVariable]?.split(",") ?? [];
+  return restrictCalls(bytes, clusters, Object.keys(capabilityRestrictionConfig?.allowedCapabilities ?? {}));
+}
+
+/** RBAC without rules allows everything; with empty rules it denies everything. */
+function buildFallback(place: Use["place"], failOpen: boolean): Any {
+  const rules = failOpen ? {} : { rules: {} };
+  const prefix = failOpen ? "module-default-allow" : "module-default-deny";
+  return place === "network"
+    ? anyPack(NetworkRbacSchema, create(NetworkRbacSchema, { ...rules, statPrefix: prefix }))
+    : anyPack(HttpRbacSchema, create(HttpRbacSchema, { ...rules, rulesStatPrefix: prefix }));
+}

@@ -1,0 +1,80 @@
+import type { Node } from "../ads/index.ts";
+import { type Clock, compareText } from "../../core/lib/index.ts";
+import { formatEnvoyVersion, type ModuleFailure } from "../../modules/index.ts";
+
+/** Envoys of this configuration and version are connected. With `failure`, one of them or its agent cannot get a module. */
+export type Sighting = {
+  readonly proxy: string;
+  readonly envoyVersion: string;
+  readonly failure?: OrderFailure;
+};
+
+export type OrderFailure = ModuleFailure & { readonly order: string };
+
+/** `major.minor`. A client that reports no version counts as 0.0, which no native module is built for. */
+export function envoyVersionOf({ userAgentVersionType: agent }: Node): string {
+  const version = agent.case === "userAgentBuildVersion" ? agent.value.version : undefined;
+  return formatEnvoyVersion({ major: version?.majorNumber ?? 0, minor: version?.minorNumber ?? 0 });
+}
+
+/** Envoy reconnects within two seconds; statuses must not change meanwhile. */
+const lingerMs = 3_000;
+
+type Entry = { readonly sighting: Sighting; count: number };
+
+/** Which Envoys are connected, to this replica and to others. */
+export class Roster {
+  readonly #clock: Clock;
+  readonly #onChange: (proxies: readonly string[]) => void;
+  /** By configuration, then by content. */
+  readonly #own = new Map<string, Map<string, Entry>>();
+  readonly #byReplica = new Map<string, ReadonlyMap<string, readonly Sighting[]>>();
+
+  constructor(clock: Clock, onChange: (proxies: readonly string[]) => void) {
+    this.#clock = clock;
+    this.#onChange = onChange;
+  }
+
+  /** Returns a function that withdraws the sighting. Equal sightings count as one. */
+  add(sighting: Sighting): (when: "now" | "after reconnect") => void {
+    const { proxy } = sighting;
+    const key = JSON.stringify(sighting);
+    const entries = this.#own.get(proxy) ?? new Map<string, Entry>();
+    const entry = entries.get(key) ?? { sighting, count: 0 };
+    this.#own.set(proxy, entries.set(key, entry));
+    if (++entry.count === 1) this.#onChange([proxy]);
+    const remove = (): void => {
+      if (--entry.count > 0) return;
+      entries.delete(key);
+      if (entries.size === 0) this.#own.delete(proxy);
+      this.#onChange([proxy]);
+    };
+    return (when) => (when === "now" ? remove() : void this.#clock.after(lingerMs, remove));
+  }
+
+  /** Replaces all that another replica has reported. */
+  adopt(replica: string, sightings: readonly Sighting[]): void {
+    const before = this.#byReplica.get(replica)?.keys() ?? [];
+    const byProxy = Map.groupBy(sightings, ({ proxy }) => proxy);
+    if (byProxy.size === 0) this.#byReplica.delete(replica);
+    else this.#byReplica.set(replica, byProxy);
+    this.#onChange([...before, ...byProxy.keys()]);
+  }
+
+  own(proxy: string): readonly Sighting[] {
+    return [...(this.#own.get(proxy)?.values() ?? [])].map(({ sighting }) => sighting);
+  }
+
+  all(proxy: string): readonly Sighting[] {
+    return [...this.own(proxy), ...this.#byReplica.values().flatMap((byProxy) => byProxy.get(proxy) ?? [])];
+  }
+
+  versions(proxy: string): readonly string[] {
+    return [...new Set(this.all(proxy).map(({ envoyVersion }) => envoyVersion))]
+      .slice(0, maxVersions)
+      .toSorted(compareText);
+  }
+}
+
+/** Each version can cost a download, and a client can claim any. */
+const maxVersions = 8;

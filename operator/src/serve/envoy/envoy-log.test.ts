@@ -1,0 +1,32 @@
+import assert from "node:assert/strict";
+import { Readable } from "node:stream";
+import { once } from "node:events";
+import { createLogger } from "../../core/lib/index.ts";
+import { forwardLog } from "./envoy-log.ts";
+
+describe("forwardLog()", () => {
+  async function said(...lines: readonly string[]): Promise<readonly string[]> {
+    const written: string[] = [];
+    const logger = createLogger({
+      level: "info",
+      format: "text",
+      write: (line) => written.push(line.slice(9).trimEnd()),
+    });
+    const stream = Readable.from(lines.map((line) => `${line}\n`));
+    forwardLog(stream, logger);
+    await once(stream, "close");
+    return written;
+  }
+
+  it("forwards warnings and errors", async () => {
+    assert.deepEqual(await said("[info][main] starting", "[warning][main] hm", "[error][main] no"), [
+      "WARN  envoy: hm  (component=main)",
+      "ERROR envoy: no  (component=main)",
+    ]);
+  });
+
+  it("hides warnings that users cannot do anything about", async () => {
+    const field = String.raw`field \'envoy.extensions.filters.udp.udp_proxy.v3.UdpProxyConfig.matcher\'`;
+    assert.deepEqual(await said(`[warning][misc] ${field} is marked as work-in-progress. Do not use it.`), []);
+  });
+});

@@ -1,0 +1,40 @@
+import { createInterface } from "node:readline";
+import type { Readable } from "node:stream";
+import type { Logger } from "../../core/lib/index.ts";
+
+/** Makes Envoy log one line per message, in the format that `forwardLog` parses. */
+export const logFormatFlags = ["--log-format", "[%l][%n] %v", "--log-format-escaped"] as const;
+
+// Messages that appear at every start or stop and do not help, or that we log ourselves without the resource's text.
+const expected = [
+  "There is no configured limit to the number of allowed active downstream connections",
+  "caught ENVOY_SIGTERM",
+  "gRPC config for type.googleapis.com/",
+  "AggregatedResources gRPC config stream to",
+  // Envoy always rejects this listener, which tries code before it serves.
+  "gatewright-download-probe",
+  // The only field for this purpose that is not deprecated.
+  "udp_proxy.v3.UdpProxyConfig.matcher\\' is marked as work-in-progress",
+];
+
+const maxChars = 400;
+
+/** Forwards Envoy's log to ours: warnings and errors at their level, everything else at debug level. */
+export function forwardLog(stream: Readable, logger: Logger): void {
+  createInterface({ input: stream }).on("line", (line) => {
+    const [, level = "", component = "", words = ""] = /^\[(\w+)\]\[([\w-]+)\] (.*)$/.exec(line) ?? [
+      "",
+      "error",
+      "",
+      line,
+    ];
+    // Envoy's errors may contain a whole resource.
+    const message = words.length > maxChars ? `${words.slice(0, maxChars)}…` : words;
+    if (message === "") return;
+    const fields = component === "" ? {} : { component };
+    const isExpected = expected.some((phrase) => message.includes(phrase));
+    if (isExpected || !/^(warning|warn|error|critical)$/.test(level)) logger.debug(fields, `envoy: ${message}`);
+    else if (level.startsWith("warn")) logger.warn(fields, `envoy: ${message}`);
+    else logger.error(fields, `envoy: ${message}`);
+  });
+}

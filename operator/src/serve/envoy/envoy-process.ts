@@ -1,0 +1,208 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { mkdir, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { growingPause, type Logger, messageOf } from "../../core/lib/index.ts";
+import { activeRequests, type AdminAddress, beginDrain, isReady } from "./admin.ts";
+import { forwardLog, logFormatFlags } from "./envoy-log.ts";
+import type { Guard } from "./guard.ts";
+import { type HeldSocket, holdSocket } from "./held-socket.ts";
+
+export type EnvoyProcessOptions = {
+  readonly binary: string;
+  /** A folder for bootstrap and admin socket, created at the start and removed at the end. */
+  readonly folder: string;
+  /** Returns the bootstrap as JSON, with an admin interface at `adminSocketPath`. */
+  readonly bootstrap: (adminSocketPath: string) => string;
+  /** Runs before each start. */
+  readonly prepare?: () => Promise<void>;
+  readonly concurrency: number;
+  /** Let Envoy log more than warnings, at our debug level. */
+  readonly verbose: boolean;
+  readonly logger: Logger;
+  readonly guard: Guard;
+  /** File descriptor for Envoy's standard output, which receives access logs. Default: discarded. */
+  readonly stdout?: number;
+  readonly onState: (state: EnvoyState) => void;
+  /** Pauses between restarts: doubled each time from the first to the maximum. */
+  readonly backoff?: { readonly firstMs: number; readonly maxMs: number };
+};
+
+export type EnvoyState =
+  | { readonly kind: "ready" }
+  /** `message` says what it is waiting for. */
+  | { readonly kind: "pending"; readonly message: string };
+
+/** An Envoy that is restarted until it is stopped. */
+export type EnvoyProcess = {
+  readonly admin: AdminAddress;
+  /** Undefined while Envoy is not running. */
+  readonly pid: () => number | undefined;
+  /** How often Envoy has exited by itself. */
+  readonly restarts: () => number;
+  /** Rejects new connections, lets running requests finish for up to `drainMs`, and ends Envoy. */
+  readonly stop: (drainMs: number) => Promise<void>;
+  /** Kills Envoy at once. */
+  readonly kill: () => void;
+};
+
+const readyPollMs = 40;
+const drainPollMs = 50;
+/** How long Envoy may take to exit after SIGTERM. */
+const leaveMs = 3_000;
+/** After running this long, the next exit counts as the first failure again. */
+const healthyMs = 30_000;
+
+/** Starts an Envoy and restarts it with increasing pauses whenever it exits. */
+export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
+  const { binary, folder, logger, guard, onState } = options;
+  const pauses = options.backoff ?? { firstMs: 200, maxMs: 10_000 };
+  const adminPath = join(folder, "admin.sock");
+  let held: HeldSocket | undefined;
+  const admin: AdminAddress = {
+    get socketPath() {
+      return held?.path ?? adminPath;
+    },
+  };
+  const bootstrapPath = join(folder, "bootstrap.json");
+  const stopping = new AbortController();
+  let child: ChildProcess | undefined;
+  let isServing = false;
+  let restarts = 0;
+  const done = keepRunning();
+
+  async function keepRunning(): Promise<void> {
+    let failures = 0;
+    while (!stopping.signal.aborted) {
+      const problem = await writeFiles().catch(messageOf);
+      const startedMs = performance.now();
+      onState({ kind: "pending", message: failures === 0 ? "Envoy is starting" : "Envoy is restarting" });
+      const end = problem ?? (await runOnce());
+      if (stopping.signal.aborted) return;
+      restarts++;
+      failures = performance.now() - startedMs > healthyMs ? 1 : failures + 1;
+      const pauseMs = growingPause(failures - 1, pauses);
+      logger.error({ restartInMs: pauseMs }, `Envoy exited unexpectedly (${end}); restarting it`);
+      onState({ kind: "pending", message: `Envoy exited unexpectedly (${end}) and is being restarted` });
+      await pause(pauseMs, stopping.signal);
+    }
+  }
+
+  /** For each start, since a cleaner of temporary files may have deleted them. */
+  async function writeFiles(): Promise<undefined> {
+    await options.prepare?.();
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    await writeFile(bootstrapPath, options.bootstrap(adminPath), { mode: 0o600 });
+    // Envoy does not replace the socket file of a killed process.
+    await rm(adminPath, { force: true });
+  }
+
+  /** Runs Envoy until it exits. Returns how it exited. */
+  async function runOnce(): Promise<string> {
+    if (stopping.signal.aborted) return "not started";
+    const ended = new AbortController();
+    // A separate session, so that Ctrl-C in the terminal reaches only us and we can drain Envoy first.
+    const running = spawn(
+      binary,
+      [...flags(options, bootstrapPath), "--config-yaml", JSON.stringify({ node: { metadata: { TMPDIR: folder } } })],
+      {
+        detached: true,
+        // Envoy writes downloaded modules there, and reports the folder to the operator. The system's is open to other users.
+        env: { ...process.env, TMPDIR: folder },
+        stdio: ["ignore", options.stdout ?? "ignore", "pipe"],
+      },
+    );
+    child = running;
+    if (running.pid !== undefined) guard.add(running.pid);
+    if (running.stderr) forwardLog(running.stderr, logger);
+    void announceReady(ended.signal);
+    return await new Promise((resolve) => {
+      const finish = (how: string) => {
+        ended.abort();
+        child = undefined;
+        isServing = false;
+        held?.release();
+        held = undefined;
+        if (running.pid !== undefined) guard.remove(running.pid);
+        resolve(how);
+      };
+      running.once("error", (error) => finish(error.message));
+      running.once("exit", (code, signal) => finish(signal === null ? `exit code ${code}` : signal));
+    });
+  }
+
+  async function announceReady(ended: AbortSignal): Promise<void> {
+    const startedMs = performance.now();
+    while (!ended.aborted && !stopping.signal.aborted) {
+      if (await isReady(admin)) {
+        if (ended.aborted || stopping.signal.aborted) return;
+        isServing = true;
+        held = holdSocket(adminPath);
+        logger.info({ envoyPid: child?.pid, ms: Math.round(performance.now() - startedMs) }, "Envoy is ready");
+        return onState({ kind: "ready" });
+      }
+      await pause(readyPollMs, ended);
+    }
+  }
+
+  async function stop(drainMs: number): Promise<void> {
+    const running = child;
+    stopping.abort();
+    if (running !== undefined) {
+      await drain(drainMs);
+      running.kill("SIGTERM");
+      const force = setTimeout(() => running.kill("SIGKILL"), leaveMs);
+      await done.finally(() => clearTimeout(force));
+    } else await done;
+    await rm(folder, { recursive: true, force: true });
+  }
+
+  async function drain(drainMs: number): Promise<void> {
+    if (drainMs <= 0) return;
+    await beginDrain(admin);
+    const deadline = performance.now() + drainMs;
+    while (performance.now() < deadline) {
+      // An Envoy that was ready and does not respond may still have requests.
+      const active = await activeRequests(admin);
+      if (active === 0 || (active === undefined && !isServing)) return;
+      await pause(drainPollMs, undefined);
+    }
+  }
+
+  return {
+    admin,
+    pid: () => child?.pid,
+    restarts: () => restarts,
+    stop,
+    kill: () => {
+      stopping.abort();
+      child?.kill("SIGKILL");
+    },
+  };
+}
+
+function* flags({ concurrency, verbose }: EnvoyProcessOptions, bootstrapPath: string): Generator<string> {
+  yield* ["--config-path", bootstrapPath];
+  // Hot restart uses shared memory, for which all Envoys of a host would need distinct numbers.
+  yield "--disable-hot-restart";
+  yield* ["--concurrency", String(concurrency)];
+  // Close connections with the next response when a listener is removed or changed, not gradually.
+  yield* ["--drain-strategy", "immediate"];
+  // Show requests in the access log at once; by default Envoy buffers lines for 10 s.
+  yield* ["--file-flush-interval-msec", "200"];
+  yield* ["--log-level", verbose ? "info" : "warning"];
+  yield* logFormatFlags;
+}
+
+/** Resolves after the time, or when `signal` aborts. */
+function pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
+  if (signal?.aborted === true) return Promise.resolve();
+  return new Promise((resolve) => {
+    const finish = () => {
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", finish);
+      resolve();
+    };
+    const timer = setTimeout(finish, ms);
+    signal?.addEventListener("abort", finish);
+  });
+}

@@ -1,0 +1,59 @@
+import type { InEffect, Translation } from "../../gatewayapi/index.ts";
+import { deepEqual, type Graph } from "../../core/lib/index.ts";
+
+/** Remembers the last valid parameters of GatewayClasses and Gateways, and the extensions of listeners. */
+export type InEffectMemory = InEffect & {
+  /**
+   * Returns a function that records the valid parameters; call it after each update of the graph. It marks nothing as
+   * changed.
+   */
+  readonly follow: (translation: Pick<Translation, "classes" | "xmeshes" | "gateways" | "ir">) => () => void;
+};
+
+export function createInEffect(graph: Graph): InEffectMemory {
+  type Of<K extends keyof InEffect> = NonNullable<ReturnType<Required<InEffect>[K]["get"]>>;
+  const classes = graph.source<Of<"classes">>("classes in effect", deepEqual);
+  const meshes = graph.source<Of<"meshes">>("meshes in effect", deepEqual);
+  const deployments = graph.source<Of<"deployments">>("deployments in effect", deepEqual);
+  const clients = graph.source<Of<"clients">>("client settings in effect", deepEqual);
+  const extensions = graph.source<Of<"extensions">>("extensions in effect", deepEqual);
+  return {
+    extensions,
+    classes,
+    meshes,
+    deployments,
+    clients,
+    follow: (translation) => {
+      const changed = {
+        classes: translation.classes.watch(),
+        meshes: translation.xmeshes.watch(),
+        gateways: translation.gateways.watch(),
+        proxies: translation.ir.proxies.watch(),
+        listeners: translation.ir.listeners.watch(),
+      };
+      return () => {
+        for (const name of changed.classes.take()) {
+          const view = translation.classes.get(name);
+          if (view === undefined) classes.set(name, undefined);
+          else if (view.accepted) classes.set(name, view.mesh === undefined ? {} : { mesh: view.mesh });
+        }
+        for (const name of changed.meshes.take()) meshes.set(name, translation.xmeshes.get(name)?.config);
+        for (const key of changed.gateways.take())
+          if (translation.gateways.get(key) === undefined) {
+            deployments.set(key, undefined);
+            clients.set(key, undefined);
+          }
+        for (const key of changed.listeners.take()) {
+          const listener = translation.ir.listeners.get(key);
+          extensions.set(key, listener && (listener.extensions ?? []));
+        }
+        for (const key of changed.proxies.take()) {
+          const proxy = translation.ir.proxies.get(key);
+          if (proxy === undefined) continue;
+          deployments.set(key, proxy.deployment);
+          clients.set(key, proxy.clients);
+        }
+      };
+    },
+  };
+}

@@ -1,0 +1,59 @@
+import { type EndpointSlice, LabelServiceName } from "@gatewright/crd-types/discovery/v1";
+import { type Change, objectKey, type Store } from "../../core/store/index.ts";
+import type { Lane } from "./loop.ts";
+
+/** Actions that wait for the next round. */
+export type Inbox = {
+  readonly add: (action: () => void) => void;
+  /** Adds an action for changed objects, and returns its lane. */
+  readonly addChanges: (changes: readonly Change[], action: () => void) => Lane;
+  /** Returns the actions for a round of this lane, in order. */
+  readonly take: (lane: Lane) => readonly (() => void)[];
+};
+
+/**
+ * Queues actions for the loop. Changes of EndpointSlices take the fast lane, unless an earlier change of the same
+ * Service or slice still waits.
+ */
+export function createInbox({ objects }: Store): Inbox {
+  let fast: (() => void)[] = [];
+  let others: (() => void)[] = [];
+  let waiting = new Set<string>();
+
+  function subjectsOf({ kind, key, object }: Change): readonly string[] {
+    if (kind === "Service") return [`Service ${key}`];
+    if (kind !== "EndpointSlice") return [];
+    return [`EndpointSlice ${key}`, ...serviceOf(object), ...serviceOf(objects.EndpointSlice.get(key))];
+  }
+
+  return {
+    add: (action) => void others.push(action),
+    addChanges: (changes, action) => {
+      const subjects = changes.flatMap(subjectsOf);
+      const mayGoFirst =
+        changes.every(({ kind }) => kind === "EndpointSlice") && !subjects.some((subject) => waiting.has(subject));
+      if (mayGoFirst) {
+        fast.push(action);
+        return "fast";
+      }
+      others.push(action);
+      for (const subject of subjects) waiting.add(subject);
+      return "whole";
+    },
+    take: (lane) => {
+      const first = fast;
+      fast = [];
+      if (lane === "fast") return first;
+      const taken = [...first, ...others];
+      others = [];
+      waiting = new Set();
+      return taken;
+    },
+  };
+}
+
+function serviceOf(slice: EndpointSlice | undefined): readonly string[] {
+  const { namespace = "", labels } = slice?.metadata ?? {};
+  const name = labels?.[LabelServiceName];
+  return name === undefined ? [] : [`Service ${objectKey(namespace, name)}`];
+}

@@ -1,0 +1,106 @@
+import type { Refusal } from "../../gatewayapi/index.ts";
+import { ownerOf, quarantineKey } from "../../gatewayapi/index.ts";
+import type { ConfigurationKey, Listener } from "../../core/ir/index.ts";
+import { type Clock, growingPause, type Source, type Verdict } from "../../core/lib/index.ts";
+import type { Publisher } from "./publisher.ts";
+
+export type ListenerVerdictsOptions = {
+  /** Listeners that Envoy rejected, by `listenerKey`. */
+  readonly refused: Source<Refusal>;
+  readonly quarantine: Source<Refusal>;
+  /** Finds a listener by its name in Envoy. */
+  readonly find: (
+    proxy: ConfigurationKey,
+    name: string,
+  ) => { readonly key: string; readonly listener: Listener } | undefined;
+  /** The `metadata.generation` of an object, or undefined if it was deleted. By `quarantineKey`. */
+  readonly contentOf: (object: string) => string | undefined;
+  readonly retry: Publisher["retry"];
+  readonly clock: Clock;
+};
+
+export type ListenerVerdicts = {
+  /**
+   * Processes Envoy's answer about listeners. Returns true if something has changed, so that the loop must run again.
+   */
+  readonly judge: (verdict: Verdict) => boolean;
+  /** Sends rejected listeners again. Envoy rejects a new filter chain while the last version of one of its ECDS resources is rejected. */
+  readonly retryAll: (proxy: ConfigurationKey) => void;
+  readonly close: () => void;
+};
+
+/** Another process uses the port: the listener itself is valid, and may be accepted later. */
+const isBindFailure = (message: string): boolean => /cannot bind/i.test(message);
+
+const retryPauses = { firstMs: 1_000, maxMs: 30_000 };
+
+/**
+ * Reacts to rejected listeners: reports them in the status, disables an access log that cannot be opened, and retries
+ * when a port is in use.
+ */
+export function createListenerVerdicts(options: ListenerVerdictsOptions): ListenerVerdicts {
+  const { refused, quarantine, find, contentOf, retry, clock } = options;
+  /** Listeners that wait for their port, by `proxy name`. */
+  const waiting = new Map<string, { readonly tries: number; readonly cancel: () => void }>();
+  /** Names of rejected listeners, by proxy. */
+  const rejected = new Map<ConfigurationKey, Set<string>>();
+
+  function accept(proxy: ConfigurationKey, name: string): boolean {
+    const at = `${proxy} ${name}`;
+    waiting.get(at)?.cancel();
+    waiting.delete(at);
+    const key = find(proxy, name)?.key;
+    if (key === undefined || refused.get(key) === undefined) return false;
+    refused.set(key, undefined);
+    return true;
+  }
+
+  function refuse(proxy: ConfigurationKey, name: string, message: string): boolean {
+    if (isBindFailure(message)) tryLater(proxy, name);
+    const found = find(proxy, name);
+    if (found === undefined) return false;
+    rejected.set(proxy, (rejected.get(proxy) ?? new Set<string>()).add(name));
+    refused.set(found.key, { message, content: contentOf(ownerOf(proxy)) ?? "" });
+    holdLog(found.listener, message);
+    return true;
+  }
+
+  /**
+   * A log file that cannot be opened would block all listeners of the class, so its MeshConfig is quarantined until it
+   * changes.
+   */
+  function holdLog({ accessLog }: Listener, message: string): void {
+    if (accessLog?.origin === undefined || !message.includes(`'${accessLog.path}'`)) return;
+    const { kind, namespace, name } = accessLog.origin;
+    const mesh = quarantineKey(kind, namespace, name);
+    const content = contentOf(mesh);
+    if (content !== undefined) quarantine.set(mesh, { message, content });
+  }
+
+  function tryLater(proxy: ConfigurationKey, name: string): void {
+    const at = `${proxy} ${name}`;
+    const before = waiting.get(at);
+    before?.cancel();
+    const tries = before === undefined ? 0 : before.tries + 1;
+    waiting.set(at, {
+      tries,
+      cancel: clock.after(growingPause(tries, retryPauses), () => retry(proxy, "listener", name)),
+    });
+  }
+
+  return {
+    judge: ({ kind, proxy, resources, message }) =>
+      resources
+        .map(({ name }) => (kind === "accepted" ? accept(proxy, name) : refuse(proxy, name, message)))
+        .includes(true),
+    retryAll: (proxy) => {
+      const names = rejected.get(proxy) ?? [];
+      rejected.delete(proxy);
+      for (const name of names) retry(proxy, "listener", name);
+    },
+    close: () => {
+      for (const { cancel } of waiting.values()) cancel();
+      waiting.clear();
+    },
+  };
+}

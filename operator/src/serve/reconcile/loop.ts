@@ -1,0 +1,109 @@
+import type { Logger } from "../../core/lib/index.ts";
+import { createPace } from "./pace.ts";
+
+/** A round of the `fast` lane does only the urgent work; one of the `whole` lane does everything. */
+export type Lane = "fast" | "whole";
+
+export type Loop = {
+  /** Requests a round. Rounds of the fast lane do not wait for more changes. */
+  readonly wake: (lane?: Lane) => void;
+  /** Allows rounds. Before that, `wake` only marks them as due. */
+  readonly start: () => void;
+  /** Runs `action` now, or after the current round. */
+  readonly between: (action: () => void) => void;
+  /** Resolves when no round is running or due. */
+  readonly settled: () => Promise<void>;
+  /** Stops after the current round. */
+  readonly stop: () => Promise<void>;
+};
+
+/** Runs `round` whenever it was woken, one at a time. During a burst, it collects changes for at most `maxDelayMs`. */
+export function createLoop(maxDelayMs: number, logger: Logger, round: (lane: Lane) => Promise<void>): Loop {
+  const pace = createPace(maxDelayMs);
+  let state: "stopped" | "idle" | "waiting" | "running" = "stopped";
+  const due = new Set<Lane>();
+  let last: Lane = "fast";
+  let ended = false;
+  let timer: NodeJS.Timeout | undefined;
+  let between: (() => void)[] = [];
+  let waiters: (() => void)[] = [];
+
+  function schedule(): void {
+    if (due.size === 0) return;
+    const isResting = state === "waiting" && timer !== undefined;
+    if (state !== "idle" && !(isResting && due.has("fast"))) return;
+    state = "waiting";
+    clearTimeout(timer);
+    const delayMs = due.has("fast") ? 0 : pace.delayMs();
+    timer = delayMs === 0 ? undefined : setTimeout(() => void run(), delayMs);
+    // Even an idle loop waits one turn of the event loop, to collect the changes of one file or one read from a watch.
+    if (timer === undefined) setImmediate(() => void run());
+  }
+
+  /** The fast lane has priority, but cannot starve the other one. */
+  function nextLane(): Lane {
+    const isOverdue = due.has("whole") && last === "fast" && pace.delayMs() === 0;
+    return due.has("fast") && !isOverdue ? "fast" : "whole";
+  }
+
+  async function run(): Promise<void> {
+    if (state !== "waiting") return;
+    state = "running";
+    const lane = nextLane();
+    last = lane;
+    due.delete("fast");
+    if (lane === "whole") due.delete("whole");
+    const started = performance.now();
+    try {
+      await round(lane);
+    } catch (error) {
+      // The published configuration stays in effect, and the next change tries again.
+      logger.error({ err: error }, "reconciliation failed; this is a bug");
+    }
+    if (lane === "whole") pace.ended(performance.now() - started);
+    state = ended ? "stopped" : "idle";
+    const actions = between;
+    between = [];
+    for (const action of actions) action();
+    schedule();
+    release();
+  }
+
+  function release(): void {
+    if (state !== "stopped" && (state !== "idle" || due.size > 0)) return;
+    const released = waiters;
+    waiters = [];
+    for (const waiter of released) waiter();
+  }
+
+  return {
+    wake: (lane = "whole") => {
+      due.add(lane);
+      schedule();
+    },
+    start: () => {
+      if (state !== "stopped" || ended) return;
+      state = "idle";
+      schedule();
+    },
+    between: (action) => {
+      if (state === "running") between.push(action);
+      else action();
+    },
+    settled: () =>
+      new Promise((resolve) => {
+        waiters.push(resolve);
+        // Nothing settles before the start, and nothing more happens after the end.
+        if (state === "idle" || ended) release();
+      }),
+    stop: () => {
+      ended = true;
+      clearTimeout(timer);
+      if (state !== "running") state = "stopped";
+      return new Promise((resolve) => {
+        waiters.push(resolve);
+        release();
+      });
+    },
+  };
+}

@@ -1,0 +1,75 @@
+import type { ExtensionPlans } from "../../gatewayapi/index.ts";
+import type { Clock, Source } from "../../core/lib/index.ts";
+import type { ModuleState, ModuleStore } from "../../modules/index.ts";
+
+export type ModuleFeed = {
+  /**
+   * Orders the modules that translation wants, and copies their states to its input. Call it when the tables are settled. Returns the keys
+   * of the TrafficExtensions whose states have changed; the tables must then be settled again before anything is published.
+   */
+  readonly sync: () => ReadonlySet<string>;
+  readonly close: () => void;
+};
+
+/** How long a new listener waits for a download. */
+const patienceMs = 2_000;
+
+type ModuleInputs = { readonly states: Source<ReadonlyMap<string, ModuleState>>; readonly slow: Source<true> };
+
+export function createModuleFeed(
+  store: ModuleStore,
+  plans: ExtensionPlans,
+  { states, slow }: ModuleInputs,
+  clock: Clock,
+  enqueue: (action: () => void) => void,
+): ModuleFeed {
+  const changedPlans = plans.watch();
+  const changedStates = states.watch();
+  /** Each cancels the timer of a pending extension. */
+  const timers = new Map<string, () => void>();
+  let hasNews = false;
+
+  const ordersOf = (key: string) =>
+    [...(plans.get(key) ?? [])].flatMap(([className, plan]) =>
+      plan.kind === "valid" && plan.wanted ? [{ id: `${className} ${key}`, className, wanted: plan.wanted }] : [],
+    );
+
+  function copyStates(key: string): void {
+    const entries = ordersOf(key).map(
+      ({ id, className }) => [className, store.state(id) ?? { kind: "pending" }] as const,
+    );
+    states.set(key, entries.length === 0 ? undefined : new Map<string, ModuleState>(entries));
+    if (entries.every(([, { kind }]) => kind !== "pending")) {
+      timers.get(key)?.();
+      timers.delete(key);
+      slow.set(key, undefined);
+    } else if (!timers.has(key)) {
+      const markSlow = () => slow.set(key, timers.has(key) || undefined);
+      timers.set(
+        key,
+        clock.after(patienceMs, () => enqueue(markSlow)),
+      );
+    }
+  }
+
+  const unsubscribe = store.onChange(() =>
+    enqueue(() => {
+      hasNews = true;
+    }),
+  );
+
+  return {
+    sync: () => {
+      const edited = changedPlans.take();
+      if (edited.size > 0)
+        store.want(new Map([...plans.keys()].flatMap(ordersOf).map(({ id, wanted }) => [id, wanted])));
+      for (const key of [...edited, ...(hasNews ? states.keys() : [])]) copyStates(key);
+      hasNews = false;
+      return changedStates.take();
+    },
+    close: () => {
+      unsubscribe();
+      for (const cancel of timers.values()) cancel();
+    },
+  };
+}

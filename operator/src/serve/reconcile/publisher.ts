@@ -1,0 +1,16 @@
+import type { ConfigurationKey } from "../../core/ir/index.ts";
+import type { ResourceChange, ResourceType, TableSubscriptions, Verdict } from "../../core/lib/index.ts";
+
+/** The interface to the xDS server. `ads` implements it without depending on this folder. */
+export type Publisher = {
+  /** Publishes changes of a configuration. The publisher decides when to send them. */
+  readonly publish: (proxy: ConfigurationKey, changes: readonly ResourceChange[]) => void;
+  /** Removes a configuration for good. */
+  readonly remove: (proxy: ConfigurationKey) => void;
+  /** Sends a rejected resource again if the cause was outside of it, such as a port in use. */
+  readonly retry: (proxy: ConfigurationKey, type: ResourceType, name: string) => void;
+  /** Calls `listener` for every answer of an Envoy. Returns a function that unsubscribes. */
+  readonly onVerdict: (listener: (verdict: Verdict) => void) => () => void;
+  /** Without it, removed route tables are not kept up to date for draining connections. */
+  readonly tableSubscriptions?: TableSubscriptions;
+};

@@ -1,0 +1,239 @@
+import { quarantineKey, type Refusal } from "../../gatewayapi/index.ts";
+import type { Origin, RequestFilter, TrafficExtension, VirtualHost, WeightedBackend } from "../../core/ir/index.ts";
+import { type Logger, type Source, type Verdict } from "../../core/lib/index.ts";
+import { createSearch, type Search } from "./search.ts";
+
+/** What the quarantine needs to know about the published configuration. */
+export type QuarantineView = {
+  /**
+   * The virtual hosts in a resource of type `route` or `virtualHost`; none if another version has been published since.
+   */
+  readonly virtualHostsIn: (verdict: Verdict, resource: Verdict["resources"][number]) => readonly VirtualHost[];
+  /** The HTTPFilters of the limits in a resource of type `route`, by its name. Default: none. */
+  readonly limitsIn?: (name: string) => readonly Origin[];
+  /** The TrafficExtensions in a resource of type `extension`. Default: none. */
+  readonly extensionsIn?: (proxy: string, name: string) => readonly TrafficExtension[];
+  /** The last published version of a resource, or undefined if there is none. */
+  readonly publishedVersion: (proxy: string, type: Verdict["type"], name: string) => string | undefined;
+  /** The `metadata.generation` of an object, or undefined if it was deleted. By `quarantineKey`. */
+  readonly contentOf: (suspect: string) => string | undefined;
+  /** Whether the object is left out already because Envoys of another replica reject it. Default: never. */
+  readonly isRefusedElsewhere?: (suspect: string) => boolean;
+};
+
+export type Quarantine = {
+  /** Processes Envoy's answer. Returns true if the quarantine has changed, so that the loop must run again. */
+  readonly judge: (verdict: Verdict) => boolean;
+  /**
+   * Call it after each publication. Envoy does not answer a trial whose resource equals the version that it accepted
+   * last, so that trial has passed. Returns true as `judge` does.
+   */
+  readonly published: () => boolean;
+  /** Forgets a resource that no proxy needs any more. */
+  readonly gone: (resource: Pick<Verdict, "proxy" | "type"> & { readonly name: string }) => void;
+  /** Call it when objects have changed: they get another chance. Returns true if one of them was in quarantine. */
+  readonly forget: (changed: Iterable<string>) => boolean;
+  /** Whether the object is left out only while a search for the bad object is running. */
+  readonly isSought: (suspect: string) => boolean;
+};
+
+/** Logged when the bad object is known. */
+const isLeftOut = "Envoy rejects the configuration of this object; it is left out until it changes";
+
+type Running = {
+  readonly search: Search;
+  readonly suspects: readonly string[];
+  readonly message: string;
+  readonly verdict: Verdict;
+  readonly name: string;
+};
+
+/**
+ * Leaves out the objects that make Envoy reject a route table, a virtual host or extensions, so that everything else is served.
+ *
+ * The suspects are the HTTPFilters in the rejected resource whose current version no Envoy has accepted yet; if there
+ * are none, its routes of that kind. With several suspects, a `Search` finds the bad ones. Translation leaves out all
+ * objects in `table`.
+ */
+export function createQuarantine(table: Source<Refusal>, view: QuarantineView, logger: Logger): Quarantine {
+  /** The last version of each object that some Envoy has accepted. */
+  const proven = new Map<string, string>();
+  /** Running searches, by proxy, type and resource name. */
+  const searches = new Map<string, Running>();
+  /** The last accepted version of each resource, by the same key. */
+  const acceptedVersions = new Map<string, string>();
+
+  const searchKey = ({ proxy, type }: Pick<Verdict, "proxy" | "type">, name: string) => `${proxy} ${type} ${name}`;
+
+  const isHeld = (suspect: string) => table.get(suspect) !== undefined || view.isRefusedElsewhere?.(suspect) === true;
+
+  function hold(suspect: string, message: string): void {
+    const content = view.contentOf(suspect);
+    if (content !== undefined) table.set(suspect, { message, content });
+  }
+
+  /** Updates `table` to the objects that the search holds back now. */
+  function follow({ search, message }: Running, released: readonly string[]): void {
+    for (const suspect of released) if (!search.held.has(suspect)) table.set(suspect, undefined);
+    for (const suspect of search.held) hold(suspect, message);
+  }
+
+  /** The objects that a resource was made from. Undefined if another version has been published since. */
+  function suspectsOf(verdict: Verdict, resource: Verdict["resources"][number]) {
+    if (verdict.type === "extension") {
+      if (view.publishedVersion(verdict.proxy, verdict.type, resource.name) !== resource.version) return undefined;
+      const code = keysOf((view.extensionsIn?.(verdict.proxy, resource.name) ?? []).flatMap(codeOrigin));
+      return { filters: code, routes: [], code };
+    }
+    const hosts = view.virtualHostsIn(verdict, resource);
+    const isTable =
+      verdict.type === "route" && view.publishedVersion(verdict.proxy, "route", resource.name) === resource.version;
+    if (hosts.length === 0 && !isTable) return undefined;
+    const limits = isTable ? (view.limitsIn?.(resource.name) ?? []) : [];
+    const overrides = hosts.flatMap(overridesOf);
+    return {
+      filters: keysOf([...hosts.flatMap(filtersOf), ...limits, ...overrides]),
+      code: keysOf(overrides),
+      routes: keysOf(hosts.flatMap(routesOf)),
+    };
+  }
+
+  function accepted(verdict: Verdict): boolean {
+    let changed = false;
+    for (const resource of verdict.resources) {
+      const suspects = suspectsOf(verdict, resource);
+      for (const suspect of suspects ? [...suspects.filters, ...suspects.routes] : []) {
+        const content = view.contentOf(suspect);
+        if (content !== undefined && !isHeld(suspect)) proven.set(suspect, content);
+      }
+      const key = searchKey(verdict, resource.name);
+      acceptedVersions.set(key, resource.version);
+      const running = searches.get(key);
+      if (running === undefined || suspects === undefined) continue;
+      pass(key, running);
+      changed = true;
+    }
+    return changed;
+  }
+
+  function pass(key: string, running: Running): void {
+    const before = [...running.search.held];
+    running.search.passed();
+    follow(running, before);
+    if (!running.search.active()) searches.delete(key);
+  }
+
+  function refused(verdict: Verdict): boolean {
+    let changed = false;
+    for (const resource of verdict.resources) {
+      const key = searchKey(verdict, resource.name);
+      const running = searches.get(key);
+      if (running !== undefined) {
+        const before = [...running.search.held];
+        const culprit = running.search.failed();
+        follow(running, before);
+        if (culprit !== undefined)
+          logger.warn({ proxy: verdict.proxy, object: culprit, envoy: verdict.message }, isLeftOut);
+        if (!running.search.active()) searches.delete(key);
+        changed = true;
+        continue;
+      }
+      const found = suspectsOf(verdict, resource);
+      if (found === undefined) continue;
+      const { filters, routes, code } = found;
+      // Another rejected resource has the same filter, which is held back already: this one will be published again
+      // without it.
+      if (filters.some(isHeld)) continue;
+      // Users' code may reject what it has accepted before, or in another Envoy.
+      const suspects = unproven(filters) ?? unproven(routes) ?? code;
+      if (suspects.length === 0) {
+        logger.error(
+          { proxy: verdict.proxy, type: verdict.type, resource: resource.name, envoy: verdict.message },
+          "Envoy rejects a resource, and no single object is the cause",
+        );
+        continue;
+      }
+      // Listeners share extensions. A second search would release suspects during the trials of the first.
+      if (
+        verdict.type === "extension" &&
+        searches.values().some((other) => suspects.every((each) => other.suspects.includes(each)))
+      )
+        continue;
+      const search = createSearch(suspects);
+      const started = { search, suspects, message: verdict.message, verdict, name: resource.name };
+      follow(started, []);
+      logger.warn(
+        { proxy: verdict.proxy, objects: suspects, envoy: verdict.message },
+        suspects.length === 1 ? isLeftOut : "Envoy rejects the configuration of one of these objects; searching for it",
+      );
+      if (suspects.length > 1) searches.set(key, started);
+      changed = true;
+    }
+    return changed;
+  }
+
+  function unproven(suspects: readonly string[]): readonly string[] | undefined {
+    const left = suspects.filter((suspect) => !isHeld(suspect) && proven.get(suspect) !== view.contentOf(suspect));
+    return left.length === 0 ? undefined : left;
+  }
+
+  return {
+    judge: (verdict) => {
+      if (verdict.type !== "route" && verdict.type !== "virtualHost" && verdict.type !== "extension") return false;
+      return verdict.kind === "accepted" ? accepted(verdict) : refused(verdict);
+    },
+    published: () => {
+      let changed = false;
+      for (const [key, running] of searches) {
+        const version = view.publishedVersion(running.verdict.proxy, running.verdict.type, running.name);
+        if (version === undefined) searches.delete(key);
+        else if (version === acceptedVersions.get(key)) pass(key, running);
+        else continue;
+        changed = true;
+      }
+      return changed;
+    },
+    gone: (resource) => {
+      acceptedVersions.delete(searchKey(resource, resource.name));
+    },
+    forget: (changed) => {
+      let concerned = false;
+      for (const suspect of changed) {
+        proven.delete(suspect);
+        if (table.get(suspect) === undefined || table.get(suspect)?.content === view.contentOf(suspect)) continue;
+        table.set(suspect, undefined);
+        concerned = true;
+      }
+      return concerned;
+    },
+    isSought: (suspect) => [...searches.values()].some(({ search }) => search.held.has(suspect)),
+  };
+}
+
+/** The HTTPFilters of a virtual host's routes, of their backends, and of its listener. Limits are in the route table. */
+const filtersOf = ({ routes, filters = [] }: VirtualHost): readonly Origin[] => [
+  ...routes.flatMap(({ extensions, action }) => [
+    ...extensions.flatMap(({ origin, counter }) => (counter === undefined ? [origin] : [])),
+    ...(action.kind === "forward" ? action.backends.flatMap(backendOrigins) : []),
+  ]),
+  ...extensionOrigins(filters),
+];
+
+const backendOrigins = ({ filters }: WeightedBackend): readonly Origin[] =>
+  filters === undefined ? [] : extensionOrigins([...filters.first, ...filters.last]);
+
+const extensionOrigins = (filters: readonly RequestFilter[]): readonly Origin[] =>
+  filters.flatMap((filter) => (filter.kind === "extension" && filter.counter === undefined ? [filter.origin] : []));
+
+const codeOrigin = ({ origin, code }: TrafficExtension): readonly Origin[] =>
+  code.kind === "lua" || "file" in code ? [origin] : [];
+
+const overridesOf = ({ routes }: VirtualHost): readonly Origin[] =>
+  routes.flatMap(({ overrides = [] }) => overrides.map(({ origin }) => origin));
+
+const routesOf = ({ routes }: VirtualHost): readonly Origin[] => routes.map(({ origin }) => origin);
+
+/** In order and without duplicates. */
+const keysOf = (origins: readonly Origin[]): readonly string[] => [
+  ...new Set(origins.map(({ kind, namespace, name }) => quarantineKey(kind, namespace, name))),
+];

@@ -1,0 +1,420 @@
+import {
+  contentOf,
+  createTranslation,
+  type DesiredStatus,
+  type ExtensionCheck,
+  extensionContent,
+  parseQuarantineKey,
+  type Placement,
+  type ProxyState,
+  type Refusal,
+  type Settings,
+  type Translation,
+  type Unavailability,
+} from "../../gatewayapi/index.ts";
+import {
+  type Ir,
+  parseUseKey,
+  type ConfigurationKey,
+  configurationOf,
+  type GatewayKey,
+  gatewayOf,
+  nodesConfiguration,
+  routeTableKeyOf,
+  useKey,
+  type VirtualHost,
+  virtualHostKeyOf,
+} from "../../core/ir/index.ts";
+import {
+  type Clock,
+  createGraph,
+  deepEqual,
+  type Logger,
+  type ResourceChange,
+  type ResourceType,
+  systemClock,
+  type Table,
+  type Verdict,
+} from "../../core/lib/index.ts";
+import type { ModuleState, ModuleStore } from "../../modules/index.ts";
+import {
+  type Change,
+  createStore,
+  isStoredKind,
+  type OptionalField,
+  type Store,
+  type StoredKind,
+} from "../../core/store/index.ts";
+import { createXdsTables, resourceTypes, type XdsTables } from "../../xds/index.ts";
+import { createDrainingTables } from "./draining-tables.ts";
+import { createInEffect } from "./in-effect.ts";
+import { createListenerVerdicts } from "./listener-verdicts.ts";
+import { createInbox } from "./inbox.ts";
+import { createLoop, type Lane } from "./loop.ts";
+import { createModuleFeed } from "./module-feed.ts";
+import type { Publisher } from "./publisher.ts";
+import { createQuarantine } from "./quarantine.ts";
+import { createRefusals, type SharedRefusal } from "./refusals.ts";
+import { createRemovedTables } from "./removed-tables.ts";
+
+export type ReconcilerOptions = {
+  readonly logger: Logger;
+  readonly settings: Settings;
+  readonly checkExtension: ExtensionCheck;
+  /** Undefined if nothing is served, as in `translate`. */
+  readonly publisher?: Publisher;
+  /** If nothing is served: the virtual hosts that are worth building. Default: all. */
+  readonly needsHost?: ((host: string) => boolean) | undefined;
+  /** Fetches the code of TrafficExtensions. Without it their fail strategies apply. */
+  readonly modules?: ModuleStore;
+  /** How long changes wait for each other during a burst. Default: 100. */
+  readonly maxDelayMs?: number;
+  /** For retries. */
+  readonly clock?: Clock;
+};
+
+export type Reconciler = {
+  readonly store: Store;
+  readonly translation: Translation;
+  /** Objects that are left out because Envoys of any replica reject them. By `quarantineKey`. */
+  readonly quarantined: Table<Refusal>;
+  /** Calls `look` between rounds, when all tables agree with each other. */
+  readonly read: <T>(look: () => T) => Promise<T>;
+  readonly ir: Ir;
+  readonly xds: XdsTables;
+  readonly statuses: Table<DesiredStatus>;
+  /** Gateways whose GatewayClass does not exist, so that no controller may claim them. By Gateway key. */
+  readonly unclaimed: Table<true>;
+  /**
+   * Our Gateways that have no valid parameters yet and are not served. Their existing objects are kept. By Gateway key.
+   */
+  readonly waiting: Table<true>;
+  /** Applies changes of objects. */
+  readonly apply: (changes: readonly Change[]) => void;
+  /** Sets the names of all objects in files that are invalid, as `HTTPFilter team-a/x`. */
+  readonly invalidate: (names: ReadonlySet<string>) => void;
+  /** Starts translation; call it when all objects have been read. */
+  readonly synced: () => void;
+  /** Sets the addresses of a Gateway's Envoys; undefined removes the Gateway's configuration. */
+  readonly place: (gateway: GatewayKey, placement: Placement | undefined) => void;
+  /** Sets the state of a Gateway's Envoys. */
+  readonly report: (gateway: GatewayKey, state: ProxyState | undefined) => void;
+  /** Whether the mesh allows consumer routes, which need the addresses of pods. */
+  readonly needsPods: () => boolean;
+  /** Sets whether an Envoy with this configuration is connected. Default: true. */
+  readonly attend: (proxy: ConfigurationKey, isHere: boolean) => void;
+  /** Sets which kinds cannot be read. Default: none. */
+  readonly serve: (unavailable: ReadonlyMap<StoredKind | OptionalField, Unavailability>) => void;
+  /** What connected Envoys reject, to be shared with other replicas. Excludes objects whose search is still running. */
+  readonly refusals: () => readonly SharedRefusal[];
+  /** Sets everything that the Envoys of another replica reject; undefined if the replica has ended. */
+  readonly adopt: (replica: string, refusals: readonly SharedRefusal[] | undefined) => void;
+  /** Takes over the quarantined objects of a replica that has ended; they stay left out until they change. */
+  readonly inherit: (replica: string) => void;
+  /** Resolves when everything so far is translated and published. */
+  readonly settled: () => Promise<void>;
+  /** Calls `listener` after each round. Returns a function that unsubscribes. */
+  readonly onRound: (listener: (round: Round) => void) => () => void;
+  /** How often derived functions have run, as a measure of work. */
+  readonly computations: () => number;
+  readonly close: () => Promise<void>;
+};
+
+export type Round = {
+  /** Increases by one with each round. */
+  readonly sequence: number;
+  /** From the first change until everything was published. */
+  readonly durationMs: number;
+  /** Configurations with published changes. */
+  readonly proxies: readonly ConfigurationKey[];
+  /**
+   * Gateways whose entries in `ir.proxies`, `unclaimed` or `waiting` have changed, removed ones included: their proxies
+   * may have to be deployed or deleted.
+   */
+  readonly wanted: ReadonlySet<GatewayKey>;
+  /** Changed and removed keys of `statuses`. */
+  readonly statuses: ReadonlySet<string>;
+  /** Changed and removed keys of `xds.problems`. */
+  readonly problems: ReadonlySet<string>;
+};
+
+/** How long a round may block the event loop before streams and watches get a turn. */
+const sliceMs = 8;
+
+/** How often statuses are updated for certificates that have expired meanwhile. */
+const tickMs = 3_600_000;
+
+/** The central loop: collects changes, translates them, builds xDS resources, and publishes those that have changed. */
+export function createReconciler(options: ReconcilerOptions): Reconciler {
+  const { logger, publisher } = options;
+  const graph = createGraph({
+    onError: (table, key, error) =>
+      logger.error(
+        { table, key, err: error },
+        "a translation step failed; this is a bug; its last result stays in effect",
+      ),
+  });
+  const store = createStore(graph);
+  const placements = graph.source<Placement>("placements");
+  const proxyStates = graph.source<ProxyState>("proxyStates", deepEqual);
+  const moduleStates = graph.source<ReadonlyMap<string, ModuleState>>("moduleStates", deepEqual);
+  const slowModules = graph.source<true>("slowModules");
+  const { own: refused, all: refusedAnywhere, ...shared } = createRefusals(graph, contentOfSuspect);
+  const unavailable = graph.source<Unavailability>("unavailable", deepEqual);
+  const invalidObjects = graph.source<true>("invalidObjects");
+  const time = graph.source<number>("clock");
+  const tellTime = () => time.set("now", Date.now());
+  tellTime();
+  const inEffect = createInEffect(graph);
+  const translation = createTranslation(graph, {
+    store,
+    placements,
+    proxyStates,
+    refusedListeners: refusedAnywhere.listeners,
+    refusedClusters: refusedAnywhere.clusters,
+    quarantine: refusedAnywhere.objects,
+    checkExtension: options.checkExtension,
+    settings: options.settings,
+    clock: time,
+    unavailable,
+    invalidObjects,
+    inEffect,
+    modules: moduleStates,
+    slowModules,
+  });
+  const { ir, statuses, unclaimed, waiting } = translation;
+  const noteInEffect = inEffect.follow(translation);
+  const xds = createXdsTables(graph, ir, options.needsHost);
+  const loop = createLoop(options.maxDelayMs ?? 100, logger, runRound);
+  const moduleFeed =
+    options.modules &&
+    createModuleFeed(
+      options.modules,
+      translation.extensionPlans,
+      { states: moduleStates, slow: slowModules },
+      options.clock ?? systemClock,
+      enqueue,
+    );
+  const removedTables = createRemovedTables(graph, ir, xds, {
+    subscriptions: publisher?.tableSubscriptions,
+    clock: options.clock ?? systemClock,
+    enqueue,
+  });
+  const draining = createDrainingTables(graph, { ir, xds, placements, removed: removedTables.table });
+  const published = new Map(resourceTypes.map((type) => [type, [xds[type].watch(), draining[type]?.watch()]]));
+  const changedProxies = ir.proxies.watch();
+  const changedClaims = [unclaimed.watch(), waiting.watch()];
+  const changedPlacements = placements.watch();
+  const changedMesh = translation.mesh.watch();
+  const changedStatuses = statuses.watch();
+  const changedProblems = xds.problems.watch();
+  const listeners = new Set<(round: Round) => void>();
+  const removed = new Set<ConfigurationKey>();
+  const inbox = createInbox(store);
+  let sequence = 0;
+
+  const quarantine = createQuarantine(
+    refused.objects,
+    {
+      virtualHostsIn: ({ proxy, type }, { name, version }) =>
+        publishedVersion(proxy, type, name) === version ? virtualHostsOf(type, name) : [],
+      extensionsIn: (proxy, name) => xds.extensionGroups.get(useKey(proxy, name))?.extensions ?? [],
+      limitsIn: (name) => xds.limitsIn(routeTableKeyOf(name)).map(({ origin }) => origin),
+      publishedVersion,
+      contentOf: contentOfSuspect,
+      isRefusedElsewhere: shared.isRefusedElsewhere,
+    },
+    logger,
+  );
+
+  const listenersByName = graph.index("listeners by name", ir.listeners, ({ proxy, name }) => [useKey(proxy, name)]);
+  const listenerVerdicts = createListenerVerdicts({
+    refused: refused.listeners,
+    quarantine: refused.objects,
+    find: (proxy, name) => {
+      const [key] = listenersByName.get(useKey(proxy, name)) ?? [];
+      const listener = key === undefined ? undefined : ir.listeners.get(key);
+      return key === undefined || listener === undefined ? undefined : { key, listener };
+    },
+    contentOf: contentOfSuspect,
+    retry: (proxy, type, name) => publisher?.retry(proxy, type, name),
+    clock: options.clock ?? systemClock,
+  });
+
+  function contentOfSuspect(suspect: string): string | undefined {
+    const { kind, key } = parseQuarantineKey(suspect);
+    const object = isStoredKind(kind) ? store.objects[kind].get(key) : undefined;
+    if (object?.kind === "TrafficExtension") return extensionContent(object, moduleStates);
+    return object && contentOf(object);
+  }
+
+  function publishedVersion(proxy: ConfigurationKey, type: ResourceType, name: string): string | undefined {
+    return xds[type].get(useKey(proxy, name))?.version;
+  }
+
+  function virtualHostsOf(type: ResourceType, name: string): readonly VirtualHost[] {
+    return [...keysOfHosts(type, name)].flatMap((key) => ir.virtualHosts.get(key) ?? []);
+  }
+
+  function keysOfHosts(type: ResourceType, name: string): Iterable<string> {
+    if (type === "virtualHost") return [virtualHostKeyOf(name)];
+    const table = routeTableKeyOf(name);
+    // For a table with VHDS, accepting the table says nothing about its virtual hosts.
+    return ir.routeTables.get(table)?.discovery === "vhds" ? [] : (ir.virtualHostsOf.get(table) ?? []);
+  }
+
+  function enqueue(action: () => void): void {
+    inbox.add(action);
+    loop.wake();
+  }
+
+  async function runRound(lane: Lane): Promise<void> {
+    const started = performance.now();
+    for (const action of inbox.take(lane)) action();
+    await graph.settleInSlices(sliceMs);
+    const fetched = [...(moduleFeed?.sync() ?? [])];
+    if (fetched.length > 0) {
+      quarantine.forget(fetched.map((key) => `TrafficExtension ${key}`));
+      await graph.settleInSlices(sliceMs);
+    }
+    if (removedTables.sync()) await graph.settleInSlices(sliceMs);
+    noteInEffect();
+    const wanted = new Set([...changedProxies.take(), ...changedClaims.flatMap((changed) => [...changed.take()])]);
+    const proxies = publishChanges(wanted);
+    sequence++;
+    const round: Round = {
+      sequence,
+      durationMs: performance.now() - started,
+      proxies,
+      wanted,
+      statuses: changedStatuses.take(),
+      problems: changedProblems.take(),
+    };
+    for (const listener of listeners) listener(round);
+    if (quarantine.published()) loop.wake();
+  }
+
+  function publishChanges(wanted: ReadonlySet<GatewayKey>): readonly ConfigurationKey[] {
+    // A new Envoy waits for a first response even if there are no resources, as without a valid listener. Do not send
+    // it before the Gateway has its placement, because its listeners are unknown until then.
+    const served = [...wanted, ...changedPlacements.take()].filter(
+      (gateway) => ir.proxies.get(gateway) && placements.get(gateway),
+    );
+    const byProxy = new Map<ConfigurationKey, ResourceChange[]>(
+      served.map((gateway) => [configurationOf(gateway), []]),
+    );
+    if ([...changedMesh.take()].some((key) => translation.mesh.get(key))) byProxy.set(nodesConfiguration, []);
+    for (const [type, changed] of published) {
+      for (const key of new Set(changed.flatMap((each) => [...(each?.take() ?? [])]))) {
+        const { proxy, name } = parseUseKey(key);
+        const changes = byProxy.get(proxy) ?? [];
+        const resource = xds[type].get(key);
+        if (resource === undefined) quarantine.gone({ proxy, type, name });
+        changes.push({ type, name, resource: resource ?? draining[type]?.get(key) });
+        byProxy.set(proxy, changes);
+      }
+    }
+    for (const [proxy, changes] of byProxy) publisher?.publish(proxy, changes);
+    // Last, since a publication for a removed proxy would create it again.
+    for (const proxy of removed) publisher?.remove(proxy);
+    removed.clear();
+    return [...byProxy.keys()];
+  }
+
+  function onVerdict(verdict: Verdict): void {
+    // Judging reads tables, which must not happen between the slices of a round.
+    loop.between(() => {
+      if (verdict.type === "extension" && verdict.kind === "accepted") listenerVerdicts.retryAll(verdict.proxy);
+      if (judgeOf(verdict.type)(verdict)) loop.wake();
+    });
+  }
+
+  function judgeOf(type: ResourceType): (verdict: Verdict) => boolean {
+    if (type === "listener") return listenerVerdicts.judge;
+    return type === "cluster" ? judgeClusters : quarantine.judge;
+  }
+
+  /**
+   * All configurations share a cluster of the same name, so one verdict applies to all until another one replaces it.
+   */
+  function judgeClusters({ kind, proxy, resources, message }: Verdict): boolean {
+    let changed = false;
+    for (const { name, version } of resources) {
+      const words = kind === "refused" ? message : undefined;
+      changed ||= refused.clusters.get(name)?.message !== words;
+      refused.clusters.set(name, words === undefined ? undefined : { message: words, content: version, proxy });
+    }
+    return changed;
+  }
+
+  const stopVerdicts = publisher?.onVerdict(onVerdict);
+  const ticking = setInterval(() => enqueue(tellTime), tickMs);
+  ticking.unref();
+
+  return {
+    store,
+    translation,
+    quarantined: refusedAnywhere.objects,
+    // The next round starts in a later turn of the event loop.
+    read: (look) => new Promise<void>((resolve) => loop.between(resolve)).then(look),
+    ir,
+    xds,
+    statuses,
+    unclaimed,
+    waiting,
+    apply: (changes) => {
+      const lane = inbox.addChanges(changes, () => {
+        store.apply(changes);
+        quarantine.forget(changes.map(({ kind, key }) => `${kind} ${key}`));
+      });
+      loop.wake(lane);
+    },
+    invalidate: (names) =>
+      enqueue(() => {
+        for (const name of invalidObjects.keys()) if (!names.has(name)) invalidObjects.set(name, undefined);
+        for (const name of names) invalidObjects.set(name, true);
+      }),
+    synced: loop.start,
+    place: (gateway, placement) =>
+      enqueue(() => {
+        const proxy = configurationOf(gateway);
+        placements.set(gateway, placement);
+        if (placement === undefined) {
+          removed.add(proxy);
+          shared.attend(proxy, true);
+        } else removed.delete(proxy);
+      }),
+    serve: (now) =>
+      enqueue(() => {
+        const known = new Map<string, Unavailability>(now);
+        for (const what of unavailable.keys()) unavailable.set(what, known.get(what));
+        for (const [kind, state] of now) unavailable.set(kind, state);
+      }),
+    // Store nothing for a deleted Gateway, whose Envoys disconnect later.
+    attend: (proxy, isHere) =>
+      enqueue(() => shared.attend(proxy, isHere || placements.get(gatewayOf(proxy)) === undefined)),
+    needsPods: () => translation.mesh.get(nodesConfiguration)?.allowsConsumerRoutes === true,
+    report: (gateway, state) => enqueue(() => proxyStates.set(gateway, state)),
+    refusals: () =>
+      shared.ofOwn({
+        object: (key) => !quarantine.isSought(key),
+        cluster: (name, { proxy, content }) => content === publishedVersion(proxy, "cluster", name),
+      }),
+    adopt: (replica, refusals) => enqueue(() => shared.adopt(replica, refusals)),
+    inherit: (replica) => enqueue(() => shared.inherit(replica)),
+    settled: loop.settled,
+    onRound: (listener) => {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+    computations: graph.computations,
+    close: async () => {
+      stopVerdicts?.();
+      moduleFeed?.close();
+      listenerVerdicts.close();
+      clearInterval(ticking);
+      await loop.stop();
+      removedTables.close();
+    },
+  };
+}

@@ -1,0 +1,147 @@
+import { ownerOf, type Refusal } from "../../gatewayapi/index.ts";
+import { type ConfigurationKey, parseListenerKey } from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Source, type Table } from "../../core/lib/index.ts";
+
+/**
+ * What Envoys reject: listeners (by `listenerKey`), objects (by `quarantineKey`) and clusters (by name; `content` is
+ * their version).
+ */
+export type SharedRefusal = Refusal & { readonly of: "listener" | "object" | "cluster"; readonly key: string };
+
+/** A cluster that an Envoy with this configuration rejected. */
+export type ClusterRefusal = Refusal & { readonly proxy: ConfigurationKey };
+
+export type Refusals = {
+  /** What the Envoys that are connected to this replica reject. */
+  readonly own: {
+    readonly listeners: Source<Refusal>;
+    readonly objects: Source<Refusal>;
+    readonly clusters: Source<ClusterRefusal>;
+  };
+  /** What any Envoy rejects, as long as it applies to the current version of the object. */
+  readonly all: {
+    readonly listeners: Table<Refusal>;
+    readonly objects: Table<Refusal>;
+    readonly clusters: Table<string>;
+  };
+  /** Whether Envoys of another replica reject the current version of this object. */
+  readonly isRefusedElsewhere: (object: string) => boolean;
+  /** This replica's own rejections that other replicas should know. */
+  readonly ofOwn: (telling: Telling) => readonly SharedRefusal[];
+  /**
+   * Sets whether an Envoy with this configuration is connected here. Verdicts on listeners and clusters end when the
+   * Envoy disconnects: its successor may connect to another replica and accept them. Default: true.
+   */
+  readonly attend: (proxy: ConfigurationKey, isHere: boolean) => void;
+  /** Sets everything that the Envoys of another replica reject; undefined if the replica has ended. */
+  readonly adopt: (replica: string, refusals: readonly SharedRefusal[] | undefined) => void;
+  /** Takes over the quarantined objects of a replica that has ended, as if Envoys of this one had rejected them. */
+  readonly inherit: (replica: string) => void;
+};
+
+/** Selects the rejections that other replicas should know. */
+export type Telling = {
+  readonly object: (key: string) => boolean;
+  readonly cluster: (name: string, refusal: ClusterRefusal) => boolean;
+};
+
+/** The object whose version a rejected listener belongs to, by `quarantineKey`. */
+const ownerOfListener = (key: string): string => ownerOf(parseListenerKey(key).proxy);
+
+/** `contentOf` returns the current version of an object by `quarantineKey`; undefined if it was deleted. */
+export function createRefusals(graph: Graph, contentOf: (object: string) => string | undefined): Refusals {
+  const own = {
+    listeners: graph.source<Refusal>("refusedListeners"),
+    objects: graph.source<Refusal>("quarantine", deepEqual),
+    clusters: graph.source<ClusterRefusal>("refusedClusters", deepEqual),
+  };
+  const adopted = {
+    listener: graph.source<readonly Refusal[]>("listeners refused elsewhere", deepEqual),
+    object: graph.source<readonly Refusal[]>("objects refused elsewhere", deepEqual),
+    cluster: graph.source<readonly Refusal[]>("clusters refused elsewhere", deepEqual),
+  };
+  /** Configurations without a connected Envoy here. */
+  const away = graph.source<true>("proxies without Envoys");
+  const byReplica = new Map<string, readonly SharedRefusal[]>();
+
+  const isPresent = (object: string, { content }: Refusal) => content === contentOf(object);
+  const isHere = (proxy: ConfigurationKey) => away.get(proxy) === undefined;
+
+  function adopt(replica: string, refusals: readonly SharedRefusal[] | undefined): void {
+    const before = byReplica.get(replica) ?? [];
+    if (refusals === undefined) byReplica.delete(replica);
+    else byReplica.set(replica, refusals);
+    for (const { of, key } of [...before, ...(refusals ?? [])]) {
+      const standing = [...byReplica.values()].flat().filter((refusal) => refusal.of === of && refusal.key === key);
+      const words = standing.map(({ message, content }) => ({ message, content }));
+      adopted[of].set(key, words.length === 0 ? undefined : words);
+    }
+  }
+
+  function inherit(replica: string): void {
+    for (const { of, key, message, content } of byReplica.get(replica) ?? [])
+      if (of === "object" && isPresent(key, { message, content }) && own.objects.get(key)?.content !== content)
+        own.objects.set(key, { message, content });
+    adopt(replica, undefined);
+  }
+
+  const ownListener = (key: string) => (isHere(parseListenerKey(key).proxy) ? own.listeners.get(key) : undefined);
+  const ownCluster = (name: string) => {
+    const refusal = own.clusters.get(name);
+    return refusal && isHere(refusal.proxy) ? refusal : undefined;
+  };
+
+  /** Replicas may be behind, so only rejections of the current version count. */
+  const present = (object: string, mine: Refusal | undefined, others: readonly Refusal[] | undefined) =>
+    [mine ?? [], others ?? []].flat().find((refusal) => isPresent(object, refusal));
+
+  return {
+    own,
+    all: {
+      listeners: graph.derive<Refusal>("refused listeners of all", {
+        keysOf: [own.listeners, adopted.listener],
+        compute: (key) => present(ownerOfListener(key), ownListener(key), adopted.listener.get(key)),
+        equal: deepEqual,
+      }),
+      objects: graph.derive<Refusal>("refused objects of all", {
+        keysOf: [own.objects, adopted.object],
+        compute: (key) => present(key, own.objects.get(key), adopted.object.get(key)),
+        equal: deepEqual,
+      }),
+      // The replica that shares a cluster's rejection withdraws it when the cluster changes.
+      clusters: graph.derive<string>("refused clusters of all", {
+        keysOf: [own.clusters, adopted.cluster],
+        compute: (name) => (ownCluster(name) ?? adopted.cluster.get(name)?.[0])?.message,
+      }),
+    },
+    isRefusedElsewhere: (object) => adopted.object.get(object)?.some((refusal) => isPresent(object, refusal)) === true,
+    ofOwn: (telling) => [
+      ...entriesOf("listener", own.listeners.keys(), (key) => {
+        const refusal = ownListener(key);
+        return refusal && isPresent(ownerOfListener(key), refusal) ? refusal : undefined;
+      }),
+      ...entriesOf("object", own.objects.keys(), (key) => {
+        const refusal = own.objects.get(key);
+        return refusal && isPresent(key, refusal) && telling.object(key) ? refusal : undefined;
+      }),
+      ...entriesOf("cluster", own.clusters.keys(), (name) => {
+        const refusal = ownCluster(name);
+        return refusal && telling.cluster(name, refusal) ? refusal : undefined;
+      }),
+    ],
+    attend: (proxy, isNowHere) => away.set(proxy, isNowHere ? undefined : true),
+    adopt,
+    inherit,
+  };
+}
+
+function entriesOf(
+  of: SharedRefusal["of"],
+  keys: Iterable<string>,
+  refusalOf: (key: string) => Refusal | undefined,
+): readonly SharedRefusal[] {
+  return [...keys].flatMap((key) => {
+    const refusal = refusalOf(key);
+    return refusal === undefined ? [] : [{ of, key, message: refusal.message, content: refusal.content }];
+  });
+}

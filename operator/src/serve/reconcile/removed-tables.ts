@@ -1,0 +1,118 @@
+import {
+  type ConfigurationKey,
+  type FilterChain,
+  type Ir,
+  type Listener,
+  listenerKey,
+  parseRouteTableKey,
+  parseUseKey,
+  routeTableKeyOf,
+  useKey,
+} from "../../core/ir/index.ts";
+import type { Clock, Graph, Table, TableSubscriptions } from "../../core/lib/index.ts";
+import type { XdsTables } from "../../xds/index.ts";
+
+/** `chain` is the filter chain that used the table. Undefined if it was removed before this replica started. */
+export type RemovedTable = { readonly chain: FilterChain | undefined };
+
+export type RemovedTables = {
+  /** By the table's name in Envoy. */
+  readonly table: Table<RemovedTable>;
+  /** Call it when the graph has settled. Returns whether it must settle again. */
+  readonly sync: () => boolean;
+  readonly close: () => void;
+};
+
+type Options = {
+  readonly subscriptions: TableSubscriptions | undefined;
+  readonly clock: Clock;
+  readonly enqueue: (action: () => void) => void;
+};
+
+/** How often tables without subscribers are forgotten. It leaves an Envoy time to reconnect. */
+const checkMs = 60_000;
+
+/** Remembers each removed route table for as long as an Envoy subscribes to it. */
+export function createRemovedTables(
+  graph: Graph,
+  ir: Ir,
+  xds: XdsTables,
+  { subscriptions, clock, enqueue }: Options,
+): RemovedTables {
+  const table = graph.source<RemovedTable>("removed route tables");
+  if (subscriptions === undefined) return { table, sync: () => false, close: () => undefined };
+  const changedTables = xds.route.watch();
+  const changedListeners = ir.listeners.watch();
+  const listeners = new Map<string, Listener>();
+  const timers = new Map<string, () => void>();
+
+  function keep(proxy: ConfigurationKey, name: string, chain: FilterChain | undefined): void {
+    const check = () => {
+      if (timers.get(name) !== cancel) return;
+      if (subscriptions?.has(proxy, name)) keep(proxy, name, chain);
+      else forget(name);
+    };
+    const cancel = clock.after(checkMs, () => enqueue(check));
+    timers.set(name, cancel);
+    table.set(name, table.get(name) ?? { chain });
+  }
+
+  function forget(name: string): void {
+    timers.get(name)?.();
+    timers.delete(name);
+    table.set(name, undefined);
+  }
+
+  /** The previous versions of the listeners that have changed. */
+  function takeReplacedListeners(): readonly Listener[] {
+    return [...changedListeners.take()].flatMap((key) => {
+      const [before, now] = [listeners.get(key), ir.listeners.get(key)];
+      if (now === undefined) listeners.delete(key);
+      else listeners.set(key, now);
+      return before ?? [];
+    });
+  }
+
+  function sync(): boolean {
+    const replaced = takeReplacedListeners();
+    const keys = [...changedTables.take()].filter(
+      (key) => (xds.route.get(key) === undefined) !== timers.has(parseUseKey(key).name),
+    );
+    if (keys.length === 0) return false;
+    const names = keys.map(parseUseKey);
+    // A table that crosses the VHDS threshold leaves its listener in the IR unchanged.
+    const current = new Set(names.flatMap(({ name }) => listeners.get(listenerKeyOfTable(name)) ?? []));
+    const chains = new Map(
+      [...current, ...replaced].flatMap(({ filterChains }) =>
+        filterChains.map((chain) => [chain.http?.routeTable, chain]),
+      ),
+    );
+    for (const { proxy, name } of names) {
+      if (timers.has(name)) forget(name);
+      else keep(proxy, name, chains.get(routeTableKeyOf(name)));
+    }
+    return true;
+  }
+
+  const stop = subscriptions.onUnknown(({ proxy, name }) =>
+    enqueue(() => {
+      // A client must not get the routes of another configuration by naming its table.
+      if (parseRouteTableKey(name).proxy !== proxy) return;
+      if (!timers.has(name) && xds.route.get(useKey(proxy, name)) === undefined) keep(proxy, name, undefined);
+    }),
+  );
+
+  return {
+    table,
+    sync,
+    close: () => {
+      stop();
+      for (const cancel of timers.values()) cancel();
+    },
+  };
+}
+
+export function listenerKeyOfTable(name: string): string {
+  const { proxy, port } = parseRouteTableKey(routeTableKeyOf(name));
+  return listenerKey(proxy, port);
+}

@@ -1,0 +1,54 @@
+import { anyHost, covers, widerHostnames } from "../../gatewayapi/index.ts";
+import {
+  type FilterChain,
+  type Ir,
+  type Listener,
+  parseVirtualHostKey,
+  routeTableKeyOf,
+  virtualHostKey,
+} from "../../core/ir/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
+import { listenerKeyOfTable, type RemovedTable } from "./removed-tables.ts";
+
+/** What a removed route table of a Gateway serves now. */
+export type Successor = {
+  /** The key of the table that new connections get instead. */
+  readonly table: string | undefined;
+  /** For each domain, the key of the virtual host that it copies. Undefined: it answers 421. */
+  readonly hosts: ReadonlyMap<string, string | undefined>;
+};
+
+const closed: Successor = { table: undefined, hosts: new Map([[anyHost, undefined]]) };
+
+export function successorOf(name: string, { chain }: RemovedTable, ir: Ir): Successor {
+  const key = routeTableKeyOf(name);
+  if (ir.routeTables.get(key) !== undefined) return { table: key, hosts: new Map(hostsOf(key, ir)) };
+  const listener = ir.listeners.get(listenerKeyOfTable(name));
+  if (chain?.tls === undefined || listener === undefined) return closed;
+  const serverName = serverNameOf(chain);
+  const candidates = [serverName, ...widerHostnames(serverName)];
+  const [next] = candidates.flatMap((each) => chainsByName(listener).get(each) ?? []);
+  if (next?.http === undefined || next.tls === undefined) return closed;
+  // Open connections have not passed another check of client certificates.
+  if (next.tls.clients !== undefined && !deepEqual(next.tls.clients, chain.tls.clients)) return closed;
+  const table = next.http.routeTable;
+  if (serverNameOf(next) === serverName) return { table, hosts: new Map(hostsOf(table, ir)) };
+  // Thousands of listeners may give way to one wildcard, so each copies only its own hosts.
+  const all = ir.virtualHostsOf.get(table);
+  const closest = candidates.map((each) => virtualHostKey(table, each)).find((each) => all?.has(each));
+  const within = serverName.startsWith("*") ? hostsOf(table, ir).filter(([host]) => covers(serverName, host)) : [];
+  return { table, hosts: new Map([...closed.hosts, [serverName, closest], ...within]) };
+}
+
+const hostsOf = (table: string, ir: Ir) =>
+  [...(ir.virtualHostsOf.get(table) ?? [])].toSorted().map((key) => [parseVirtualHostKey(key).host, key] as const);
+
+const serverNameOf = ({ serverNames: [name = anyHost] }: FilterChain): string => name;
+
+const indexes = new WeakMap<Listener, ReadonlyMap<string, FilterChain>>();
+
+function chainsByName(listener: Listener): ReadonlyMap<string, FilterChain> {
+  const index = indexes.get(listener) ?? new Map(listener.filterChains.map((chain) => [serverNameOf(chain), chain]));
+  indexes.set(listener, index);
+  return index;
+}

@@ -1,6 +1,0 @@
-export { type EnvoyResolution, envoyVersion, resolveEnvoy, type ResolveEnvoyOptions } from "../envoy/index.ts";
-export { runStandalone, type StandaloneEnd, type StandaloneOptions } from "./run.ts";
-export type { Terminal } from "./terminal-display.ts";
-export { createLogDisplay } from "./display.ts";
-export { createRunFolder, removeRunFolder } from "./run-folder.ts";
-export { startSession } from "./session.ts";

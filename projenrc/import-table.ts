@@ -1,0 +1,231 @@
+// Who may import what: data for the linter, written into its configuration by .projenrc.ts.
+
+// Imports go one way. A folder may import what its row names and nothing else; `operator/src/main.ts` may import everything.
+const groups = {
+  core: ["lib", "text", "ir", "store", "telemetry"],
+  cluster: ["kubernetes", "source", "discovery", "lease", "identity", "infra", "writer"],
+  serve: ["reconcile", "ads", "delivery", "agent", "admission", "envoy"],
+  inspect: ["check", "explain", "overview", "dashboard"],
+  commands: ["cli", "operator", "standalone", "node", "import"],
+} as const;
+const operatorFolders = ["modules", "gatewayapi", "xds", ...Object.values(groups).flat()] as const;
+type OperatorFolder = (typeof operatorFolders)[number];
+/** Where a folder is, below `operator/src`. */
+const pathOf = (folder: OperatorFolder) =>
+  [
+    ...Object.entries(groups).flatMap(([group, members]) => (members.some((name) => name === folder) ? [group] : [])),
+    folder,
+  ].join("/");
+const libraries = [
+  "@gatewright/crd-types",
+  "@gatewright/constructs",
+  "@gatewright/check",
+  "@bufbuild/cel",
+  "@bufbuild/protobuf",
+  "@grpc/grpc-js",
+  "hpagent",
+  "socks-proxy-agent",
+  "@peculiar/x509",
+  "commander",
+  "pino",
+  "prom-client",
+  "re2js",
+  "reflect-metadata",
+  "ws",
+  "js-yaml",
+  "yaml",
+  "modern-tar",
+  "cdk8s",
+  "constructs",
+  "ts-morph",
+  "projen",
+] as const;
+type Library = (typeof libraries)[number];
+
+const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; libraries: readonly Library[] }> = {
+  lib: { folders: [], libraries: ["pino", "re2js"] },
+  ir: { folders: ["lib"], libraries: [] },
+  store: { folders: ["lib"], libraries: ["@gatewright/crd-types"] },
+  text: { folders: [], libraries: ["js-yaml"] },
+  kubernetes: { folders: ["lib", "text"], libraries: ["@gatewright/crd-types", "hpagent", "socks-proxy-agent"] },
+  source: {
+    folders: ["kubernetes", "lib", "store", "text"],
+    libraries: ["@gatewright/crd-types", "@bufbuild/cel", "yaml"],
+  },
+  discovery: { folders: ["kubernetes", "lib", "store"], libraries: ["@gatewright/crd-types"] },
+  modules: {
+    folders: ["lib"],
+    libraries: ["modern-tar", "yaml"],
+  },
+  gatewayapi: { folders: ["ir", "lib", "modules", "store"], libraries: ["@gatewright/crd-types"] },
+  xds: {
+    folders: ["ir", "lib"],
+    libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"],
+  },
+  // Its tests speak to it with the client of grpc-js.
+  ads: { folders: ["lib"], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "@grpc/grpc-js"] },
+  infra: {
+    folders: ["ir", "lib"],
+    libraries: ["@gatewright/crd-types", "@gatewright/constructs", "cdk8s", "constructs"],
+  },
+  identity: {
+    folders: ["ir", "kubernetes", "lib"],
+    libraries: ["@gatewright/crd-types", "@peculiar/x509", "reflect-metadata"],
+  },
+  lease: { folders: ["kubernetes", "lib"], libraries: ["@gatewright/crd-types"] },
+  telemetry: { folders: ["lib"], libraries: ["prom-client"] },
+  delivery: {
+    folders: ["ads", "ir", "lib", "modules", "telemetry"],
+    libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"],
+  },
+  agent: {
+    folders: ["ads", "delivery", "lib", "modules", "telemetry"],
+    libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "@grpc/grpc-js"],
+  },
+  reconcile: { folders: ["ir", "lib", "modules", "store", "gatewayapi", "xds"], libraries: ["@gatewright/crd-types"] },
+  writer: { folders: ["gatewayapi", "kubernetes", "lib", "store"], libraries: ["@gatewright/crd-types", "yaml"] },
+  overview: { folders: ["gatewayapi", "lib", "source", "store"], libraries: ["@gatewright/crd-types"] },
+  explain: {
+    folders: ["discovery", "gatewayapi", "identity", "ir", "kubernetes", "lib", "source", "store", "text", "xds"],
+    libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "re2js"],
+  },
+  envoy: { folders: ["lib"], libraries: [] },
+  node: {
+    folders: ["envoy", "ir", "lib", "telemetry", "xds"],
+    libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"],
+  },
+  admission: {
+    folders: ["gatewayapi", "identity", "kubernetes", "lib", "source", "store", "xds"],
+    libraries: ["@gatewright/crd-types"],
+  },
+  dashboard: {
+    folders: [
+      "ads",
+      "check",
+      "explain",
+      "gatewayapi",
+      "identity",
+      "ir",
+      "kubernetes",
+      "lib",
+      "overview",
+      "reconcile",
+      "source",
+      "store",
+    ],
+    libraries: ["@gatewright/crd-types", "ws"],
+  },
+  standalone: {
+    folders: [
+      "dashboard",
+      "envoy",
+      "ir",
+      "lib",
+      "modules",
+      "store",
+      "source",
+      "gatewayapi",
+      "xds",
+      "ads",
+      "delivery",
+      "reconcile",
+      "writer",
+      "overview",
+    ],
+    libraries: ["@gatewright/crd-types", "yaml"],
+  },
+  check: {
+    folders: ["ir", "lib", "modules", "store", "kubernetes", "source", "gatewayapi", "xds", "overview"],
+    libraries: ["@gatewright/crd-types"],
+  },
+  import: {
+    folders: [
+      "check",
+      "envoy",
+      "gatewayapi",
+      "identity",
+      "ir",
+      "kubernetes",
+      "lib",
+      "overview",
+      "source",
+      "standalone",
+    ],
+    libraries: ["@gatewright/crd-types", "js-yaml", "re2js"],
+  },
+  operator: {
+    folders: operatorFolders.filter(
+      (name) =>
+        !["agent", "envoy", "node"].includes(name) &&
+        name !== "standalone" &&
+        name !== "check" &&
+        name !== "import" &&
+        name !== "cli" &&
+        name !== "operator",
+    ),
+    libraries: ["@gatewright/crd-types"],
+  },
+  cli: {
+    folders: operatorFolders.filter((name) => name !== "cli"),
+    libraries: ["@gatewright/crd-types", "commander", "yaml"],
+  },
+};
+
+const escape = (name: string) => name.replaceAll(/[/.]/g, (char) => `\\${char}`);
+const restrict = (files: string, patterns: readonly { regex: string; message: string }[]) => ({
+  files: [files],
+  rules: { "no-restricted-imports": ["error", { patterns }] },
+});
+const anyOf = (names: readonly string[]) => `(${names.map(escape).join("|")})`;
+const forbidLibraries = (place: string, allowed: readonly string[]) => ({
+  regex: `^${anyOf(libraries.filter((name) => !allowed.includes(name)))}(/|$)`,
+  message: `${place} may not import this library: see the import table`,
+});
+
+// Everything but `index.ts`, `testing/index.ts` and `kubernetes/index.ts`, spelled out: the linter's regular expressions lack look-ahead.
+// Cluster code has its own entry point, so that the operator does not load the code for files.
+const deviations = (name: string) =>
+  Array.from({ length: name.length - 1 }, (_, at) => `${escape(name.slice(0, at + 1))}[^${name[at + 1] ?? ""}]`);
+const entries = ["index.", "testing/index.", "kubernetes/index."];
+const notIndex = `(${["[^itk]", ...entries.flatMap(deviations)].join("|")}).*$`;
+
+const upward = `^(\\.\\./)+(${anyOf(Object.keys(groups))}/)?`;
+
+/** The table as rules of the linter. */
+export const boundaries = [
+  restrict("crd-types/src/**/*.ts", [forbidLibraries("crd-types", [])]),
+  restrict("crd-types/src/protobuf/**/*.ts", [forbidLibraries("crd-types/protobuf", ["@bufbuild/protobuf"])]),
+  restrict("crd-types/src/rules/**/*.ts", [forbidLibraries("crd-types/rules", ["@bufbuild/cel"])]),
+  restrict("constructs/src/**/*.ts", [
+    forbidLibraries("constructs", [
+      "@gatewright/check",
+      "@gatewright/crd-types",
+      "@bufbuild/protobuf",
+      "cdk8s",
+      "constructs",
+    ]),
+  ]),
+  // `check` publishes the operator's validation without its dependencies.
+  restrict("check/src/**/*.ts", [forbidLibraries("check", [])]),
+  restrict("charts/src/**/*.ts", [
+    forbidLibraries("charts", ["@gatewright/crd-types", "@gatewright/constructs", "cdk8s", "constructs", "yaml"]),
+  ]),
+  restrict("codegen/src/**/*.ts", [forbidLibraries("codegen", ["ts-morph", "yaml", "@bufbuild/protobuf"])]),
+  // It needs crd-types to list unsupported CEL rules, but must not import its own generated output.
+  restrict("codegen/src/anywhere/**/*.ts", [
+    forbidLibraries("codegen", ["ts-morph", "yaml", "@gatewright/crd-types", "@bufbuild/cel"]),
+  ]),
+  ...operatorFolders.map((folder) =>
+    restrict(`operator/src/${pathOf(folder)}/**/*.ts`, [
+      {
+        regex: `${upward}${anyOf(operatorFolders.filter((other) => other !== folder && !importTable[folder].folders.includes(other)))}/`,
+        message: `${folder} may not import this folder: see the import table`,
+      },
+      {
+        regex: `${upward}(${operatorFolders.filter((other) => other !== folder).join("|")})/${notIndex}`,
+        message: "a folder is entered through its index.ts",
+      },
+      forbidLibraries(folder, importTable[folder].libraries),
+    ]),
+  ),
+];
