@@ -247,9 +247,9 @@ const packages: readonly Package[] = [
       exports: {
         "./package.json": "./package.json",
         ...Object.fromEntries(
-          Object.entries(releasedPaths).map(([path, folder]) => [
+          Object.entries(releasedPaths).map(([path, module]) => [
             `./${path}`,
-            entry(`./src/${folder}/index.ts`, `./dist/${folder}/index.js`),
+            entry(`./src/${module}.ts`, `./dist/${module}.js`),
           ]),
         ),
       },

@@ -1,0 +1,10 @@
+import type { Secret } from "@gatewright/crd-types/core/v1";
+
+export { formProblem } from "../gatewayapi/trust/form.ts";
+export * from "../gatewayapi/trust/index.ts";
+
+/** @deprecated Reads the entry of a Secret as Latin-1, whatever its encoding. */
+export function secretText({ data, stringData }: Secret, field: string): string | undefined {
+  const encoded = data?.[field];
+  return stringData?.[field] ?? (encoded === undefined ? undefined : Buffer.from(encoded, "base64").toString("latin1"));
+}

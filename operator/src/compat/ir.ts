@@ -1,0 +1,16 @@
+import type { Origin, RequestFilter } from "../core/ir/index.ts";
+
+export * from "../core/ir/index.ts";
+
+/** @deprecated Virtual hosts carry the filters of their listener. */
+export type ListenerFilters = { readonly hostname?: string; readonly filters: readonly RequestFilter[] };
+
+/** @deprecated Filters of listeners are no longer resources of their own. */
+export const requestFilterName = ({ filter, origin }: { readonly filter: string; readonly origin: Origin }): string =>
+  [origin.kind, origin.namespace, origin.name, filter].join("/");
+
+/** @deprecated The reverse of `requestFilterName`. */
+export function originOfRequestFilter(resource: string): Origin | undefined {
+  const [kind = "", namespace, name, filter] = resource.split("/");
+  return namespace === undefined || name === undefined || filter === undefined ? undefined : { kind, namespace, name };
+}

@@ -1,0 +1,44 @@
+import type { Any } from "@bufbuild/protobuf/wkt";
+import {
+  BufferPerRouteSchema,
+  BufferSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/buffer/v3/buffer_pb";
+import { CsrfPolicySchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/csrf/v3/csrf_pb";
+import { HTTPFaultSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/fault/v3/fault_pb";
+import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
+import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_to_metadata/v3/header_to_metadata_pb";
+import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
+import type { ExtensionConfig } from "../core/ir/index.ts";
+import { knownFilters } from "../xds/extension/index.ts";
+import { packAny } from "../xds/proto/index.ts";
+
+export type {
+  ExtensionVerdict as ExtensionCheck,
+  ExtensionProblem,
+  ExtensionProblemReason,
+  ExtensionSpec,
+} from "../core/ir/index.ts";
+export * from "../xds/extension/index.ts";
+
+const neutral = new Map([
+  ["envoy.filters.http.header_to_metadata", packAny(ConfigSchema, {})],
+  ["envoy.filters.http.header_mutation", packAny(HeaderMutationSchema, {})],
+  ["envoy.filters.http.rbac", packAny(RBACSchema, {})],
+  ["envoy.filters.http.csrf", packAny(CsrfPolicySchema, { filterEnabled: { defaultValue: {} } })],
+  ["envoy.filters.http.buffer", packAny(BufferSchema, { maxRequestBytes: 1 })],
+  ["envoy.filters.http.fault", packAny(HTTPFaultSchema, {})],
+]);
+const asConfig = (any: Any | undefined) => any && { typeUrl: any.typeUrl, value: any.value };
+
+/** @deprecated A configuration that does nothing, for the six filters of the first release. */
+export const neutralConfig = (filter: string): ExtensionConfig | undefined => asConfig(neutral.get(filter));
+
+/** @deprecated Converts a per-route configuration to the filter's own. Use `prepare` of `knownFilters`. */
+export const wholeConfig = (filter: string, { value }: ExtensionConfig): ExtensionConfig | undefined =>
+  asConfig(knownFilters.get(filter)?.prepare(value).typedConfig);
+
+/** @deprecated The per-route configuration that disables a filter, where `neutralConfig` does not. */
+export const offConfig = (filter: string): Any | undefined =>
+  filter === "envoy.filters.http.buffer"
+    ? packAny(BufferPerRouteSchema, { override: { case: "disabled", value: true } })
+    : undefined;
