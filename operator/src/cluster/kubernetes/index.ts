@@ -13,7 +13,7 @@ export {
 export { isRawObject, type RawObject } from "./raw-object.ts";
 export { type Trouble } from "./trouble.ts";
 export { type ServedKind, type ServedKinds } from "./served-kind.ts";
-export { createBackoff, type Backoff, type BackoffOptions } from "./backoff.ts";
+export { createBackoff, type Backoff, type BackoffOptions } from "../../core/lib/index.ts";
 export { serviceAccountFolder } from "./service-account.ts";
 export { stayAlive } from "./stay.ts";
 export { parseSkippingManagedFields } from "./managed-fields.ts";

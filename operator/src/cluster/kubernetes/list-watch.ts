@@ -1,8 +1,7 @@
 import { setImmediate } from "node:timers/promises";
-import { type Clock, type Logger, silentLogger, systemClock } from "../../core/lib/index.ts";
+import { createBackoff, type Clock, type Logger, silentLogger, systemClock } from "../../core/lib/index.ts";
 import { apiFailure, isSuccess } from "./api-failure.ts";
 import { type ApiRequest, type ApiResponse, type ApiServer, ApiUnreachableError } from "./api-server.ts";
-import { createBackoff } from "./backoff.ts";
 import { createListing, createPageSize, type Listing } from "./listing.ts";
 import { keyOfRaw, type RawObject } from "./raw-object.ts";
 import { stayAlive } from "./stay.ts";

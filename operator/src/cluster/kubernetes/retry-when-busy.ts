@@ -1,5 +1,5 @@
-import { setTimeout } from "node:timers/promises";
-import type { ApiRequest } from "./api-server.ts";
+import { retry } from "../../core/lib/index.ts";
+import type { ApiRequest, ApiResponse } from "./api-server.ts";
 import type { Cluster } from "./connect.ts";
 
 /** As many as kubectl makes. */
@@ -13,15 +13,15 @@ const maxPauseMs = 60_000;
 export function retryWhenBusy(cluster: Cluster, onFirstWait?: () => void): Cluster {
   let hasWaited = false;
 
-  async function request(sent: ApiRequest) {
-    for (let retries = 0; ; retries++) {
+  const request = (sent: ApiRequest) =>
+    retry<ApiResponse>(async (retries) => {
       const response = await cluster.api.request(sent);
       const { status, retryAfterMs = Infinity } = response;
-      if ((status !== 429 && status < 500) || retryAfterMs > maxPauseMs || retries === maxRetries) return response;
+      if ((status !== 429 && status < 500) || retryAfterMs > maxPauseMs || retries === maxRetries)
+        return { kind: "done", result: response };
       if (!hasWaited) onFirstWait?.();
       hasWaited = true;
-      await setTimeout(retryAfterMs);
-    }
-  }
+      return { kind: "again", afterMs: retryAfterMs };
+    });
   return { ...cluster, api: { ...cluster.api, request } };
 }

@@ -7,10 +7,3 @@ export const abortable = <T>(work: Promise<T>, signal: AbortSignal): Promise<T |
       else signal.addEventListener("abort", () => resolve(undefined), { once: true });
     }),
   ]);
-
-/** Waits, unless it is aborted. */
-export const pause = async (delayMs: number, signal: AbortSignal): Promise<void> => {
-  let timer: NodeJS.Timeout | undefined;
-  await abortable(new Promise<void>((resolve) => (timer = setTimeout(resolve, delayMs))), signal);
-  clearTimeout(timer);
-};

@@ -13,8 +13,14 @@ function failing(answer: ApiResponse | Error, times: number) {
   const { logger, lines } = createRecorder();
   const stop = new AbortController();
   const delays: number[] = [];
-  const wait = (delayMs: number) => Promise.resolve(void delays.push(delayMs));
-  const get = () => retryAtStart(api, { logger, signal: stop.signal, wait }).request({ method: "GET", path });
+  const clock = {
+    after: (delayMs: number, action: () => void) => {
+      delays.push(delayMs);
+      const timer = setImmediate(action);
+      return () => clearImmediate(timer);
+    },
+  };
+  const get = () => retryAtStart(api, { logger, signal: stop.signal, clock }).request({ method: "GET", path });
   return { api, logger, lines, stop, delays, get };
 }
 

@@ -15,7 +15,7 @@ export type { DesiredObject } from "./desired-object.ts";
 export { deepEqual } from "./equal.ts";
 export { fieldOf, type Fields, fieldsOf, isFields, listOf, parseJson, textOf } from "./fields.ts";
 export { framingHeaders, isFraming, isHeaderValue, isToken } from "./header-syntax.ts";
-export { growingPause } from "./growing-pause.ts";
+export { type Backoff, type BackoffOptions, createBackoff, growingPause, pause, retry } from "./retry.ts";
 export { GrowingBuffer } from "./growing-buffer.ts";
 export {
   type Changes,

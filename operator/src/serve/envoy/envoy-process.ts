@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { growingPause, type Logger, messageOf } from "../../core/lib/index.ts";
+import { growingPause, type Logger, messageOf, pause } from "../../core/lib/index.ts";
 import { activeRequests, type AdminAddress, beginDrain, isReady } from "./admin.ts";
 import { forwardLog, logFormatFlags } from "./envoy-log.ts";
 import type { Guard } from "./guard.ts";
@@ -191,18 +191,4 @@ function* flags({ concurrency, verbose }: EnvoyProcessOptions, bootstrapPath: st
   yield* ["--file-flush-interval-msec", "200"];
   yield* ["--log-level", verbose ? "info" : "warning"];
   yield* logFormatFlags;
-}
-
-/** Resolves after the time, or when `signal` aborts. */
-function pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
-  if (signal?.aborted === true) return Promise.resolve();
-  return new Promise((resolve) => {
-    const finish = () => {
-      clearTimeout(timer);
-      signal?.removeEventListener("abort", finish);
-      resolve();
-    };
-    const timer = setTimeout(finish, ms);
-    signal?.addEventListener("abort", finish);
-  });
 }

@@ -1,0 +1,69 @@
+// How long to wait after failures, and the loop that tries again.
+import type { Clock } from "./clock.ts";
+
+/** The pause after a number of failures: doubles each time up to a maximum. Callers add jitter if needed. */
+export const growingPause = (
+  failures: number,
+  { firstMs, maxMs }: { readonly firstMs: number; readonly maxMs: number },
+): number => Math.min(maxMs, firstMs * 2 ** failures);
+
+export type Backoff = {
+  /** Returns how long to wait before the next attempt: doubles each time, with jitter. */
+  readonly next: () => number;
+  readonly reset: () => void;
+};
+
+export type BackoffOptions = {
+  readonly firstMs: number;
+  readonly maxMs: number;
+  /** In [0, 1). */
+  readonly random?: () => number;
+};
+
+export function createBackoff({ firstMs, maxMs, random = Math.random }: BackoffOptions): Backoff {
+  let failures = 0;
+  return {
+    next: () => growingPause(failures++, { firstMs, maxMs }) * (0.5 + random() / 2),
+    reset: () => {
+      failures = 0;
+    },
+  };
+}
+
+/** Unlike the timers of `systemClock`, these keep the process alive: a caller awaits them. */
+const timers: Clock = {
+  after: (delayMs, action) => {
+    const timer = setTimeout(action, delayMs);
+    return () => clearTimeout(timer);
+  },
+};
+
+/** Resolves after the delay, or as soon as `signal` aborts. */
+export function pause(delayMs: number, signal?: AbortSignal, clock = timers): Promise<void> {
+  if (signal?.aborted === true) return Promise.resolve();
+  return new Promise((resolve) => {
+    const finish = () => {
+      cancel();
+      signal?.removeEventListener("abort", finish);
+      resolve();
+    };
+    const cancel = clock.after(delayMs, finish);
+    signal?.addEventListener("abort", finish);
+  });
+}
+
+export type Attempt<T> =
+  { readonly kind: "done"; readonly result: T } | { readonly kind: "again"; readonly afterMs: number };
+
+/** Calls `attempt` until it is done or throws. Rejects when `signal` aborts. */
+export async function retry<T>(
+  attempt: (failures: number) => Promise<Attempt<T>>,
+  { signal, clock }: { readonly signal?: AbortSignal; readonly clock?: Clock | undefined } = {},
+): Promise<T> {
+  for (let failures = 0; ; failures++) {
+    signal?.throwIfAborted();
+    const outcome = await attempt(failures);
+    if (outcome.kind === "done") return outcome.result;
+    await pause(outcome.afterMs, signal, clock);
+  }
+}
