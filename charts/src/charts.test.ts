@@ -26,11 +26,25 @@ describe("Crds", () => {
     assert.ok(experimental.size > standard.size);
   });
 
+  it("has the admission policy for ExternalAuth and its binding in the channel that has the filter", () => {
+    const othersOf = (channel: "standard" | "experimental") =>
+      Testing.synth(new Crds(Testing.app(), "crds", channel))
+        .filter(({ kind }: Synthesized) => kind !== "CustomResourceDefinition")
+        .map(({ kind, metadata }: Synthesized) => `${kind} ${metadata.name}`);
+    assert.deepEqual(othersOf("standard"), []);
+    assert.deepEqual(othersOf("experimental"), [
+      "ValidatingAdmissionPolicy external-auth-headers.gateway.networking.k8s.io",
+      "ValidatingAdmissionPolicyBinding external-auth-headers.gateway.networking.k8s.io",
+    ]);
+  });
+
   it("has the definitions of an overlay in place of those of the same name, and marks them", () => {
     const objects: Synthesized[] = Testing.synth(
       new Crds(Testing.app(), "crds", "experimental", "cluster-trust-bundle-ref"),
     );
-    const names = objects.map(({ metadata }) => metadata.name);
+    const names = objects
+      .filter(({ kind }) => kind !== "ValidatingAdmissionPolicyBinding")
+      .map(({ metadata }) => metadata.name);
     assert.deepEqual([...new Set(names)], names);
     assert.deepEqual(names.toSorted(), [...namesOf("experimental").keys()].toSorted());
     const marked = objects.filter(({ metadata }) => metadata.annotations?.["gatewright.dev/overlay"] !== undefined);

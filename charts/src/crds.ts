@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { ApiObject, Chart } from "cdk8s";
 import type { Construct } from "constructs";
-import { parse } from "yaml";
+import { parseAllDocuments } from "yaml";
 
 /** A release channel of the Gateway API: `experimental` has all that `standard` has, and more. `none` is for clusters that have its definitions. */
 export type Channel = "standard" | "experimental" | "none";
@@ -14,7 +14,10 @@ export type Overlay = "cluster-trust-bundle-ref";
 
 export const overlays: readonly Overlay[] = ["cluster-trust-bundle-ref"];
 
-/** The CustomResourceDefinitions of the Gateway API, as its release ships them unless there is an overlay. */
+/**
+ * The CustomResourceDefinitions of the Gateway API, as its release ships them unless there is an overlay. The experimental channel
+ * includes the ValidatingAdmissionPolicy for the headers of ExternalAuth.
+ */
 export class GatewayApiCrds extends Chart {
   constructor(scope: Construct, id: string, channel: Channel, overlay?: Overlay) {
     super(scope, id);
@@ -38,27 +41,39 @@ export class ExtensionCrds extends Chart {
   }
 }
 
+const channelFolders: Readonly<Record<Channel, readonly string[]>> = {
+  standard: ["standard"],
+  experimental: ["experimental", "experimental-policies"],
+  none: [],
+};
+
 const gatewayApiFolders = (channel: Channel, overlay: Overlay | undefined): readonly string[] =>
-  channel === "none" ? [] : [channel, ...(overlay === undefined ? [] : [overlay])];
+  channel === "none" || overlay === undefined ? channelFolders[channel] : [...channelFolders[channel], overlay];
 
 function addDefinitions(chart: Chart, folders: readonly string[]): void {
-  const definitions = folders.flatMap(readFolder).map((definition) => [definition.metadata.name, definition] as const);
   // An overlay's definition replaces the one of the same name.
-  for (const [name, definition] of new Map(definitions)) new ApiObject(chart, name, definition);
+  const definitions = new Map(folders.flatMap(readFolder).map((definition) => [idOf(definition), definition]));
+  for (const [id, definition] of definitions) new ApiObject(chart, id, definition);
 }
 
 type Definition = { readonly apiVersion: string; readonly kind: string; readonly metadata: { readonly name: string } };
+
+/** A policy and its binding have the same name. */
+const idOf = ({ kind, metadata: { name } }: Definition): string =>
+  kind === "CustomResourceDefinition" ? name : `${kind} ${name}`;
 
 function readFolder(folder: string): readonly Definition[] {
   const path = fileURLToPath(new URL(".", import.meta.resolve(`@gatewright/crd-types/crds/${folder}/any`)));
   return readdirSync(path)
     .toSorted()
-    .map((file): Definition => {
-      const definition: unknown = parse(readFileSync(`${path}/${file}`, "utf8"));
-      if (!isDefinition(definition)) throw new TypeError(`${folder}/${file} is no CustomResourceDefinition`);
-      return definition;
-    });
+    .flatMap((file) =>
+      parseAllDocuments(readFileSync(`${path}/${file}`, "utf8")).map((document): Definition => {
+        const definition: unknown = document.toJS();
+        if (!isDefinition(definition)) throw new TypeError(`${folder}/${file} is no Kubernetes object`);
+        return definition;
+      }),
+    );
 }
 
 const isDefinition = (value: unknown): value is Definition =>
-  typeof value === "object" && value !== null && Reflect.get(value, "kind") === "CustomResourceDefinition";
+  typeof value === "object" && value !== null && "kind" in value && "metadata" in value;

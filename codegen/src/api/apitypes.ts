@@ -10,6 +10,14 @@ const binary = path.join(cacheFolder, "bin/apitypes");
 export const buildApitypes = (report: (line: string) => void): Promise<void> =>
   buildGoCommand(path.join(root, "codegen/go"), "apitypes", binary, report);
 
+/** The folder in which the pinned Gateway API module ships its manifests, by channel. */
+export const findShippedManifests = async (): Promise<string> => {
+  const cwd = path.join(root, "crd-types/go");
+  const found = await runWithGo("go", ["list", "-m", "-f", "{{.Dir}}", "sigs.k8s.io/gateway-api"], { cwd });
+  if (found.exitCode !== 0) throw new CodegenError(found.stderr);
+  return path.join(found.stdout.trim(), "config/crd");
+};
+
 /**
  * Reads Go packages in the versions that crd-types/go/go.mod pins. Throws a `CodegenError` with all problems by file
  * and line.

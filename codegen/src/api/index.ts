@@ -1,12 +1,15 @@
-import { mkdir, writeFile } from "node:fs/promises";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { CodegenError, type Step } from "../step.ts";
-import { buildApitypes, readModel } from "./apitypes.ts";
+import { buildApitypes, findShippedManifests, readModel } from "./apitypes.ts";
 import { overlayName, overlayRequest, request } from "./modules.ts";
 
 const apiFolder = "crd-types/src/generated/api";
 const crdsFolder = "crd-types/src/generated/crds";
 const constructsFolder = "constructs/src/generated";
+
+/** No Go type describes this ValidatingAdmissionPolicy, so it is taken as the module ships it. */
+const policyFile = "gateway.networking.k8s.io_vap_externalauthheaders.yaml";
 
 /**
  * Generates TypeScript types, constants, tables of kinds and features, schemas, CRDs and constructs from Go API types.
@@ -40,6 +43,8 @@ export const apiStep: Step = {
     await write(stage(apiFolder), files);
     await write(stage(crdsFolder), emitCrds(model));
     await write(stage(crdsFolder), emitOverlayCrds(overlay, overlayName));
+    const policy = await readFile(path.join(await findShippedManifests(), "experimental", policyFile), "utf8");
+    await write(stage(crdsFolder), new Map([[`experimental-policies/${policyFile}`, policy]]));
     await write(stage(constructsFolder), emitConstructsOf(model));
     await write(path.join(stage(constructsFolder), overlayName), emitConstructsOf(overlay, "../.."));
     report(`${model.kinds.length} kinds, ${model.crds.length} CRDs, ${model.features.length} features`);

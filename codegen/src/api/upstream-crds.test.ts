@@ -2,9 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { parse, parseAllDocuments } from "yaml";
-import { runWithGo } from "../go/go.ts";
-import { root } from "../root.ts";
-import { buildApitypes, readModel } from "./apitypes.ts";
+import { buildApitypes, findShippedManifests, readModel } from "./apitypes.ts";
 import { emitCrds } from "./emit.ts";
 import { request } from "./modules.ts";
 
@@ -17,10 +15,7 @@ describe("CRDs of the Gateway API", function () {
   let emitted: ReadonlyMap<string, string>;
 
   before(async () => {
-    const cwd = path.join(root, "crd-types/go");
-    const found = await runWithGo("go", ["list", "-m", "-f", "{{.Dir}}", "sigs.k8s.io/gateway-api"], { cwd });
-    assert.equal(found.exitCode, 0, found.stderr);
-    shipped = path.join(found.stdout.trim(), "config/crd");
+    shipped = await findShippedManifests();
     await buildApitypes(() => {});
     emitted = emitCrds(await readModel(request));
   });

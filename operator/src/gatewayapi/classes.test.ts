@@ -45,7 +45,7 @@ describe("createClasses()", () => {
       type: "SupportedVersion",
       status: "True",
       reason: "SupportedVersion",
-      message: "Gateway API v1.7.0",
+      message: "Gateway API v1.7.1",
     });
   });
 

@@ -18,7 +18,7 @@ import { describeProblem, type Problem, type Subject } from "./problem.ts";
 import type { ClassView, DesiredCondition } from "./views.ts";
 
 /** The Gateway API release that our types and rules come from. */
-const gatewayApiVersion = "v1.7.0";
+const gatewayApiVersion = "v1.7.1";
 
 /** The GatewayClasses that name us as their controller, by name. */
 export function createClasses(graph: Graph, inputs: Inputs): Table<ClassView> {

@@ -452,4 +452,4 @@ statuses:
   GatewayClass gatewright:
     conditions:
       - Accepted=True Accepted
-      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.0"
+      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.1"

@@ -224,36 +224,36 @@ statuses:
   GatewayClass configured:
     conditions:
       - Accepted=True Accepted
-      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.0"
+      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.1"
   GatewayClass elsewhere:
     conditions:
       - "Accepted=False InvalidParameters: spec.parametersRef: namespace must be gatewright-system"
-      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.0"
+      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.1"
   GatewayClass json:
     conditions:
       - Accepted=True Accepted
-      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.0"
+      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.1"
   GatewayClass malformed:
     conditions:
       - "Accepted=True Accepted: MeshConfig gatewright-system/malformed: spec.telemetry.accessLog: at most one of format and json can be
         given; the default format is used"
-      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.0"
+      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.1"
   GatewayClass missing:
     conditions:
       - "Accepted=False InvalidParameters: spec.parametersRef: MeshConfig gatewright-system/missing does not exist"
-      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.0"
+      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.1"
   GatewayClass plain:
     conditions:
       - Accepted=True Accepted
-      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.0"
+      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.1"
   GatewayClass unset:
     conditions:
       - "Accepted=False InvalidParameters: spec.parametersRef: namespace must be gatewright-system"
-      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.0"
+      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.1"
   GatewayClass wrong-kind:
     conditions:
       - "Accepted=False InvalidParameters: spec.parametersRef: kind ConfigMap is not supported; config.aether.io/MeshConfig is"
-      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.0"
+      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.1"
   HTTPRoute infra/partly-ours:
     parents:
       - parentRef:

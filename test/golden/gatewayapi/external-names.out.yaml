@@ -234,11 +234,11 @@ statuses:
   GatewayClass gatewright:
     conditions:
       - Accepted=True Accepted
-      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.0"
+      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.1"
   GatewayClass strict:
     conditions:
       - Accepted=True Accepted
-      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.0"
+      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.1"
   HTTPRoute team-a/inside:
     parents:
       - parentRef:

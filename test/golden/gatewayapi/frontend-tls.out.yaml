@@ -508,7 +508,7 @@ statuses:
   GatewayClass gatewright:
     conditions:
       - Accepted=True Accepted
-      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.0"
+      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.1"
   ListenerSet guests/set:
     conditions:
       - "Accepted=True ListenersNotValid: listener nobody: spec.tls.frontend of the Gateway has no usable CA certificate; all clients are

@@ -380,7 +380,7 @@ statuses:
   GatewayClass gatewright:
     conditions:
       - Accepted=True Accepted
-      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.0"
+      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.1"
   HTTPFilter team-a/bad:
     filter: envoy.filters.http.header_mutation
     conditions:

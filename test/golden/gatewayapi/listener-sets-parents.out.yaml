@@ -393,7 +393,7 @@ statuses:
   GatewayClass gatewright:
     conditions:
       - Accepted=True Accepted
-      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.0"
+      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.1"
   ListenerSet infra/of-bad:
     conditions:
       - "Accepted=False ParentNotAccepted: Gateway infra/bad is not accepted: spec.addresses: type example.com/pool of blue is not supported"

@@ -531,11 +531,11 @@ statuses:
   GatewayClass gatewright:
     conditions:
       - Accepted=True Accepted
-      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.0"
+      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.1"
   GatewayClass narrow:
     conditions:
       - Accepted=True Accepted
-      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.0"
+      - "SupportedVersion=True SupportedVersion: Gateway API v1.7.1"
   HTTPFilter team-a/admins:
     filter: envoy.filters.http.rbac
     conditions:

@@ -370,7 +370,7 @@ describe("createDiscovery()", () => {
     await until(() => served()["ListenerSet"] === "v1");
   });
 
-  it("probes when a CRD of its groups changes, and reads only metadata for that", async () => {
+  it("probes when a CRD of its groups changes, and watches only metadata for that", async () => {
     server.put("customresourcedefinitions", { metadata: { name: `httproutes.${group}` } });
     make();
     await discovery.start();
@@ -382,7 +382,7 @@ describe("createDiscovery()", () => {
     server.put("customresourcedefinitions", { metadata: { name: `listenersets.${group}` } });
     await until(() => served()["ListenerSet"] === "v1");
     const accepts = server.requests
-      .filter(({ path }) => path.includes("customresource"))
+      .filter(({ path }) => path.endsWith("customresourcedefinitions"))
       .map(({ headers }) => headers.accept);
     assert.deepEqual(accepts, [
       "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1",
@@ -435,7 +435,7 @@ describe("createDiscovery()", () => {
     server.intercept(({ path }) => (path.includes("customresource") ? { status: 403 } : undefined));
     const { recorder } = make();
     await discovery.start();
-    await until(() => server.requests.filter(({ path }) => path.includes("customresource")).length >= 2);
+    await until(() => server.requests.filter(({ path }) => path.endsWith("customresourcedefinitions")).length >= 2);
     assert.deepEqual(served(), all);
     assert.deepEqual(recorder.lines("warn"), []);
   });

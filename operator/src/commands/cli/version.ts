@@ -4,7 +4,7 @@ import { stringify } from "yaml";
 import { exitCodes, type Finish, type Io } from "./io.ts";
 
 /** The release of the Gateway API whose types are built in. */
-const gatewayApiVersion = "v1.7.0";
+const gatewayApiVersion = "v1.7.1";
 
 export function productVersion(): string {
   const manifest: { version?: unknown } = JSON.parse(

@@ -35,5 +35,10 @@ describe("featuresWhere()", () => {
       featuresWhere((field) => field === "Gateway.spec.listeners.filters"),
       supportedFeatures.filter((feature) => feature !== "GatewayListenerFilters"),
     );
+    const withoutAuth = featuresWhere((field) => field === "HTTPRoute.spec.rules.filters.externalAuth");
+    assert.deepEqual(
+      supportedFeatures.filter((feature) => !withoutAuth.includes(feature)),
+      ["HTTPRouteExternalAuth", "HTTPRouteExternalAuthForwardBody", "HTTPRouteExternalAuthHTTP"],
+    );
   });
 });

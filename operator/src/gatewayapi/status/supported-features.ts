@@ -37,6 +37,9 @@ export const supportedFeatures: readonly FeatureName[] = [
   "HTTPRouteBackendURLRewrite",
   "HTTPRouteCORS",
   "HTTPRouteDestinationPortMatching",
+  "HTTPRouteExternalAuth",
+  "HTTPRouteExternalAuthForwardBody",
+  "HTTPRouteExternalAuthHTTP",
   "HTTPRouteHostRewrite",
   "HTTPRouteMethodMatching",
   "HTTPRouteNamedRouteRule",
@@ -68,6 +71,9 @@ const needs: Readonly<Partial<Record<FeatureName, StoredKind | OptionalField>>> 
   GatewayListenerFilters: "Gateway.spec.listeners.filters",
   GatewayAddressRoutability: "Gateway.status.addresses.routability",
   GatewayAddressRoutabilityCluster: "Gateway.status.addresses.routability",
+  HTTPRouteExternalAuth: "HTTPRoute.spec.rules.filters.externalAuth",
+  HTTPRouteExternalAuthForwardBody: "HTTPRoute.spec.rules.filters.externalAuth",
+  HTTPRouteExternalAuthHTTP: "HTTPRoute.spec.rules.filters.externalAuth",
 };
 
 /** The features that work in a cluster without some kinds and fields. */

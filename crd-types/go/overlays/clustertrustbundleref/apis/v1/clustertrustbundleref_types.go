@@ -1,6 +1,6 @@
 //go:build gateway_overlay
 
-// Package v1 amends the Gateway API's types of v1.7.0 with the field clusterTrustBundleRef, as GEP-5075 had it before references
+// Package v1 amends the Gateway API's types of v1.7.1 with the field clusterTrustBundleRef, as GEP-5075 had it before references
 // to ClusterTrustBundles became part of caCertificateRefs. What stands here is added to the struct of the same name; a marker
 // takes the place of one of the same name. docs/adr/0011 says how and why.
 package v1
