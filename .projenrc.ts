@@ -228,7 +228,7 @@ const packages: readonly Package[] = [
       dependencies: {
         "@gatewright/constructs": common.version,
         "@gatewright/crd-types": common.version,
-        ...pick("yaml"),
+        ...pick("cdk8s-plus-28", "yaml"),
       },
       peerDependencies: cdk8s,
       devDependencies: pick("cdk8s", "constructs"),

@@ -36,6 +36,7 @@ const libraries = [
   "yaml",
   "modern-tar",
   "cdk8s",
+  "cdk8s-plus-28",
   "constructs",
   "ts-morph",
   "projen",
@@ -208,7 +209,14 @@ export const boundaries = [
   // `check` publishes the operator's validation without its dependencies.
   restrict("check/src/**/*.ts", [forbidLibraries("check", [])]),
   restrict("charts/src/**/*.ts", [
-    forbidLibraries("charts", ["@gatewright/crd-types", "@gatewright/constructs", "cdk8s", "constructs", "yaml"]),
+    forbidLibraries("charts", [
+      "@gatewright/crd-types",
+      "@gatewright/constructs",
+      "cdk8s",
+      "cdk8s-plus-28",
+      "constructs",
+      "yaml",
+    ]),
   ]),
   restrict("codegen/src/**/*.ts", [forbidLibraries("codegen", ["ts-morph", "yaml", "@bufbuild/protobuf"])]),
   // It needs crd-types to list unsupported CEL rules, but must not import its own generated output.

@@ -14,8 +14,8 @@ const versions = {
   ajv: "8.20.0", // tests of explain's JSON schema
   "fast-check": "4.11.0", // property tests; test/oracle draws its recorded inputs with the synchronous `sample`, which 5 lacks
   cdk8s: "2.70.106", // base of constructs and charts
-  "cdk8s-plus-28": "2.5.6", // tests of constructs with an old cdk8s-plus
-  "cdk8s-plus-33": "2.5.57", // the same with a recent one
+  "cdk8s-plus-28": "2.5.6", // workloads and roles of charts
+  "cdk8s-plus-33": "2.5.57", // tests of constructs with a recent cdk8s-plus
   commander: "15.1.0", // command line
   constructs: "10.8.1", // peer of cdk8s
   esbuild: "0.28.2", // bundles the operator and the dashboard

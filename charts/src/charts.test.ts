@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Testing } from "cdk8s";
-import { Crds, UserRoles } from "./index.ts";
+import { Crds, MeshNodes, Operator, UserRoles } from "./index.ts";
 
 type Synthesized = {
   readonly kind: string;
@@ -58,6 +58,13 @@ describe("Crds", () => {
 
 describe("UserRoles", () => {
   it("lets viewers read HTTPFilters and editors write them, and gives neither access to MeshConfigs", () => {
+    const rulesFor = (verbs: readonly string[]) =>
+      ["httpfilters", "servicepolicies"].map((resource) => ({
+        apiGroups: ["config.aether.io"],
+        resourceNames: [],
+        resources: [resource],
+        verbs,
+      }));
     const roles = Testing.synth(new UserRoles(Testing.app(), "roles"));
     assert.deepEqual(
       roles.map(({ metadata, rules }: { metadata: { name: string; labels: object }; rules: unknown }) => [
@@ -73,26 +80,43 @@ describe("UserRoles", () => {
             "rbac.authorization.k8s.io/aggregate-to-edit",
             "rbac.authorization.k8s.io/aggregate-to-view",
           ],
-          [
-            {
-              apiGroups: ["config.aether.io"],
-              resources: ["httpfilters", "servicepolicies"],
-              verbs: ["get", "list", "watch"],
-            },
-          ],
+          rulesFor(["get", "list", "watch"]),
         ],
         [
           "gatewright-edit",
           ["rbac.authorization.k8s.io/aggregate-to-admin", "rbac.authorization.k8s.io/aggregate-to-edit"],
-          [
-            {
-              apiGroups: ["config.aether.io"],
-              resources: ["httpfilters", "servicepolicies"],
-              verbs: ["create", "delete", "deletecollection", "patch", "update"],
-            },
-          ],
+          rulesFor(["create", "delete", "deletecollection", "patch", "update"]),
         ],
       ],
     );
   });
+});
+
+describe("the workloads", () => {
+  const options = { namespace: "gateways", image: "gatewright:v1", replicas: 2, controllerName: "example.com/a" };
+  const resources = { limits: { memory: "1500M", "hugepages-2Mi": "4Mi" }, claims: [{ name: "a", request: "b" }] };
+
+  for (const [Workload, kind, component, hasToken] of [
+    [Operator, "Deployment", "operator", true],
+    [MeshNodes, "DaemonSet", "node", false],
+  ] as const) {
+    const specOf = (more: object) =>
+      Testing.synth(new Workload(Testing.app(), "any-id", { ...options, ...more })).find((each) => each.kind === kind)
+        .spec;
+
+    it(`keep the selector of the ${kind}, which a cluster cannot change`, () => {
+      const { selector, template } = specOf({});
+      const matchLabels = { "app.kubernetes.io/name": "gatewright", "app.kubernetes.io/component": component };
+      assert.deepEqual(selector, { matchLabels });
+      assert.deepEqual(template.metadata.labels, { ...matchLabels, "app.kubernetes.io/part-of": "gatewright" });
+    });
+
+    it(`give the ${kind} the user's resources as written, and no default of cdk8s-plus that has an effect`, () => {
+      const pod = specOf({ resources, meshResources: resources }).template.spec;
+      assert.deepEqual(pod.containers[0].resources, resources);
+      assert.equal(pod.automountServiceAccountToken, hasToken);
+      for (const container of pod.initContainers ?? []) assert.equal(container.resources, undefined);
+      assert.doesNotMatch(JSON.stringify(pod), /imagePullPolicy/);
+    });
+  }
 });

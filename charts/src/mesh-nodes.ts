@@ -1,9 +1,19 @@
 import { Namespace } from "@gatewright/constructs/api";
-import type { Container, PodSpec } from "@gatewright/crd-types/core/v1";
-import { ApiObject, Chart } from "cdk8s";
+import { ApiObject, Chart, Duration } from "cdk8s";
+import {
+  Capability,
+  type ContainerProps,
+  DaemonSet,
+  DnsPolicy,
+  EnvFieldPaths,
+  EnvValue,
+  Probe,
+  Secret,
+  Volume,
+} from "cdk8s-plus-28";
 import type { Construct } from "constructs";
-import { meshNamespace, name as product, ofPod, type OperatorOptions, ports } from "./operator-options.ts";
-import { probesAt } from "./probes.ts";
+import { meshNamespace, name as product, type OperatorOptions, ports } from "./operator-options.ts";
+import { noCapabilities, probesAt, specOf } from "./workload.ts";
 
 /** Also the name of the Secret that the operator writes for the nodes. */
 const name = "gatewright-node";
@@ -39,56 +49,47 @@ export class MeshNodes extends Chart {
       kind: "DaemonSet",
       metadata: { name, namespace, labels },
       spec: {
-        revisionHistoryLimit: 2,
+        ...specOf((draft) => daemonSet(draft, options), options, {
+          selector,
+          labels,
+          annotations,
+          // Pods on a node without it would bypass all routes.
+          pod: { nodeSelector: { "kubernetes.io/os": "linux" }, tolerations: [{ operator: "Exists" }] },
+          resources: options.meshResources ?? meshDefaults.resources,
+        }),
         updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } },
-        selector: { matchLabels: selector },
-        template: { metadata: { labels, annotations }, spec: pod(options) },
       },
     });
   }
 }
 
-const confined = { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: ["ALL"] } };
-
-function pod(options: OperatorOptions): PodSpec {
-  const { imagePullSecrets = [], priorityClassName, meshEnvoyImage = meshDefaults.envoyImage } = options;
-  return {
+function daemonSet(scope: Construct, options: OperatorOptions): DaemonSet {
+  const envoy = Volume.fromEmptyDir(scope, "envoy", "envoy");
+  return new DaemonSet(scope, "daemon-set", {
     hostNetwork: true,
-    dnsPolicy: "ClusterFirstWithHostNet",
+    dns: { policy: DnsPolicy.CLUSTER_FIRST_WITH_HOST_NET },
     automountServiceAccountToken: false,
-    enableServiceLinks: false,
-    terminationGracePeriodSeconds: handoverSeconds + 10,
-    nodeSelector: { "kubernetes.io/os": "linux" },
-    // Pods on a node without it would bypass all routes.
-    tolerations: [{ operator: "Exists" }],
-    ...(priorityClassName !== undefined && { priorityClassName }),
-    ...(imagePullSecrets.length > 0 && { imagePullSecrets }),
+    terminationGracePeriod: Duration.seconds(handoverSeconds + 10),
     // Kubernetes grants added capabilities only to root.
-    securityContext: { runAsUser: 0, runAsGroup: 0, seccompProfile: { type: "RuntimeDefault" } },
-    initContainers: [
-      {
-        name: "copy-envoy",
-        image: meshEnvoyImage,
-        command: ["cp", "/usr/local/bin/envoy", "/opt/envoy/envoy"],
-        // The scheduler reserves host ports of the main container, which would block a surge. Prometheus finds them here too.
-        ports: Object.entries(hostPorts).map(([port, containerPort]) => ({ name: port, containerPort })),
-        securityContext: confined,
-        volumeMounts: [{ name: "envoy", mountPath: "/opt/envoy" }],
-      },
-    ],
-    containers: [agent(options)],
-    volumes: [
-      { name: "envoy", emptyDir: {} },
-      { name: "identity", secret: { secretName: name, defaultMode: 0o400 } },
-      { name: "work", emptyDir: {} },
-    ],
-  };
+    securityContext: { ensureNonRoot: false, user: 0, group: 0 },
+    initContainers: [copyEnvoy(envoy, options)],
+    containers: [agent(scope, envoy, options)],
+  });
 }
 
-const agent = (options: OperatorOptions): Container => ({
+const copyEnvoy = (envoy: Volume, { meshEnvoyImage = meshDefaults.envoyImage }: OperatorOptions): ContainerProps => ({
+  name: "copy-envoy",
+  image: meshEnvoyImage,
+  command: ["cp", "/usr/local/bin/envoy", "/opt/envoy/envoy"],
+  // The scheduler reserves host ports of the main container, which would block a surge. Prometheus finds them here too.
+  ports: Object.entries(hostPorts).map(([port, number]) => ({ name: port, number })),
+  securityContext: { ensureNonRoot: false, capabilities: noCapabilities },
+  volumeMounts: [{ volume: envoy, path: "/opt/envoy" }],
+});
+
+const agent = (scope: Construct, envoy: Volume, options: OperatorOptions): ContainerProps => ({
   name: "node",
   image: options.image,
-  ...(options.imagePullPolicy !== undefined && { imagePullPolicy: options.imagePullPolicy }),
   args: [
     "node",
     ...Object.entries({
@@ -101,20 +102,27 @@ const agent = (options: OperatorOptions): Container => ({
       "--log-format": options.logFormat,
     }).flatMap(([option, value]) => (value === undefined ? [] : `${option}=${value}`)),
   ],
-  env: [ofPod("NODE_NAME", "spec.nodeName"), ofPod("NODE_IPS", "status.hostIPs")],
-  // In an update, the old pod answers the other probes. The new one may wait for the operator, which a restart would not help.
-  startupProbe: {
-    exec: { command: ["node", "--eval", "process.exit(fs.existsSync('/tmp/gatewright-node/started') ? 0 : 1)"] },
-    periodSeconds: 2,
-    timeoutSeconds: 5,
-    failureThreshold: 1_800,
+  envVariables: {
+    NODE_NAME: EnvValue.fromFieldRef(EnvFieldPaths.NODE_NAME),
+    // cdk8s-plus lacks this field.
+    NODE_IPS: { valueFrom: { fieldRef: { fieldPath: "status.hostIPs" } } },
   },
+  // In an update, the old pod answers the other probes. The new one may wait for the operator, which a restart would not help.
+  startup: Probe.fromCommand(
+    ["node", "--eval", "process.exit(fs.existsSync('/tmp/gatewright-node/started') ? 0 : 1)"],
+    { periodSeconds: Duration.seconds(2), timeoutSeconds: Duration.seconds(5), failureThreshold: 1_800 },
+  ),
   ...probesAt(hostPorts.health),
-  resources: options.meshResources ?? meshDefaults.resources,
-  securityContext: { ...confined, capabilities: { drop: ["ALL"], add: ["NET_ADMIN"] } },
+  securityContext: { ensureNonRoot: false, capabilities: { ...noCapabilities, add: [Capability.NET_ADMIN] } },
   volumeMounts: [
-    { name: "envoy", mountPath: "/opt/envoy", readOnly: true },
-    { name: "identity", mountPath: "/etc/gatewright/identity", readOnly: true },
-    { name: "work", mountPath: "/tmp" },
+    { volume: envoy, path: "/opt/envoy", readOnly: true },
+    { volume: identity(scope), path: "/etc/gatewright/identity", readOnly: true },
+    { volume: Volume.fromEmptyDir(scope, "work", "work"), path: "/tmp" },
   ],
 });
+
+const identity = (scope: Construct) =>
+  Volume.fromSecret(scope, "identity", Secret.fromSecretName(scope, "secret", name), {
+    name: "identity",
+    defaultMode: 0o400,
+  });

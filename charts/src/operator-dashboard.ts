@@ -1,8 +1,9 @@
-import { ServiceAccount } from "@gatewright/constructs/api";
-import { ApiObject, Chart } from "cdk8s";
+import { Chart } from "cdk8s";
+import { ApiResource, type ISubject, ServiceAccount } from "cdk8s-plus-28";
 import type { Construct } from "constructs";
 import { labels, name, type OperatorOptions } from "./operator-options.ts";
-import { rbac, rbacGroup, reportedKinds, rulesOf } from "./operator-roles.ts";
+import { reportedKinds } from "./operator-roles.ts";
+import { grant, resource, resourcesOf, role, type Rule } from "./roles.ts";
 
 const viewer = "gatewright-viewer";
 
@@ -10,38 +11,31 @@ const viewer = "gatewright-viewer";
 export class OperatorDashboard extends Chart {
   constructor(scope: Construct, id: string, { namespace }: Pick<OperatorOptions, "namespace">) {
     super(scope, id);
-    const grant = (account: string, role: string, rules: readonly object[]) => {
-      const metadata = { name: `${role}-${namespace}`, labels };
-      new ApiObject(this, role, { ...rbac("ClusterRole", metadata), rules });
-      new ApiObject(this, `${role}-binding`, {
-        ...rbac("ClusterRoleBinding", metadata),
-        roleRef: { apiGroup: rbacGroup, kind: "ClusterRole", name: metadata.name },
-        subjects: [{ kind: "ServiceAccount", name: account, namespace }],
-      });
-    };
-    const offer = (role: string, rules: readonly object[]) =>
-      new ApiObject(this, role, { ...rbac("Role", { name: role, namespace, labels }), rules });
+    const allow = (subject: ISubject, what: string, rule: Rule) =>
+      grant(this, what, { metadata: { name: `${what}-${namespace}`, labels }, subject }, [rule]);
+    const offer = (what: string, rules: readonly Rule[]) => role(this, what, { name: what, namespace, labels }, rules);
 
-    grant(name, "gatewright-dashboard", [
-      { apiGroups: ["authentication.k8s.io"], resources: ["tokenreviews"], verbs: ["create"] },
-      { apiGroups: ["authorization.k8s.io"], resources: ["subjectaccessreviews"], verbs: ["create"] },
-    ]);
-    new ServiceAccount(this, "viewer", {
-      metadata: { name: viewer, namespace, labels },
-      automountServiceAccountToken: false,
+    const operator = ServiceAccount.fromServiceAccountName(this, "operator", name, { namespaceName: namespace });
+    allow(operator, "gatewright-dashboard", {
+      verbs: ["create"],
+      resources: [ApiResource.TOKEN_REVIEWS, ApiResource.SUBJECT_ACCESS_REVIEWS],
     });
-    grant(viewer, viewer, rulesOf([...reportedKinds, "EndpointSlice", "ReferenceGrant", "Service"], ["list"]));
+    const metadata = { name: viewer, namespace, labels };
+    allow(new ServiceAccount(this, "viewer", { metadata, automountToken: false }), viewer, {
+      verbs: ["list"],
+      resources: resourcesOf([...reportedKinds, "EndpointSlice", "ReferenceGrant", "Service"]),
+    });
 
     const connect = [
-      ...rulesOf(["Pod"], ["list"]),
+      { verbs: ["list"], resources: [ApiResource.PODS] },
       // A WebSocket starts as a GET; newer API servers ask for both verbs.
-      ...rulesOf(["Pod"], ["create", "get"], "/portforward"),
-      { apiGroups: [""], resources: ["configmaps"], resourceNames: ["gatewright-dashboard"], verbs: ["get"] },
+      { verbs: ["create", "get"], resources: [resource("", "pods/portforward")] },
+      { verbs: ["get"], resources: [resource("", "configmaps", "gatewright-dashboard")] },
     ];
     offer("gatewright-dashboard-user", connect);
     offer("gatewright-dashboard-viewer", [
       ...connect,
-      { apiGroups: [""], resources: ["serviceaccounts/token"], resourceNames: [viewer], verbs: ["create"] },
+      { verbs: ["create"], resources: [resource("", "serviceaccounts/token", viewer)] },
     ]);
   }
 }

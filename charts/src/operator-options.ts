@@ -45,12 +45,6 @@ export const clusterName = ({ namespace }: Pick<OperatorOptions, "namespace">): 
 
 export const meshNamespace = ({ namespace }: Pick<OperatorOptions, "namespace">): string => `${namespace}-mesh`;
 
-/** An environment variable with a field of the pod. */
-export const ofPod = (variable: string, fieldPath: string) => ({
-  name: variable,
-  valueFrom: { fieldRef: { fieldPath } },
-});
-
 export const ports = { ads: 18_000, health: 8_081, metrics: 9_090, webhook: 9_443, dashboard: 9_444 } as const;
 
 /** Selects the operator's pods. A Deployment's selector is immutable. */

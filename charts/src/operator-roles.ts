@@ -1,8 +1,10 @@
-import { Namespace, ServiceAccount } from "@gatewright/constructs/api";
-import { type KindName, kinds } from "@gatewright/crd-types";
-import { ApiObject, Chart } from "cdk8s";
+import { Namespace } from "@gatewright/constructs/api";
+import type { KindName } from "@gatewright/crd-types";
+import { Chart } from "cdk8s";
+import { ApiResource, RoleBinding, ServiceAccount } from "cdk8s-plus-28";
 import type { Construct } from "constructs";
 import { clusterName, labels, name, type OperatorOptions } from "./operator-options.ts";
+import { grant, read, referenceTo, resource, resourcesOf, role } from "./roles.ts";
 
 /** What the operator reads, in all namespaces: Gateways, and whatever they and their routes may refer to. */
 export const readKinds: readonly KindName[] = [
@@ -61,80 +63,43 @@ export const madeKinds: readonly KindName[] = [
   "ServiceAccount",
 ];
 
-const read = ["get", "list", "watch"];
-
 /** The operator's namespace, ServiceAccount and least-privilege roles. */
 export class OperatorRoles extends Chart {
   constructor(scope: Construct, id: string, options: OperatorOptions) {
     super(scope, id);
     const { namespace } = options;
-    const subject = { kind: "ServiceAccount", name, namespace };
-    const inCluster = { name: clusterName(options), labels };
     const inNamespace = { name, namespace, labels };
     new Namespace(this, "namespace", {
       metadata: { name: namespace, labels: { ...labels, "pod-security.kubernetes.io/enforce": "restricted" } },
     });
-    new ServiceAccount(this, "account", { metadata: inNamespace });
-    new ApiObject(this, "cluster-role", {
-      ...rbac("ClusterRole", inCluster),
-      rules: [
-        ...rulesOf([...new Set([...readKinds, ...madeKinds])], read),
-        ...rulesOf(reportedKinds, ["patch"], "/status"),
-        // The finalizer of a GatewayClass that Gateways use.
-        ...rulesOf(["GatewayClass"], ["patch"]),
-        // Detects an operator with the same controller name in another namespace: they would undo each other's writes.
-        ...rulesOf(["Lease"], ["list", "watch"]),
-        // Node addresses, for Gateways with a NodePort Service.
-        { apiGroups: [""], resources: ["nodes"], verbs: read },
-        // Events on objects with problems. A repeated event increments a count.
-        { apiGroups: ["events.k8s.io"], resources: ["events"], verbs: ["create", "patch"] },
-        // Server-side apply needs both create and patch.
-        ...rulesOf(madeKinds, ["create", "delete", "patch"]),
-        // The operator fills in the webhook configuration, which is installed with it.
-        {
-          apiGroups: ["admissionregistration.k8s.io"],
-          resources: ["validatingwebhookconfigurations"],
-          resourceNames: [clusterName(options)],
-          verbs: [...read, "patch"],
-        },
-        // Discovers the installed kinds. Only the names of CRDs are used.
-        { apiGroups: ["apiextensions.k8s.io"], resources: ["customresourcedefinitions"], verbs: read },
-      ],
-    });
-    new ApiObject(this, "cluster-role-binding", {
-      ...rbac("ClusterRoleBinding", inCluster),
-      roleRef: { apiGroup: rbacGroup, kind: "ClusterRole", name: inCluster.name },
-      subjects: [subject],
-    });
-    new ApiObject(this, "role", {
-      ...rbac("Role", inNamespace),
-      rules: [
-        // Elects the replica that writes.
-        ...rulesOf(["Lease"], ["create", "get", "update"]),
-        // Renews the CA that the operator and proxies trust. The other verbs are granted above.
-        ...rulesOf(["Secret"], ["update"]),
-      ],
-    });
-    new ApiObject(this, "role-binding", {
-      ...rbac("RoleBinding", inNamespace),
-      roleRef: { apiGroup: rbacGroup, kind: "Role", name },
-      subjects: [subject],
-    });
+    const subject = new ServiceAccount(this, "account", { metadata: inNamespace, automountToken: true });
+    grant(this, "cluster-role", { metadata: { name: clusterName(options), labels }, subject }, [
+      { verbs: read, resources: resourcesOf([...new Set([...readKinds, ...madeKinds])]) },
+      { verbs: ["patch"], resources: resourcesOf(reportedKinds, "/status") },
+      // The finalizer of a GatewayClass that Gateways use.
+      { verbs: ["patch"], resources: resourcesOf(["GatewayClass"]) },
+      // Detects an operator with the same controller name in another namespace: they would undo each other's writes.
+      { verbs: ["list", "watch"], resources: [ApiResource.LEASES] },
+      // Node addresses, for Gateways with a NodePort Service.
+      { verbs: read, resources: [ApiResource.NODES] },
+      // Events on objects with problems. A repeated event increments a count.
+      { verbs: ["create", "patch"], resources: [resource("events.k8s.io", "events")] },
+      // Server-side apply needs both create and patch.
+      { verbs: ["create", "delete", "patch"], resources: resourcesOf(madeKinds) },
+      // The operator fills in the webhook configuration, which is installed with it.
+      {
+        verbs: [...read, "patch"],
+        resources: [resource("admissionregistration.k8s.io", "validatingwebhookconfigurations", clusterName(options))],
+      },
+      // Discovers the installed kinds. Only the names of CRDs are used.
+      { verbs: read, resources: [ApiResource.CUSTOM_RESOURCE_DEFINITIONS] },
+    ]);
+    const own = role(this, "role", inNamespace, [
+      // Elects the replica that writes.
+      { verbs: ["create", "get", "update"], resources: [ApiResource.LEASES] },
+      // Renews the CA that the operator and proxies trust. The other verbs are granted above.
+      { verbs: ["update"], resources: [ApiResource.SECRETS] },
+    ]);
+    new RoleBinding(this, "role-binding", { metadata: inNamespace, role: referenceTo(own) }).addSubjects(subject);
   }
-}
-
-export const rbacGroup = "rbac.authorization.k8s.io";
-
-export const rbac = (kind: string, metadata: object) => ({ apiVersion: `${rbacGroup}/v1`, kind, metadata });
-
-/** One rule per API group. */
-export function rulesOf(names: readonly KindName[], verbs: readonly string[], subresource = "") {
-  const groups = new Map<string, string[]>();
-  for (const { group, plural } of names.map((each) => kinds[each]))
-    groups.set(group, [...(groups.get(group) ?? []), `${plural}${subresource}`]);
-  return [...groups].map(([group, resources]) => ({
-    apiGroups: [group],
-    resources: resources.toSorted(),
-    verbs: [...verbs],
-  }));
 }

@@ -1,9 +1,18 @@
 import { Deployment, GatewayClass, PodDisruptionBudget, Service } from "@gatewright/constructs/api";
-import type { Container } from "@gatewright/crd-types/core/v1";
 import { Chart } from "cdk8s";
+import {
+  type ContainerProps,
+  Deployment as DraftDeployment,
+  DeploymentStrategy,
+  EnvFieldPaths,
+  EnvValue,
+  PercentOrAbsolute,
+  ServiceAccount,
+  Volume,
+} from "cdk8s-plus-28";
 import type { Construct } from "constructs";
-import { labels, meshNamespace, name, ofPod, type OperatorOptions, ports, selectorLabels } from "./operator-options.ts";
-import { probesAt } from "./probes.ts";
+import { labels, meshNamespace, name, type OperatorOptions, ports, selectorLabels } from "./operator-options.ts";
+import { noCapabilities, probesAt, specOf } from "./workload.ts";
 
 const user = 65_532;
 
@@ -28,42 +37,17 @@ export class Operator extends Chart {
     });
     new Deployment(this, "deployment", {
       metadata,
-      spec: {
-        replicas,
-        revisionHistoryLimit: 2,
-        strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } },
-        selector: { matchLabels: selectorLabels },
-        template: {
-          metadata: {
-            labels,
-            annotations: {
-              "prometheus.io/scrape": "true",
-              "prometheus.io/port": String(ports.metrics),
-              "prometheus.io/path": "/metrics",
-            },
-          },
-          spec: {
-            serviceAccountName: name,
-            enableServiceLinks: false,
-            securityContext: {
-              runAsNonRoot: true,
-              runAsUser: user,
-              runAsGroup: user,
-              seccompProfile: { type: "RuntimeDefault" },
-            },
-            ...placement(options),
-            containers: [operator(options)],
-            volumes: [{ name: "work", emptyDir: {} }],
-            topologySpreadConstraints: ["topology.kubernetes.io/zone", "kubernetes.io/hostname"].map((topologyKey) => ({
-              topologyKey,
-              maxSkew: 1,
-              whenUnsatisfiable: "ScheduleAnyway",
-              labelSelector: { matchLabels: selectorLabels },
-              matchLabelKeys: ["pod-template-hash"],
-            })),
-          },
+      spec: specOf((draft) => deployment(draft, options), options, {
+        selector: selectorLabels,
+        labels,
+        annotations: {
+          "prometheus.io/scrape": "true",
+          "prometheus.io/port": String(ports.metrics),
+          "prometheus.io/path": "/metrics",
         },
-      },
+        pod: placement(options),
+        resources: options.resources ?? defaultResources,
+      }),
     });
     if (replicas > 1)
       new PodDisruptionBudget(this, "disruption-budget", {
@@ -82,13 +66,31 @@ export class Operator extends Chart {
   }
 }
 
-const isEmpty = (tree: object = {}) => Object.keys(tree).length === 0;
+const deployment = (scope: Construct, options: OperatorOptions) =>
+  new DraftDeployment(scope, "deployment", {
+    replicas: options.replicas,
+    strategy: DeploymentStrategy.rollingUpdate({
+      maxSurge: PercentOrAbsolute.absolute(1),
+      maxUnavailable: PercentOrAbsolute.absolute(0),
+    }),
+    serviceAccount: ServiceAccount.fromServiceAccountName(scope, "account", name),
+    automountServiceAccountToken: true,
+    securityContext: { user, group: user },
+    containers: [operator(scope, options)],
+  });
 
-const placement = ({ nodeSelector, tolerations, priorityClassName, imagePullSecrets }: OperatorOptions) => ({
+const isEmpty = (tree: object) => Object.keys(tree).length === 0;
+
+const placement = ({ nodeSelector = {}, tolerations = [] }: OperatorOptions) => ({
   ...(!isEmpty(nodeSelector) && { nodeSelector }),
   ...(!isEmpty(tolerations) && { tolerations }),
-  ...(priorityClassName !== undefined && { priorityClassName }),
-  ...(!isEmpty(imagePullSecrets) && { imagePullSecrets }),
+  topologySpreadConstraints: ["topology.kubernetes.io/zone", "kubernetes.io/hostname"].map((topologyKey) => ({
+    topologyKey,
+    maxSkew: 1,
+    whenUnsatisfiable: "ScheduleAnyway" as const,
+    labelSelector: { matchLabels: selectorLabels },
+    matchLabelKeys: ["pod-template-hash"],
+  })),
 });
 
 const argumentsOf = ({
@@ -116,26 +118,17 @@ const argumentsOf = ({
     ...(dashboard === true && { "--dashboard-port": ports.dashboard }),
   }).map(([option, value]) => `${option}=${value}`);
 
-const operator = (options: OperatorOptions): Container => ({
+const operator = (scope: Construct, options: OperatorOptions): ContainerProps => ({
   name: "operator",
   image: options.image,
-  ...(options.imagePullPolicy !== undefined && { imagePullPolicy: options.imagePullPolicy }),
   args: ["operator", ...argumentsOf(options)],
   // The pod owns the objects that a replica creates for itself, so they are deleted with it.
-  env: [ofPod("POD_NAME", "metadata.name"), ofPod("POD_UID", "metadata.uid")],
-  ports: [
-    { name: "ads", containerPort: ports.ads },
-    { name: "health", containerPort: ports.health },
-    { name: "metrics", containerPort: ports.metrics },
-    { name: "webhook", containerPort: ports.webhook },
-  ],
-  ...probesAt("health"),
-  resources: options.resources ?? defaultResources,
-  securityContext: {
-    allowPrivilegeEscalation: false,
-    readOnlyRootFilesystem: true,
-    runAsNonRoot: true,
-    capabilities: { drop: ["ALL"] },
+  envVariables: {
+    POD_NAME: EnvValue.fromFieldRef(EnvFieldPaths.POD_NAME),
+    POD_UID: EnvValue.fromFieldRef(EnvFieldPaths.POD_UID),
   },
-  volumeMounts: [{ name: "work", mountPath: "/tmp" }],
+  ports: (["ads", "health", "metrics", "webhook"] as const).map((port) => ({ name: port, number: ports[port] })),
+  ...probesAt(ports.health),
+  securityContext: { capabilities: noCapabilities },
+  volumeMounts: [{ volume: Volume.fromEmptyDir(scope, "work", "work"), path: "/tmp" }],
 });

@@ -1,5 +1,7 @@
-import { ApiObject, Chart } from "cdk8s";
+import { Chart } from "cdk8s";
+import { ClusterRole } from "cdk8s-plus-28";
 import type { Construct } from "constructs";
+import { read, resourcesOf } from "./roles.ts";
 
 /**
  * User permissions for our kinds. An HTTPFilter or ServicePolicy changes what the proxy does with a team's traffic, so
@@ -9,7 +11,6 @@ import type { Construct } from "constructs";
 export class UserRoles extends Chart {
   constructor(scope: Construct, id: string) {
     super(scope, id);
-    const read = ["get", "list", "watch"];
     const write = ["create", "delete", "deletecollection", "patch", "update"];
     clusterRole(this, "gatewright-view", ["view", "edit", "admin"], read);
     clusterRole(this, "gatewright-edit", ["edit", "admin"], write);
@@ -18,10 +19,6 @@ export class UserRoles extends Chart {
 
 function clusterRole(scope: Construct, name: string, aggregateTo: readonly string[], verbs: readonly string[]): void {
   const labels = aggregateTo.map((role) => [`rbac.authorization.k8s.io/aggregate-to-${role}`, "true"]);
-  new ApiObject(scope, name, {
-    apiVersion: "rbac.authorization.k8s.io/v1",
-    kind: "ClusterRole",
-    metadata: { name, labels: Object.fromEntries(labels) },
-    rules: [{ apiGroups: ["config.aether.io"], resources: ["httpfilters", "servicepolicies"], verbs: [...verbs] }],
-  });
+  const role = new ClusterRole(scope, name, { metadata: { name, labels: Object.fromEntries(labels) } });
+  role.allow([...verbs], ...resourcesOf(["HTTPFilter", "ServicePolicy"]));
 }

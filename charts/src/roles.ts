@@ -1,0 +1,49 @@
+import { type KindName, kinds } from "@gatewright/crd-types";
+import type { ApiObjectMetadata } from "cdk8s";
+import {
+  ClusterRole,
+  ClusterRoleBinding,
+  type IApiEndpoint,
+  type IApiResource,
+  type IRole,
+  type ISubject,
+  Role,
+} from "cdk8s-plus-28";
+import type { Construct } from "constructs";
+
+type Resource = IApiResource & IApiEndpoint;
+
+export type Rule = { readonly verbs: readonly string[]; readonly resources: readonly Resource[] };
+
+export const read = ["get", "list", "watch"];
+
+/** Unlike `ApiResource.custom`, it can name one object. */
+export function resource(apiGroup: string, resourceType: string, resourceName?: string): Resource {
+  const api = { apiGroup, resourceType, ...(resourceName !== undefined && { resourceName }) };
+  return { ...api, asApiResource: () => api, asNonApiResource: () => undefined };
+}
+
+export const resourcesOf = (names: readonly KindName[], subresource = ""): readonly Resource[] =>
+  names.map((name) => resource(kinds[name].group, `${kinds[name].plural}${subresource}`));
+
+export function role(scope: Construct, id: string, metadata: ApiObjectMetadata, rules: readonly Rule[]): Role {
+  const created = new Role(scope, id, { metadata });
+  for (const { verbs, resources } of rules) created.allow([...verbs], ...resources);
+  return created;
+}
+
+/** A ClusterRole, and a binding of the same name. */
+export function grant(
+  scope: Construct,
+  id: string,
+  { metadata, subject }: { readonly metadata: ApiObjectMetadata; readonly subject: ISubject },
+  rules: readonly Rule[],
+): void {
+  const granted = new ClusterRole(scope, id, { metadata });
+  for (const { verbs, resources } of rules) granted.allow([...verbs], ...resources);
+  new ClusterRoleBinding(scope, `${id}-binding`, { metadata, role: referenceTo(granted) }).addSubjects(subject);
+}
+
+/** With `exactOptionalPropertyTypes`, the roles of cdk8s-plus do not fit its own bindings. */
+// oxlint-disable-next-line typescript/no-unsafe-type-assertion
+export const referenceTo = (bound: Role | ClusterRole) => bound as IRole;

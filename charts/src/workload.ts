@@ -1,0 +1,70 @@
+import type { DeploymentSpec } from "@gatewright/crd-types/apps/v1";
+import type { Container, PodSpec, ResourceRequirements } from "@gatewright/crd-types/core/v1";
+import { ApiObject, App, Chart, Duration } from "cdk8s";
+import { Capability, Probe, type Workload } from "cdk8s-plus-28";
+import type { Construct } from "constructs";
+import type { OperatorOptions } from "./operator-options.ts";
+
+/** The liveness probe is tolerant, since a restart is expensive: an operator reads everything again, and a node ends its connections. */
+export const probesAt = (port: number) => ({
+  readiness: Probe.fromHttpGet("/readyz", {
+    port,
+    periodSeconds: Duration.seconds(5),
+    timeoutSeconds: Duration.seconds(2),
+  }),
+  liveness: Probe.fromHttpGet("/healthz", {
+    port,
+    periodSeconds: Duration.seconds(10),
+    timeoutSeconds: Duration.seconds(5),
+    failureThreshold: 6,
+  }),
+});
+
+export const noCapabilities = { drop: [Capability.ALL] };
+
+type Completion = {
+  /** It is immutable in a cluster, so it cannot be the label that cdk8s-plus derives from a construct's path. */
+  readonly selector: Readonly<Record<string, string>>;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly annotations: Readonly<Record<string, string>>;
+  readonly pod: Partial<PodSpec>;
+  readonly resources: ResourceRequirements;
+};
+
+/**
+ * The spec of a workload of cdk8s-plus, with the fields that it has no props for and the values that users write in Kubernetes' own form.
+ * The workload is drafted in an app of its own: cdk8s-plus would drop quantities and newer fields from a patch, ours and our users'.
+ */
+export function specOf(
+  draft: (scope: Construct) => Workload,
+  { imagePullPolicy, imagePullSecrets = [], priorityClassName }: OperatorOptions,
+  { selector, labels, annotations, pod, resources }: Completion,
+): DeploymentSpec {
+  const { spec } = ApiObject.of(draft(new Chart(new App(), "draft"))).toJson();
+  const drafted: PodSpec = spec.template.spec;
+  return {
+    ...spec,
+    revisionHistoryLimit: 2,
+    selector: { matchLabels: selector },
+    template: {
+      metadata: { labels, annotations },
+      spec: {
+        ...drafted,
+        enableServiceLinks: false,
+        securityContext: { ...drafted.securityContext, seccompProfile: { type: "RuntimeDefault" } },
+        ...(priorityClassName !== undefined && { priorityClassName }),
+        ...(imagePullSecrets.length > 0 && { imagePullSecrets }),
+        ...(drafted.initContainers && { initContainers: drafted.initContainers.map(withoutDefaults) }),
+        containers: drafted.containers.map((container) => ({
+          ...withoutDefaults(container),
+          ...(imagePullPolicy !== undefined && { imagePullPolicy }),
+          resources,
+        })),
+        ...pod,
+      },
+    },
+  };
+}
+
+/** cdk8s-plus requests a whole CPU, and pulls always, which fails for an image that is only on the node. */
+const withoutDefaults = ({ imagePullPolicy: _policy, resources: _resources, ...rest }: Container): Container => rest;
