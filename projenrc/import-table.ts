@@ -87,7 +87,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
   writer: { folders: ["gatewayapi", "kubernetes", "lib", "store"], libraries: ["@gatewright/crd-types", "yaml"] },
   overview: { folders: ["gatewayapi", "lib", "source", "store"], libraries: ["@gatewright/crd-types"] },
   explain: {
-    folders: ["discovery", "gatewayapi", "identity", "ir", "kubernetes", "lib", "source", "store", "text", "xds"],
+    folders: ["discovery", "gatewayapi", "ir", "kubernetes", "lib", "overview", "source", "store", "text", "xds"],
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "re2js"],
   },
   envoy: { folders: ["lib"], libraries: [] },

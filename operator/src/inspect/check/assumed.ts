@@ -2,7 +2,7 @@ import { GroupName, type Listener } from "@gatewright/crd-types/gateway/v1";
 import { type Change, objectKey, type StoredKind } from "../../core/store/index.ts";
 
 /**
- * Placeholders for objects that the files lack, so that the rest can be checked: GatewayClasses, their parameters, and Gateways that accept
+ * Placeholders for objects that the files lack, so that the rest can be checked: GatewayClasses, and Gateways that accept
  * everything. Their absence is reported elsewhere, and they get no findings.
  */
 export type Assumed = {
@@ -56,13 +56,6 @@ export function assume(changes: readonly Change[], options: AssumeOptions): Assu
     add({ kind: "GatewayClass", key: name, object });
   }
 
-  function assumeMesh(namespace: string | undefined, name: string): void {
-    if (namespace === undefined || isWritten("MeshConfig", objectKey(namespace, name))) return;
-    const metadata = { namespace, name, generation: 1 };
-    const object = { apiVersion: "config.aether.io/v1", kind: "MeshConfig", metadata, spec: {} } as const;
-    add({ kind: "MeshConfig", key: objectKey(namespace, name), object });
-  }
-
   function assumeParent(ref: ParentRef, ownNamespace: string, protocol: string | undefined): void {
     const { group = GroupName, kind = "Gateway", namespace = ownNamespace, name } = ref;
     const key = objectKey(namespace, name);
@@ -79,10 +72,7 @@ export function assume(changes: readonly Change[], options: AssumeOptions): Assu
     if (object === undefined) continue;
     const namespace = object.metadata.namespace ?? "";
     if (kind === "Gateway") assumeClass(object.spec.gatewayClassName);
-    else if (kind === "GatewayClass" && object.spec.controllerName === controllerName) {
-      const { kind: of, namespace: at, name } = object.spec.parametersRef ?? {};
-      if (of === "MeshConfig" && name !== undefined) assumeMesh(at, name);
-    } else if (kind === "ListenerSet") assumeParent(object.spec.parentRef, namespace, undefined);
+    else if (kind === "ListenerSet") assumeParent(object.spec.parentRef, namespace, undefined);
     else if (isRoute(change))
       for (const ref of change.object.spec.parentRefs ?? []) assumeParent(ref, namespace, protocols[kind]);
   }

@@ -4,13 +4,13 @@ import { askEnvoy, type Validate } from "./ask-envoy.ts";
 import { assume } from "./assumed.ts";
 import { arrange, type Finding, type Identity, nobody } from "./finding.ts";
 import type { WrittenObject } from "./documents.ts";
+import { tellWithStandIns } from "./lacking.ts";
 import { tellLooseEnds } from "./loose.ts";
 import { type Input, readInputs } from "./read.ts";
 import { createReporter } from "./reporter.ts";
 import { createTally } from "./tally.ts";
 import { memoryProblem } from "../../cluster/source/index.ts";
 import { type Channel, createServed } from "./served.ts";
-import { tellTranslated } from "./tell.ts";
 import { translateOnce } from "./translate.ts";
 
 export type CheckOptions = {
@@ -84,9 +84,10 @@ function judge(inputs: readonly Input[], options: CheckOptions) {
       onError: (table, key, error) => tally.add(bugOf(table, key, error)),
     });
   const translated = translate(all);
-  tellTranslated(translated, { reporter, assumed: assumed.names, isWritten, isComplete });
+  const conditions = { reporter, assumed: assumed.names, isWritten, isComplete };
+  const standIns = tellWithStandIns(translated, conditions, controllerName);
   tellLooseEnds(present, { reporter, controllerName });
-  return { verdict, rendered: { changes: all, translated, translate, reporter } };
+  return { verdict, rendered: { changes: [...all, ...standIns], translated, translate, reporter } };
 }
 
 function classOf(name: string, controllerName: string): Change {

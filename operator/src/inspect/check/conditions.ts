@@ -1,6 +1,8 @@
 import { PolicyReasonTargetNotFound } from "@gatewright/crd-types/gateway/v1";
 import {
+  dataRefsOf,
   disallowancesOf,
+  judgeFilter,
   type ParentView,
   parseParentKey,
   parseRouteKey,
@@ -8,9 +10,13 @@ import {
   problemsIn,
   type RulesView,
 } from "../../gatewayapi/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
 import type { StoredKind } from "../../core/store/index.ts";
+import { checkExtension } from "../../xds/index.ts";
+import { namespaceOf } from "../overview/index.ts";
 import { tellExtensions } from "./extensions.ts";
 import type { Reporter } from "./reporter.ts";
+import { ruleOfReason } from "./rules.ts";
 import type { Translated } from "./translate.ts";
 
 export type ConditionOptions = {
@@ -63,9 +69,9 @@ function tellParent(
   key: string,
   { accepted, parent, parentRef }: ParentView,
   refs: ParentRefs,
-  { reporter, assumed, isWritten, isComplete, store }: ConditionOptions & Pick<Translated, "store">,
+  options: ConditionOptions & Pick<Translated, "store">,
 ): void {
-  if (accepted.status === "True" || assumed.has(parent)) return;
+  if (accepted.status === "True" || options.assumed.has(parent)) return;
   const { name, namespace, sectionName, port } = parentRef;
   const index = refs.findIndex(
     (ref) =>
@@ -76,34 +82,60 @@ function tellParent(
   );
   const field = index === -1 ? "spec.parentRefs" : `spec.parentRefs[${index}]`;
   const { reason, message } = accepted;
-  const ownNamespace = key.slice(0, key.indexOf("/"));
-  const hangsOnLabels =
-    reason === "NotAllowedByListeners" &&
-    !isComplete &&
-    !isWritten("Namespace", ownNamespace) &&
-    selects(store, parent);
   const subject = problemsIn([accepted]).find((problem) => problem.subject?.kind === "Service")?.subject;
-  if (!hangsOnLabels) reporter.tellProblem(kind, key, { reason, field, message, ...(subject && { subject }) });
-  else {
-    const hint = `Namespace ${ownNamespace} is not in the files, and its labels decide`;
-    reporter.tell({ kind, key, field, message, rule: "NotAllowedByListeners", severity: "warning", hint });
-  }
+  const problem = { reason, field, message, ...(subject && { subject }) };
+  const allowed = namespacesAllowedBy(options.store, parent);
+  // Other labels may select another listener, whose hostname fits.
+  const mayFit =
+    reason === "NoMatchingListenerHostname" &&
+    options.assumed.has(`Namespace ${namespaceOf(key)}`) &&
+    allowed.some((each) => !deepEqual(each, allowed[0]));
+  const isByLabels =
+    (reason === "NotAllowedByListeners" || mayFit) && allowed.some((each) => each?.from === "Selector");
+  tellAdmission({ kind, key }, problem, isByLabels, options);
 }
 
-/** Whether listeners choose the namespaces of their routes by labels. */
-function selects({ objects }: Translated["store"], parent: string): boolean {
+/** Reports why a parent does not admit an object. If labels decide and the files lack the Namespace, that is only a warning. */
+function tellAdmission(
+  { kind, key }: { readonly kind: string; readonly key: string },
+  problem: Problem,
+  isByLabels: boolean,
+  { reporter, isWritten, isComplete }: ConditionOptions,
+): void {
+  const namespace = namespaceOf(key);
+  if (!isByLabels || isComplete || isWritten("Namespace", namespace)) return reporter.tellProblem(kind, key, problem);
+  const { reason, field = "spec", message } = problem;
+  const hint = `Namespace ${namespace} is not in the files, and its labels decide`;
+  const subject = { kind: "Namespace", key: namespace, trouble: "missing" } as const;
+  reporter.tell({ kind, key, field, message, rule: ruleOfReason(reason), severity: "warning", hint, subject });
+}
+
+/** Whether the Gateway of a ListenerSet chooses the namespaces of ListenerSets by labels. */
+function selectsSets({ objects }: Translated["store"], key: string): boolean {
+  const { namespace = namespaceOf(key), name } = objects.ListenerSet.get(key)?.spec.parentRef ?? {};
+  return objects.Gateway.get(`${namespace}/${name}`)?.spec.allowedListeners?.namespaces?.from === "Selector";
+}
+
+/** The namespaces from which each listener of a parent allows routes. */
+function namespacesAllowedBy({ objects }: Translated["store"], parent: string) {
   const { kind, key } = parseParentKey(parent);
   const owner = kind === "ListenerSet" ? objects.ListenerSet.get(key) : objects.Gateway.get(key);
-  return (owner?.spec.listeners ?? []).some(({ allowedRoutes }) => allowedRoutes?.namespaces?.from === "Selector");
+  return (owner?.spec.listeners ?? []).map(({ allowedRoutes }) => allowedRoutes?.namespaces);
 }
 
 /** Reports each violation of Envoy's rules in a filter at its field. */
-function tellFilters({ filters }: Translated, { reporter }: ConditionOptions): void {
+function tellFilters({ filters, store }: Translated, { reporter, assumed }: ConditionOptions): void {
   for (const key of filters.keys()) {
     const view = filters.get(key);
     if (view?.kind !== "invalid") continue;
     const rule = view.reason === "NotAllowed" ? view.reason : "envoy";
-    for (const problem of view.problems) {
+    const object = store.objects.HTTPFilter.get(key);
+    // `valuesFrom` can fill any field, so the value of a stand-in may not fit.
+    const hasAssumedValues =
+      object?.spec.valuesFrom !== undefined &&
+      view.problems.every(({ subject }) => subject === undefined) &&
+      dataRefsOf({ kind: "HTTPFilter", key, object }).some((ref) => assumed.has(`${ref.kind} ${ref.key}`));
+    for (const problem of hasAssumedValues ? judgeFilter(object, checkExtension, []).problems : view.problems) {
       const { field = "", message, subject } = problem;
       if (subject === undefined) reporter.tell({ kind: "HTTPFilter", key, field, message, rule });
       else reporter.tellProblem("HTTPFilter", key, { ...problem, reason: view.reason });
@@ -121,18 +153,20 @@ function tellPolicies({ tlsPolicies }: Translated, { reporter }: ConditionOption
 }
 
 /** Routes and policies are reported from their translation instead. */
-function tellStatuses({ statuses, filters, store }: Translated, { reporter, assumed }: ConditionOptions): void {
+function tellStatuses({ statuses, filters, store }: Translated, options: ConditionOptions): void {
   // The rules that refer to the filter already report that it is not allowed.
   const isToldElsewhere = (key: string, { subject }: Problem) =>
     subject?.trouble === "not-allowed" && store.objects.HTTPFilter.get(key)?.spec.targetRefs === undefined;
   for (const name of statuses.keys()) {
     const desired = statuses.get(name);
-    if (desired === undefined || assumed.has(name)) continue;
+    if (desired === undefined || options.assumed.has(name)) continue;
     const { kind, key, problems = [] } = desired;
     if (kind === "TrafficExtension" || kind === "EnvoyFilter") continue;
     if (kind === "HTTPFilter" && filters.get(key)?.kind === "invalid") continue;
-    for (const problem of problems)
-      if (kind !== "HTTPFilter" || !isToldElsewhere(key, problem)) reporter.tellProblem(kind, key, problem);
+    for (const problem of problems) {
+      const isByLabels = kind === "ListenerSet" && problem.reason === "NotAllowed" && selectsSets(store, key);
+      if (kind !== "HTTPFilter" || !isToldElsewhere(key, problem)) tellAdmission(desired, problem, isByLabels, options);
+    }
   }
 }
 

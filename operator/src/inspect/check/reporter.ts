@@ -14,6 +14,8 @@ export type Told = {
   readonly message: string;
   readonly severity?: "error" | "warning";
   readonly hint?: string;
+  /** The other object that it is about. */
+  readonly subject?: Subject;
 };
 
 export type Reporter = {

@@ -13,6 +13,9 @@ import { checkExtension, createXdsTables, type XdsTables } from "../../xds/index
 
 export type Translated = Translation & { readonly store: Store; readonly xds: XdsTables };
 
+/** A translation to which more objects can be added. */
+export type Extendable = Translated & { readonly add: (changes: readonly Change[]) => void };
+
 export type TranslateOptions = {
   readonly controllerName: string;
   readonly rootNamespace: string;
@@ -24,7 +27,7 @@ export type TranslateOptions = {
 };
 
 /** Translates objects once, assuming that all addresses are assigned and that Envoy accepts everything. */
-export function translateOnce(changes: readonly Change[], options: TranslateOptions): Translated {
+export function translateOnce(changes: readonly Change[], options: TranslateOptions): Extendable {
   const { controllerName, rootNamespace, nowMs, absent, onError } = options;
   const graph = createGraph({ onError });
   const store = createStore(graph);
@@ -46,14 +49,20 @@ export function translateOnce(changes: readonly Change[], options: TranslateOpti
   const xds = createXdsTables(graph, translation.ir);
   clock.set("now", nowMs);
   for (const kind of absent) unavailable.set(kind, { kind: "absent" });
-  store.apply(changes);
-  graph.settle();
-  for (const key of translation.gateways.keys()) {
-    placements.set(key, placementOf(store, key));
-    proxyStates.set(key, { kind: "ready" });
+
+  function add(more: readonly Change[]): void {
+    store.apply(more);
+    graph.settle();
+    for (const key of translation.gateways.keys()) {
+      if (placements.get(key) !== undefined) continue;
+      placements.set(key, placementOf(store, key));
+      proxyStates.set(key, { kind: "ready" });
+    }
+    graph.settle();
   }
-  graph.settle();
-  return { ...translation, store, xds };
+
+  add(changes);
+  return { ...translation, store, xds, add };
 }
 
 const anyAddress = "0.0.0.0";

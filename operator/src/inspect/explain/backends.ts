@@ -2,7 +2,7 @@ import { type Context, isSame, isUnread, isVisible, nameOf, type Ref, refOf, sou
 import { addBranch, type Draft } from "./draft.ts";
 import type { Backend } from "./explanation.ts";
 import { failedConditions, routeKeyOf } from "./problems.ts";
-import { referencesOf } from "./references.ts";
+import { referencesOf } from "../overview/index.ts";
 import { CannotSay, readEndpoints, type Sent } from "./replay/index.ts";
 
 export const shareLabel = (weight: number, total: number): string =>

@@ -2,6 +2,7 @@ import type { Translation } from "../../gatewayapi/index.ts";
 import { type Origin, useKey } from "../../core/ir/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import type { XdsTables } from "../../xds/index.ts";
+import { namespaceOf, type Ref } from "../overview/index.ts";
 import type { Source } from "./explanation.ts";
 import type { Sent } from "./replay/index.ts";
 
@@ -20,8 +21,7 @@ export type ExplainOptions = {
 
 export type Context = Tables & ExplainOptions;
 
-/** An object, or a field of it. */
-export type Ref = { readonly kind: string; readonly key: string; readonly field?: string | undefined };
+export { namespaceOf, type Ref };
 
 export const refOf = ({ kind, namespace, name, field }: Origin): Ref => ({ kind, key: `${namespace}/${name}`, field });
 
@@ -32,8 +32,6 @@ export function parseRef(text: string): Ref {
 }
 
 export const isSame = (left: Ref, right: Ref): boolean => left.kind === right.kind && left.key === right.key;
-
-export const namespaceOf = (key: string): string => key.slice(0, Math.max(0, key.indexOf("/")));
 
 export const isVisible = ({ mayRead }: Context, { kind, key }: Ref): boolean =>
   mayRead?.(kind, namespaceOf(key)) ?? true;

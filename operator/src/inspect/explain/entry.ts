@@ -12,7 +12,7 @@ import {
 import { fieldOf, listOf } from "../../core/lib/index.ts";
 import { type Context, isVisible, parseRef, type Ref } from "./context.ts";
 import type { RequestQuestion } from "./question.ts";
-import { objectAt } from "./references.ts";
+import { objectAt } from "../overview/index.ts";
 import type { Target } from "./target.ts";
 
 export type Entry = {

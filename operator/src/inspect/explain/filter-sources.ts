@@ -5,7 +5,7 @@ import { clusterTitle } from "./backends.ts";
 import { type Context, isVisible, nameOf, type Ref, refOf, sourceOf } from "./context.ts";
 import { addEvent, type Draft } from "./draft.ts";
 import { failedConditions, problemStep } from "./problems.ts";
-import { objectAt, referencesOf } from "./references.ts";
+import { objectAt, referencesOf } from "../overview/index.ts";
 import { type Event, filterNameOf } from "./replay/index.ts";
 
 export type FilterSources = {

@@ -11,7 +11,7 @@ import type { Backend, LocalResponse } from "./explanation.ts";
 import { traceFilters } from "./filter-sources.ts";
 import { labelOf, mismatchOf } from "./lost.ts";
 import { problemsOfRule, problemStep, requireRead } from "./problems.ts";
-import { objectAt } from "./references.ts";
+import { objectAt } from "../overview/index.ts";
 import {
   type Arrival,
   CannotSay,

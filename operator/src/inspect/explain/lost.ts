@@ -15,7 +15,7 @@ import { type Context, isSame, isVisible, parseRef, type Ref, refOf, sourceOf } 
 import type { Position } from "./draft.ts";
 import type { Criterion, Lost } from "./explanation.ts";
 import { problemsOfRule, routeKeyOf, routeKinds } from "./problems.ts";
-import { objectAt } from "./references.ts";
+import { objectAt } from "../overview/index.ts";
 import { findMismatch, type Request } from "./replay/index.ts";
 
 type Verdict = { readonly by: Criterion; readonly text: string; readonly distance: number };

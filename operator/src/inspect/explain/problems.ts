@@ -2,7 +2,7 @@ import { disallowancesOf, type Problem, routeKey, type RouteKindName } from "../
 import { fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 import { type Context, isSame, isUnread, isVisible, nameOf, type Ref, refOf, sourceOf } from "./context.ts";
 import type { Step } from "./explanation.ts";
-import { objectAt, referencesOf } from "./references.ts";
+import { objectAt, referencesOf } from "../overview/index.ts";
 import { CannotSay } from "./replay/index.ts";
 
 export const routeKinds: readonly RouteKindName[] = ["HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"];

@@ -5,7 +5,7 @@ import { describeCluster } from "./backends.ts";
 import { type Context, isSame, isVisible, nameOf, namespaceOf, type Ref, sentTo, sourceOf } from "./context.ts";
 import type { ObjectExplanation, Step } from "./explanation.ts";
 import { failedConditions, problemsOfRule, problemStep, requireRead, routeKeyOf } from "./problems.ts";
-import { allReferences, objectAt, type Reference } from "./references.ts";
+import { allReferences, objectAt, type Reference } from "../overview/index.ts";
 
 /** An object through which another one takes effect. */
 type Link = { readonly label: string; readonly via: Ref; readonly text: string };

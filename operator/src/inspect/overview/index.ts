@@ -2,6 +2,7 @@ export { withDefaultClass } from "./default-class.ts";
 export { listenersOf } from "./listeners-of.ts";
 export { createLooseEnds, type LooseEnds } from "./loose-ends.ts";
 export { invalidObjects, placeIn, problemsOfFiles } from "./manifests.ts";
+export { allReferences, namespaceOf, objectAt, type Ref, type Reference, referencesOf } from "./references.ts";
 export {
   formatProblem,
   type GatewayRow,
@@ -11,3 +12,4 @@ export {
   type RowContext,
   rowOf,
 } from "./rows.ts";
+export { changeOf, grantFor, standInFor } from "./stand-ins.ts";

@@ -3,6 +3,7 @@ import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import { hasPortOf, type Subject } from "../../gatewayapi/index.ts";
 import { createGraph, deepEqual, type Table } from "../../core/lib/index.ts";
 import { type Change, createStore, type StoredKind } from "../../core/store/index.ts";
+import { namespaceOf } from "./references.ts";
 import type { Problem, RowContext } from "./rows.ts";
 
 /**
@@ -237,8 +238,6 @@ export function createLooseEnds(
     },
   };
 }
-
-const namespaceOf = (key: string): string => key.slice(0, key.indexOf("/"));
 
 const isRouteKind = (kind: string): kind is (typeof routeKinds)[number] => routeKinds.some((one) => one === kind);
 

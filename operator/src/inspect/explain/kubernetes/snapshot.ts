@@ -12,7 +12,7 @@ import { fieldOf, listOf, silentLogger, textOf } from "../../../core/lib/index.t
 import { readClusterObject } from "../../../cluster/source/kubernetes/index.ts";
 import { type Change, isStoredKind, type StoredKind, storedKinds } from "../../../core/store/index.ts";
 import { namespaceOf } from "../context.ts";
-import { referencesOf } from "../references.ts";
+import { referencesOf } from "../../overview/index.ts";
 
 /** What a user may read of a cluster. */
 export type Snapshot = {

@@ -1,0 +1,125 @@
+// Valid objects in the place of those that are referred to and not at hand. Nothing that is built from them is ever served.
+import { createPrivateKey, createPublicKey } from "node:crypto";
+import { kinds } from "@gatewright/crd-types";
+import { readObjects } from "../../cluster/source/index.ts";
+import { type Fields, textOf } from "../../core/lib/index.ts";
+import { type Change, isStoredKind, storedKinds } from "../../core/store/index.ts";
+import { namespaceOf, type Ref, type Reference } from "./references.ts";
+
+/** Self-signed, a CA, and valid from 1970 to 9999. Its private key is the number 1. */
+const certificate = `-----BEGIN CERTIFICATE-----
+MIIBKjCB0KADAgECAgEBMAoGCCqGSM49BAMCMBMxETAPBgNVBAMMCHN0YW5kLWlu
+MCAXDTcwMDEwMTAwMDAwMFoYDzk5OTkxMjMxMDAwMDAwWjATMREwDwYDVQQDDAhz
+dGFuZC1pbjBZMBMGByqGSM49AgEGCCqGSM49AwEHA0IABGsX0fLhLEJH+Lzm5WOk
+QPJ3A32BLeszoPShOUXYmMKWT+NC4v4af5uO5+tKfA+eFivOM1drMV7Oy7ZAaDe/
+UfWjEzARMA8GA1UdEwEB/wQFMAMBAf8wCgYIKoZIzj0EAwIDSQAwRgIhAOA1tnEJ
+DN+lLlj1KeRaUq2vHgzEC+TMIobyF3Vms9gjAiEA0fSCg8qsLRnnvEGXHzhhpHBJ
+TY3xCauD4J6/l2OvLTQ=
+-----END CERTIFICATE-----
+`;
+
+const privateKey = (): string =>
+  createPrivateKey({
+    key: Buffer.from(`30310201010420${"1".padStart(64, "0")}a00a06082a8648ce3d030107`, "hex"),
+    format: "der",
+    type: "sec1",
+  })
+    .export({ format: "pem", type: "pkcs8" })
+    .toString();
+
+const keySet = (): string => JSON.stringify({ keys: [createPublicKey(certificate).export({ format: "jwk" })] });
+
+/** An object that satisfies all `uses` of it. None for kinds whose content cannot be assumed. */
+export function standInFor(ref: Ref, uses: readonly Reference[], controllerName: string): readonly Change[] {
+  switch (ref.kind) {
+    case "Secret":
+      return changeOf(ref, secretFor(uses));
+    case "ConfigMap":
+      return changeOf(ref, { data: { "ca.crt": certificate, ...entriesFor(uses) } });
+    case "ClusterTrustBundle":
+      return changeOf(ref, { spec: { ...signerOf(ref.key), trustBundle: certificate } });
+    case "Service":
+      return changeOf(ref, { spec: { ports: portsFor(uses) } });
+    case "GatewayClass":
+      return changeOf(ref, { spec: { controllerName } });
+    case "MeshConfig":
+      return changeOf(ref, { spec: {} });
+    default:
+      return [];
+  }
+}
+
+/** A ReferenceGrant that permits this reference. */
+export function grantFor(from: Ref, to: Ref): readonly Change[] {
+  const [source, target] = [namespaceOf(from.key), namespaceOf(to.key)];
+  if (source === target || source === "" || target === "") return [];
+  const name = to.key.slice(target.length + 1);
+  const kindOf = ({ kind }: Ref) => ({ group: isStoredKind(kind) ? storedKinds[kind].group : "", kind });
+  return changeOf(
+    { kind: "ReferenceGrant", key: `${target}/${from.kind}-of-${source}-to-${to.kind}-${name}`.toLowerCase() },
+    { spec: { from: [{ ...kindOf(from), namespace: source }], to: [{ ...kindOf(to), name }] } },
+  );
+}
+
+function secretFor(uses: readonly Reference[]): Fields {
+  if (uses.some(({ from }) => from.field?.endsWith("imagePullSecret")))
+    return { type: "kubernetes.io/dockerconfigjson", stringData: { ".dockerconfigjson": '{"auths":{}}' } };
+  const entries = entriesFor(uses);
+  if (uses.length > 0 && uses.every(({ from }) => from.kind === "HTTPFilter")) return { stringData: entries };
+  const tls = { "tls.crt": certificate, "tls.key": privateKey(), "ca.crt": certificate };
+  return { type: "kubernetes.io/tls", stringData: { ...entries, ...tls } };
+}
+
+/** The entries that HTTPFilters read. The name of the field says what they contain. */
+const entriesFor = (uses: readonly Reference[]): Fields =>
+  Object.fromEntries(
+    uses
+      .filter(({ from }) => from.kind === "HTTPFilter")
+      .map(({ from: { field = "" }, fields }) => {
+        const purpose = `${field} ${textOf(fields["field"])}`;
+        const key = textOf(fields["key"]) || ".htpasswd";
+        if (/users/i.test(purpose)) return [key, `user:{SHA}${btoa("-".repeat(20))}`];
+        return [key, /jwt|jwks/i.test(purpose) ? keySet() : "value"];
+      }),
+  );
+
+/** A bundle with a signer is named after it: `example.com:signer:name`. */
+function signerOf(name: string): Fields {
+  const parts = name.split(":").slice(0, -1);
+  return parts.length === 0 ? {} : { signerName: parts.join("/") };
+}
+
+/** The ports that references name, and one for requests and one for TLS, which references to the whole Service select. */
+function portsFor(uses: readonly Reference[]): readonly Fields[] {
+  const ports = new Map<string, Fields>();
+  for (const { from, fields } of uses) {
+    const protocol = from.kind === "UDPRoute" ? "UDP" : "TCP";
+    const { port } = fields;
+    if (typeof port !== "number") continue;
+    const id = `port-${port}-${protocol.toLowerCase()}`;
+    ports.set(id, { name: textOf(fields["sectionName"]) || (ports.get(id)?.["name"] ?? id), port, protocol });
+  }
+  const names = new Set(["http", "tls", ...uses.map(({ fields }) => textOf(fields["sectionName"]))]);
+  for (const { name } of ports.values()) names.delete(textOf(name));
+  names.delete("");
+  const taken = new Set([...ports.values()].map(({ port }) => port));
+  const free = Array.from({ length: taken.size + names.size }, (_, index) => index + 1).filter((n) => !taken.has(n));
+  return [...ports.values(), ...[...names].map((name, index) => ({ name, port: free[index] }))];
+}
+
+/** An object with this content and its defaults. None if it is invalid. */
+export function changeOf({ kind, key }: Ref, content: Fields, labels?: Fields): readonly Change[] {
+  if (!isStoredKind(kind)) return [];
+  const namespace = namespaceOf(key);
+  const metadata = {
+    name: key.slice(key.indexOf("/") + 1),
+    ...(namespace && { namespace }),
+    ...(labels && { labels }),
+  };
+  const { objects } = readObjects({ apiVersion: kinds[kind].apiVersion, kind, metadata, ...content });
+  return objects.filter(isChange);
+}
+
+const isChange = <T extends { readonly kind: string; readonly object: { readonly kind?: string } }>(
+  read: T,
+): read is T & Change => read.object.kind === read.kind;
