@@ -1,21 +1,39 @@
 // Who may import what: data for the linter, written into its configuration by .projenrc.ts.
 
-// Imports go one way. A folder may import what its row names and nothing else; `operator/src/main.ts` may import everything.
-const groups = {
-  core: ["lib", "text", "ir", "store", "telemetry"],
-  cluster: ["kubernetes", "source", "discovery", "lease", "identity", "infra", "writer"],
-  serve: ["reconcile", "ads", "delivery", "agent", "admission", "envoy"],
-  inspect: ["check", "explain", "overview", "dashboard"],
-  commands: ["cli", "operator", "standalone", "node", "import"],
-} as const;
-const operatorFolders = ["modules", "gatewayapi", "xds", ...Object.values(groups).flat()] as const;
+// Imports go one way: a folder may import what its row names, and a row may name only folders that stand before it here.
+// `operator/src/main.ts` and `compat` may import everything.
+const layout = [
+  { group: "core", folders: ["lib", "text", "ir", "store", "telemetry"] },
+  { folders: ["modules", "gatewayapi", "xds"] },
+  { group: "cluster", folders: ["kubernetes", "source", "discovery", "lease", "identity", "infra", "writer"] },
+  { group: "serve", folders: ["reconcile", "ads", "delivery", "agent", "admission", "envoy"] },
+  { group: "inspect", folders: ["overview", "explain", "check", "dashboard"] },
+  { group: "commands", folders: ["node", "standalone", "import", "operator", "cli"] },
+] as const;
+const groups = layout.flatMap((row) => ("group" in row ? [row.group] : []));
+const operatorFolders = layout.flatMap(({ folders }) => folders);
 type OperatorFolder = (typeof operatorFolders)[number];
 /** Where a folder is, below `operator/src`. */
-const pathOf = (folder: OperatorFolder) =>
-  [
-    ...Object.entries(groups).flatMap(([group, members]) => (members.some((name) => name === folder) ? [group] : [])),
-    folder,
-  ].join("/");
+function pathOf(folder: OperatorFolder): string {
+  const row = layout.find(({ folders }) => folders.some((name) => name === folder));
+  return row !== undefined && "group" in row ? `${row.group}/${folder}` : folder;
+}
+
+/** The subfolders of `gatewayapi`. Each may import those before it, and the files beside them, which import none. */
+const translationSteps = [
+  "refs",
+  "trust",
+  "policies",
+  "backends",
+  "attach",
+  "filters",
+  "routes",
+  "gateway",
+  "mesh",
+  "extensions",
+  "status",
+];
+
 const libraries = [
   "@gatewright/crd-types",
   "@gatewright/constructs",
@@ -172,6 +190,11 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
   },
 };
 
+for (const [index, folder] of operatorFolders.entries()) {
+  const later = importTable[folder].folders.find((other) => operatorFolders.indexOf(other) >= index);
+  if (later !== undefined) throw new Error(`imports go one way: ${folder} may not import ${later}`);
+}
+
 const escape = (name: string) => name.replaceAll(/[/.]/g, (char) => `\\${char}`);
 const restrict = (files: string, patterns: readonly { regex: string; message: string }[]) => ({
   files: [files],
@@ -190,7 +213,39 @@ const deviations = (name: string) =>
 const entries = ["index.", "testing/index.", "kubernetes/index."];
 const notIndex = `(${["[^itk]", ...entries.flatMap(deviations)].join("|")}).*$`;
 
-const upward = `^(\\.\\./)+(${anyOf(Object.keys(groups))}/)?`;
+const upward = `^(\\.\\./)+(${anyOf(groups)}/)?`;
+
+const patternsOf = (folder: OperatorFolder) => [
+  {
+    regex: `${upward}${anyOf([...operatorFolders.filter((other) => other !== folder && !importTable[folder].folders.includes(other)), "compat"])}/`,
+    message: `${folder} may not import this folder: see the import table`,
+  },
+  {
+    regex: `${upward}(${operatorFolders.filter((other) => other !== folder).join("|")})/${notIndex}`,
+    message: "a folder is entered through its index.ts",
+  },
+  forbidLibraries(folder, importTable[folder].libraries),
+];
+
+/** A later override replaces the patterns of an earlier one. */
+const inTranslation = (files: string, ...patterns: readonly { regex: string; message: string }[]) =>
+  restrict(`operator/src/gatewayapi/${files}`, [...patternsOf("gatewayapi"), ...patterns]);
+
+const translationBoundaries = [
+  inTranslation("*.ts", { regex: "^\\./[^/]+/", message: "only translate.ts and index.ts import the steps" }),
+  ...translationSteps.map((step, index) =>
+    inTranslation(
+      `${step}/*.ts`,
+      {
+        regex: `^\\.\\./${anyOf([...translationSteps.slice(index + 1).map((later) => `${later}/`), "index.ts", "translate.ts"])}`,
+        message: `${step} may import only the steps before it: see the import table`,
+      },
+      { regex: `^\\.\\./${anyOf(translationSteps)}/${notIndex}`, message: "a step is entered through its index.ts" },
+    ),
+  ),
+  inTranslation("{index,translate}.ts"),
+  inTranslation("**/*.test.ts"),
+];
 
 /** The table as rules of the linter. */
 export const boundaries = [
@@ -223,17 +278,6 @@ export const boundaries = [
   restrict("codegen/src/anywhere/**/*.ts", [
     forbidLibraries("codegen", ["ts-morph", "yaml", "@gatewright/crd-types", "@bufbuild/cel"]),
   ]),
-  ...operatorFolders.map((folder) =>
-    restrict(`operator/src/${pathOf(folder)}/**/*.ts`, [
-      {
-        regex: `${upward}${anyOf(operatorFolders.filter((other) => other !== folder && !importTable[folder].folders.includes(other)))}/`,
-        message: `${folder} may not import this folder: see the import table`,
-      },
-      {
-        regex: `${upward}(${operatorFolders.filter((other) => other !== folder).join("|")})/${notIndex}`,
-        message: "a folder is entered through its index.ts",
-      },
-      forbidLibraries(folder, importTable[folder].libraries),
-    ]),
-  ),
+  ...operatorFolders.map((folder) => restrict(`operator/src/${pathOf(folder)}/**/*.ts`, patternsOf(folder))),
+  ...translationBoundaries,
 ];

@@ -18,7 +18,7 @@ import {
   virtualHostKey,
 } from "../../operator/src/core/ir/index.ts";
 import { createClusterUses } from "../../operator/src/gatewayapi/gateway/index.ts";
-import { clusterNamesOf, serversAskedBy } from "../../operator/src/gatewayapi/routes/clusters-of.ts";
+import { clusterNamesOf, serversAskedBy } from "../../operator/src/gatewayapi/routes/index.ts";
 import { deepEqual, type Graph, Sensitive, type Source } from "../../operator/src/core/lib/index.ts";
 import { protoRegistry } from "../../operator/src/xds/proto/index.ts";
 

@@ -49,4 +49,4 @@ export type {
   RankedRoute,
   RulesView,
 } from "./views.ts";
-export { type DeclaredModule, declaredModules } from "./declared-modules.ts";
+export { type DeclaredModule, declaredModules } from "./extensions/index.ts";

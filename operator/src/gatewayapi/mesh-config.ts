@@ -4,7 +4,7 @@ import { formatProblem, type Table } from "../core/lib/index.ts";
 import type { Refusal } from "./inputs.ts";
 import { listed } from "./messages.ts";
 import { joinProblems, type Problem } from "./problem.ts";
-import { refusalOf } from "./refs/index.ts";
+import { refusalOf } from "./refusals.ts";
 
 /**
  * Why a MeshConfig as a whole has no effect; undefined: it has. Outside of the root namespace one may say how the proxies of

@@ -1,13 +1,16 @@
 // The tables that translation steps pass to each other. One pure function computes each value.
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { HTTPRouteRule, ParentReference } from "@gatewright/crd-types/gateway/v1";
-import type { Condition } from "@gatewright/crd-types/meta/v1";
+import type { Condition, LabelSelector } from "@gatewright/crd-types/meta/v1";
 import type {
   ClientValidation,
   Cluster,
   ConfigurationKey,
+  ErrorPages,
   ExtensionConfig,
+  ForwardAuth,
   GatewayKey,
+  PathChange,
   ProxyPort,
   RequestFilter,
   Route,
@@ -16,9 +19,6 @@ import type {
   TlsParameters,
 } from "../core/ir/index.ts";
 import type { Table } from "../core/lib/index.ts";
-import type { AllowedNamespaces } from "./attach/namespaces.ts";
-import type { ClassFilters, FilterNeed } from "./filters/needs.ts";
-import type { BuiltIn } from "./filters/built-in.ts";
 import type { Problem } from "./problem.ts";
 import type { RouteKindName } from "./route-objects.ts";
 
@@ -115,6 +115,12 @@ export type ListenerView = {
   /** All but Programmed, which depends on Envoy. */
   readonly conditions: readonly DesiredCondition[];
 };
+
+export type AllowedNamespaces =
+  | { readonly kind: "all" }
+  | { readonly kind: "same" }
+  | { readonly kind: "none" }
+  | { readonly kind: "selector"; readonly selector: LabelSelector };
 
 /** A route's resolved parent references. By `routeKey`. */
 export type AttachmentView = {
@@ -242,6 +248,34 @@ export type MatchRank = {
 /** Success or a user's error, which is never an exception. */
 export type Outcome =
   { readonly kind: "ok" } | { readonly kind: "problem"; readonly reason: string; readonly message: string };
+
+/** The HTTPFilter settings of a Gateway's class. Other classes do not affect it. */
+export type ClassFilters = {
+  readonly className: string;
+  /** The Envoy filters that HTTPFilters may use. */
+  readonly allowed: readonly string[];
+  /** The filters that run before all others, in this order. */
+  readonly order: readonly string[];
+};
+
+/** An HTTPFilter that a rule or listener refers to, and that the Gateway's class must allow. */
+export type FilterNeed = {
+  /** Envoy's name of the filter. */
+  readonly filter: string;
+  /** Key of the HTTPFilter. */
+  readonly key: string;
+};
+
+/** A filter that calls a server, before its cluster is known. */
+export type CallingFilter = Omit<ForwardAuth, "cluster"> | Omit<ErrorPages, "cluster">;
+
+/** A typed form that has no opaque form: a setting of the route, or a filter of our own. */
+export type BuiltIn = RuleSetting | { readonly form: "errorPages" | "forwardAuth"; readonly filter: CallingFilter };
+
+export type RuleSetting =
+  | { readonly form: "moduleOverride"; readonly name: string; readonly namespace?: string; readonly config: string }
+  | { readonly form: "pathRewrite"; readonly path: PathChange }
+  | { readonly form: "idleTimeout"; readonly timeoutMs: number };
 
 /** A validated HTTPFilter. By HTTPFilter key. */
 export type FilterView =

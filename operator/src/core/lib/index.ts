@@ -12,6 +12,7 @@ export {
 } from "./create-logger.ts";
 export { type DerElement, derElements } from "./der.ts";
 export type { DesiredObject } from "./desired-object.ts";
+export { parseDurationMs } from "./duration.ts";
 export { deepEqual } from "./equal.ts";
 export { fieldOf, type Fields, fieldsOf, isFields, listOf, parseJson, textOf } from "./fields.ts";
 export { framingHeaders, isFraming, isHeaderValue, isToken } from "./header-syntax.ts";
@@ -26,6 +27,8 @@ export {
   type Source,
   type Table,
 } from "./incremental.ts";
+export { isAbsolutePath, isPreciseHostname } from "./http-syntax.ts";
+export { normalPath, normalPathRegex } from "./normal-path.ts";
 export { type Logger, silentLogger } from "./logger.ts";
 export { parsePem, type PemBlock } from "./pem.ts";
 export { more } from "./more.ts";

@@ -13,13 +13,12 @@ import { trimmed } from "../../core/lib/index.ts";
 import { isFalse, isTrue } from "../conditions.ts";
 import { parentKey } from "../listener-parents.ts";
 import { listed } from "../messages.ts";
-import type { ServiceParents } from "../mesh/service-parents.ts";
-import { isServiceParent } from "../mesh/service-ports.ts";
 import type { AttachedListener, DesiredCondition, ParentView } from "../views.ts";
 import type { AttachPoint, AttachPoints } from "./attach-points.ts";
 import { anyHost, compareSpecificity, intersectHostnames, normalizeHostname, widerHostnames } from "./hostnames.ts";
 import type { RouteKind } from "./kinds.ts";
 import { allowsNamespace, type Labels } from "./namespaces.ts";
+import { isServiceParent, type ServiceParents } from "./service-parents.ts";
 
 /** The fields of any kind of route that attachment needs. */
 export type AttachableRoute = {

@@ -1,5 +1,5 @@
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
-import type { ServiceParents } from "../mesh/service-parents.ts";
+import type { ServiceParents } from "./service-parents.ts";
 import type { AttachmentView } from "../views.ts";
 import { attachRoute } from "./attachment.ts";
 import type { AttachPoints } from "./attach-points.ts";

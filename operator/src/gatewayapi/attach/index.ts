@@ -13,9 +13,10 @@ export { createListenerHosts } from "./listener-hosts.ts";
 export { createServedHosts, type ServedHosts } from "./served-hosts.ts";
 export {
   allowedNamespacesOf,
-  type AllowedNamespaces,
   allowsNamespace,
   createNamespaceLabels,
   type Labels,
 } from "./namespaces.ts";
 export { type GatewayListener, hostsOwnedByOthers, listenersOfGateway, ownerOfHost } from "./host-owners.ts";
+export { isServiceParent, type RouteName, type ServiceParents } from "./service-parents.ts";
+export type { AllowedNamespaces } from "../views.ts";

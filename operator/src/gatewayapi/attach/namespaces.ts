@@ -1,12 +1,7 @@
 import type { Namespace } from "@gatewright/crd-types/core/v1";
 import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
-
-export type AllowedNamespaces =
-  | { readonly kind: "all" }
-  | { readonly kind: "same" }
-  | { readonly kind: "none" }
-  | { readonly kind: "selector"; readonly selector: LabelSelector };
+import type { AllowedNamespaces } from "../views.ts";
 
 export type Labels = Readonly<Record<string, string>>;
 

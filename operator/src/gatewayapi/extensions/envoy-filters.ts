@@ -4,8 +4,7 @@ import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { createdAt } from "../created-at.ts";
 import type { Inputs } from "../inputs.ts";
 import { below, type Problem } from "../problem.ts";
-import { type Grants, refusalOf } from "../refs/index.ts";
-import { overrideProblem } from "./override-target.ts";
+import { type Grants, overrideProblem, refusalOf } from "../refs/index.ts";
 import { entriesField, parsePatch } from "./patch.ts";
 import { fallbackOf, isGuard } from "./running.ts";
 

@@ -4,3 +4,4 @@ export type { ExtensionPlans } from "./plans.ts";
 export { extensionContent } from "./running.ts";
 export { createExtensionStatuses } from "./statuses.ts";
 export { wantedModule } from "./wanted-module.ts";
+export { type DeclaredModule, declaredModules } from "./declared-modules.ts";

@@ -3,9 +3,9 @@ import luaparse from "luaparse";
 import { messageOf } from "../../core/lib/index.ts";
 import { formatKind } from "../messages.ts";
 import type { Problem } from "../problem.ts";
-import { configText, sizeProblem } from "./config-text.ts";
+import { configText, sizeProblem } from "../../core/ir/index.ts";
 import { outsideRoot } from "./permission.ts";
-import { isSupportedTarget } from "./targets.ts";
+import { isSupportedTarget } from "../refs/index.ts";
 
 const invalid = (field: string, message: string): Problem => ({ reason: "Invalid", field, message });
 

@@ -1,8 +1,7 @@
 import type { ConfigPatch, PatchMatch } from "@gatewright/crd-types/networking/v1alpha3";
-import { type ModuleOverride, parseExtensionName, type Route } from "../../core/ir/index.ts";
+import { configText, type ModuleOverride, parseExtensionName, type Route, sizeProblem } from "../../core/ir/index.ts";
 import { isFields } from "../../core/lib/index.ts";
 import type { Problem } from "../problem.ts";
-import { configText, sizeProblem } from "./config-text.ts";
 
 /** One entry of `typed_per_filter_config`. Fields of problems are relative to the patch. */
 export type PatchEntry = Pick<ModuleOverride, "extension" | "config" | "filterName"> & { readonly problem?: Problem };

@@ -2,7 +2,7 @@ import type { PolicyTargetReference, TrafficExtension } from "@gatewright/crd-ty
 import type { EnvoyFilter } from "@gatewright/crd-types/networking/v1alpha3";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { Site } from "./sites.ts";
-import { isSupportedTarget } from "./targets.ts";
+import { isSupportedTarget } from "../refs/index.ts";
 
 type Selecting = TrafficExtension | EnvoyFilter;
 

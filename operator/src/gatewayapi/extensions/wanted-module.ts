@@ -1,13 +1,12 @@
 import { hash } from "node:crypto";
 import type { DynamicModuleConfig, TrafficExtension, WasmConfig } from "@gatewright/crd-types/extensions/v1alpha1";
-import type { NativeCode, WasmCode } from "../../core/ir/index.ts";
+import { configText, type NativeCode, type WasmCode } from "../../core/ir/index.ts";
 import { Sensitive } from "../../core/lib/index.ts";
 import type { ModuleRequest, ReadyModule, WantedModule } from "../../modules/index.ts";
 import { keyOf, objectKey } from "../../core/store/index.ts";
 import type { Inputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import { entryText } from "../entry-text.ts";
-import { configText } from "./config-text.ts";
 import type { ExtensionPolicy } from "./sites.ts";
 
 /** They stay with the module, so that old code keeps its configuration until new code has arrived. */

@@ -1,18 +1,10 @@
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
-import type { PathChange } from "../../core/ir/index.ts";
-import { parseDurationMs } from "../duration.ts";
-import { configText, sizeProblem } from "../extensions/config-text.ts";
+import { configText, sizeProblem } from "../../core/ir/index.ts";
+import { parseDurationMs } from "../../core/lib/index.ts";
+import type { BuiltIn, CallingFilter } from "../views.ts";
 import { translatePathRewrite } from "./forms/path-rewrite.ts";
-import { type CallingFilter, translateErrorPages, translateForwardAuth } from "./forms/server-calls.ts";
+import { translateErrorPages, translateForwardAuth } from "./forms/server-calls.ts";
 import type { FormProblem } from "./forms/typed-form.ts";
-
-/** A typed form that has no opaque form: a setting of the route, or a filter of our own. */
-export type BuiltIn = RuleSetting | { readonly form: "errorPages" | "forwardAuth"; readonly filter: CallingFilter };
-
-export type RuleSetting =
-  | { readonly form: "moduleOverride"; readonly name: string; readonly namespace?: string; readonly config: string }
-  | { readonly form: "pathRewrite"; readonly path: PathChange }
-  | { readonly form: "idleTimeout"; readonly timeoutMs: number };
 
 export const builtInFields = ["errorPages", "forwardAuth", "idleTimeout", "moduleOverride", "pathRewrite"] as const;
 

@@ -1,10 +1,9 @@
-import type { ClassFilters, FilterNeed } from "./needs.ts";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import { defaultExtensionFilters, extensionFilterNames } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { describeClass } from "../messages.ts";
 import type { Problem } from "../problem.ts";
-import type { ClassView } from "../views.ts";
+import type { ClassFilters, ClassView, FilterNeed } from "../views.ts";
 
 /** By Gateway key. */
 export const createClassFilters = (graph: Graph, own: Table<Gateway>, classes: Table<ClassView>): Table<ClassFilters> =>

@@ -1,9 +1,8 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { extensionFilterNames } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
-import { overrideProblem } from "../extensions/override-target.ts";
+import { type Grants, overrideProblem, refusalOf } from "../refs/index.ts";
 import type { ExtensionCheck, Inputs } from "../inputs.ts";
-import { type Grants, refusalOf } from "../refs/index.ts";
 import type { Problem } from "../problem.ts";
 import type { FilterView } from "../views.ts";
 import { parseForm } from "./form.ts";

@@ -1,6 +1,7 @@
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import type { ExtensionSpec } from "../../core/ir/index.ts";
-import { type BuiltIn, builtInFields, builtInFieldsOf, translateBuiltIn } from "./built-in.ts";
+import type { BuiltIn } from "../views.ts";
+import { builtInFields, builtInFieldsOf, translateBuiltIn } from "./built-in.ts";
 import { typedFormFields, typedForms } from "./forms/index.ts";
 import type { ValueReader } from "./values.ts";
 import { withValues } from "./values-from.ts";

@@ -6,7 +6,7 @@ export { type FilterTarget, misplacement, missingTarget, strangeTargets, targets
 export { filterNameOf } from "./form.ts";
 export { createFilters } from "./filters.ts";
 export { judgeFilter } from "./judge.ts";
-export type { ClassFilters, FilterNeed } from "./needs.ts";
+export type { ClassFilters, FilterNeed } from "../views.ts";
 export { dataRefsOf } from "./data-refs.ts";
-export type { RuleSetting } from "./built-in.ts";
+export type { RuleSetting } from "../views.ts";
 export { createFilterServers, serverKeyOf } from "./servers.ts";

@@ -11,10 +11,9 @@ import {
 import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { createdAt } from "../created-at.ts";
-import type { FilterView } from "../views.ts";
+import type { FilterNeed, FilterView } from "../views.ts";
 import { chainConflict, hasChainScope } from "./chain-conflicts.ts";
 import { isMeantToGuard } from "./guard.ts";
-import type { FilterNeed } from "./needs.ts";
 import { type FilterTarget, targetsOf } from "./targets.ts";
 
 /** An HTTPFilter that applies to all requests to a Service, through any route. */

@@ -5,11 +5,9 @@ import {
   type TrustedProxies,
 } from "@gatewright/crd-types/config/v1";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
-import type { ClientSettings } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
-import { parseRanges } from "../address-ranges.ts";
+import { type ClientSettings, parseRanges } from "../../core/ir/index.ts";
+import { deepEqual, type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
 import type { Inputs } from "../inputs.ts";
-import { parseDurationMs } from "../duration.ts";
 import type { ClassView } from "../views.ts";
 import type { GatewayParameters } from "./parameters.ts";
 

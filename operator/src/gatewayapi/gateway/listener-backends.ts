@@ -3,8 +3,7 @@ import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { type BackendReader, type BackendView, createBackends, presenting } from "../backends/index.ts";
 import { serverKeyOf } from "../filters/index.ts";
-import { serversAskedBy } from "../routes/clusters-of.ts";
-import { backendKeyOf, backendsCalledBy } from "../routes/references.ts";
+import { backendKeyOf, backendsCalledBy, serversAskedBy } from "../routes/index.ts";
 import type { GatewaySide, ListenerGroup } from "../views.ts";
 import { filtersOf } from "./listener-filters.ts";
 

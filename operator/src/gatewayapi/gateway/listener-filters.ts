@@ -16,8 +16,7 @@ import { joinProblems, type Problem } from "../problem.ts";
 import { type ClassFilters, disallowance } from "../filters/index.ts";
 import type { ListenerParentKind } from "../listener-parents.ts";
 import type { Grants } from "../refs/index.ts";
-import { translateExternalAuth } from "../routes/external-auth.ts";
-import { createReferences, type References, type Unresolved } from "../routes/references.ts";
+import { createReferences, type References, translateExternalAuth, type Unresolved } from "../routes/index.ts";
 import type { FilterView } from "../views.ts";
 
 /** The translated filters of a listener. https://gateway-api.sigs.k8s.io/geps/gep-5224/ */

@@ -1,10 +1,16 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
-import type { ClientSettings, Listener, Proxy, ProxyPort, TlsCertificate } from "../../core/ir/index.ts";
-import { configurationOf, useKey } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import {
+  type ClientSettings,
+  configurationOf,
+  type Listener,
+  type Proxy,
+  type ProxyPort,
+  type TlsCertificate,
+  useKey,
+} from "../../core/ir/index.ts";
+import { deepEqual, type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
 import type { Inputs } from "../inputs.ts";
-import { parseDurationMs } from "../duration.ts";
 import { deliveryOf } from "../module-policy.ts";
 import type { ClassView, GatewayView } from "../views.ts";
 import { requestedAddresses } from "./address-requests.ts";

@@ -2,7 +2,7 @@ import type { ServicePort } from "@gatewright/crd-types/core/v1";
 import { nodesConfiguration } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { keyOf, type Store } from "../../core/store/index.ts";
-import { targetedServices } from "../extensions/targets.ts";
+import { targetedServices } from "../refs/index.ts";
 import { targetsOf } from "../filters/index.ts";
 import { routeKey, type RouteObject, type RouteObjects } from "../route-objects.ts";
 import type { MeshView } from "./mesh.ts";

@@ -1,10 +1,11 @@
 import { nodesConfiguration } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
+import { isServiceParent } from "../attach/index.ts";
 import type { Grants } from "../refs/index.ts";
 import type { RouteObject } from "../route-objects.ts";
 import type { MeshView } from "./mesh.ts";
-import { isServiceParent, serviceOf } from "./service-ports.ts";
+import { serviceOf } from "./service-ports.ts";
 
 /**
  * What a route may refer to. A route for requests to a Service of another namespace may send them there: that is where they were going. Not

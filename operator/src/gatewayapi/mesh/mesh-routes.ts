@@ -1,10 +1,11 @@
 import type { ServicePort } from "@gatewright/crd-types/core/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
+import type { ServiceParents } from "../attach/index.ts";
 import { createRouteObjects, type RouteObjects } from "../route-objects.ts";
 import { createFilteredPorts, withDefaultRoutes } from "./default-routes.ts";
 import type { MeshView } from "./mesh.ts";
-import { createServiceParents, type ServiceParents } from "./service-parents.ts";
+import { createServiceParents } from "./service-parents.ts";
 import { createPortClaims } from "./service-ports.ts";
 
 /** The ports that filters target, by Service key. */

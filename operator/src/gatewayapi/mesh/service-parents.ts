@@ -10,7 +10,7 @@ import {
 import { capturedRouteTable, gatewayOf, nodesConfiguration } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
-import { anyHost } from "../attach/hostnames.ts";
+import { anyHost, type RouteName, type ServiceParents } from "../attach/index.ts";
 import { isFalse, isTrue } from "../conditions.ts";
 import { describeClass, listed } from "../messages.ts";
 import type { Subject } from "../problem.ts";
@@ -18,14 +18,6 @@ import type { RouteKindName } from "../route-objects.ts";
 import type { AttachedListener, DesiredCondition, ParentView } from "../views.ts";
 import type { MeshView } from "./mesh.ts";
 import { fittingPorts, namespaceOf, type PortClaims, selectedPorts, serviceOf, tcpPortsOf } from "./service-ports.ts";
-
-type Route = { readonly kind: RouteKindName; readonly namespace: string; readonly name: string };
-
-/**
- * Resolves a route's Service parent. Undefined without a mesh: then the parent gets no status.
- * https://gateway-api.sigs.k8s.io/geps/gep-1294/
- */
-export type ServiceParents = (ref: ParentReference, route: Route) => ParentView | undefined;
 
 /** Conflicts are a proposal of the GEP; the API has no constant for them yet. */
 const reasonConflicted = "Conflicted";
@@ -39,7 +31,7 @@ type ParentSources = {
 
 export function createServiceParents({ objects }: Store, { mesh, claims, filtered }: ParentSources): ServiceParents {
   /** What keeps a route from a port. A route for connections would take requests past the port's filters. */
-  function rivalAt(service: string, { port }: ServicePort, { kind, namespace, name }: Route): string | undefined {
+  function rivalAt(service: string, { port }: ServicePort, { kind, namespace, name }: RouteName): string | undefined {
     const claim = claims(service, port, namespace);
     if (kind === "GRPCRoute") return undefined;
     if (kind === "HTTPRoute") return claim?.kind === "GRPCRoute" ? "GRPCRoutes take" : undefined;

@@ -3,13 +3,10 @@ import type { ParentReference } from "@gatewright/crd-types/gateway/v1";
 import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
 import { compareText, type Graph } from "../../core/lib/index.ts";
 import { objectKey, type Store } from "../../core/store/index.ts";
+import { isServiceParent } from "../attach/index.ts";
 import { createdAt } from "../created-at.ts";
 import type { RouteKindName } from "../route-objects.ts";
 import { carriesRequests, carriesTls } from "./port-protocol.ts";
-
-/** Routes written for other meshes call the group `core`. */
-export const isServiceParent = ({ group, kind }: ParentReference): boolean =>
-  (group === "" || group === "core") && kind === "Service";
 
 /** `namespace/name` of the Service that a route of namespace `local` refers to. */
 export const serviceOf = ({ namespace, name }: ParentReference, local: string): string =>

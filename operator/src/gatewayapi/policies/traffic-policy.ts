@@ -1,6 +1,6 @@
 import type * as api from "@gatewright/crd-types/config/v1";
 import type { Cluster, HashSource, HealthCheck, TrafficPolicy } from "../../core/ir/index.ts";
-import { parseDurationMs } from "../duration.ts";
+import { parseDurationMs } from "../../core/lib/index.ts";
 
 /** The schema has checked it. */
 const milliseconds = (text: string): number => parseDurationMs(text) ?? 0;

@@ -18,7 +18,7 @@ import type { RuleNeed } from "../views.ts";
 import { translateCors } from "./cors.ts";
 import { translateExternalAuth } from "./external-auth.ts";
 import { translateHeaderChange } from "./header-change.ts";
-import { isPreciseHostname } from "./http-syntax.ts";
+import { isPreciseHostname } from "../../core/lib/index.ts";
 import { translateMirror } from "./mirror.ts";
 import { translatePathChange } from "./path-change.ts";
 import { translateRedirect } from "./redirect.ts";

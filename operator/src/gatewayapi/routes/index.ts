@@ -1,6 +1,15 @@
 export { disallowancesOf, rulesWhere } from "./allowance.ts";
 export { createRouteClusters } from "./client-certificate.ts";
-export { backendKeysOf } from "./references.ts";
+export { clusterNamesOf, serversAskedBy } from "./clusters-of.ts";
+export { translateExternalAuth } from "./external-auth.ts";
+export {
+  backendKeyOf,
+  backendKeysOf,
+  backendsCalledBy,
+  createReferences,
+  type References,
+  type Unresolved,
+} from "./references.ts";
 export { createLiveTables, createRouteTables, type RouteTables } from "./tables.ts";
 export { createRules } from "./translated-rules.ts";
 export { createVirtualHosts, misdirected } from "./virtual-hosts.ts";

@@ -1,9 +1,8 @@
 import type { HTTPHeaderMatch, HTTPPathMatch, HTTPQueryParamMatch } from "@gatewright/crd-types/gateway/v1";
 import { maxRegexProgramSize, type PathMatch, type RouteMatch, type ValueMatch } from "../../core/ir/index.ts";
-import { isHeaderValue, isToken, regexProblem } from "../../core/lib/index.ts";
+import { isHeaderValue, isToken, normalPath, normalPathRegex, regexProblem } from "../../core/lib/index.ts";
 import type { MatchRank } from "../views.ts";
 import { type RequestMatch, translateGrpcMethod } from "./grpc.ts";
-import { normalPath, normalPathRegex } from "./normal-path.ts";
 import type { RuleReport } from "./report.ts";
 
 /** Undefined if the match is invalid for Envoy; `report` gets the reason, and it matches no request. */

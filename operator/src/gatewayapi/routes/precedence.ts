@@ -1,6 +1,6 @@
 import type { Route } from "../../core/ir/index.ts";
 import { compareText } from "../../core/lib/index.ts";
-import { compareSpecificity } from "../attach/hostnames.ts";
+import { compareSpecificity } from "../attach/index.ts";
 import type { MatchRank, RankedRoute } from "../views.ts";
 
 /** A route that competes with those of other objects in one virtual host. */

@@ -1,6 +1,6 @@
 import type { HTTPRequestRedirectFilter, HTTPRouteMatch } from "@gatewright/crd-types/gateway/v1";
 import type { RedirectAction, Route } from "../../core/ir/index.ts";
-import { isPreciseHostname } from "./http-syntax.ts";
+import { isPreciseHostname } from "../../core/lib/index.ts";
 import { translatePathChange } from "./path-change.ts";
 import type { RuleReport } from "./report.ts";
 

@@ -1,8 +1,7 @@
 import { createHash } from "node:crypto";
 import type { HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import type { SessionPersistence } from "../../core/ir/index.ts";
-import { isFraming, isToken } from "../../core/lib/index.ts";
-import { parseDurationMs } from "../duration.ts";
+import { isFraming, isToken, parseDurationMs } from "../../core/lib/index.ts";
 import type { RuleReport } from "./report.ts";
 
 /** `field` is relative to `sessionPersistence`. */

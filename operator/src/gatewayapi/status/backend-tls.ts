@@ -4,7 +4,7 @@ import type { Graph, Table } from "../../core/lib/index.ts";
 import { parseBackendKey, serviceOfBackend } from "../backends/index.ts";
 import type { BackendTlsView } from "../policies/index.ts";
 import { parseRouteKey, type RouteKindName } from "../route-objects.ts";
-import { serversAskedBy } from "../routes/clusters-of.ts";
+import { serversAskedBy } from "../routes/index.ts";
 import type { AttachmentView, DesiredStatus, ListenerGroup, ListenerView, ParentView } from "../views.ts";
 import { ancestorsStatus, inMesh } from "./ancestors.ts";
 

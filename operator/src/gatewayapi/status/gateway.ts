@@ -8,9 +8,8 @@ import {
   GatewayReasonProgrammed,
 } from "@gatewright/crd-types/gateway/v1";
 import { isTrue, observedAt, problemsIn, repeats } from "../conditions.ts";
-import { type AddressOutcome, addressOutcome } from "../gateway/index.ts";
+import { type AddressOutcome, addressOutcome, isServing } from "../gateway/index.ts";
 import type { DesiredCondition, DesiredStatus, GatewayView } from "../views.ts";
-import { isServing } from "../gateway/listener-view.ts";
 import { type ListenerSurroundings, noAddress, pendingWords, refusedPorts, reportListeners } from "./listener.ts";
 
 /** The inputs of a Gateway's status from outside the Gateway. */

@@ -6,7 +6,7 @@ import {
   ListenerSetReasonProgrammed,
 } from "@gatewright/crd-types/gateway/v1";
 import { isTrue, observedAt, problemsIn, repeats } from "../conditions.ts";
-import { isServing } from "../gateway/listener-view.ts";
+import { isServing } from "../gateway/index.ts";
 import type { DesiredCondition, DesiredStatus, ListenerSetView } from "../views.ts";
 import { type ListenerSurroundings, noAddress, pendingWords, refusedPorts, reportListeners } from "./listener.ts";
 

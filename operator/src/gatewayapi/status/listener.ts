@@ -8,7 +8,7 @@ import {
   ListenerReasonProgrammed,
 } from "@gatewright/crd-types/gateway/v1";
 import { isTrue, observedAt, problemsIn, repeats } from "../conditions.ts";
-import { isServing } from "../gateway/listener-view.ts";
+import { isServing } from "../gateway/index.ts";
 import type { Placement, ProxyState } from "../inputs.ts";
 import { listed } from "../messages.ts";
 import { below, type Problem } from "../problem.ts";

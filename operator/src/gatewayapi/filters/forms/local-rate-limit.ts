@@ -1,6 +1,6 @@
 import type { LocalRateLimit, PerClientLimit } from "@gatewright/crd-types/config/v1";
-import { parseRanges } from "../../address-ranges.ts";
-import { parseDurationMs } from "../../duration.ts";
+import { parseRanges } from "../../../core/ir/index.ts";
+import { parseDurationMs } from "../../../core/lib/index.ts";
 import type { TypedForm } from "./typed-form.ts";
 
 const all = { defaultValue: { numerator: 100 } };

@@ -1,8 +1,6 @@
 import type { PathRewrite } from "@gatewright/crd-types/config/v1";
 import { maxRegexProgramSize, type PathChange } from "../../../core/ir/index.ts";
-import { parseRegex, regexProblem } from "../../../core/lib/index.ts";
-import { isAbsolutePath } from "../../routes/http-syntax.ts";
-import { normalPathRegex } from "../../routes/normal-path.ts";
+import { isAbsolutePath, normalPathRegex, parseRegex, regexProblem } from "../../../core/lib/index.ts";
 import type { FormProblem } from "./typed-form.ts";
 
 const reference = /\$(.?)/g;

@@ -1,11 +1,7 @@
 import type * as api from "@gatewright/crd-types/config/v1";
-import type { ErrorPages, ForwardAuth } from "../../../core/ir/index.ts";
-import { isFraming } from "../../../core/lib/index.ts";
-import { parseDurationMs } from "../../duration.ts";
+import type { CallingFilter } from "../../views.ts";
+import { isFraming, parseDurationMs } from "../../../core/lib/index.ts";
 import type { FormProblem } from "./typed-form.ts";
-
-/** A filter that calls a server, before its cluster is known. */
-export type CallingFilter = Omit<ForwardAuth, "cluster"> | Omit<ErrorPages, "cluster">;
 
 type Call = api.ForwardAuth | api.ErrorPages;
 

@@ -1,6 +1,6 @@
 import { BlockList, isIP } from "node:net";
-import type { AddressRange } from "../core/ir/index.ts";
-import { compareText } from "../core/lib/index.ts";
+import type { AddressRange } from "./client-settings.ts";
+import { compareText } from "../lib/index.ts";
 
 /** Reads addresses and CIDR ranges that the schema has checked. */
 export const parseRanges = (texts: readonly string[]): readonly AddressRange[] => withoutCovered(texts.map(parseRange));

@@ -1,7 +1,7 @@
 import { storedKinds } from "../../core/store/index.ts";
 import type { Inputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
-import type { Grants } from "../refs/index.ts";
+import type { Grants } from "./grants.ts";
 
 type Overrider = { readonly kind: "HTTPFilter" | "EnvoyFilter"; readonly namespace: string };
 

@@ -1,5 +1,5 @@
-import type { Table } from "../../core/lib/index.ts";
-import { contentOf, quarantineKey, type Refusal } from "../inputs.ts";
+import type { Table } from "../core/lib/index.ts";
+import { contentOf, quarantineKey, type Refusal } from "./inputs.ts";
 
 type Named = {
   readonly metadata: { readonly name?: string; readonly namespace?: string; readonly generation?: number };

@@ -1,4 +1,4 @@
-import { mapEncoded } from "../../core/lib/index.ts";
+import { mapEncoded } from "./regex-text.ts";
 
 /**
  * The normal form for comparing paths: unreserved characters are decoded, and hexadecimal digits are in upper case.

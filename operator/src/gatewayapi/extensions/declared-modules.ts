@@ -1,11 +1,11 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
-import type { WantedModule } from "../modules/index.ts";
-import { keyOf } from "../core/store/index.ts";
-import { wantedModule } from "./extensions/index.ts";
-import type { Inputs } from "./inputs.ts";
-import { modulePolicyOf } from "./module-policy.ts";
-import type { Problem } from "./problem.ts";
+import type { WantedModule } from "../../modules/index.ts";
+import { keyOf } from "../../core/store/index.ts";
+import { wantedModule } from "./wanted-module.ts";
+import type { Inputs } from "../inputs.ts";
+import { modulePolicyOf } from "../module-policy.ts";
+import type { Problem } from "../problem.ts";
 
 export type DeclaredModule = {
   /** `Kind namespace/name`, for a MeshConfig with the module's name. */

@@ -1,5 +1,4 @@
-import { compareText, isFields } from "../../core/lib/index.ts";
-import type { Problem } from "../problem.ts";
+import { compareText, isFields } from "../lib/index.ts";
 
 const maxBytes = 65_536;
 
@@ -11,7 +10,10 @@ export const configText = (config: unknown): string =>
         isFields(value) ? Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => compareText(a, b))) : value,
       );
 
-export function sizeProblem(text: string, field: string): (Problem & { readonly field: string }) | undefined {
+export function sizeProblem(
+  text: string,
+  field: string,
+): { readonly reason: string; readonly field: string; readonly message: string } | undefined {
   const bytes = Buffer.byteLength(text);
   return bytes > maxBytes
     ? { reason: "Invalid", field, message: `has ${bytes} bytes; the limit is ${maxBytes}` }
