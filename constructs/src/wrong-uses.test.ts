@@ -145,7 +145,7 @@ const refusedAtSynth: readonly (readonly [string, (shop: Shop) => unknown, strin
     "a Service of another namespace without a grant",
     ({ other, route }) =>
       route({ backends: [gw.Backend.fromService(new kplus.Service(other, "s", { ports: [{ port: 80 }] }))] }),
-    "[shop/site] spec.rules[0].backendRefs[0]: no ReferenceGrant in namespace other permits Service other/other-s-c8c9aab7",
+    "[shop/site] spec.rules[0].backendRefs[0]: no ReferenceGrant in namespace other permits HTTPRoutes in shop to refer to Service other-s-c8c9aab7",
   ],
   [
     "a Service without ports",

@@ -59,7 +59,7 @@ const questions: Readonly<Record<string, readonly [string, string | undefined, R
   "why 500 though the backend runs": [
     "shop.io:8080/pay",
     "demo/shop/pay/0",
-    /500: no ReferenceGrant in namespace pay permits Service pay\/bank/,
+    /500: no ReferenceGrant in namespace pay permits HTTPRoutes in \w+ to refer to Service bank/,
   ],
   "does 503 mean that my route is wrong": [
     "shop.io:8080/idle",

@@ -101,6 +101,7 @@ export function createRouteFixture() {
   };
   const backendTls = createBackendTls(graph, store, createAuthorities(graph, { store }, []));
   const classFilters = graph.source<ClassFilters>("classFilters");
+  const readBackend = createBackendReader(graph, store, { ...backendTls, settingsFor: () => undefined });
   const side = createRouteSide(graph, inputs, {
     classes,
     classFilters,
@@ -110,9 +111,9 @@ export function createRouteFixture() {
     reservedHosts,
     misdirectedHosts,
     clientCertificates: graph.source("clientCertificates"),
-    filters: createFilters(graph, inputs, createGrants(graph, store)),
+    filters: createFilters(graph, inputs, createGrants(graph, store), readBackend),
     backendTls,
-    readBackend: createBackendReader(graph, store, { ...backendTls, settingsFor: () => undefined }),
+    readBackend,
     listenerBackendKeys: [],
     proxies: graph.source("proxies"),
     listenerClusters: graph.source("listenerClusters"),

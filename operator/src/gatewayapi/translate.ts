@@ -228,7 +228,6 @@ export function createGatewaySide(
     backendLimitsOf("the mesh", { ...config.spec?.backends, externalNames: "Deny" }),
   );
   // Filters and backends come before listeners, which may refer to both.
-  const filters = createFilters(graph, inputs, grants);
   const classFilters = withNodes(graph, createClassFilters(graph, own, classes), mesh, (view) => view.filters);
   const backendTls = createBackendTls(graph, inputs.store, authorities);
   const servicePolicies = createServicePolicies(graph, inputs.store, backendTls);
@@ -238,6 +237,7 @@ export function createGatewaySide(
     { ...backendTls, ...servicePolicies },
     inputs.settings.clusterDomain,
   );
+  const filters = createFilters(graph, inputs, grants, readBackend);
   const asked = createListenerBackends(graph, inputs.store, own, readBackend);
   const filterTables = { filters, classFilters, listenerBackends: asked.listenerBackends };
   // Parameters decide whether a Gateway is served at all.

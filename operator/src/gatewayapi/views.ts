@@ -287,7 +287,7 @@ export type FilterView =
       /** A typed form, which cannot express anything unsafe and needs no entry in the allow-list. */
       readonly typed?: true;
     }
-  /** `server` is the `backendKey` of what it calls. */
+  /** `server` is the `formatBackendKey` of what it calls. */
   | { readonly kind: "built-in"; readonly builtIn: BuiltIn; readonly server?: string }
   | { readonly kind: "invalid"; readonly reason: string; readonly problems: readonly Omit<Problem, "reason">[] };
 

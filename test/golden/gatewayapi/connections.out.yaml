@@ -484,7 +484,7 @@ statuses:
         conditions:
           - Accepted=True Accepted
           - "ResolvedRefs=False UnsupportedProtocol: spec.rules[0].backendRefs[2]: port 53 of Service infra/app is UDP, not TCP;
-            spec.rules[0].backendRefs[3]: no ReferenceGrant in namespace other permits Service other/app"
+            spec.rules[0].backendRefs[3]: no ReferenceGrant in namespace other permits TLSRoutes in infra to refer to Service app"
   UDPRoute infra/shared:
     parents:
       - parentRef:

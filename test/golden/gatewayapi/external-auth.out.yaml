@@ -278,6 +278,7 @@ statuses:
         conditions:
           - Accepted=True Accepted
           - "ResolvedRefs=False BackendNotFound: spec.rules[3].filters[0].externalAuth.backendRef: Service team-a/nobody does not exist;
-            spec.rules[4].filters[0].externalAuth.backendRef: no ReferenceGrant in namespace infra permits Service infra/who"
+            spec.rules[4].filters[0].externalAuth.backendRef: no ReferenceGrant in namespace infra permits HTTPRoutes in team-a to refer to
+            Service who"
           - 'PartiallyInvalid=True UnsupportedValue: Dropped Rule 5, answering 500 instead:
             spec.rules[5].filters[0].externalAuth.http.allowedHeaders[1]: "x b" is not the name of a header'

@@ -241,7 +241,8 @@ statuses:
         conditions:
           - Accepted=True Accepted
           - "ResolvedRefs=False UnsupportedProtocol: spec.rules[2].backendRefs[0]: port 443 of Service team-a/app has the appProtocol https,
-            which is not supported; spec.rules[3].backendRefs[0]: no ReferenceGrant in namespace team-b permits Service team-b/elsewhere"
+            which is not supported; spec.rules[3].backendRefs[0]: no ReferenceGrant in namespace team-b permits GRPCRoutes in team-a to
+            refer to Service elsewhere"
       - parentRef:
           name: gw
           sectionName: http-only
@@ -251,7 +252,8 @@ statuses:
         conditions:
           - "Accepted=False NotAllowedByListeners: allowedRoutes of listener http-only accept no GRPCRoute from namespace team-a"
           - "ResolvedRefs=False UnsupportedProtocol: spec.rules[2].backendRefs[0]: port 443 of Service team-a/app has the appProtocol https,
-            which is not supported; spec.rules[3].backendRefs[0]: no ReferenceGrant in namespace team-b permits Service team-b/elsewhere"
+            which is not supported; spec.rules[3].backendRefs[0]: no ReferenceGrant in namespace team-b permits GRPCRoutes in team-a to
+            refer to Service elsewhere"
   Gateway team-a/gw:
     addresses:
       - type: IPAddress

@@ -987,7 +987,7 @@ statuses:
         HTTPFilter.config.aether.io is; listener refused: filters.requests[0].extensionRef: HTTPFilter infra/refused cannot be used: Envoy
         rejected the configuration: Envoy does not like it; listener no-backend: filters.requests[0].externalAuth.backendRef: Service
         infra/missing does not exist; listener forbidden: filters.requests[0].externalAuth.backendRef: no ReferenceGrant in namespace auth
-        permits Service auth/other; and 2 more'
+        permits Gateways in infra to refer to Service other; and 2 more'
       - "ResolvedRefs=False ListenersNotResolved: listeners with unresolved references: missing, wrong-kind, no-backend, forbidden, any-host"
       - Programmed=True Programmed
       - AddressesAssigned=True AddressesAssigned
@@ -1067,9 +1067,9 @@ statuses:
           - Accepted=True Accepted
           - Conflicted=False NoConflicts
           - "ResolvedRefs=False RefNotPermitted: filters.requests[0].externalAuth.backendRef: no ReferenceGrant in namespace auth permits
-            Service auth/other"
-          - "Programmed=False Invalid: filters.requests[0].externalAuth.backendRef: no ReferenceGrant in namespace auth permits Service
-            auth/other"
+            Gateways in infra to refer to Service other"
+          - "Programmed=False Invalid: filters.requests[0].externalAuth.backendRef: no ReferenceGrant in namespace auth permits Gateways in
+            infra to refer to Service other"
       - name: misnamed
         supportedKinds:
           - group: gateway.networking.k8s.io
@@ -1226,7 +1226,7 @@ statuses:
   ListenerSet infra/set:
     conditions:
       - "Accepted=True ListenersNotValid: listener forbidden: filters.requests[0].externalAuth.backendRef: no ReferenceGrant in namespace
-        auth permits Service auth/asker"
+        auth permits ListenerSets in infra to refer to Service asker"
       - Programmed=True Programmed
     listeners:
       - name: good
@@ -1252,6 +1252,6 @@ statuses:
           - Accepted=True Accepted
           - Conflicted=False NoConflicts
           - "ResolvedRefs=False RefNotPermitted: filters.requests[0].externalAuth.backendRef: no ReferenceGrant in namespace auth permits
-            Service auth/asker"
-          - "Programmed=False Invalid: filters.requests[0].externalAuth.backendRef: no ReferenceGrant in namespace auth permits Service
-            auth/asker"
+            ListenerSets in infra to refer to Service asker"
+          - "Programmed=False Invalid: filters.requests[0].externalAuth.backendRef: no ReferenceGrant in namespace auth permits ListenerSets
+            in infra to refer to Service asker"

@@ -495,8 +495,8 @@ statuses:
         controllerName: gatewright.dev/gateway-controller
         conditions:
           - Accepted=True Accepted
-          - "ResolvedRefs=False RefNotPermitted: spec.rules[0].backendRefs[0]: no ReferenceGrant in namespace shop permits Service
-            shop/tcp-only"
+          - "ResolvedRefs=False RefNotPermitted: spec.rules[0].backendRefs[0]: no ReferenceGrant in namespace shop permits HTTPRoutes in
+            empty to refer to Service tcp-only"
   HTTPRoute shop/producer:
     parents:
       - parentRef:

@@ -273,7 +273,7 @@ statuses:
         conditions:
           - Accepted=True Accepted
           - "ResolvedRefs=False BackendNotFound: spec.rules[0].backendRefs[1]: Service team-a/missing does not exist;
-            spec.rules[0].backendRefs[2]: no ReferenceGrant in namespace team-b permits Service team-b/forbidden;
+            spec.rules[0].backendRefs[2]: no ReferenceGrant in namespace team-b permits HTTPRoutes in team-a to refer to Service forbidden;
             spec.rules[0].backendRefs[3]: port 83 of Service team-a/app has the appProtocol https, which is not supported;
             spec.rules[0].backendRefs[4]: port 53 of Service team-a/app is UDP, not TCP; spec.rules[0].backendRefs[5]: Service team-a/app
             has no port 54; and 1 more"

@@ -4,14 +4,15 @@ import type { EndpointSlice } from "@gatewright/crd-types/discovery/v1";
 import type { Cluster } from "../../core/ir/index.ts";
 import { compareText } from "../../core/lib/index.ts";
 import { type BackendProtocol, h2c, needsTls, parseAppProtocol } from "./app-protocol.ts";
-import { type BackendTransport, clusterName, parseBackendKey, unverified } from "./backend-key.ts";
+import type { BackendId, BackendTransport } from "./backend-id.ts";
+import { clusterName, unverified } from "./cluster-name.ts";
 import { type BackendTls, type BackendTlsView, clusterSettings, type ServicePolicies } from "../policies/index.ts";
 import type { Problem, Subject } from "../problem.ts";
 import { findPort, type PortSource, portSource } from "./endpoint-port.ts";
 import { type ClusterNames, hostnameProblem } from "./hostname.ts";
 import { isReady } from "./readiness.ts";
 
-/** A resolved port of a Service. By `backendKey`. */
+/** A resolved port of a Service. By `formatBackendKey`. */
 export type BackendView =
   | {
       readonly kind: "service";
@@ -37,6 +38,9 @@ const invalid = (reason: InvalidReason, message: string, subject?: Subject): Bac
   message,
 });
 
+export const missingBackend = ({ kind, key }: BackendId): BackendView =>
+  invalid("BackendNotFound", `${kind} ${key} does not exist`, { kind, key, trouble: "missing" });
+
 export type BackendSources = {
   readonly service: Service | undefined;
   /** The Service's EndpointSlices of type FQDN, sorted by name. */
@@ -47,16 +51,11 @@ export type BackendSources = {
 };
 
 export function translateBackend(
-  key: string,
+  backend: BackendId & { readonly transport: BackendTransport },
   { service, fqdnSlices, clusterNames, ...policies }: BackendSources,
 ): BackendView {
-  const { service: serviceKey, port: number, transport } = parseBackendKey(key);
-  if (service === undefined)
-    return invalid("BackendNotFound", `Service ${serviceKey} does not exist`, {
-      kind: "Service",
-      key: serviceKey,
-      trouble: "missing",
-    });
+  const { key: serviceKey, port: number, transport } = backend;
+  if (service === undefined) return missingBackend(backend);
   const external = service.spec?.type === "ExternalName";
   const wanted = transport === "udp" ? "UDP" : "TCP";
   const port = service.spec?.ports?.find(
@@ -82,7 +81,7 @@ export function translateBackend(
       `${external ? "externalName" : "the endpoint"} ${JSON.stringify(dns?.hostname)} of Service ${serviceKey} ${problem.message}`,
     );
   const cluster = {
-    ...clusterOf(service, clusterName(key, speaks.mark, policy !== undefined), speaks, dns),
+    ...clusterOf(service, clusterName(backend, speaks.mark, policy !== undefined), speaks, dns),
     ...settings,
   };
   return policy === undefined ? { kind: "service", cluster, endpoints } : secured(cluster, endpoints, policy);

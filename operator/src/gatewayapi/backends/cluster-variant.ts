@@ -1,5 +1,5 @@
 import type { Cluster } from "../../core/ir/index.ts";
-import { parseVariant, presenting } from "./backend-key.ts";
+import { parseVariant, presenting } from "./cluster-name.ts";
 
 /** Derives the named variant from a backend's cluster. Undefined if the name belongs to another backend. */
 export function clusterVariant(own: Cluster, name: string): Cluster | undefined {

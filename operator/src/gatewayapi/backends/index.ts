@@ -1,19 +1,22 @@
 export { parseAppProtocol } from "./app-protocol.ts";
 export type { BackendView } from "./backend.ts";
+export { type BackendId, type BackendTransport, formatBackendKey, parseBackendKey } from "./backend-id.ts";
 export {
-  backendKey,
-  type BackendTransport,
-  parseBackendKey,
+  backendOfCallout,
+  backendOfCluster,
+  calloutCluster,
+  isSameDestination,
+  isUnverified,
   parseVariant,
   presenting,
-  serviceOfBackend,
-  weightedClusterName,
-  withRuleRetries,
-  isUnverified,
   unverified,
-} from "./backend-key.ts";
+  weightedClusterName,
+  withoutCertificate,
+  withRuleRetries,
+} from "./cluster-name.ts";
 export { clusterVariant } from "./cluster-variant.ts";
 export { hasPortOf } from "./endpoint-port.ts";
+export { backendKeyOf, type BackendResolver, createResolver, describeKind, type Unresolved } from "./resolve.ts";
 export {
   type BackendReader,
   createBackendReader,
@@ -21,4 +24,3 @@ export {
   createClusters,
   type NamedClusters,
 } from "./tables.ts";
-export { backendOfCallout, calloutCluster } from "./callout.ts";

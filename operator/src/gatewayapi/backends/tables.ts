@@ -3,15 +3,15 @@ import type { Cluster, Endpoints } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { objectKey, type Store } from "../../core/store/index.ts";
 import { type BackendSources, type BackendView, translateBackend } from "./backend.ts";
-import { backendsOfCluster, isWeighted, parseBackendKey } from "./backend-key.ts";
-import { backendOfCallout } from "./callout.ts";
+import { parseBackendKey } from "./backend-id.ts";
+import { backendKeysOfCluster, backendOfCallout, isWeighted } from "./cluster-name.ts";
 import { clusterVariant } from "./cluster-variant.ts";
 import { usualDomain } from "./hostname.ts";
 import type { WeightedCluster } from "../views.ts";
 import { weighAddresses } from "./weighted.ts";
 import { translateEndpoints } from "./endpoints.ts";
 
-/** Resolves a backend by its `backendKey`. */
+/** Resolves a backend by its `formatBackendKey`. */
 export type BackendReader = (key: string) => BackendView;
 
 export function createBackendReader(
@@ -27,10 +27,10 @@ export function createBackendReader(
   );
   const clusterNames = { domain: clusterDomain, hasService: (key: string) => Service.get(key) !== undefined };
   return (key) => {
-    const { service } = parseBackendKey(key);
-    return translateBackend(key, {
-      service: Service.get(service),
-      fqdnSlices: members(fqdnSlices.get(service), EndpointSlice),
+    const backend = parseBackendKey(key);
+    return translateBackend(backend, {
+      service: Service.get(backend.key),
+      fqdnSlices: members(fqdnSlices.get(backend.key), EndpointSlice),
       policyFor,
       settingsFor,
       clusterNames,
@@ -38,7 +38,7 @@ export function createBackendReader(
   };
 }
 
-/** The backends whose keys are keys of some table of `inUse`, by `backendKey`. */
+/** The backends whose keys are keys of some table of `inUse`, by `formatBackendKey`. */
 export const createBackends = (
   graph: Graph,
   inUse: readonly Table<unknown>[],
@@ -69,7 +69,7 @@ export function createClusters(
         ? { ...backend, cluster: { ...backend.cluster, name }, key: called }
         : undefined;
     }
-    for (const key of backendsOfCluster(name)) {
+    for (const key of backendKeysOfCluster(name)) {
       const backend = backends.get(key);
       const cluster = backend?.kind === "service" ? clusterVariant(backend.cluster, name) : undefined;
       if (backend?.kind === "service" && cluster !== undefined) return { ...backend, cluster, key };
@@ -80,7 +80,7 @@ export function createClusters(
   function addressesOf(cluster: string): Endpoints["addresses"] | undefined {
     const backend = backendOf(cluster);
     if (backend === undefined || backend.cluster.endpoints.kind !== "eds") return undefined;
-    const slices = members(slicesOf.get(parseBackendKey(backend.key).service), EndpointSlice);
+    const slices = members(slicesOf.get(parseBackendKey(backend.key).key), EndpointSlice);
     return translateEndpoints(slices, backend.endpoints);
   }
 

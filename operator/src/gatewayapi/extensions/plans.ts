@@ -1,8 +1,8 @@
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { WantedModule } from "../../modules/index.ts";
-import { objectKey, storedKinds } from "../../core/store/index.ts";
-import { backendKey, type BackendReader, calloutCluster } from "../backends/index.ts";
+import { storedKinds } from "../../core/store/index.ts";
+import { type BackendReader, calloutCluster, createResolver } from "../backends/index.ts";
 import type { Inputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import type { Grants } from "../refs/index.ts";
@@ -74,20 +74,12 @@ function calloutProblem(
     kind: "TrafficExtension",
     namespace: metadata.namespace ?? "",
   };
-  for (const [index, { namespace = from.namespace, name, port }] of (spec.backendRefs ?? []).entries()) {
-    const field = `spec.backendRefs[${index}]`;
-    if (!grants.permits(from, { group: "", kind: "Service", namespace, name }))
-      return {
-        reason: "RefNotPermitted",
-        field,
-        subject: { kind: "Service", key: objectKey(namespace, name), trouble: "not-granted" },
-        message: `no ReferenceGrant in namespace ${namespace} permits TrafficExtensions in ${from.namespace} to refer to Service ${name}`,
-      };
-    const backend = readBackend(backendKey(namespace, name, port));
-    if (backend.kind === "invalid") {
-      const { kind: _, ...problem } = backend;
-      return { ...problem, field };
-    }
+  const resolve = createResolver(from, grants, readBackend);
+  for (const [index, ref] of (spec.backendRefs ?? []).entries()) {
+    const target = resolve(ref);
+    if (target.kind !== "unresolved") continue;
+    const { kind: _, ...problem } = target;
+    return { ...problem, field: `spec.backendRefs[${index}]` };
   }
   return undefined;
 }

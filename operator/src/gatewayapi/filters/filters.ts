@@ -2,6 +2,7 @@ import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { extensionFilterNames } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { type Grants, overrideProblem, refusalOf } from "../refs/index.ts";
+import { type BackendReader, createBackendReader } from "../backends/index.ts";
 import type { ExtensionCheck, Inputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import type { FilterView } from "../views.ts";
@@ -13,9 +14,14 @@ import { createValueReader, type ValueNotes } from "./values.ts";
  * Validates every HTTPFilter, used or not, so that its status shows whether Envoy would accept it. The allow-list depends on the
  * GatewayClass, and is checked for each rule or listener.
  */
-export function createFilters(graph: Graph, inputs: Inputs, grants: Grants): Table<FilterView> {
+export function createFilters(
+  graph: Graph,
+  inputs: Inputs,
+  grants: Grants,
+  readBackend: BackendReader = createBackendReader(graph, inputs.store, noPolicies),
+): Table<FilterView> {
   const { store, quarantine, checkExtension } = inputs;
-  const serverProblem = createServerCheck(graph, store, grants);
+  const serverProblem = createServerCheck(graph, store, grants, readBackend);
   return graph.derive<FilterView>("filters", {
     keysOf: [store.objects.HTTPFilter],
     compute: (key) => {
@@ -35,6 +41,8 @@ export function createFilters(graph: Graph, inputs: Inputs, grants: Grants): Tab
     equal: deepEqual,
   });
 }
+
+const noPolicies = { policyFor: () => undefined, settingsFor: () => undefined };
 
 function extensionProblem(
   { metadata: { namespace = "" }, spec: { moduleOverride } }: HTTPFilter,

@@ -1,22 +1,19 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { accessGuards } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { objectKey, type Store } from "../../core/store/index.ts";
-import { backendKey } from "../backends/index.ts";
-import type { Problem, Subject } from "../problem.ts";
+import type { Store } from "../../core/store/index.ts";
+import { backendKeyOf, type BackendReader, createResolver } from "../backends/index.ts";
+import type { Problem } from "../problem.ts";
 import type { Grants } from "../refs/index.ts";
 import { isMeantToGuard } from "./guard.ts";
 import { targetsOf } from "./targets.ts";
 
-function serverOf({ metadata: { namespace = "" }, spec }: HTTPFilter) {
-  const ref = (spec.errorPages ?? spec.forwardAuth)?.backendRef;
-  return ref && { namespace, ...ref };
-}
+const serverOf = ({ spec }: HTTPFilter) => (spec.errorPages ?? spec.forwardAuth)?.backendRef;
 
-/** The `backendKey` of the server that an HTTPFilter calls, permitted or not. */
+/** The key of the server that an HTTPFilter calls, permitted or not. */
 export function serverKeyOf(filter: HTTPFilter): string | undefined {
   const server = serverOf(filter);
-  return server && backendKey(server.namespace, server.name, server.port);
+  return server && backendKeyOf(server, filter.metadata.namespace ?? "");
 }
 
 /** `serverKeyOf` by HTTPFilter key. Filters without a server cost nothing. */
@@ -34,6 +31,7 @@ export function createServerCheck(
   graph: Graph,
   { objects }: Store,
   grants: Grants,
+  read: BackendReader,
 ): (filter: HTTPFilter) => Problem | undefined {
   const guarded = graph.index("guardedServices", objects.HTTPFilter, (filter) =>
     isMeantToGuard(filter.spec, accessGuards) ? targetsOf(filter).map(({ service }) => service) : [],
@@ -41,27 +39,16 @@ export function createServerCheck(
   return (filter) => {
     const server = serverOf(filter);
     if (server === undefined) return undefined;
-    const { namespace, name, port } = server;
-    const key = objectKey(namespace, name);
     const isPages = filter.spec.errorPages !== undefined;
-    const problem = (reason: string, message: string, trouble?: Subject["trouble"]): Problem => ({
-      reason,
-      field: `spec.${isPages ? "errorPages" : "forwardAuth"}.backendRef`,
-      ...(trouble && { subject: { kind: "Service", key, trouble } }),
-      message,
-    });
+    const field = `spec.${isPages ? "errorPages" : "forwardAuth"}.backendRef`;
     const from = { group: "config.aether.io", kind: "HTTPFilter", namespace: filter.metadata.namespace ?? "" };
-    if (!grants.permits(from, { group: "", kind: "Service", namespace, name })) {
-      const message = `no ReferenceGrant in namespace ${namespace} permits HTTPFilters in ${from.namespace} to refer to Service ${name}`;
-      return problem("RefNotPermitted", message, "not-granted");
+    const target = createResolver(from, grants, read)(server);
+    if (target.kind === "unresolved") {
+      const { kind: _, reason, ...problem } = target;
+      return { ...problem, field, reason: reason === "BackendNotFound" ? "RefNotFound" : reason };
     }
-    const service = objects.Service.get(key);
-    if (service === undefined) return problem("RefNotFound", `Service ${key} does not exist`, "missing");
-    const { type, ports = [] } = service.spec ?? {};
-    if (type !== "ExternalName" && !ports.some((each) => each.port === port))
-      return problem("RefNotFound", `Service ${key} has no port ${port}`);
-    return isPages && guarded.get(key) !== undefined
-      ? problem("RefNotPermitted", `an HTTPFilter guards Service ${key}, and requests for pages would bypass it`)
-      : undefined;
+    const { key } = target.backend;
+    const message = `an HTTPFilter guards Service ${key}, and requests for pages would bypass it`;
+    return isPages && guarded.get(key) !== undefined ? { reason: "RefNotPermitted", field, message } : undefined;
   };
 }

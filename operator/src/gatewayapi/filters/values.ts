@@ -2,7 +2,7 @@ import type { KeyReference, SecretReference } from "@gatewright/crd-types/config
 import { objectKey, type Store } from "../../core/store/index.ts";
 import { entryNames, entryText } from "../entry-text.ts";
 import type { Subject } from "../problem.ts";
-import type { Grants } from "../refs/index.ts";
+import { grantProblem, type Grants } from "../refs/index.ts";
 
 /** Reads the data that an HTTPFilter refers to. Unavailable data is recorded as a problem, and returned empty. */
 export type ValueReader = {
@@ -35,9 +35,9 @@ export function createValueReader(
     const key = objectKey(namespace, name);
     // Check the grant first, so that the message does not reveal whether the object exists.
     const from = { group: "config.aether.io", kind: "HTTPFilter", namespace: ownNamespace };
-    if (!grants.permits(from, { group: "", kind, namespace, name })) {
-      const message = `no ReferenceGrant in namespace ${namespace} permits HTTPFilters in ${ownNamespace} to refer to ${kind} ${name}`;
-      problems.push({ reason: "RefNotPermitted", field, subject: { kind, key, trouble: "not-granted" }, message });
+    const forbidden = grantProblem(grants, from, { group: "", kind, namespace, name });
+    if (forbidden !== undefined) {
+      problems.push({ ...forbidden, field });
       return undefined;
     }
     const object = kind === "Secret" ? Secret.get(key) : ConfigMap.get(key);

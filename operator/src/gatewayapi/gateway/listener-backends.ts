@@ -1,14 +1,14 @@
 import type { Gateway, Listener, ListenerEntry } from "@gatewright/crd-types/gateway/v1";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
-import { type BackendReader, type BackendView, createBackends, presenting } from "../backends/index.ts";
+import { backendKeyOf, type BackendReader, type BackendView, createBackends, presenting } from "../backends/index.ts";
 import { serverKeyOf } from "../filters/index.ts";
-import { backendKeyOf, backendsCalledBy, serversAskedBy } from "../routes/index.ts";
+import { backendsCalledBy, serversAskedBy } from "../routes/index.ts";
 import type { GatewaySide, ListenerGroup } from "../views.ts";
 import { filtersOf } from "./listener-filters.ts";
 
 export type ListenerBackends = {
-  /** The backends of listener filters, by `backendKey`. */
+  /** The backends of listener filters, by `formatBackendKey`. */
   readonly listenerBackends: Table<BackendView>;
   /** Tables whose keys identify these backends. */
   readonly listenerBackendKeys: readonly Table<unknown>[];
@@ -38,7 +38,7 @@ const keysIn = (listeners: readonly (Listener | ListenerEntry)[], namespace = ""
   listeners
     .flatMap(filtersOf)
     .flatMap(backendsCalledBy)
-    .flatMap(({ ref, transport = "http" }) => backendKeyOf(ref, namespace, transport) ?? []);
+    .flatMap(({ ref, transport }) => backendKeyOf(ref, namespace, transport) ?? []);
 
 /** The clusters that listener filters call, in their Gateway's variant, by `parentKey`. Omits parents without any. */
 export function createListenerClusters(

@@ -35,7 +35,7 @@ export type FilterTables = {
   readonly filters: Table<FilterView>;
   /** By Gateway key. */
   readonly classFilters: Table<ClassFilters>;
-  /** By `backendKey`: those that listeners refer to. */
+  /** By `formatBackendKey`: those that listeners refer to. */
   readonly listenerBackends: Pick<Table<BackendView>, "get">;
 };
 

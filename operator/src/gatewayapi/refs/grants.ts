@@ -1,6 +1,7 @@
 import type { ReferenceGrant } from "@gatewright/crd-types/gateway/v1beta1";
 import type { Graph } from "../../core/lib/index.ts";
-import type { Store } from "../../core/store/index.ts";
+import { objectKey, type Store } from "../../core/store/index.ts";
+import type { Problem, Subject } from "../problem.ts";
 
 /** The referrer's group, kind and namespace. */
 export type GrantFrom = { readonly group: string; readonly kind: string; readonly namespace: string };
@@ -39,6 +40,19 @@ export function createGrants(graph: Graph, store: Store): Grants {
     },
   };
 }
+
+/** Why a reference is not permitted; undefined: it is. */
+export function grantProblem(grants: Grants, from: GrantFrom, to: GrantTo): (Problem & NotGranted) | undefined {
+  if (grants.permits(from, to)) return undefined;
+  const { kind, namespace, name } = to;
+  return {
+    reason: "RefNotPermitted",
+    subject: { kind, key: objectKey(namespace, name), trouble: "not-granted" },
+    message: `no ReferenceGrant in namespace ${namespace} permits ${from.kind}s in ${from.namespace} to refer to ${kind} ${name}`,
+  };
+}
+
+type NotGranted = { readonly reason: "RefNotPermitted"; readonly subject: Subject };
 
 const reaches = ({ spec }: ReferenceGrant, { group, kind, name }: GrantTo): boolean =>
   spec.to.some(

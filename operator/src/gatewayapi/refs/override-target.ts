@@ -1,7 +1,7 @@
 import { storedKinds } from "../../core/store/index.ts";
 import type { Inputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
-import type { Grants } from "./grants.ts";
+import { grantProblem, type Grants } from "./grants.ts";
 
 type Overrider = { readonly kind: "HTTPFilter" | "EnvoyFilter"; readonly namespace: string };
 
@@ -14,17 +14,12 @@ export function overrideProblem(
 ): Problem | undefined {
   const kind = "TrafficExtension";
   const [namespace = "", name = ""] = key.split("/");
-  if (
-    !grants.permits(
-      { ...from, group: storedKinds[from.kind].group },
-      { group: storedKinds[kind].group, kind, namespace, name },
-    )
-  )
-    return {
-      reason: "RefNotPermitted",
-      subject: { kind, key, trouble: "not-granted" },
-      message: `no ReferenceGrant in namespace ${namespace} permits ${from.kind}s in ${from.namespace} to refer to ${kind} ${name}`,
-    };
+  const forbidden = grantProblem(
+    grants,
+    { ...from, group: storedKinds[from.kind].group },
+    { group: storedKinds[kind].group, kind, namespace, name },
+  );
+  if (forbidden !== undefined) return forbidden;
   const spec = store.objects[kind].get(key)?.spec;
   if (spec === undefined)
     return {

@@ -3,7 +3,6 @@ export { createRouteClusters } from "./client-certificate.ts";
 export { clusterNamesOf, serversAskedBy } from "./clusters-of.ts";
 export { translateExternalAuth } from "./external-auth.ts";
 export {
-  backendKeyOf,
   backendKeysOf,
   backendsCalledBy,
   createReferences,

@@ -8,20 +8,23 @@ import type { Cluster, RequestFilter, RouteExtension } from "../../core/ir/index
 import type { Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
 import {
-  backendKey,
+  backendKeyOf,
   type BackendTransport,
   type BackendView,
   clusterVariant,
+  createResolver,
+  describeKind,
   parseVariant,
+  type Unresolved,
 } from "../backends/index.ts";
-import { describeProblems, type Problem, type Subject } from "../problem.ts";
+import { describeProblems, type Subject } from "../problem.ts";
 import type { FilterNeed, RuleSetting, ServiceFilter, ServiceFilters } from "../filters/index.ts";
 import type { Grants } from "../refs/index.ts";
 import type { ListenerParentKind } from "../listener-parents.ts";
 import type { RouteKindName, RouteObject } from "../route-objects.ts";
 import type { FilterView } from "../views.ts";
 
-export type Unresolved = { readonly kind: "unresolved" } & Problem;
+export type { Unresolved };
 
 export type FoundBackend = {
   readonly kind: "cluster";
@@ -70,6 +73,7 @@ export function createReferences(
 ): References {
   const clusters = new Map<string, Cluster>();
   const from = { group: "gateway.networking.k8s.io", kind: ownerKind, namespace };
+  const resolve = createResolver(from, grants, (key) => backends.get(key));
 
   function resolveBuiltIn(
     { builtIn, server = "" }: FilterView & { kind: "built-in" },
@@ -85,37 +89,22 @@ export function createReferences(
 
   return {
     backend: (ref, transport = usual) => {
-      const { group = "", kind = "Service", name, port } = ref;
-      if (!isService(ref))
-        return unresolved("InvalidKind", `${describeKind(group, kind)} is not supported as a backend`);
-      const target = namespaceOf(ref, namespace);
-      const key = objectKey(target, name);
-      // Check the grant first: without one, the referrer must not learn whether the Service exists.
-      if (!grants.permits(from, { group, kind, namespace: target, name }))
-        return unresolved("RefNotPermitted", `no ReferenceGrant in namespace ${target} permits Service ${key}`, {
-          kind: "Service",
-          key,
-          trouble: "not-granted",
-        });
-      if (port === undefined) return unresolved("BackendNotFound", `the port of Service ${key} is missing`);
-      const backend = backends.get(backendKey(target, name, port, transport));
-      if (backend === undefined)
-        return unresolved("BackendNotFound", `Service ${key} does not exist`, {
-          kind: "Service",
-          key,
-          trouble: "missing",
-        });
-      if (backend.kind === "invalid") return unresolved(backend.reason, backend.message, backend.subject);
-      clusters.set(backend.cluster.name, backend.cluster);
+      const target = resolve(ref, transport);
+      if (target.kind === "unresolved") return target;
+      const {
+        backend: { key, port },
+        cluster,
+      } = target;
+      clusters.set(cluster.name, cluster);
       const attached = serviceFilters?.get(key)?.filters.filter(({ ports }) => ports?.includes(port) ?? true) ?? [];
-      return { kind: "cluster", cluster: backend.cluster, ...(attached.length > 0 && { filters: attached }) };
+      return { kind: "cluster", cluster, ...(attached.length > 0 && { filters: attached }) };
     },
 
     filter: ({ group, kind, name }) => {
       if (group !== "config.aether.io" || kind !== "HTTPFilter")
         return unresolved(
           "InvalidKind",
-          `${describeKind(group, kind)} is not supported as a filter; HTTPFilter.config.aether.io is`,
+          `${describeKind({ group, kind })} is not supported as a filter; HTTPFilter.config.aether.io is`,
         );
       const key = objectKey(namespace, name);
       const filter = filters.get(key);
@@ -148,24 +137,6 @@ export function createReferences(
 
 const isListenerParent = (kind: RouteKindName | ListenerParentKind): kind is ListenerParentKind =>
   kind === "Gateway" || kind === "ListenerSet";
-
-/** The key of the backend that a reference of an object in `local` names; undefined: it names none. */
-export const backendKeyOf = (
-  ref: BackendObjectReference,
-  local: string,
-  transport: BackendTransport,
-): string | undefined =>
-  isService(ref) && ref.port !== undefined
-    ? backendKey(namespaceOf(ref, local), ref.name, ref.port, transport)
-    : undefined;
-
-const isService = ({ group = "", kind = "Service" }: BackendObjectReference): boolean =>
-  group === "" && kind === "Service";
-
-const namespaceOf = ({ namespace }: BackendObjectReference, local: string): string =>
-  namespace === undefined || namespace === "" ? local : namespace;
-
-const describeKind = (group: string, kind: string): string => JSON.stringify(group === "" ? kind : `${kind}.${group}`);
 
 /**
  * For a TLSRoute, the listener decides between passthrough and termination. A policy applies to all other traffic, even

@@ -1,7 +1,7 @@
 import type { BackendTLSPolicy } from "@gatewright/crd-types/gateway/v1";
 import { nodesConfiguration, producerPortOf } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { parseBackendKey, serviceOfBackend } from "../backends/index.ts";
+import { backendOfCluster, parseBackendKey } from "../backends/index.ts";
 import type { BackendTlsView } from "../policies/index.ts";
 import { parseRouteKey, type RouteKindName } from "../route-objects.ts";
 import { serversAskedBy } from "../routes/index.ts";
@@ -86,11 +86,12 @@ const sorted = (keys: readonly string[]): readonly string[] => [...new Set(keys)
 const hasRequests = (kind: RouteKindName): boolean => kind === "HTTPRoute" || kind === "GRPCRoute";
 
 /** The Services that a listener's filters call. */
-const askedBy = ({ filters = [] }: ListenerView): readonly string[] => serversAskedBy(filters).map(serviceOfBackend);
+const askedBy = ({ filters = [] }: ListenerView): readonly string[] =>
+  serversAskedBy(filters).flatMap((cluster) => backendOfCluster(cluster)?.key ?? []);
 
 function securedService(backend: string): readonly string[] {
-  const { service, transport } = parseBackendKey(backend);
-  return transport === "tcp" || transport === "udp" ? [] : [service];
+  const { key, transport } = parseBackendKey(backend);
+  return transport === "tcp" || transport === "udp" ? [] : [key];
 }
 
 /** Undefined if it affects none of our objects. */

@@ -1,3 +1,4 @@
+import { backendOfCluster, isSameDestination, withoutCertificate } from "../../gatewayapi/index.ts";
 import { type Context, isSame, isUnread, isVisible, nameOf, type Ref, refOf, sourceOf } from "./context.ts";
 import { addBranch, type Draft } from "./draft.ts";
 import type { Backend } from "./explanation.ts";
@@ -13,15 +14,15 @@ export function clusterTitle(context: Context, name: string): string {
   const origin = context.ir.clusters.get(name)?.origin;
   if (origin === undefined) return "an unresolved backend";
   const ref = refOf(origin);
-  const [key = "", port] = name.split("|");
+  const backend = backendOfCluster(name);
+  if (backend !== undefined) return nameOf(context, ref) + (isVisible(context, ref) ? `:${backend.port}` : "");
   // Sessions and datagrams have one cluster for all backends of a rule.
   const merged = context.rules
     .get(routeKeyOf(ref))
-    ?.weighted?.find(({ cluster }) => cluster.name.startsWith(`${key}|${port}|`));
-  if (merged === undefined) return isVisible(context, ref) ? `${nameOf(context, ref)}:${port}` : nameOf(context, ref);
+    ?.weighted?.find(({ cluster }) => isSameDestination(cluster.name, name));
+  if (merged === undefined) return nameOf(context, ref);
   const parts = merged.shares.map(
-    ({ cluster, weight }) =>
-      `${nameOf(context, { kind: "Service", key: cluster.split("|")[0] ?? "" })} (weight ${weight})`,
+    ({ cluster, weight }) => `${nameOf(context, backendOfCluster(cluster) ?? ref)} (weight ${weight})`,
   );
   return [...parts, ...(merged.failingWeight > 0 ? [`nowhere (weight ${merged.failingWeight})`] : [])].join(" or ");
 }
@@ -43,9 +44,7 @@ export function describeCluster(context: Context, sent: Sent, name: string): Des
   const slices = { ...ref, kind: "EndpointSlice" };
   const isShown = isVisible(context, ref) && !title.includes("another namespace");
   // The name ends with that of the Gateway's client certificate, if it has one.
-  const data = isShown
-    ? { cluster: context.mayRead ? name.split("|", 3).join("|") : name, ...sourceOf(context, ref) }
-    : {};
+  const data = isShown ? { cluster: context.mayRead ? withoutCertificate(name) : name, ...sourceOf(context, ref) } : {};
   if (cluster.endpoints.kind === "eds" && (isUnread(context, slices) || isUnread(context, ref)))
     return { text: `${title}, assumed to have ready endpoints`, isEmpty: false, data };
   if (endpoints.length === 0) {

@@ -1,5 +1,6 @@
 // Compares explanations with expectations, with each other, and with what Envoy logged.
 import { deepEqual } from "../../core/lib/index.ts";
+import { isSameDestination } from "../../gatewayapi/index.ts";
 import type { Logged } from "./access-log.ts";
 import type { RequestExplanation } from "./explanation.ts";
 
@@ -51,8 +52,7 @@ export function agreesWithLog(
   if (branches.some(({ on, status }) => on === "program" || (!isForwarded && (on === "server" || hasStatus(status)))))
     return true;
   if (response !== undefined) return !isForwarded && hasStatus(response.status);
-  const backendOf = (cluster = "") => cluster.split("|", 2).join("|");
-  return backends.some(({ status, cluster }) =>
-    isForwarded ? status === undefined && backendOf(cluster) === backendOf(logged.cluster) : hasStatus(status),
+  return backends.some(({ status, cluster = "" }) =>
+    isForwarded ? status === undefined && isSameDestination(cluster, logged.cluster) : hasStatus(status),
   );
 }

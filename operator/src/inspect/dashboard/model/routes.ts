@@ -1,7 +1,7 @@
 import type { BackendRef } from "@gatewright/crd-types/gateway/v1";
 import {
+  backendOfCluster,
   type AttachmentView,
-  parseBackendKey,
   parseRouteKey,
   type Problem,
   type RulesView,
@@ -112,13 +112,13 @@ function sampleOf({ method, path, headers, queryParams }: RouteMatch): Rule["sam
 export function* backendItems({ clusters, endpoints }: Ir): Generator<BackendItem> {
   for (const name of clusters.keys()) {
     const cluster = clusters.get(name);
-    if (cluster?.origin.kind !== "Service") continue;
-    const { service, port } = parseBackendKey(name);
+    const backend = backendOfCluster(name);
+    if (cluster === undefined || backend === undefined) continue;
     const ready = endpoints.get(name)?.addresses.filter(({ isDraining }) => !isDraining).length ?? 0;
     yield {
       type: "backend",
-      id: `${service}:${port}`,
-      object: nameOf("Service", service),
+      id: `${backend.key}:${backend.port}`,
+      object: nameOf(backend.kind, backend.key),
       ...(cluster.endpoints.kind !== "dns" && { endpoints: ready }),
     };
   }

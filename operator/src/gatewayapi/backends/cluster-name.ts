@@ -1,35 +1,7 @@
-// A backend is a port of a Service. Its cluster is named after it and after the policy that clients of it need, so that all
-// routes share it and an edit of a route never renames it.
-
-/**
- * The transport that a route uses, whatever the port declares. `tcp` and `udp` forward bytes unchanged; `reencrypt` forwards a connection,
- * with TLS if a policy requires it.
- */
-export type BackendTransport = (typeof transports)[number];
-
-const transports = ["http", "grpc", "tcp", "reencrypt", "udp"] as const;
-
-/** `namespace/service|port`, and the transport after it where that is not HTTP. */
-export const backendKey = (
-  namespace: string,
-  service: string,
-  port: number,
-  transport: BackendTransport = "http",
-): string => `${namespace}/${service}|${port}${transport === "http" ? "" : `|${transport}`}`;
-
-export function parseBackendKey(key: string): {
-  readonly service: string;
-  readonly port: number;
-  readonly transport: BackendTransport;
-} {
-  const [service = "", port = "", stated] = key.split("|");
-  const transport = transports.find((each) => each === stated) ?? "http";
-  return { service, port: Number(port), transport };
-}
-
-export const serviceOfBackend = (backend: string): string => parseBackendKey(backend).service;
-
-// A cluster's name: `namespace/service|port`, then marks for its protocol, then the client certificate.
+// A cluster's name: its backend, then marks for its protocol, then the client certificate. It names no route, so all routes share the cluster,
+// and an edit of a route never renames it.
+import { objectKey } from "../../core/store/index.ts";
+import { type BackendId, formatBackendKey, parseBackendKey } from "./backend-id.ts";
 
 const tlsMark = "tls";
 
@@ -37,8 +9,8 @@ const tlsMark = "tls";
 const ruleRetriesMark = "rule-retries";
 
 /** `mark` is that of the protocol; undefined for HTTP/1.1. */
-export function clusterName(backend: string, mark: string | undefined, isTls: boolean): string {
-  const port = backend.split("|", 2).join("|");
+export function clusterName(backend: BackendId, mark: string | undefined, isTls: boolean): string {
+  const port = formatBackendKey(backend);
   const marks = [mark, isTls ? tlsMark : undefined].filter((each) => each !== undefined).join("+");
   return marks === "" ? port : `${port}|${marks}`;
 }
@@ -60,8 +32,8 @@ function parseClusterName(cluster: string): {
   return { port: `${service}|${port}`, marks: marks === "" ? [] : marks.split("+"), certificate };
 }
 
-/** The backends that a cluster may come from. */
-export function backendsOfCluster(cluster: string): readonly string[] {
+/** The keys of the backends that a cluster may come from. */
+export function backendKeysOfCluster(cluster: string): readonly string[] {
   const { port, marks } = parseClusterName(cluster);
   if (marks.includes("udp")) return [`${port}|udp`];
   if (marks.includes("tcp")) return [`${port}|tcp`, `${port}|reencrypt`];
@@ -108,3 +80,34 @@ export const weightedClusterName = (namespace: string, route: string, share = "u
   `${namespace}/${route}|${share}|${isTls ? `${weightedMark}+${tlsMark}` : weightedMark}`;
 
 export const isWeighted = (cluster: string): boolean => parseClusterName(cluster).marks.includes(weightedMark);
+
+/** The cluster by which a TrafficExtension calls a Service. It has Istio's name, which existing scripts and plugins use. */
+export const calloutCluster = ({
+  namespace,
+  name,
+  port,
+}: {
+  readonly namespace: string;
+  readonly name: string;
+  readonly port: number;
+}): string => `outbound|${port}||${name}.${namespace}.svc.cluster.local`;
+
+/** The key of the backend of such a cluster; undefined for any other. */
+export function backendOfCallout(cluster: string): string | undefined {
+  const [, port, name = "", namespace = ""] = /^outbound\|(\d+)\|\|([^.]+)\.([^.]+)\./.exec(cluster) ?? [];
+  return port && formatBackendKey({ kind: "Service", key: objectKey(namespace, name), port: Number(port) });
+}
+
+/** Undefined for a route's own cluster, which has several. */
+export function backendOfCluster(cluster: string): BackendId | undefined {
+  if (isWeighted(cluster)) return undefined;
+  const { kind, key, port } = parseBackendKey(backendOfCallout(cluster) ?? cluster);
+  return { kind, key, port };
+}
+
+/** Whether two clusters are variants for the same backend, or for the same rule. */
+export const isSameDestination = (left: string, right: string): boolean =>
+  parseClusterName(left).port === parseClusterName(right).port;
+
+/** The opposite of `presenting`. */
+export const withoutCertificate = (cluster: string): string => cluster.split("|", 3).join("|");

@@ -1,0 +1,16 @@
+import { type BackendTransport, formatBackendKey, parseBackendKey as parse } from "../gatewayapi/backends/index.ts";
+
+export * from "../gatewayapi/backends/index.ts";
+
+/** @deprecated Use `formatBackendKey`. */
+export const backendKey = (namespace: string, service: string, port: number, transport?: BackendTransport): string =>
+  formatBackendKey({ kind: "Service", key: `${namespace}/${service}`, port }, transport);
+
+/** `service` is deprecated: a backend has a `kind` and a `key`. */
+export function parseBackendKey(key: string): ReturnType<typeof parse> & { readonly service: string } {
+  const backend = parse(key);
+  return { ...backend, service: backend.key };
+}
+
+/** @deprecated Use `backendOfCluster`. */
+export const serviceOfBackend = (backend: string): string => parse(backend).key;

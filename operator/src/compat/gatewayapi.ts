@@ -1,0 +1,2 @@
+export * from "../gatewayapi/index.ts";
+export { parseBackendKey } from "./gatewayapi-backends.ts";

@@ -1,0 +1,74 @@
+import type { BackendObjectReference } from "@gatewright/crd-types/gateway/v1";
+import type { Cluster } from "../../core/ir/index.ts";
+import { objectKey } from "../../core/store/index.ts";
+import type { Problem } from "../problem.ts";
+import { type GrantFrom, grantProblem, type Grants } from "../refs/index.ts";
+import { type BackendView, missingBackend } from "./backend.ts";
+import { backendGroups, type BackendId, type BackendTransport, formatBackendKey, isBackendKind } from "./backend-id.ts";
+
+export type Unresolved = { readonly kind: "unresolved" } & Problem;
+
+export type ResolvedBackend = { readonly kind: "cluster"; readonly backend: BackendId; readonly cluster: Cluster };
+
+/** Turns a reference of one object into a cluster, with the TLS and settings of the backend's policies. */
+export type BackendResolver = (
+  ref: BackendObjectReference,
+  transport?: BackendTransport,
+) => ResolvedBackend | Unresolved;
+
+/** The resolver for all that Envoy connects to: backends of rules, mirrors, and the servers of filters and extensions. */
+export const createResolver =
+  (from: GrantFrom, grants: Grants, read: (key: string) => BackendView | undefined): BackendResolver =>
+  (ref, transport) => {
+    const target = targetOf(ref, from.namespace);
+    if (target === undefined)
+      return {
+        kind: "unresolved",
+        reason: "InvalidKind",
+        message: `${describeKind(ref)} is not supported as a backend`,
+      };
+    // Check the grant first: without one, the referrer must not learn whether the backend exists.
+    const forbidden = grantProblem(grants, from, target);
+    if (forbidden !== undefined) return { ...forbidden, kind: "unresolved" };
+    const backend = backendIdOf(ref, from.namespace);
+    if (backend === undefined) {
+      const message = `the port of ${target.kind} ${objectKey(target.namespace, target.name)} is missing`;
+      return { kind: "unresolved", reason: "BackendNotFound", message };
+    }
+    const view = read(formatBackendKey(backend, transport)) ?? missingBackend(backend);
+    return view.kind === "invalid"
+      ? { ...view, kind: "unresolved" }
+      : { kind: "cluster", backend, cluster: view.cluster };
+  };
+
+/** The backend that an object in `local` refers to, permitted or not; undefined: the reference names none. */
+export function backendIdOf(ref: BackendObjectReference, local: string): BackendId | undefined {
+  const target = targetOf(ref, local);
+  return target === undefined || ref.port === undefined
+    ? undefined
+    : { kind: target.kind, key: objectKey(target.namespace, target.name), port: ref.port };
+}
+
+/** The same as the key of a table. */
+export function backendKeyOf(
+  ref: BackendObjectReference,
+  local: string,
+  transport?: BackendTransport,
+): string | undefined {
+  const backend = backendIdOf(ref, local);
+  return backend && formatBackendKey(backend, transport);
+}
+
+const targetOf = ({ group = "", kind = "Service", namespace = "", name }: BackendObjectReference, local: string) =>
+  isBackendKind(kind) && backendGroups[kind] === group
+    ? { group, kind, namespace: namespace === "" ? local : namespace, name }
+    : undefined;
+
+/** `"Widget.example.com"`. */
+export const describeKind = ({
+  group = "",
+  kind = "Service",
+}: {
+  readonly group?: string;
+  readonly kind?: string;
+}): string => JSON.stringify(group === "" ? kind : `${kind}.${group}`);
