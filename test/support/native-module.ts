@@ -12,6 +12,7 @@ const sources = {
   http: fileURLToPath(new URL("../../docs/modules/hello.c", import.meta.url)),
   reaching: fileURLToPath(new URL("reaching-module.c", import.meta.url)),
   threaded: fileURLToPath(new URL("threaded-module.c", import.meta.url)),
+  refusing: fileURLToPath(new URL("refusing-module.c", import.meta.url)),
   network: fileURLToPath(new URL("network-module.c", import.meta.url)),
 };
 

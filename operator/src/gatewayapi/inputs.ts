@@ -41,8 +41,10 @@ export type Inputs = {
   readonly inEffect?: InEffect;
   /** The code of each TrafficExtension, by its key and then by class. None: nothing is fetched, and fail strategies apply. */
   readonly modules?: Table<ReadonlyMap<string, ModuleState>>;
-  /** Keys of TrafficExtensions whose download takes longer than a new listener waits. */
+  /** Keys of TrafficExtensions whose download takes longer than other changes wait. */
   readonly slowModules?: Table<true>;
+  /** Keys of TrafficExtensions whose last change a connected Envoy has yet to apply. */
+  readonly unappliedExtensions?: Table<true>;
 };
 
 /**

@@ -24,6 +24,8 @@ export type Listener = {
   readonly captures?: CapturedConnections;
   /** For all its filter chains, in the order in which they run. Never empty. */
   readonly extensions?: readonly TrafficExtension[];
+  /** The code of an extension is being fetched. `guard`: other changes wait for it, which they do only briefly. */
+  readonly awaits?: "guard" | "code";
 };
 
 export type Binding = {

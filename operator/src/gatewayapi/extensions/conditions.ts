@@ -66,9 +66,8 @@ function obstacleOf(
       reason: failure.reason,
       message: `${failure.message}; ${hasPrevious ? kept : fallback}`,
     };
-  return states.some(({ kind }) => kind === "pending")
-    ? { reason: "Pending", message: "the code is being fetched" }
-    : undefined;
+  if (states.some(({ kind }) => kind === "pending")) return { reason: "Pending", message: "the code is being fetched" };
+  return inputs.unappliedExtensions?.get(keyOf(object)) && { reason: "Pending", message: "Envoy is loading it" };
 }
 
 /** One for each proxy and version if they can differ. */

@@ -6,7 +6,7 @@ import type { Inputs } from "../inputs.ts";
 import { createEnvoyFilters, type EnvoyFilterView } from "./envoy-filters.ts";
 import { createHostExtender } from "./hosts.ts";
 import { createPlans, type ExtensionPlan, type ExtensionPlans, type PlanSources } from "./plans.ts";
-import { createRunning } from "./running.ts";
+import { createRunning, type Running } from "./running.ts";
 import { createSelection, type Selection } from "./selection.ts";
 import { createSites, type Site, siteOf, type SiteSources } from "./sites.ts";
 
@@ -46,35 +46,34 @@ export function createExtensions(graph: Graph, inputs: Inputs, sources: SiteSour
     extendListener: (key, listener) => {
       if (listener === undefined || listener.udp !== undefined) return listener;
       const { site, port } = siteOf(key);
-      const extensions = (running.get(site) ?? [])
-        .filter(({ ports }) => ports.includes(port))
-        .flatMap(({ extension, isPending }) =>
-          isPending ? standInFor(extension, key, listener, inputs) : [extension],
-        );
-      return extensions.length === 0 ? listener : { ...listener, extensions };
+      const own = (running.get(site) ?? []).filter(({ ports }) => ports.includes(port));
+      if (own.length === 0) return listener;
+      const extensions = own.flatMap((each) =>
+        each.download === "first" ? standInFor(each, key, listener, inputs) : [each.extension],
+      );
+      const awaited = own.filter(({ download }) => download !== undefined);
+      const awaits = awaited.some((each) => each.isGuard && !isSlow(each, inputs)) ? "guard" : "code";
+      return { ...listener, ...(extensions.length > 0 && { extensions }), ...(awaited.length > 0 && { awaits }) };
     },
     extendHost: createHostExtender(graph, { sites, running, envoyFilters, patching: patching.bySite }),
   };
 }
 
+const isSlow = ({ extension: { origin } }: Running, { slowModules }: Inputs): boolean =>
+  slowModules?.get(objectKey(origin.namespace, origin.name)) === true;
+
 /**
- * During an extension's first download a listener keeps what it runs under that name, which is usually nothing. A Gateway's new listener must
- * not open without a guard: it waits briefly, and then gets the fail strategy.
+ * During an extension's first download a listener keeps what it runs under that name, which is usually nothing. A new guard, and any extension
+ * of a Gateway's new listener, is awaited briefly; then its fail strategy applies.
  */
-function standInFor(
-  fallback: TrafficExtension,
-  key: string,
-  { proxy }: Listener,
-  { inEffect, slowModules }: Inputs,
-): readonly TrafficExtension[] {
-  const { origin } = fallback;
-  const before = inEffect?.extensions?.get(key)?.filter((each) => deepEqual(each.origin, origin));
-  if (before?.every(({ code }) => code.kind !== "pending")) return before;
-  // The Service has had traffic before the mesh captured it.
-  if (proxy === nodesConfiguration) return [];
-  return [
-    slowModules?.get(objectKey(origin.namespace, origin.name)) ? fallback : { ...fallback, code: { kind: "pending" } },
-  ];
+function standInFor(pending: Running, key: string, { proxy }: Listener, inputs: Inputs): readonly TrafficExtension[] {
+  const { extension: fallback, isGuard } = pending;
+  const before = inputs.inEffect?.extensions?.get(key)?.filter((each) => deepEqual(each.origin, fallback.origin));
+  // A Service has had traffic before the mesh captured it.
+  const kept = before ?? (proxy === nodesConfiguration ? [] : undefined);
+  if (kept === undefined || kept.some(({ code }) => code.kind === "pending"))
+    return [isSlow(pending, inputs) ? fallback : { ...fallback, code: { kind: "pending" } }];
+  return isGuard && kept.length === 0 && isSlow(pending, inputs) ? [fallback] : kept;
 }
 
 const calloutsOf = (plans: ReadonlyMap<string, ExtensionPlan>): readonly string[] =>

@@ -14,8 +14,9 @@ import { codeOf } from "./wanted-module.ts";
 /** An extension at a site. */
 export type Running = {
   readonly extension: TrafficExtension;
-  /** Its first download is running. `extension` has the fail strategy. */
-  readonly isPending: boolean;
+  /** During the `first` download, `extension` has the fail strategy; during a `later` one, the previous code. */
+  readonly download: "first" | "later" | undefined;
+  readonly isGuard: boolean;
   readonly ports: readonly number[];
   /** The builds that take a route's configuration: the current one and, while Envoys switch, earlier ones. */
   readonly builds: readonly NativeCode[];
@@ -81,8 +82,8 @@ export function createRunning(
     const stage = stageOf(object.spec);
     const network = { isGuard: isGuard(object.spec), failsOpen: fallbackOf(object.spec) === "allow" };
     const extension = { origin, stage, code, callouts, ...(stage === "network" && { network }) };
-    const isPending = state?.kind === "pending" && state.previous === undefined;
-    return [{ extension, isPending, ports: matchedPorts(object, site), builds }];
+    const download = state?.kind !== "pending" ? undefined : state.previous === undefined ? "first" : "later";
+    return [{ extension, download, isGuard: network.isGuard, ports: matchedPorts(object, site), builds }];
   }
 
   return graph.derive<readonly Running[]>("runningExtensions", {

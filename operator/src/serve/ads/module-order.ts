@@ -129,6 +129,11 @@ export class ModuleOrder {
     return routeTypes.some((type) => this.#isPostponed(type));
   }
 
+  /** Whether any resource waits for a download. */
+  get isDownloading(): boolean {
+    return this.#downloads.keys().some((type) => this.#isPostponed(type));
+  }
+
   /** Whether the client still runs old routes or listeners, which may need clusters that the new ones do not. */
   get isHoldingBack(): boolean {
     const { snapshot, sessions } = this.#parts();

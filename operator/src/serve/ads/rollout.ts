@@ -80,6 +80,7 @@ export class Rollouts {
   /** Clusters in their grace period, with the function that stops its timer. */
   readonly #graces = new Map<Set<string>, () => void>();
   #cancelDeadline: (() => void) | undefined;
+  #finished = 0;
   #pauseUntil = 0;
   #cancelPause: (() => void) | undefined;
 
@@ -101,6 +102,12 @@ export class Rollouts {
   /** The current step; undefined when no rollout is running. */
   get step(): Step | undefined {
     return this.#current?.step;
+  }
+
+  /** Returns a function that tells whether all changes so far have been rolled out. */
+  barrier(): () => boolean {
+    const last = this.#finished + Number(this.#current !== undefined) + Number(this.#changed.size > 0);
+    return () => this.#finished >= last;
   }
 
   /** Adds a changed resource to the next rollout. */
@@ -230,6 +237,7 @@ export class Rollouts {
 
   #finish(current: Rollout): void {
     this.#current = undefined;
+    this.#finished++;
     const { unused, expired, routesSince } = current;
     const now = this.#now();
     if (!current.isFirst) this.#pauseUntil = now + Math.min(now - (routesSince ?? now), maxPauseMs);

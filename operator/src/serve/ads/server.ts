@@ -97,6 +97,8 @@ export type AdsServer = {
   readonly retry: (proxy: string, type: ResourceType, name: string) => void;
   /** Calls `listener` asynchronously with every verdict of a client. Returns a function that unsubscribes. */
   readonly onVerdict: (listener: (verdict: Verdict) => void) => () => void;
+  /** Returns a function that tells whether the proxy's clients have answered for all that is published now. */
+  readonly barrier: (proxy: string) => () => boolean;
   readonly tableSubscriptions: TableSubscriptions;
   readonly onConnection: (listener: (event: ConnectionEvent) => void) => () => void;
   /**
@@ -333,6 +335,10 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       takeTurns(proxy);
     },
     onVerdict: (listener) => subscribe(verdictListeners, listener),
+    barrier: (key) => {
+      const barriers = [...(proxies.get(key)?.streams ?? [])].map((stream) => stream.barrier());
+      return () => barriers.every((isPassed) => isPassed());
+    },
     tableSubscriptions: {
       has: (key, name) => [...(proxies.get(key)?.streams ?? [])].some((stream) => stream.usesTable(name)),
       onUnknown: (listener) => subscribe(tableListeners, listener),

@@ -239,6 +239,14 @@ export class Stream {
     );
   }
 
+  /** Returns a function that tells whether the client has answered for all that is published now. Later changes of routes do not delay it. */
+  barrier(): () => boolean {
+    this.#catchUp();
+    const { sessions, rollouts } = this.#parts;
+    const isRolledOut = rollouts.barrier();
+    return () => this.#closed || (isRolledOut() && sessions.extension.lastDue() === 0 && !this.#modules.isDownloading);
+  }
+
   close(): void {
     this.#closed = true;
     this.#backlog = [];

@@ -11,6 +11,8 @@ export type Publisher = {
   readonly retry: (proxy: ConfigurationKey, type: ResourceType, name: string) => void;
   /** Calls `listener` for every answer of an Envoy. Returns a function that unsubscribes. */
   readonly onVerdict: (listener: (verdict: Verdict) => void) => () => void;
+  /** Returns a function that tells whether the connected Envoys have applied all that is published now. Without it, guards do not overlap. */
+  readonly barrier?: (proxy: ConfigurationKey) => () => boolean;
   /** Without it, removed route tables are not kept up to date for draining connections. */
   readonly tableSubscriptions?: TableSubscriptions;
 };

@@ -56,6 +56,7 @@ import type { Publisher } from "./publisher.ts";
 import { createQuarantine } from "./quarantine.ts";
 import { createRefusals, type SharedRefusal } from "./refusals.ts";
 import { createRemovedTables } from "./removed-tables.ts";
+import { createServedListeners, createTransitions } from "./transitions.ts";
 
 export type ReconcilerOptions = {
   readonly logger: Logger;
@@ -159,6 +160,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
   const proxyStates = graph.source<ProxyState>("proxyStates", deepEqual);
   const moduleStates = graph.source<ReadonlyMap<string, ModuleState>>("moduleStates", deepEqual);
   const slowModules = graph.source<true>("slowModules");
+  const unappliedExtensions = graph.source<true>("unappliedExtensions");
   const { own: refused, all: refusedAnywhere, ...shared } = createRefusals(graph, contentOfSuspect);
   const unavailable = graph.source<Unavailability>("unavailable", deepEqual);
   const invalidObjects = graph.source<true>("invalidObjects");
@@ -181,10 +183,22 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     inEffect,
     modules: moduleStates,
     slowModules,
+    unappliedExtensions,
   });
   const { ir, statuses, unclaimed, waiting } = translation;
   const noteInEffect = inEffect.follow(translation);
-  const xds = createXdsTables(graph, ir, options.needsHost);
+  const { served, overlapping } = createServedListeners(graph, ir.listeners);
+  const xds = createXdsTables(graph, { ...ir, listeners: served }, options.needsHost);
+  const transitions = createTransitions(
+    { ir, xds, overlapping },
+    {
+      barrier: publisher?.barrier,
+      unapplied: unappliedExtensions,
+      isRejected: (key) => refusedAnywhere.objects.get(`TrafficExtension ${key}`) !== undefined,
+      clock: options.clock ?? systemClock,
+      enqueue,
+    },
+  );
   const loop = createLoop(options.maxDelayMs ?? 100, logger, runRound);
   const moduleFeed =
     options.modules &&
@@ -210,6 +224,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
   const changedProblems = xds.problems.watch();
   const listeners = new Set<(round: Round) => void>();
   const removed = new Set<ConfigurationKey>();
+  const heldBack = new Map<ConfigurationKey, readonly ResourceChange[]>();
   const inbox = createInbox(store);
   let sequence = 0;
 
@@ -277,10 +292,12 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
       quarantine.forget(fetched.map((key) => `TrafficExtension ${key}`));
       await graph.settleInSlices(sliceMs);
     }
+    if (transitions.sync()) await graph.settleInSlices(sliceMs);
     if (removedTables.sync()) await graph.settleInSlices(sliceMs);
     noteInEffect();
     const wanted = new Set([...changedProxies.take(), ...changedClaims.flatMap((changed) => [...changed.take()])]);
     const proxies = publishChanges(wanted);
+    transitions.published();
     sequence++;
     const round: Round = {
       sequence,
@@ -297,11 +314,11 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
   function publishChanges(wanted: ReadonlySet<GatewayKey>): readonly ConfigurationKey[] {
     // A new Envoy waits for a first response even if there are no resources, as without a valid listener. Do not send
     // it before the Gateway has its placement, because its listeners are unknown until then.
-    const served = [...wanted, ...changedPlacements.take()].filter(
+    const placed = [...wanted, ...changedPlacements.take()].filter(
       (gateway) => ir.proxies.get(gateway) && placements.get(gateway),
     );
     const byProxy = new Map<ConfigurationKey, ResourceChange[]>(
-      served.map((gateway) => [configurationOf(gateway), []]),
+      placed.map((gateway) => [configurationOf(gateway), []]),
     );
     if ([...changedMesh.take()].some((key) => translation.mesh.get(key))) byProxy.set(nodesConfiguration, []);
     for (const [type, changed] of published) {
@@ -314,11 +331,25 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
         byProxy.set(proxy, changes);
       }
     }
-    for (const [proxy, changes] of byProxy) publisher?.publish(proxy, changes);
+    for (const proxy of heldBack.keys()) byProxy.set(proxy, byProxy.get(proxy) ?? []);
+    for (const [proxy, changes] of byProxy) publisher?.publish(proxy, dueOf(proxy, changes));
     // Last, since a publication for a removed proxy would create it again.
     for (const proxy of removed) publisher?.remove(proxy);
     removed.clear();
     return [...byProxy.keys()];
+  }
+
+  /** While a guard is fetched, only endpoints go on: the same edit may have added what it guards, or removed another guard. */
+  function dueOf(proxy: ConfigurationKey, changes: readonly ResourceChange[]): readonly ResourceChange[] {
+    const earlier = heldBack.get(proxy);
+    if (earlier === undefined && !transitions.isHeld(proxy)) return changes;
+    const latest = new Map([...(earlier ?? []), ...changes].map((each) => [`${each.type} ${each.name}`, each]));
+    const { due = [], later } = Object.groupBy(latest.values(), ({ type, resource }) =>
+      transitions.isHeld(proxy) && (type !== "endpoint" || resource === undefined) ? "later" : "due",
+    );
+    if (later === undefined) heldBack.delete(proxy);
+    else heldBack.set(proxy, later);
+    return due;
   }
 
   function onVerdict(verdict: Verdict): void {
@@ -326,6 +357,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     loop.between(() => {
       if (verdict.type === "extension" && verdict.kind === "accepted") listenerVerdicts.retryAll(verdict.proxy);
       if (judgeOf(verdict.type)(verdict)) loop.wake();
+      transitions.answered(verdict.proxy, verdict.kind === "refused");
     });
   }
 
@@ -411,6 +443,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     close: async () => {
       stopVerdicts?.();
       moduleFeed?.close();
+      transitions.close();
       listenerVerdicts.close();
       clearInterval(ticking);
       await loop.stop();

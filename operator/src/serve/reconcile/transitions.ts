@@ -1,0 +1,176 @@
+// Envoy gets the stages, routes and listeners of an edit one by one. In between, a request could miss both the old guard and the new one.
+// docs/adr/0045-guards-overlap-during-an-edit.md
+import {
+  type ConfigurationKey,
+  type Ir,
+  type Listener,
+  parseUseKey,
+  type TrafficExtension,
+} from "../../core/ir/index.ts";
+import { type Clock, deepEqual, type Graph, type Source, type Table } from "../../core/lib/index.ts";
+import { objectKey } from "../../core/store/index.ts";
+import type { XdsTables } from "../../xds/index.ts";
+import { without, withLeaving } from "./leaving.ts";
+import type { Publisher } from "./publisher.ts";
+
+type Extensions = readonly TrafficExtension[];
+
+/** An edit of a listener's extensions that its Envoys have yet to apply. */
+type Transition = {
+  readonly proxy: ConfigurationKey;
+  /** Keys of the TrafficExtensions that are new or changed. */
+  readonly coming: ReadonlySet<string>;
+  /** Undefined until the edit is published. */
+  isApplied: (() => boolean) | undefined;
+  checks: number;
+};
+
+export type Transitions = {
+  /** Call it when the graph has settled. Returns whether it must settle again. */
+  readonly sync: () => boolean;
+  /** Whether the changes of a configuration wait for the code of a guard. */
+  readonly isHeld: (proxy: ConfigurationKey) => boolean;
+  /** Call it after each publication. */
+  readonly published: () => void;
+  /** Call it with each answer of an Envoy. */
+  readonly answered: (proxy: ConfigurationKey, isRejection: boolean) => void;
+  readonly close: () => void;
+};
+
+type Options = {
+  readonly barrier: Publisher["barrier"];
+  /** Filled with the keys of the TrafficExtensions that some Envoy has yet to apply. */
+  readonly unapplied: Source<true>;
+  readonly isRejected: (key: string) => boolean;
+  readonly clock: Clock;
+  readonly enqueue: (action: () => void) => void;
+};
+
+/** Only the first Envoy's answer is reported, so the others are polled. */
+const checkMs = 100;
+/** An Envoy that does not answer holds up the others for a minute at most. */
+const maxChecks = 600;
+
+const keyOf = ({ origin }: TrafficExtension): string => objectKey(origin.namespace, origin.name);
+
+/** The listeners as Envoys get them, and the table that sets other extensions for some. */
+export function createServedListeners(graph: Graph, listeners: Table<Listener>) {
+  const overlapping = graph.source<Extensions>("overlapping extensions", deepEqual);
+  const served = graph.derive<Listener>("served listeners", {
+    keysOf: [listeners],
+    compute: (key) => {
+      const [listener, extensions] = [listeners.get(key), overlapping.get(key)];
+      return listener && extensions ? { ...listener, extensions } : listener;
+    },
+  });
+  return { served, overlapping };
+}
+
+/** Keeps the extensions that leave a listener running until its Envoys have applied the rest of the edit. */
+export function createTransitions(
+  { ir, xds, overlapping }: { readonly ir: Ir; readonly xds: XdsTables; readonly overlapping: Source<Extensions> },
+  { barrier, unapplied, isRejected, clock, enqueue }: Options,
+): Transitions {
+  if (barrier === undefined)
+    return { sync: () => false, isHeld: () => false, published: () => {}, answered: () => {}, close: () => {} };
+  const changedListeners = ir.listeners.watch();
+  const changedRoutes = [xds.route.watch(), xds.virtualHost.watch()];
+  /** As of the last round. This and the next two are by the key of the listener. */
+  const known = new Map<string, Listener>();
+  const running = new Map<string, Transition>();
+  const finished = new Map<string, Transition>();
+  let held = new Set<ConfigurationKey>();
+  let cancelCheck: (() => void) | undefined;
+
+  const hasOverrides = ({ filterChains }: Listener): boolean =>
+    filterChains.some(({ http }) => http && Object.keys(xds.modulesIn(http.routeTable)).length > 0);
+
+  function begin(key: string, last: Listener, listener: Listener, areRoutesChanged: boolean): void {
+    const { proxy, extensions: next = [], awaits } = listener;
+    const before = overlapping.get(key) ?? last.extensions ?? [];
+    const extensions = withLeaving({
+      before,
+      next,
+      isAlone: !areRoutesChanged && awaits === undefined && !held.has(proxy) && barrier?.(proxy)() === true,
+      // A table with overrides owns the instances of its modules, and changes them together with its routes.
+      canRunTwice: (old) => !isRejected(keyOf(old)) && !(old.code.kind === "native" && hasOverrides(listener)),
+    });
+    overlapping.set(key, extensions === next ? undefined : extensions);
+    const coming = new Set([...(running.get(key)?.coming ?? []), ...without(next, before).map(keyOf)]);
+    running.set(key, { proxy, coming, isApplied: undefined, checks: 0 });
+  }
+
+  function end(key: string): void {
+    running.delete(key);
+    overlapping.set(key, undefined);
+  }
+
+  function sync(): boolean {
+    const wasRunning = running.size > 0;
+    const routeKeys = changedRoutes.map((changes) => changes.take());
+    let rerouted: ReadonlySet<ConfigurationKey> | undefined;
+    for (const key of changedListeners.take()) {
+      const [last, listener] = [known.get(key), ir.listeners.get(key)];
+      if (listener === undefined) {
+        known.delete(key);
+        end(key);
+        continue;
+      }
+      known.set(key, listener);
+      if (last === undefined || (last.awaits === listener.awaits && deepEqual(last.extensions, listener.extensions)))
+        continue;
+      rerouted ??= new Set(routeKeys.flatMap((keys) => [...keys].map((each) => parseUseKey(each).proxy)));
+      begin(key, last, listener, rerouted.has(listener.proxy));
+    }
+    for (const [key, transition] of finished) {
+      if (running.get(key) !== transition) continue;
+      if (known.get(key)?.awaits === undefined) end(key);
+      else running.set(key, { ...transition, coming: new Set() });
+    }
+    finished.clear();
+    if (!wasRunning && running.size === 0) return false;
+    held = new Set([...running].flatMap(([key, { proxy }]) => (known.get(key)?.awaits === "guard" ? [proxy] : [])));
+    const coming = new Set(running.values().flatMap((transition) => transition.coming));
+    for (const key of coming.union(new Set(unapplied.keys()))) unapplied.set(key, coming.has(key) || undefined);
+    return true;
+  }
+
+  /** A later round ends them, because a rejection may be on its way to the quarantine. */
+  function check(): void {
+    for (const [key, transition] of running) {
+      const { isApplied, checks, coming } = transition;
+      if (coming.size === 0 && known.get(key)?.awaits !== undefined) continue;
+      if (isApplied?.() === true || checks > maxChecks) enqueue(() => finished.set(key, transition));
+    }
+  }
+
+  function poll(): void {
+    if (running.size === 0) return;
+    cancelCheck ??= clock.after(checkMs, () => {
+      cancelCheck = undefined;
+      for (const transition of running.values()) transition.checks++;
+      check();
+      poll();
+    });
+  }
+
+  return {
+    sync,
+    isHeld: (proxy) => held.has(proxy),
+    published: () => {
+      for (const transition of running.values())
+        if (!held.has(transition.proxy)) transition.isApplied ??= barrier(transition.proxy);
+      check();
+      poll();
+    },
+    answered: (proxy, isRejection) => {
+      const own = [...running].filter(([, transition]) => transition.proxy === proxy);
+      if (own.length === 0) return;
+      if (!isRejection) return check();
+      // The next round publishes what takes the place of the rejected resource.
+      for (const [key, transition] of own) running.set(key, { ...transition, isApplied: undefined });
+      enqueue(() => {});
+    },
+    close: () => cancelCheck?.(),
+  };
+}

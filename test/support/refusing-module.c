@@ -1,0 +1,17 @@
+// The example module as a guard: it answers 401 to requests with the header that its configuration names, as in {"refuses":"x-bad"}.
+#define envoy_dynamic_module_on_http_filter_request_headers example_request_headers
+#include "../../docs/modules/hello.c"
+#undef envoy_dynamic_module_on_http_filter_request_headers
+
+enum { REQUEST_HEADERS = 0 };
+extern bool envoy_dynamic_module_callback_http_get_header(void *filter, int where, text name, text *value, size_t index, size_t *count);
+extern void envoy_dynamic_module_callback_http_send_response(void *filter, unsigned status, void *headers, size_t count, text body, text details);
+
+int ON(http_filter_request_headers)(void *envoy, const char *config, bool is_end) {
+  const char *of_route = envoy_dynamic_module_callback_get_most_specific_route_config(envoy);
+  const char *name = strstr(of_route ? of_route : config, "x-");
+  text value, none = {"", 0};
+  if (!name || !envoy_dynamic_module_callback_http_get_header(envoy, REQUEST_HEADERS, (text){name, strcspn(name, "\"")}, &value, 0, NULL)) return 0;
+  envoy_dynamic_module_callback_http_send_response(envoy, 401, NULL, 0, none, none);
+  return 1;
+}
