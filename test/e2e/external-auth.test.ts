@@ -135,7 +135,9 @@ describe("ExternalAuth of rules, with real traffic", function () {
   before(async () => {
     app = await startEchoBackend("app");
     who = await startHttpAuth({ "x-user": "alice" });
-    grpc = await startGrpcAuth({ headers: [{ header: { key: "x-user", value: "bob" } }] });
+    grpc = await startGrpcAuth({
+      headers: ["x-user", "proxy-authorization"].map((key) => ({ header: { key, value: "bob" } })),
+    });
     secure = await startTlsBackend(makeCertificate({ dnsNames: ["who.example.com"], issuer: authority }));
     port = await freePort();
     gateway = await startStandalone({
@@ -185,9 +187,15 @@ describe("ExternalAuth of rules, with real traffic", function () {
         "route.yaml": route("app", [
           rule("/open", []),
           rule("/http", [
-            auth("who", { http: { path: "/ask", allowedHeaders: ["X-A"] }, forwardBody: { maxSize: 10 } }),
+            auth("who", {
+              http: { path: "/ask", allowedHeaders: ["X-A"], allowedResponseHeaders: ["x-user"] },
+              forwardBody: { maxSize: 10 },
+            }),
           ]),
           rule("/grpc", [grpcAuth]),
+          rule("/grpc-body", [
+            { ...grpcAuth, externalAuth: { ...grpcAuth.externalAuth, forwardBody: { maxSize: 10 } } },
+          ]),
           rule("/secure", [auth("secure")]),
           rule("/doubtful", [auth("doubtful")]),
           rule("/unanswered", [auth("nobody")]),
@@ -198,7 +206,12 @@ describe("ExternalAuth of rules, with real traffic", function () {
             auth("who"),
             { type: "CORS", cors: { allowOrigins: ["https://a.io"], allowMethods: ["PUT"] } },
           ]),
-          rule("/all", [ref("buffer"), ref("fault"), ref("rbac"), auth("who")]),
+          rule("/all", [
+            ref("buffer"),
+            ref("fault"),
+            ref("rbac"),
+            auth("who", { http: { allowedResponseHeaders: ["x-user"] } }),
+          ]),
         ]),
       },
     });
@@ -214,7 +227,7 @@ describe("ExternalAuth of rules, with real traffic", function () {
   it("asks a server over HTTP, and hands its headers to the backend", async () => {
     const { echo } = await get("/http/a?b=c", {
       method: "POST",
-      body: "0123456789abc",
+      body: "0123456789",
       headers: { "x-a": "1", "x-b": "2" },
     });
     assert.deepEqual([echo?.path, echo?.headers["x-user"]], ["/http/a?b=c", "alice"]);
@@ -224,7 +237,8 @@ describe("ExternalAuth of rules, with real traffic", function () {
   });
 
   it("asks a server over gRPC", async () => {
-    assert.equal((await get("/grpc")).echo?.headers["x-user"], "bob");
+    const { echo } = await get("/grpc");
+    assert.deepEqual([echo?.headers["x-user"], echo?.headers["proxy-authorization"]], ["bob", undefined]);
     assert.equal((await get("/grpc", no)).status, 401);
   });
 
@@ -256,9 +270,9 @@ describe("ExternalAuth of rules, with real traffic", function () {
     const message = status.parents?.[0]?.conditions.find((condition) => condition.type === "ResolvedRefs")?.message;
     assert.match(
       message ?? "",
-      /rules\[6\]\.filters\[0\]\.externalAuth\.backendRef: Service team-a\/missing does not exist/,
+      /rules\[7\]\.filters\[0\]\.externalAuth\.backendRef: Service team-a\/missing does not exist/,
     );
-    assert.match(message ?? "", /rules\[7\].* no ReferenceGrant/);
+    assert.match(message ?? "", /rules\[8\].* no ReferenceGrant/);
   });
 
   it("follows a ReferenceGrant for HTTPRoutes", async () => {
@@ -284,14 +298,19 @@ describe("ExternalAuth of rules, with real traffic", function () {
     assert.equal((await get("/cors", no)).status, 401);
   });
 
-  it("forwards bodies of any size, and sends their beginning to the server", async () => {
-    for (const size of [300_000, 3_000_000]) {
-      for (const path of ["/http", "/grpc"]) {
-        const { status, echo } = await get(path, { method: "POST", body: "a".repeat(size) });
-        assert.deepEqual([status, echo?.headers["content-length"]], [200, String(size)], path);
-      }
+  it("forwards bodies of any size, unless the server reads them", async () => {
+    const post = (path: string, size: number) => get(path, { method: "POST", body: "a".repeat(size) });
+    const { status, echo } = await post("/grpc", 3_000_000);
+    assert.deepEqual([status, echo?.headers["content-length"]], [200, "3000000"]);
+    for (const [path, server] of [
+      ["/http", who],
+      ["/grpc-body", grpc],
+    ] as const) {
+      assert.equal((await post(path, 10)).status, 200, path);
+      const asked = server.asked().length;
+      assert.equal((await post(path, 11)).status, 413, path);
+      assert.deepEqual([server.asked().length, server.asked().at(-1)?.body], [asked, "a".repeat(10)], path);
     }
-    assert.equal(who.asked().at(-1)?.body, "a".repeat(10));
   });
 
   it("works beside all other filters of its rule, and behind those of the listener", async () => {

@@ -164,7 +164,10 @@ describe("filters of listeners, with real traffic", function () {
           listener("late", "late.example.com", [filter("gold"), filter("no-tenant")]),
           listener("http-auth", "http-auth.example.com", [
             filter("silver"),
-            auth("asker", { http: { path: "/ask", allowedHeaders: ["X-Tenant"] }, forwardBody: { maxSize: 10 } }),
+            auth("asker", {
+              http: { path: "/ask", allowedHeaders: ["X-Tenant"], allowedResponseHeaders: ["x-tenant", "x-user"] },
+              forwardBody: { maxSize: 10 },
+            }),
             filter("bad"),
           ]),
           listener("grpc-auth", "grpc-auth.example.com", [
@@ -267,9 +270,7 @@ describe("filters of listeners, with real traffic", function () {
       [headers["x-tenant"], headers["x-secret"], headers["authorization"]],
       ["silver", undefined, "yes"],
     );
-    const longer = await get("http-auth.example.com", "/", { method: "POST", body: "0123456789a" });
-    assert.deepEqual([longer.status, longer.echo?.headers["content-length"]], [200, "11"]);
-    assert.equal(asker.asked().at(-1)?.body, "0123456789", "the beginning");
+    assert.equal((await get("http-auth.example.com", "/", { method: "POST", body: "0123456789a" })).status, 413);
   });
 
   it("ask a server over gRPC, which may change the path", async () => {

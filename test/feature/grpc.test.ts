@@ -33,7 +33,7 @@ spec:
     filters:
       requests:
       - type: ExternalAuth
-        externalAuth: {protocol: HTTP, http: {allowedResponseHeaders: [version, host]}, backendRef: {name: asker, port: 80}}
+        externalAuth: {protocol: HTTP, http: {allowedResponseHeaders: [version]}, backendRef: {name: asker, port: 80}}
 `,
   route(
     "matches",

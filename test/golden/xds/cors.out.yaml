@@ -106,6 +106,8 @@ route:
               - header:
                   key: vary
                   value: Origin
+            response_headers_to_remove:
+              - access-control-allow-credentials
             typed_per_filter_config:
               envoy.filters.http.cors:
                 "@type": type.googleapis.com/envoy.extensions.filters.http.cors.v3.CorsPolicy
@@ -134,6 +136,8 @@ route:
               - header:
                   key: vary
                   value: Origin
+            response_headers_to_remove:
+              - access-control-allow-credentials
             typed_per_filter_config:
               envoy.filters.http.cors:
                 "@type": type.googleapis.com/envoy.extensions.filters.http.cors.v3.CorsPolicy

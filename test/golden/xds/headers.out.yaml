@@ -32,6 +32,7 @@ route:
               - server
             request_headers_to_remove:
               - x-gone
+              - x_set
             name: team-a/app/1/0
             request_body_buffer_limit: "262144"
           - match:
@@ -47,6 +48,8 @@ route:
                   key: x-set
                   value: v
                 append_action: OVERWRITE_IF_EXISTS_OR_ADD
+            request_headers_to_remove:
+              - x_set
             name: team-a/app/2/0
             request_body_buffer_limit: "262144"
     response_headers_to_remove:

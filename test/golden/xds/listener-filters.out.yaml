@@ -319,7 +319,7 @@ virtualHost:
                         decoder_header_mutation_rules:
                           allow_all_routing: true
                           disallow_expression:
-                            regex: (?i)(:authority|:scheme|host|connection|content-length|keep-alive|proxy-connection|te|trailer|transfer-encoding|upgrade)
+                            regex: (?i)(:scheme|connection|content-length|keep-alive|proxy-connection|te|trailer|transfer-encoding|upgrade|:authority|authority|expect|host|http2-settings|proxy-authenticate|proxy-authorization)
       gatewright.listener.2:
         "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.CompositePerRoute
         matcher:
@@ -387,6 +387,8 @@ virtualHost:
           - header:
               key: vary
               value: Origin
+        response_headers_to_remove:
+          - access-control-allow-credentials
         typed_per_filter_config:
           envoy.filters.http.cors:
             "@type": type.googleapis.com/envoy.extensions.filters.http.cors.v3.CorsPolicy
@@ -475,6 +477,8 @@ virtualHost:
           - header:
               key: vary
               value: Origin
+        response_headers_to_remove:
+          - access-control-allow-credentials
         typed_per_filter_config:
           envoy.filters.http.cors:
             "@type": type.googleapis.com/envoy.extensions.filters.http.cors.v3.CorsPolicy
@@ -647,6 +651,10 @@ virtualHost:
                                     patterns:
                                       - exact: x-user
                                         ignore_case: true
+                                  dynamic_metadata_from_headers:
+                                    patterns:
+                                      - exact: connection
+                                        ignore_case: true
                               status_on_error:
                                 code: ServiceUnavailable
                               transport_api_version: V3
@@ -658,7 +666,7 @@ virtualHost:
                               decoder_header_mutation_rules:
                                 allow_all_routing: true
                                 disallow_expression:
-                                  regex: (?i)(:authority|:scheme|host|connection|content-length|keep-alive|proxy-connection|te|trailer|transfer-encoding|upgrade)
+                                  regex: (?i)(:scheme|connection|content-length|keep-alive|proxy-connection|te|trailer|transfer-encoding|upgrade|:authority|authority|expect|host|http2-settings|proxy-authenticate|proxy-authorization)
                 W:
                   action:
                     name: upgrade
@@ -680,6 +688,10 @@ virtualHost:
                                     patterns:
                                       - exact: x-user
                                         ignore_case: true
+                                  dynamic_metadata_from_headers:
+                                    patterns:
+                                      - exact: connection
+                                        ignore_case: true
                               status_on_error:
                                 code: ServiceUnavailable
                               transport_api_version: V3
@@ -691,7 +703,7 @@ virtualHost:
                               decoder_header_mutation_rules:
                                 allow_all_routing: true
                                 disallow_expression:
-                                  regex: (?i)(:authority|:scheme|host|connection|content-length|keep-alive|proxy-connection|te|trailer|transfer-encoding|upgrade)
+                                  regex: (?i)(:scheme|connection|content-length|keep-alive|proxy-connection|te|trailer|transfer-encoding|upgrade|:authority|authority|expect|host|http2-settings|proxy-authenticate|proxy-authorization)
                 s:
                   action:
                     name: upgrade
@@ -713,6 +725,10 @@ virtualHost:
                                     patterns:
                                       - exact: x-user
                                         ignore_case: true
+                                  dynamic_metadata_from_headers:
+                                    patterns:
+                                      - exact: connection
+                                        ignore_case: true
                               status_on_error:
                                 code: ServiceUnavailable
                               transport_api_version: V3
@@ -724,7 +740,7 @@ virtualHost:
                               decoder_header_mutation_rules:
                                 allow_all_routing: true
                                 disallow_expression:
-                                  regex: (?i)(:authority|:scheme|host|connection|content-length|keep-alive|proxy-connection|te|trailer|transfer-encoding|upgrade)
+                                  regex: (?i)(:scheme|connection|content-length|keep-alive|proxy-connection|te|trailer|transfer-encoding|upgrade|:authority|authority|expect|host|http2-settings|proxy-authenticate|proxy-authorization)
                 S:
                   action:
                     name: upgrade
@@ -746,6 +762,10 @@ virtualHost:
                                     patterns:
                                       - exact: x-user
                                         ignore_case: true
+                                  dynamic_metadata_from_headers:
+                                    patterns:
+                                      - exact: connection
+                                        ignore_case: true
                               status_on_error:
                                 code: ServiceUnavailable
                               transport_api_version: V3
@@ -757,7 +777,7 @@ virtualHost:
                               decoder_header_mutation_rules:
                                 allow_all_routing: true
                                 disallow_expression:
-                                  regex: (?i)(:authority|:scheme|host|connection|content-length|keep-alive|proxy-connection|te|trailer|transfer-encoding|upgrade)
+                                  regex: (?i)(:scheme|connection|content-length|keep-alive|proxy-connection|te|trailer|transfer-encoding|upgrade|:authority|authority|expect|host|http2-settings|proxy-authenticate|proxy-authorization)
           on_no_match:
             action:
               name: filters
@@ -765,6 +785,10 @@ virtualHost:
                 "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.ExecuteFilterAction
                 filter_chain:
                   typed_config:
+                    - name: envoy.filters.http.body_size_limit
+                      typed_config:
+                        "@type": type.googleapis.com/envoy.extensions.filters.http.body_size_limit.v3.BodySizeLimit
+                        max_request_bytes: "1000"
                     - name: envoy.filters.http.ext_authz
                       typed_config:
                         "@type": type.googleapis.com/envoy.extensions.filters.http.ext_authz.v3.ExtAuthz
@@ -779,9 +803,12 @@ virtualHost:
                               patterns:
                                 - exact: x-user
                                   ignore_case: true
+                            dynamic_metadata_from_headers:
+                              patterns:
+                                - exact: connection
+                                  ignore_case: true
                         with_request_body:
                           max_request_bytes: 1000
-                          allow_partial_message: true
                         status_on_error:
                           code: ServiceUnavailable
                         transport_api_version: V3
@@ -793,7 +820,7 @@ virtualHost:
                         decoder_header_mutation_rules:
                           allow_all_routing: true
                           disallow_expression:
-                            regex: (?i)(:authority|:scheme|host|connection|content-length|keep-alive|proxy-connection|te|trailer|transfer-encoding|upgrade)
+                            regex: (?i)(:scheme|connection|content-length|keep-alive|proxy-connection|te|trailer|transfer-encoding|upgrade|:authority|authority|expect|host|http2-settings|proxy-authenticate|proxy-authorization)
       gatewright.listener.2:
         "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.CompositePerRoute
         matcher:
@@ -804,6 +831,31 @@ virtualHost:
                 "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.ExecuteFilterAction
                 filter_chain:
                   typed_config:
+                    - name: gatewright.hop_headers
+                      typed_config:
+                        "@type": type.googleapis.com/envoy.extensions.filters.http.lua.v3.Lua
+                        default_source_code:
+                          inline_string: |
+                            
+                            local namespace = "envoy.filters.http.ext_authz"
+
+                            function envoy_on_request(handle)
+                              local metadata = handle:streamInfo():dynamicMetadata()
+                              local connection = (metadata:get(namespace) or {}).connection
+                              if type(connection) ~= "string" then return end
+                              metadata:set(namespace, "connection", false)
+                              for named in connection:lower():gmatch("[^,%s]+") do
+                                for _, name in ipairs(handle:filterContext():get("copied")) do
+                                  if name == named then handle:headers():remove(name) end
+                                end
+                              end
+                            end
+                        stat_prefix: hop_headers
+                        clear_route_cache: false
+                        filter_context:
+                          copied:
+                            - x-user
+                        shared_vm_id: gatewright
                     - name: envoy.filters.http.rbac
                       typed_config:
                         "@type": type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBAC

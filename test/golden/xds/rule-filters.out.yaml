@@ -113,6 +113,10 @@ virtualHost:
                                   patterns:
                                     - exact: x-user
                                       ignore_case: true
+                                dynamic_metadata_from_headers:
+                                  patterns:
+                                    - exact: connection
+                                      ignore_case: true
                             status_on_error:
                               code: ServiceUnavailable
                             transport_api_version: V3
@@ -120,7 +124,7 @@ virtualHost:
                             decoder_header_mutation_rules:
                               allow_all_routing: true
                               disallow_expression:
-                                regex: (?i)(:authority|:scheme|host|connection|content-length|keep-alive|proxy-connection|te|trailer|transfer-encoding|upgrade)
+                                regex: (?i)(:scheme|connection|content-length|keep-alive|proxy-connection|te|trailer|transfer-encoding|upgrade|:authority|authority|expect|host|http2-settings|proxy-authenticate|proxy-authorization)
           gatewright.rule.4:
             "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.CompositePerRoute
             matcher:
@@ -131,6 +135,31 @@ virtualHost:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.ExecuteFilterAction
                     filter_chain:
                       typed_config:
+                        - name: gatewright.hop_headers
+                          typed_config:
+                            "@type": type.googleapis.com/envoy.extensions.filters.http.lua.v3.Lua
+                            default_source_code:
+                              inline_string: |
+                                
+                                local namespace = "envoy.filters.http.ext_authz"
+
+                                function envoy_on_request(handle)
+                                  local metadata = handle:streamInfo():dynamicMetadata()
+                                  local connection = (metadata:get(namespace) or {}).connection
+                                  if type(connection) ~= "string" then return end
+                                  metadata:set(namespace, "connection", false)
+                                  for named in connection:lower():gmatch("[^,%s]+") do
+                                    for _, name in ipairs(handle:filterContext():get("copied")) do
+                                      if name == named then handle:headers():remove(name) end
+                                    end
+                                  end
+                                end
+                            stat_prefix: hop_headers
+                            clear_route_cache: false
+                            filter_context:
+                              copied:
+                                - x-user
+                            shared_vm_id: gatewright
                         - name: envoy.filters.http.rbac
                           typed_config:
                             "@type": type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBAC

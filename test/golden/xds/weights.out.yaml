@@ -58,6 +58,7 @@ route:
                           value: d
                     request_headers_to_remove:
                       - x-c
+                      - x_a
                     host_rewrite_literal: inner.example.com
                   - name: team-a/app2|80
                     weight: 3

@@ -56,6 +56,12 @@ type JWT struct {
 	//
 	// +optional
 	Optional bool `json:"optional,omitempty"`
+
+	// AllowCORSPreflight lets CORS preflight requests pass without a token, for a backend that answers them itself.
+	// Browsers send no credentials with them.
+	//
+	// +optional
+	AllowCORSPreflight bool `json:"allowCorsPreflight,omitempty"`
 }
 
 // JWTProvider issues JSON Web Tokens.
@@ -103,7 +109,8 @@ type JWTProvider struct {
 
 // ClaimToHeader copies a claim to a request header.
 type ClaimToHeader struct {
-	// Claim is the name of the claim. Names within an object are separated by dots.
+	// Claim is the name of the claim. A dot separates an object from its member, or is part of a name, as in
+	// `https://example.com/role`. Lists and objects are sent as JSON in base64.
 	//
 	// +required
 	// +kubebuilder:validation:MinLength=1

@@ -24,7 +24,8 @@ type HeaderMutation struct {
 //
 // +kubebuilder:validation:MinProperties=1
 type HeaderChanges struct {
-	// Set replaces headers, or adds them if they are missing.
+	// Set replaces headers, or adds them if they are missing. If a value turns out empty, the header is removed. In
+	// requests, spellings with `_` for `-` are removed too.
 	//
 	// +optional
 	// +listType=atomic

@@ -93,14 +93,16 @@ type RBACPrincipal struct {
 
 // ClaimMatch matches a claim of a JSON Web Token.
 type ClaimMatch struct {
-	// Name is the name of the claim. Names within an object are separated by dots.
+	// Name is the name of the claim. A dot separates an object from its member, or is part of a name, as in
+	// `https://example.com/role`.
 	//
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=256
 	Name string `json:"name"`
 
-	// Value is its value, or one of the values of a list.
+	// Value is its value, one of the values of a list, or one word of `scope` or `scp`. `true`, `false`, `null` and
+	// numbers also match those JSON values; with `ALLOW`, only numbers below 2^53.
 	//
 	// +required
 	// +kubebuilder:validation:MaxLength=1024

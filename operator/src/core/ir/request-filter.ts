@@ -36,7 +36,7 @@ export type ExternalAuth = {
   readonly pathPrefix?: string;
   /** Lowercase names of the headers to send. For `http`, in addition to the standard ones. For `grpc`, empty means all. */
   readonly requestHeaders: readonly string[];
-  /** For `http`: lowercase names of the headers to forward to the backend. Empty means all. */
+  /** For `http`: lowercase names of the headers to copy from the server's response to the request. */
   readonly responseHeaders: readonly string[];
   /** Also sends the body, up to this size; larger requests get 413. Greater than 0. */
   readonly maxBodyBytes?: number;

@@ -27,3 +27,15 @@ const framing: ReadonlySet<string> = new Set(framingHeaders);
  * content length takes the next request on the connection for the rest of the body.
  */
 export const isFraming = (headerName: string): boolean => framing.has(headerName.toLowerCase());
+
+/** The headers that an authorization server must not set, in lower case: https://gateway-api.sigs.k8s.io/geps/gep-1494/ */
+export const controlHeaders: readonly string[] = [
+  ...framingHeaders,
+  ":authority",
+  "authority",
+  "expect",
+  "host",
+  "http2-settings",
+  "proxy-authenticate",
+  "proxy-authorization",
+];

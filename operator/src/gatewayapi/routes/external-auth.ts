@@ -1,6 +1,6 @@
 import type { HTTPExternalAuthFilter } from "@gatewright/crd-types/gateway/v1";
 import type { ExternalAuth } from "../../core/ir/index.ts";
-import { isToken } from "../../core/lib/index.ts";
+import { controlHeaders, isToken } from "../../core/lib/index.ts";
 import { type References, transportOfAuth, type Unresolved } from "./references.ts";
 
 /** `field` is relative to the filter. */
@@ -33,11 +33,8 @@ export function translateExternalAuth(
   const { path = "", allowedHeaders = [], allowedResponseHeaders = [] } = stated;
   if (path !== "" && !pathSyntax.test(path))
     return refused("http.path", `${JSON.stringify(path)} is not a path prefix`);
-  for (const [list, names] of Object.entries({ allowedHeaders, allowedResponseHeaders })) {
-    const index = names.findIndex((name) => !isToken(name));
-    if (index !== -1)
-      return refused(`${transport}.${list}[${index}]`, `${JSON.stringify(names[index])} is not the name of a header`);
-  }
+  const wrongName = validateNames(transport, allowedHeaders, allowedResponseHeaders);
+  if (wrongName !== undefined) return wrongName;
   const maxBodyBytes = forwardBody?.maxSize ?? 0;
   if (maxBodyBytes < 0) return refused("forwardBody.maxSize", `${maxBodyBytes} is less than 0`);
 
@@ -54,4 +51,23 @@ export function translateExternalAuth(
     responseHeaders: allowedResponseHeaders.map((header) => header.toLowerCase()),
     ...(maxBodyBytes > 0 && { maxBodyBytes }),
   };
+}
+
+function validateNames(
+  at: string,
+  allowedHeaders: readonly string[],
+  allowedResponseHeaders: readonly string[],
+): RefusedAuth | undefined {
+  for (const [index, name] of allowedResponseHeaders.entries())
+    if (controlHeaders.includes(name.toLowerCase()))
+      return refused(
+        `${at}.allowedResponseHeaders[${index}]`,
+        `${name} is a control header, and copying it would allow request smuggling`,
+      );
+  for (const [list, names] of Object.entries({ allowedHeaders, allowedResponseHeaders })) {
+    const index = names.findIndex((name) => !isToken(name));
+    if (index !== -1)
+      return refused(`${at}.${list}[${index}]`, `${JSON.stringify(names[index])} is not the name of a header`);
+  }
+  return undefined;
 }

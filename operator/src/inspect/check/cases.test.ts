@@ -79,6 +79,10 @@ const header = (operation: string) =>
     `- filters: [{type: RequestHeaderModifier, requestHeaderModifier: ${operation}}]\n  backendRefs: [{name: app, port: 80}]`,
   );
 
+const asking = (http: string) =>
+  `{type: ExternalAuth, externalAuth: {protocol: HTTP, backendRef: {name: app, port: 80}, http: ${http}}}`;
+const copied = "externalAuth.http.allowedResponseHeaders";
+
 const cases: Readonly<Record<string, readonly [string, ...string[]]>> = {
   "nothing, where all is well": [""],
   "a filter that passes all rules and that Envoy's code refuses": [
@@ -96,6 +100,20 @@ const cases: Readonly<Record<string, readonly [string, ...string[]]>> = {
   "a filter on a GRPCRoute, which works": [
     mutation('{response_mutations: [{append: {header: {key: x-stamp, value: "1"}}}]}') +
       route(`- matches: [{method: {service: demo.Echo, method: Say}}]\n${uses("f").replace("- ", "  ")}`, "GRPCRoute"),
+  ],
+  "an ExternalAuth that may rely on headers that are no longer copied": [
+    `${route(`- filters: [${asking("{}")}]\n- matches: [{method: GET}]\n  filters: [${asking("{allowedResponseHeaders: []}")}]`)}apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: asking, namespace: team-a}
+spec:
+  gatewayClassName: ours
+  listeners: [{name: web, port: 8081, protocol: HTTP, filters: {requests: [${asking("{}")}]}}]`,
+    `warning no-copied-headers HTTPRoute team-a/bad spec.rules[0].filters[0].${copied}`,
+    `warning no-copied-headers Gateway team-a/asking spec.listeners[0].filters.requests[0].${copied}`,
+  ],
+  "an ExternalAuth that copies a control header": [
+    route(`- filters: [${asking("{allowedResponseHeaders: [x-user, HTTP2-Settings]}")}]`),
+    `error UnsupportedValue HTTPRoute team-a/bad spec.rules[0].filters[0].${copied}[1]`,
   ],
   "a filter that is not there": [route(uses("not-there")), `error not-among-files HTTPRoute team-a/bad ${extension}`],
   "a kind with a typo": [route(uses("f", "HttpFilter")), `error InvalidKind HTTPRoute team-a/bad ${extension}`],

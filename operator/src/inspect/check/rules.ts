@@ -22,6 +22,7 @@ export const rules = {
   "owned-hostname": "Another listener of the port owns the hostname, so the route gets no traffic for it.",
   "redirect-loop": "The rule redirects requests to their own URL.",
   "unencoded-query": "The value of a query match has a character that clients send only in encoded form.",
+  "no-copied-headers": "An ExternalAuth has no allowedResponseHeaders, so it copies no header to the request.",
   certificate: "The certificate has expired, expires soon, or is not valid yet.",
   overlap: "Several listeners match the same hosts.",
   "server-refuses": "The cluster rejects an object that this check accepts.",

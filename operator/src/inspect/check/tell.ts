@@ -1,6 +1,7 @@
 import { type ConditionOptions, tellConditions } from "./conditions.ts";
 import { tellConnections } from "./connections.ts";
 import { tellDeadEnds } from "./dead-ends.ts";
+import { tellUncopiedHeaders } from "./external-auth.ts";
 import { tellHostnames } from "./hostnames.ts";
 import { tellMatches } from "./matches.ts";
 import type { Translated } from "./translate.ts";
@@ -13,4 +14,5 @@ export function tellTranslated(translated: Translated, options: ConditionOptions
   tellDeadEnds(translated, assumed, reporter);
   tellMatches(translated, reporter);
   tellConnections(translated, reporter);
+  tellUncopiedHeaders(translated, reporter);
 }

@@ -16,8 +16,9 @@ export type FilterSources = {
 
 /** Gatewright adds these in support of other filters. */
 const isAuxiliary = (name: string, source: RequestFilter | undefined): boolean =>
-  ["set_filter_state", "error_page_body", "query_credentials"].includes(name) &&
-  !(source?.kind === "extension" && source.filter.endsWith(name));
+  ["set_filter_state", "auth_scheme", "error_page_body", "hop_headers", "query_credentials", "unknown_length"].includes(
+    name,
+  ) && !(source?.kind === "extension" && source.filter.endsWith(name));
 
 /** Traces the filters that Envoy is sent back to their objects. `holder` is the listener or rule that has them. */
 export function traceFilters(context: Context, filters: readonly RequestFilter[], holder: Ref): FilterSources {

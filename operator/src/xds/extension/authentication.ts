@@ -78,9 +78,13 @@ function userProblems(text: string): readonly string[] {
 
 export const inspectBasicAuth = ({ forwardUsernameHeader, authenticationHeader }: BasicAuth): Partial<Prepared> => ({
   identityHeaders: { sets: [forwardUsernameHeader], reads: [authenticationHeader] },
+  schemes: [{ header: authenticationHeader.toLowerCase() || "authorization", scheme: "Basic" }],
 });
 
 export const inspectApiKeyAuth = ({ forwarding, keySources }: ApiKeyAuth): Partial<Prepared> => ({
   identityHeaders: { sets: [forwarding?.header ?? ""], reads: keySources.map(({ header }) => header) },
+  schemes: keySources.some(({ header }) => header.toLowerCase() === "authorization")
+    ? [{ header: "authorization", scheme: "Bearer" }]
+    : [],
   hiddenParameters: forwarding?.hideCredentials ? keySources.flatMap(({ query }) => query || []) : [],
 });

@@ -1,3 +1,4 @@
+import { fromBinary } from "@bufbuild/protobuf";
 import { ZstdSchema as ZstdCompressorSchema } from "@gatewright/crd-types/proto/envoy/extensions/compression/zstd/compressor/v3/zstd_pb";
 import { ZstdSchema as ZstdDecompressorSchema } from "@gatewright/crd-types/proto/envoy/extensions/compression/zstd/decompressor/v3/zstd_pb";
 import {
@@ -5,9 +6,12 @@ import {
   BandwidthLimitSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/bandwidth_limit/v3/bandwidth_limit_pb";
 import { CdnLoopConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/cdn_loop/v3/cdn_loop_pb";
+import { CompressorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/compressor/v3/compressor_pb";
 import { CustomResponseSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/custom_response/v3/custom_response_pb";
 import { HealthCheckSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/health_check/v3/health_check_pb";
 import { isToken } from "../../core/lib/index.ts";
+import { packAny } from "../proto/index.ts";
+import type { Prepared } from "./traits.ts";
 import { checkEach, type MessageCheck } from "./visit.ts";
 
 const noDictionary = "is not supported: an invalid dictionary crashes Envoy";
@@ -57,3 +61,13 @@ export const bodyChecks: readonly MessageCheck[] = [
 
 /** https://www.rfc-editor.org/rfc/rfc8586#section-2 */
 const isCdnId = (id: string): boolean => isToken(id) || /^(\[[0-9A-Fa-f:.]+\]|[\w.~-]+)(:\d*)?$/.test(id);
+
+/** Envoy flushes gzip and Brotli after each piece of a body, but not zstd. */
+export function prepareCompressor(bytes: Uint8Array): Prepared {
+  const config = fromBinary(CompressorSchema, bytes);
+  const isZstd = config.compressorLibrary?.typedConfig?.typeUrl.endsWith(`/${ZstdCompressorSchema.typeName}`) === true;
+  const common = config.responseDirectionConfig?.commonConfig;
+  // The compressor skips a response only if it is shorter than this.
+  if (isZstd && common?.minContentLength === 0) common.minContentLength = 1;
+  return { typedConfig: packAny(CompressorSchema, config), ...(isZstd && { needsLength: true }) };
+}

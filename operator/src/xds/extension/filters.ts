@@ -20,10 +20,7 @@ import { FilterConfigSchema as GrpcHttp1ReverseBridgeSchema } from "@gatewright/
 import { GrpcJsonTranscoderSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/grpc_json_transcoder/v3/transcoder_pb";
 import { FilterConfigSchema as GrpcStatsSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/grpc_stats/v3/config_pb";
 import { GrpcWebSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/grpc_web/v3/grpc_web_pb";
-import {
-  HeaderMutationPerRouteSchema,
-  HeaderMutationSchema,
-} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
+import { HeaderMutationPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import { ConfigSchema as HeaderToMetadataSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_to_metadata/v3/header_to_metadata_pb";
 import { HealthCheckSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/health_check/v3/health_check_pb";
 import { IPTaggingSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ip_tagging/v3/ip_tagging_pb";
@@ -39,12 +36,12 @@ import { ConfigSchema as SetMetadataSchema } from "@gatewright/crd-types/proto/e
 import { defaultExtensionFilters, type ExtensionFilterName } from "../../core/ir/index.ts";
 import { packAny } from "../proto/index.ts";
 import { authenticationChecks, inspectApiKeyAuth, inspectBasicAuth } from "./authentication.ts";
-import { bodyChecks } from "./bodies.ts";
+import { bodyChecks, prepareCompressor } from "./bodies.ts";
 import { corsChecks } from "./cors.ts";
 import { grpcChecks } from "./grpc.ts";
+import { prepareHeaderMutation } from "./header-mutation.ts";
 import { headerToMetadataChecks } from "./header-to-metadata.ts";
-import { inspectJwt, jwtChecks } from "./jwt.ts";
-import { coverJwtPaths } from "./jwt-paths.ts";
+import { jwtChecks, prepareJwt } from "./jwt.ts";
 import { metadataChecks } from "./metadata.ts";
 import { rateLimitChecks } from "./rate-limit.ts";
 import { rbacChecks } from "./rbac.ts";
@@ -150,7 +147,8 @@ const table: Readonly<Record<ExtensionFilterName, Row>> = {
     checks: bodyChecks,
   },
   "envoy.filters.http.compressor": {
-    ...itself(CompressorSchema),
+    perRoute: CompressorSchema,
+    prepare: prepareCompressor,
     does: "compresses responses, requests or both",
     reason: "changes nothing but how a body is encoded",
     checks: bodyChecks,
@@ -231,14 +229,7 @@ const table: Readonly<Record<ExtensionFilterName, Row>> = {
   },
   "envoy.filters.http.header_mutation": {
     perRoute: HeaderMutationPerRouteSchema,
-    prepare: (config) => {
-      const { mutations } = fromBinary(HeaderMutationPerRouteSchema, config);
-      const queryMutations = mutations?.queryParameterMutations.splice(0) ?? [];
-      return {
-        typedConfig: packAny(HeaderMutationSchema, mutations === undefined ? {} : { mutations }),
-        queryMutations,
-      };
-    },
+    prepare: prepareHeaderMutation,
     isInOldChains: true,
     does: "sets, adds and removes headers of requests and responses, and query parameters",
     reason: "changes headers and query parameters as a route may",
@@ -270,10 +261,7 @@ const table: Readonly<Record<ExtensionFilterName, Row>> = {
   },
   "envoy.filters.http.jwt_authn": {
     perRoute: JwtAuthenticationSchema,
-    prepare: (config) => {
-      const jwt = fromBinary(JwtAuthenticationSchema, config);
-      return { typedConfig: packAny(JwtAuthenticationSchema, coverJwtPaths(jwt)), ...inspectJwt(jwt) };
-    },
+    prepare: prepareJwt,
     does: "requires a valid JSON Web Token, and can tell the backend what it claims",
     reason: "can only refuse requests",
     checks: jwtChecks,

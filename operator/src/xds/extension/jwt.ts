@@ -1,17 +1,21 @@
 import { createPublicKey } from "node:crypto";
+import { create, fromBinary } from "@bufbuild/protobuf";
 import type { DataSource } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import {
-  type JwtAuthentication,
   JwtAuthenticationSchema,
+  type JwtClaimToHeader,
   JwtClaimToHeaderSchema,
   type JwtProvider,
   JwtProviderSchema,
   type JwtRequirement,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
+import { claimPaths } from "../../core/lib/index.ts";
+import { packAny } from "../proto/index.ts";
 import { inlineText } from "./data-source.ts";
 import { isPlainObject } from "./json.ts";
+import { coverJwtPaths } from "./jwt-paths.ts";
 import { checkChangeable, otherRoute } from "./shared-checks.ts";
-import type { Prepared } from "./traits.ts";
+import type { AuthScheme, Prepared } from "./traits.ts";
 import { checkEach, type MessageCheck, type Report } from "./visit.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/jwt_authn_filter */
@@ -103,17 +107,43 @@ function isPublicKey(key: unknown): boolean {
   }
 }
 
-export function inspectJwt(config: JwtAuthentication): Partial<Prepared> {
+export function prepareJwt(bytes: Uint8Array): Prepared {
+  const config = fromBinary(JwtAuthenticationSchema, bytes);
   const providers = Object.values(config.providers);
   const sets = providers.flatMap(({ forwardPayloadHeader, claimToHeaders }) => [
     forwardPayloadHeader,
     ...claimToHeaders.map(({ headerName }) => headerName),
   ]);
   const reads = providers.flatMap(({ fromHeaders }) => fromHeaders.map(({ name }) => name));
-  return { identityHeaders: { sets, reads }, hiddenParameters: providers.flatMap(hiddenTokens) };
+  for (const provider of providers) provider.claimToHeaders = provider.claimToHeaders.flatMap(inEachReading);
+  return {
+    typedConfig: packAny(JwtAuthenticationSchema, coverJwtPaths(config)),
+    identityHeaders: { sets, reads },
+    hiddenParameters: providers.flatMap(hiddenTokens),
+    schemes: providers.flatMap(schemesOf),
+  };
 }
 
-function hiddenTokens({ forward, fromHeaders, fromParams, fromCookies }: JwtProvider): readonly string[] {
-  if (forward) return [];
-  return fromHeaders.length + fromParams.length + fromCookies.length === 0 ? ["access_token"] : fromParams;
+/** Envoy splits `claimName` at each dot. */
+function inEachReading(copy: JwtClaimToHeader): readonly JwtClaimToHeader[] {
+  const { headerName, claimName } = copy;
+  if (!claimName.includes(".")) return [copy];
+  return claimPaths(claimName).map((path) =>
+    create(JwtClaimToHeaderSchema, { headerName, claimPath: path.map((key) => ({ key })) }),
+  );
+}
+
+const hasDefaultSources = ({ fromHeaders, fromParams, fromCookies }: JwtProvider): boolean =>
+  fromHeaders.length + fromParams.length + fromCookies.length === 0;
+
+const schemesOf = (provider: JwtProvider): readonly AuthScheme[] =>
+  hasDefaultSources(provider)
+    ? [{ header: "authorization", scheme: "Bearer" }]
+    : provider.fromHeaders
+        .filter(({ valuePrefix }) => /^\S+ $/.test(valuePrefix))
+        .map(({ name, valuePrefix }) => ({ header: name.toLowerCase(), scheme: valuePrefix.trim() }));
+
+function hiddenTokens(provider: JwtProvider): readonly string[] {
+  if (provider.forward) return [];
+  return hasDefaultSources(provider) ? ["access_token"] : provider.fromParams;
 }

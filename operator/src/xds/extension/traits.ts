@@ -4,10 +4,16 @@ import type { KeyValueMutation } from "@gatewright/crd-types/proto/envoy/config/
 /** The request headers that a guard sets, and those that it reads. */
 export type IdentityHeaders = { readonly sets: readonly string[]; readonly reads: readonly string[] };
 
+/** A scheme such as `Bearer`, as a guard expects it at the start of a header. The header's name is in lower case. */
+export type AuthScheme = { readonly header: string; readonly scheme: string };
+
 /** A filter's own configuration, and what the filters around it must do for it. */
 export type Prepared = {
   readonly typedConfig: Any;
   readonly identityHeaders?: IdentityHeaders;
+  readonly schemes?: readonly AuthScheme[];
+  /** It holds a response back until its end, so it must skip those of unknown length. */
+  readonly needsLength?: true;
   /** It rejects requests with a larger body. */
   readonly maxBodyBytes?: number;
   /** The query parameters that it removes because they hold credentials. */

@@ -12,10 +12,11 @@ const source = `${serverCallSource}
 local namespace = "gatewright.forward_auth"
 local hop = {${[...framingHeaders, "expect"].map((name) => `["${name}"] = true`).join(", ")}}
 
-local function end_to_end(headers)
-  local copy = {}
+local function end_to_end(headers, connection)
+  local copy, named = {}, {}
+  for name in table.concat(list(connection), ","):lower():gmatch("[^,%s]+") do named[name] = true end
   for name, value in pairs(headers) do
-    if not (hop[name] or name:find("^:") or name:find("^x%-envoy%-")) then
+    if not (hop[name] or named[name] or name:find("^:") or name:find("^x%-envoy%-")) then
       copy[name] = copy[name] or {}
       for _, each in ipairs(list(value)) do table.insert(copy[name], each) end
     end
@@ -28,10 +29,7 @@ local function ask(handle, context, variables)
   local headers, reserved = end_to_end(request), {}
   for _, name in ipairs(context:get("responseHeaders")) do reserved[name:gsub("_", "-")] = true end
   for name in pairs(headers) do
-    if reserved[name:gsub("_", "-")] then
-      headers[name] = nil
-      request:remove(name)
-    end
+    if reserved[name:gsub("_", "-")] then request:remove(name) end
   end
   headers[":method"] = context:get("method")
   headers["x-original-url"] = variables.url
@@ -60,14 +58,14 @@ local function denial(handle)
   local response, body = ask(handle, handle:filterContext(), variables)
   local context = handle:filterContext()
   local status, sign_in = response[":status"], context:get("signInUrl")
+  response = end_to_end(response, response.connection)
   if status:find("^2") then return allow(handle, context, response) end
   if status == "401" and sign_in then
     return {[":status"] = "302", location = expand_url(sign_in, variables), ["set-cookie"] = response["set-cookie"]}
   end
   if not (status == "401" or status == "403" or status:find("^3")) then return {[":status"] = "503"} end
-  local headers = end_to_end(response)
-  headers[":status"] = status
-  return headers, body
+  response[":status"] = status
+  return response, body
 end
 
 function envoy_on_request(handle)

@@ -20,6 +20,7 @@ import { packAny } from "../proto/index.ts";
 import type { ChainBuilder, NamedFilter } from "./chain.ts";
 import { isEarly, recordKey, recordOf, whenRecorded } from "./early.ts";
 import { buildErrorPageBody } from "./error-pages.ts";
+import { afterExternalAuth } from "./external-auth.ts";
 import { removeForgedHeaders } from "./identity-headers.ts";
 import { setFilterState } from "./filter-state.ts";
 import type { Limit } from "./limits.ts";
@@ -117,8 +118,8 @@ function fill(
     const [name = "", nextName = ""] = places.slice(index, index + 2);
     const next = groups[index + 1];
     const build = (own: readonly RequestFilter[]) => [
-      ...(index === 0 ? first : []),
-      ...buildAll(own),
+      ...(index === 0 ? first : neededAfter(groups[index - 1])),
+      ...buildAll(own).slice(0, -neededAfter(own).length || undefined),
       ...(next === undefined ? last : neededBefore(next, nextName)),
     ];
     const built = build(group);
@@ -151,6 +152,10 @@ function neededBefore(group: readonly RequestFilter[], place: string): readonly 
     return removeForgedHeaders({ sets: group[0].responseHeaders, reads: group[0].requestHeaders });
   return group[0]?.kind === "error-pages" ? [buildErrorPageBody()] : [];
 }
+
+/** The end of a filter that waits, which runs at the start of the next place. */
+const neededAfter = ([filter]: readonly RequestFilter[] = []): readonly NamedFilter[] =>
+  filter?.kind === "external-auth" ? afterExternalAuth(filter) : [];
 
 /** The filters of each place. One that may wait is alone, between two groups of others, which may be empty. */
 function groupsOf(filters: readonly RequestFilter[]): readonly (readonly RequestFilter[])[] {

@@ -1,5 +1,6 @@
 import type { RequestFilter } from "../../core/ir/index.ts";
 import { knownFilters } from "../extension/index.ts";
+import { normalizeSchemes } from "./auth-scheme.ts";
 import type { NamedFilter } from "./chain.ts";
 import { buildErrorPages } from "./error-pages.ts";
 import { buildExternalAuth } from "./external-auth.ts";
@@ -8,6 +9,7 @@ import { removeForgedHeaders } from "./identity-headers.ts";
 import { preservingQuery } from "./query.ts";
 import { buildRespond } from "./respond.ts";
 import { buildSession } from "./session.ts";
+import { skippingUnknownLength } from "./unknown-length.ts";
 
 type FilterOf = { readonly [F in RequestFilter as F["kind"]]: F };
 
@@ -17,8 +19,13 @@ const builders: { readonly [K in keyof FilterOf]: (filter: FilterOf[K]) => Named
     const prepared = knownFilters.get(filter)?.prepare(config.value);
     // Translation rejects unknown HTTPFilters. If one gets here, fail closed.
     if (prepared === undefined) return buildRespond({ status: 500 });
-    const { identityHeaders } = prepared;
-    return [...(identityHeaders ? removeForgedHeaders(identityHeaders) : []), ...preservingQuery(filter, prepared)];
+    const { identityHeaders, schemes, needsLength } = prepared;
+    const own = preservingQuery(filter, prepared);
+    return [
+      ...(identityHeaders ? removeForgedHeaders(identityHeaders) : []),
+      ...normalizeSchemes(schemes),
+      ...(needsLength ? skippingUnknownLength(own) : own),
+    ];
   },
   "external-auth": buildExternalAuth,
   "forward-auth": buildForwardAuth,

@@ -1,8 +1,12 @@
+import { fromBinary } from "@bufbuild/protobuf";
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { CorsPolicySchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/cors/v3/cors_pb";
+import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import type { StringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import type { CorsPolicy, RequestFilter } from "../../core/ir/index.ts";
 import { knownFilters } from "../extension/index.ts";
+import type { NamedFilter } from "../filters/chain.ts";
+import { corsFilter } from "../filters/names.ts";
 import { packAny } from "../proto/index.ts";
 import { escapeRegex } from "./regex.ts";
 import type { Init } from "../init.ts";
@@ -32,6 +36,24 @@ export const varyByOrigin = { header: { key: "vary", value: "Origin" } };
 
 export const variesByOrigin = (filter: RequestFilter): boolean =>
   filter.kind === "extension" && knownFilters.get(filter.filter)?.variesByOrigin === true;
+
+/** Whether it is a CORS policy that does not allow credentials. */
+export function forbidsCredentials(filter: RequestFilter): boolean {
+  if (filter.kind !== "extension" || filter.filter !== corsFilter) return false;
+  const { allowCredentials, filterEnabled } = fromBinary(CorsPolicySchema, filter.config.value);
+  return allowCredentials !== true && filterEnabled?.defaultValue?.numerator !== 0;
+}
+
+/** Envoy echoes an allowed origin. Beside that, this header of a backend would let the origin read responses with the user's cookies. */
+export const credentialsHeader = "access-control-allow-credentials";
+
+/** A route removes no headers from the response that a filter takes from its server, such as a denial. */
+export const removeCredentialsHeader: NamedFilter = {
+  name: "envoy.filters.http.header_mutation",
+  typedConfig: packAny(HeaderMutationSchema, {
+    mutations: { responseMutations: [{ action: { case: "remove", value: credentialsHeader } }] },
+  }),
+};
 
 /** With credentials, `*` would mean a header called `*`, so Gateway API requires omitting it. */
 export const exposedHeaders = ({ allowCredentials, exposeHeaders }: CorsPolicy): readonly string[] =>

@@ -3,6 +3,7 @@ import {
   type HeaderValueOptionSchema,
 } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type { Header, HeaderChange } from "../../core/ir/index.ts";
+import { isFraming } from "../../core/lib/index.ts";
 import type { Init } from "../init.ts";
 
 export type HeaderOptionInit = Init<typeof HeaderValueOptionSchema>;
@@ -22,12 +23,36 @@ export function headerEdit(change: HeaderChange | undefined): HeaderEdit {
   };
 }
 
+/** A header that is set also replaces the client's other spellings of it: many backends read `_` in a name as `-`. */
+export function requestEdit(change: HeaderChange | undefined): HeaderEdit {
+  const { add, remove } = headerEdit(change);
+  return { add, remove: [...new Set([...remove, ...(change?.set ?? []).flatMap(({ name }) => otherSpellings(name))])] };
+}
+
+/** A route can remove headers only by name. Longer names have too many spellings, and get only the uniform ones. */
+const maxWords = 6;
+
+function otherSpellings(name: string): readonly string[] {
+  const own = name.toLowerCase();
+  const words = own.split(/[-_]/);
+  const all =
+    words.length > maxWords
+      ? [words.join("-"), words.join("_")]
+      : words
+          .slice(1)
+          .reduce(
+            (starts, word) => starts.flatMap((start) => [`${start}-${word}`, `${start}_${word}`]),
+            words.slice(0, 1),
+          );
+  return all.filter((spelling) => spelling !== own && !isFraming(spelling));
+}
+
 /** Merges a rule's header changes with those of one backend, which apply second. */
 export function composeChanges(rule: HeaderChange, backend: HeaderChange): HeaderEdit {
   const replaced = new Set([...backend.set.map(({ name }) => name), ...backend.remove]);
   const stands = ({ name }: Header) => !replaced.has(name);
-  const first = headerEdit({ ...rule, set: rule.set.filter(stands), add: rule.add.filter(stands) });
-  const second = headerEdit(backend);
+  const first = requestEdit({ ...rule, set: rule.set.filter(stands), add: rule.add.filter(stands) });
+  const second = requestEdit(backend);
   // Envoy removes before it adds: what the rule adds and the backend removes must not be added at all.
   return { add: [...first.add, ...second.add], remove: [...new Set([...first.remove, ...second.remove])] };
 }

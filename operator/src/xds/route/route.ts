@@ -6,10 +6,18 @@ import { knownFilters } from "../extension/index.ts";
 import { corsFilter, type FilterConfigs, filtersOfRoute, filtersOfRule, ruleFilters } from "../filters/index.ts";
 import { type ProblemDetail, violationsOf } from "../resource.ts";
 import { buildOverrides } from "../traffic-extension/index.ts";
-import { corsConfig, echoesHeaders, variesByOrigin, varyByOrigin } from "./cors.ts";
+import {
+  corsConfig,
+  credentialsHeader,
+  echoesHeaders,
+  forbidsCredentials,
+  removeCredentialsHeader,
+  variesByOrigin,
+  varyByOrigin,
+} from "./cors.ts";
 import { preflightAction, redirectOrigins } from "./cors-redirect.ts";
 import { buildForward, changesByBackend } from "./forward.ts";
-import { headerEdit, splitHost, untouchableHeader } from "./headers.ts";
+import { headerEdit, requestEdit, splitHost, untouchableHeader } from "./headers.ts";
 import { buildMatch, buildPreflightMatch, matchViolations, withoutAskedHeaders } from "./match.ts";
 import { pinFilters, pinnedRoutes } from "./pin.ts";
 import { buildRedirect, locationEdits } from "./redirect.ts";
@@ -19,7 +27,7 @@ import type { RouteInit } from "./route-init.ts";
 
 /** The Envoy routes for one route. Those that its CORS policy needs come first. */
 export function buildRoute(route: Route): readonly RouteInit[] {
-  const request = headerEdit(changesByBackend(route.action) ? undefined : splitHost(route.requestHeaders).rest);
+  const request = requestEdit(changesByBackend(route.action) ? undefined : splitHost(route.requestHeaders).rest);
   const response = headerEdit(route.responseHeaders);
   const { requestHeadersToAdd = [], requestHeadersToRemove = [], ...settings } = routerSettings(route.action);
   const built: RouteInit = {
@@ -34,7 +42,7 @@ export function buildRoute(route: Route): readonly RouteInit[] {
       ...response.add,
       ...(route.cors || filtersOfRoute(route).some(variesByOrigin) ? [varyByOrigin] : []),
     ],
-    responseHeadersToRemove: [...response.remove],
+    responseHeadersToRemove: [...response.remove, ...(lacksCredentials(route) ? [credentialsHeader] : [])],
     typedPerFilterConfig: filterConfigs(route),
   };
   const { cors } = route;
@@ -110,9 +118,17 @@ function buildAction(route: Route): NonNullable<RouteInit["action"]> {
 const needsPreflightRoute = ({ match: { method, headers } }: Route) =>
   (method !== undefined && method !== "OPTIONS") || headers.length > 0;
 
+const lacksCredentials = (route: Route): boolean =>
+  route.cors?.allowCredentials === false || filtersOfRoute(route).some(forbidsCredentials);
+
+const denialFilters = (route: Route) =>
+  lacksCredentials(route) && filtersOfRoute(route).some((filter) => "cluster" in filter)
+    ? [removeCredentialsHeader]
+    : [];
+
 const filterConfigs = (route: Route): FilterConfigs => ({
   ...(route.cors && { [corsFilter]: corsConfig(route.cors) }),
-  ...ruleFilters(filtersOfRule(route), pinFilters(route)),
+  ...ruleFilters(filtersOfRule(route), [...denialFilters(route), ...pinFilters(route)]),
   ...buildOverrides(route),
   // Chains of earlier releases have an entry for each filter. Connections keep them for a while after an upgrade.
   ...Object.fromEntries(

@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { type Route, type VirtualHost, virtualHostName } from "../../core/ir/index.ts";
 import { type Build, encodeResource, type ProblemDetail, violationsOf, type XdsProblem } from "../resource.ts";
-import { variesByOrigin, varyByOrigin } from "./cors.ts";
+import { credentialsHeader, forbidsCredentials, variesByOrigin, varyByOrigin } from "./cors.ts";
 import { withRoomForPages } from "./error-pages.ts";
 import { reroutingMetadata } from "../traffic-extension/index.ts";
 import { filterHost } from "./listener-filters.ts";
@@ -52,6 +52,7 @@ function assemble(name: string, host: VirtualHost, routes: readonly RouteInit[])
     routes: withRoomForPages(host, [...routes, lastRoute]),
     typedPerFilterConfig,
     responseHeadersToAdd: host.filters?.some(variesByOrigin) ? [varyByOrigin] : [],
+    responseHeadersToRemove: host.filters?.some(forbidsCredentials) ? [credentialsHeader] : [],
   });
 }
 

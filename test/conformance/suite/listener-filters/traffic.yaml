@@ -20,7 +20,7 @@ spec:
               backendRef: { name: infra-backend-v1, port: 8080 }
               http:
                 allowedHeaders: [x-echo-set-header]
-                allowedResponseHeaders: [x-tenant, host]
+                allowedResponseHeaders: [x-tenant]
     - name: in-order
       port: 80
       protocol: HTTP

@@ -12,8 +12,8 @@ export const compression: TypedForm<Compression> = {
         name,
         typedConfig: { "@type": `type.googleapis.com/envoy.extensions.compression.${name}.compressor.v3.${algorithm}` },
       },
-      // Browsers list gzip first, and give all encodings the same weight.
-      chooseFirst: algorithm !== "Gzip",
+      // Browsers list gzip first, and give all encodings the same weight. Zstd must not win, since it cannot take streams.
+      chooseFirst: algorithm === "Brotli",
       responseDirectionConfig: {
         commonConfig: { minContentLength: minSize, contentType: contentTypes },
         // A range refers to the uncompressed body.

@@ -7,7 +7,7 @@ export const claimsKey = "claims";
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/jwt_authn_filter */
 export const jwt: TypedForm<JWT> = {
   filter: "envoy.filters.http.jwt_authn",
-  config: ({ providers, optional = false }, values) => {
+  config: ({ providers, optional = false, allowCorsPreflight = false }, values) => {
     const accepted = [
       ...providers.map(({ name }) => ({ providerName: name })),
       // An invalid token is always rejected.
@@ -21,6 +21,7 @@ export const jwt: TypedForm<JWT> = {
           providerConfig(provider, values.text(provider.keysFrom, `spec.jwt.providers[${index}].keysFrom`)),
         ]),
       ),
+      ...(allowCorsPreflight && { bypassCorsPreflight: true }),
       rules: [
         {
           match: { prefix: "/" },

@@ -1,4 +1,5 @@
 import type { ClaimMatch, RBAC, RBACPermission, RBACPolicy, RBACPrincipal } from "@gatewright/crd-types/config/v1";
+import { claimPaths } from "../../../core/lib/index.ts";
 import { claimsKey } from "./jwt.ts";
 import type { TypedForm } from "./typed-form.ts";
 
@@ -6,7 +7,7 @@ import type { TypedForm } from "./typed-form.ts";
 export const rbac: TypedForm<RBAC> = {
   filter: "envoy.filters.http.rbac",
   config: ({ action = "ALLOW", mode = "ENFORCE", policies }) => {
-    const rules = { action, policies: Object.fromEntries(policies.map((one) => [one.name, policy(one)])) };
+    const rules = { action, policies: Object.fromEntries(policies.map((one) => [one.name, policy(one, action)])) };
     return {
       "@type": "type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBACPerRoute",
       rbac: mode === "ENFORCE" ? { rules } : { shadowRules: rules },
@@ -25,8 +26,8 @@ export const rbac: TypedForm<RBAC> = {
   names: ({ policies }) => policies.map(({ name }) => name),
 };
 
-const policy = ({ principals = [], permissions = [] }: RBACPolicy) => ({
-  principals: principals.length === 0 ? [{ any: true }] : principals.map(principal),
+const policy = ({ principals = [], permissions = [] }: RBACPolicy, action: string) => ({
+  principals: principals.length === 0 ? [{ any: true }] : principals.map((one) => principal(one, action)),
   permissions: permissions.length === 0 ? [{ any: true }] : permissions.map(permission),
 });
 
@@ -36,12 +37,12 @@ function every(parts: readonly object[], all: (parts: readonly object[]) => obje
   return others.length === 0 ? first : all(parts);
 }
 
-function principal({ spiffeId, namespace, cidr, claim }: RBACPrincipal): object {
+function principal({ spiffeId, namespace, cidr, claim }: RBACPrincipal, action: string): object {
   const parts = [
     ...(spiffeId === undefined ? [] : [{ authenticated: { principalName: { exact: spiffeId } } }]),
     ...(namespace === undefined ? [] : [inNamespace(namespace)]),
     ...(cidr === undefined ? [] : [{ remoteIp: rangeOf(cidr) }]),
-    ...(claim === undefined ? [] : [claims(claim)]),
+    ...(claim === undefined ? [] : [claims(claim, action)]),
   ];
   return every(parts, (ids) => ({ andIds: { ids } }));
 }
@@ -56,18 +57,39 @@ function rangeOf(cidr: string) {
   return { addressPrefix: cidr.slice(0, slash), prefixLen: Number(cidr.slice(slash + 1)) };
 }
 
-function claims({ name, value }: ClaimMatch): object {
-  const stringMatch = { exact: value };
-  return {
+function claims({ name, value }: ClaimMatch, action: string): object {
+  const valueMatchers = [
+    ...readingsOf(value, action).flatMap((oneOf) => [oneOf, { listMatch: { oneOf } }]),
+    ...(wordLists.has(name) && value !== "" ? asWord(value) : []),
+  ];
+  const ids = claimPaths(name).map((path) => ({
     sourcedMetadata: {
       metadataMatcher: {
         filter: "envoy.filters.http.jwt_authn",
-        path: [claimsKey, ...name.split(".")].map((key) => ({ key })),
-        value: { orMatch: { valueMatchers: [{ stringMatch }, { listMatch: { oneOf: { stringMatch } } }] } },
+        path: [claimsKey, ...path].map((key) => ({ key })),
+        value: { orMatch: { valueMatchers } },
       },
     },
-  };
+  }));
+  return ids.length === 1 && ids[0] ? ids[0] : { orIds: { ids } };
 }
+
+/** Matches the text, and the JSON value that it spells. */
+function readingsOf(value: string, action: string): readonly object[] {
+  const text = { stringMatch: { exact: value } };
+  if (value === "true" || value === "false") return [text, { boolMatch: value === "true" }];
+  if (value === "null") return [text, { nullMatch: {} }];
+  const number = /^-?(0|[1-9]\d*)(\.\d+)?([eE][-+]?\d+)?$/.test(value) ? Number(value) : Infinity;
+  // Envoy rounds larger numbers, so their neighbours match too. They must not be allowed by that.
+  const max = action === "DENY" ? Number.MAX_VALUE : Number.MAX_SAFE_INTEGER;
+  return Math.abs(number) <= max ? [text, { doubleMatch: { exact: number } }] : [text];
+}
+
+/** Claims whose text is a list of words: https://www.rfc-editor.org/rfc/rfc8693#section-4.2, and Microsoft's name for it. */
+const wordLists: ReadonlySet<string> = new Set(["scope", "scp"]);
+
+const asWord = (word: string): readonly object[] =>
+  [{ prefix: `${word} ` }, { contains: ` ${word} ` }, { suffix: ` ${word}` }].map((stringMatch) => ({ stringMatch }));
 
 function permission({ path, pathPrefix, method, header }: RBACPermission): object {
   const parts = [

@@ -5,7 +5,7 @@ import { ExtAuthzSchema } from "@gatewright/crd-types/proto/envoy/extensions/fil
 import { JwtAuthenticationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
 import { answers, type FilterReplay, mayAnswer } from "./effect.ts";
 import { unpack } from "./known-fields.ts";
-import { isUnsettled, type Request } from "./request.ts";
+import { headerOf, isUnsettled, type Request } from "./request.ts";
 
 const lacks = (request: Request, name: string): boolean => !request.headers.has(name) && !isUnsettled(request, name);
 
@@ -29,7 +29,12 @@ export const replayApiKeyAuth: FilterReplay = (config, request) => {
 };
 
 export const replayJwt: FilterReplay = (config, request) => {
-  for (const provider of Object.values(unpack(JwtAuthenticationSchema, config).providers)) {
+  const { providers, bypassCorsPreflight } = unpack(JwtAuthenticationSchema, config);
+  const isPreflight =
+    request.method === "OPTIONS" &&
+    ["origin", "access-control-request-method"].every((name) => headerOf(request, name) !== "");
+  if (bypassCorsPreflight && isPreflight) return { text: "lets the CORS preflight pass" };
+  for (const provider of Object.values(providers)) {
     const names = [provider.forwardPayloadHeader, ...provider.claimToHeaders.map(({ headerName }) => headerName)];
     for (const name of provider.forward ? names : [...names, "authorization"])
       request.unsettled.add(name.toLowerCase());
@@ -44,17 +49,16 @@ export const replayJwt: FilterReplay = (config, request) => {
 
 export const replayExternalAuth: FilterReplay = (config, request) => {
   const { services, statusOnError, failureModeAllow } = unpack(ExtAuthzSchema, config);
-  const patterns =
+  const names =
     services.case === "httpService"
-      ? services.value.authorizationResponse?.allowedUpstreamHeaders?.patterns
-      : undefined;
-  const names = patterns?.map(({ matchPattern }) => (matchPattern.case === "exact" ? matchPattern.value : "*")) ?? [
-    "*",
-  ];
+      ? (services.value.authorizationResponse?.allowedUpstreamHeaders?.patterns ?? []).map(({ matchPattern }) =>
+          matchPattern.case === "exact" ? matchPattern.value : "*",
+        )
+      : ["*"];
   for (const name of names) request.unsettled.add(name);
   const status = statusOnError?.code ?? 403;
   return {
-    text: `if the server allows the request, it goes on; the server may set ${names.includes("*") ? "any header" : names.join(", ")}`,
+    text: `if the server allows the request, it goes on; the server may set ${names.includes("*") ? "any header" : names.join(", ") || "no header"}`,
     branches: [
       { on: "server", text: "the server's response, if it denies the request" },
       ...(failureModeAllow

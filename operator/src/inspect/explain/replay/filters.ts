@@ -15,7 +15,7 @@ import { every, matchesHeader, matchesString } from "./matchers.ts";
 import { replayMutation, replayQueryMutation } from "./mutation.ts";
 import { replayRbac } from "./rbac.ts";
 import { headerOf, linesOf, type Request, unknownValue } from "./request.ts";
-import { replayErrorPages, replayForwardAuth } from "./scripts.ts";
+import { replayAuthScheme, replayErrorPages, replayForwardAuth } from "./scripts.ts";
 
 /** From 0 to 1. */
 export const fractionOf = ({ numerator, denominator }: FractionalPercent): number =>
@@ -105,6 +105,7 @@ const passes: FilterReplay = () => ({});
 export const filterReplays: ReadonlyMap<string, FilterReplay> = new Map(
   Object.entries<FilterReplay>({
     api_key_auth: replayApiKeyAuth,
+    auth_scheme: replayAuthScheme,
     bandwidth_limit: passes,
     basic_auth: replayBasicAuth,
     body_size_limit: (config, request) =>
@@ -139,6 +140,7 @@ export const filterReplays: ReadonlyMap<string, FilterReplay> = new Map(
     header_mutation: replayMutation,
     header_to_metadata: headerToMetadata,
     health_check: healthCheck,
+    hop_headers: passes,
     ip_tagging: ipTagging,
     json_to_metadata: passes,
     jwt_authn: replayJwt,
@@ -151,6 +153,7 @@ export const filterReplays: ReadonlyMap<string, FilterReplay> = new Map(
     set_filter_state: setFilterState,
     set_metadata: passes,
     stateful_session: () => ({ text: "keeps a session on its endpoint" }),
+    unknown_length: passes,
     wasm: program,
   }),
 );

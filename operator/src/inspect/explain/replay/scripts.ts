@@ -30,6 +30,16 @@ export const replayForwardAuth: FilterReplay = (config, request) => {
   };
 };
 
+export const replayAuthScheme: FilterReplay = (config, { headers }) => {
+  for (const entry of listOf(unpack(LuaSchema, config).filterContext?.["schemes"])) {
+    const { header, scheme } = fieldsOf(entry);
+    const [, sent = "", credentials] = /^(\S+)\s+(.*)$/.exec(headers.get(textOf(header))?.join(",") ?? "") ?? [];
+    if (sent.toLowerCase() === textOf(scheme).toLowerCase())
+      headers.set(textOf(header), [`${textOf(scheme)} ${credentials}`]);
+  }
+  return {};
+};
+
 export const replayErrorPages: FilterReplay = (config) => {
   const statuses = Object.keys(fieldsOf(unpack(LuaSchema, config).filterContext?.["statuses"])).join(", ");
   return {

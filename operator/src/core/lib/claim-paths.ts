@@ -1,0 +1,17 @@
+/** A name with more dots has too many readings. */
+const maxParts = 6;
+
+/**
+ * The paths in a token's payload that the name of a claim can mean: each dot separates an object from its member, or is part of a name.
+ * In a long name, only the dots of the first member can be part of it.
+ */
+export function claimPaths(name: string): readonly (readonly string[])[] {
+  const parts = name.split(".");
+  const paths = parts.flatMap((_, index) => {
+    const first = parts.slice(0, index + 1).join(".");
+    const rest = parts.slice(index + 1);
+    const tails = rest.length === 0 || parts.length > maxParts ? [rest] : claimPaths(rest.join("."));
+    return tails.map((tail) => [first, ...tail]);
+  });
+  return paths.filter((path) => !path.includes(""));
+}

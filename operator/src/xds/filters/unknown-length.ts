@@ -1,0 +1,29 @@
+// Envoy's compressor takes every response of unknown length. To make it skip one, the response claims to be empty while it passes.
+import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
+import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
+import { packAny } from "../proto/index.ts";
+import type { NamedFilter } from "./chain.ts";
+import { buildScript } from "./script.ts";
+
+/** A spelling of 0 that tells the claim from a backend's header. */
+const claimed = "000";
+
+/** Responses pass these from last to first. */
+export function skippingUnknownLength(compressor: readonly NamedFilter[]): readonly NamedFilter[] {
+  const claim = { header: { key: "content-length", value: claimed }, appendAction: Action.ADD_IF_ABSENT };
+  const typedConfig = packAny(HeaderMutationSchema, {
+    mutations: { responseMutations: [{ action: { case: "append", value: claim } }] },
+  });
+  return [
+    buildScript("unknown_length", source),
+    ...compressor,
+    { name: "envoy.filters.http.header_mutation", typedConfig },
+  ];
+}
+
+const source = `
+function envoy_on_response(handle)
+  local headers = handle:headers()
+  if headers:get("content-length") == "${claimed}" then headers:remove("content-length") end
+end
+`;
