@@ -1,4 +1,5 @@
 // References between objects. A target only needs a name: it can come from any release of cdk8s-plus or this package, or be a literal.
+import type { ParentReference } from "@gatewright/crd-types/gateway/v1";
 import { type ApiObject, type ApiObjectMetadata, Chart } from "cdk8s";
 import type { Construct } from "constructs";
 
@@ -43,6 +44,14 @@ export function localReference(object: NamedObject): LocalReference {
   const { namespace } = namespaceOf(object);
   if (namespace !== undefined) homes.set(reference, { ...reference, namespace });
   return reference;
+}
+
+/** The same for a Gateway or listener that routes name as their parent. */
+export function localParent(parent: ParentReference): LocalReference & { readonly sectionName?: string } {
+  const { group: apiGroup = "gateway.networking.k8s.io", kind = "Gateway", name, namespace, sectionName } = parent;
+  if (parent.port !== undefined) throw new Error(`a target cannot have a port; name the listener of ${kind} ${name}`);
+  const reference = localReference({ apiGroup, kind, name, metadata: { namespace } });
+  return Object.assign(reference, sectionName === undefined ? {} : { sectionName });
 }
 
 /** Makes synthesis fail if these references point to another namespace. */

@@ -277,6 +277,23 @@ const refusedAtSynth: readonly (readonly [string, (shop: Shop) => unknown, strin
     '[shop/f] spec.filter: "rbac" cannot be used by an HTTPFilter;',
   ],
   [
+    "a filter for a misspelt listener",
+    ({ chart }) => {
+      const { name } = new gw.Gateway(chart, "edge", { listeners: { http: gw.Listener.http() } });
+      const filter = gw.EnvoyFilter.localRateLimit({ requests: 1 });
+      new gw.HttpFilter(chart, "f", { filter, targets: [gw.Gateway.fromGatewayName(name, { listener: "htp" })] });
+    },
+    "[shop/f] spec.targetRefs[0].sectionName: Gateway shop/shop-edge-c83db885 has no listener named htp; it has listener http",
+  ],
+  [
+    "a filter for a listener of another namespace",
+    ({ chart, other }) => {
+      const listener = new gw.Gateway(other, "edge").addListener("http", gw.Listener.http());
+      new gw.HttpFilter(chart, "f", { filter: gw.EnvoyFilter.localRateLimit({ requests: 1 }), targets: [listener] });
+    },
+    "[shop/f] spec.targetRefs: Gateway other-edge-c8fe33dc is in namespace other, and can only be named from there",
+  ],
+  [
     "a filter without rules",
     ({ chart }) => new gw.HttpFilter(chart, "f", { filter: gw.EnvoyFilter.headerToMetadata() }),
     "[shop/f] spec.headerToMetadata.rules: Invalid value: 0: spec.headerToMetadata.rules in body should have at least 1 items",

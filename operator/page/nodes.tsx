@@ -61,13 +61,14 @@ function gatewayNode({ gateway: id }: Path, { tables }: Scene) {
 function listenerNode({ listener: id }: Path, { tables }: Scene) {
   const listener = tables.listener.get(id);
   if (listener === undefined) return <Node title={id || hidden} />;
-  const { object, name, protocol, port, failure } = listener;
+  const { object, name, protocol, port, filters = [], failure } = listener;
   return (
     <Node title={name} question={about(object)}>
       <span>
         {protocol} {port}
       </span>
       {object.kind !== "Gateway" && <span>{titleOf(object)}</span>}
+      {filters.length > 0 && <span>filters: {filters.map((filter) => filter.name).join(", ")}</span>}
       {failure && <State tone={failure === "Pending" ? "waiting" : "error"}>{failure}</State>}
     </Node>
   );

@@ -34,6 +34,7 @@ import {
   backendLimitsOf,
   type CertificateTables,
   createAdmissions,
+  createAttachedFilters,
   createCertificates,
   createClaims,
   createClientSettings,
@@ -239,7 +240,8 @@ export function createGatewaySide(
   );
   const filters = createFilters(graph, inputs, grants, readBackend);
   const asked = createListenerBackends(graph, inputs.store, own, readBackend);
-  const filterTables = { filters, classFilters, listenerBackends: asked.listenerBackends };
+  const attachedFilters = createAttachedFilters(graph, inputs.store.objects.HTTPFilter);
+  const filterTables = { filters, classFilters, attachedFilters, listenerBackends: asked.listenerBackends };
   // Parameters decide whether a Gateway is served at all.
   const parameters = createParameters(graph, inputs, own);
   const clientSettings = createClientSettings(graph, inputs, { own, classes, parameters });

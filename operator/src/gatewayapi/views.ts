@@ -99,6 +99,8 @@ export type ListenerView = {
   readonly blocked?: true;
   /** Run in this order before route selection. Never empty. */
   readonly filters?: readonly RequestFilter[];
+  /** The HTTPFilters that target it or its Gateway, by key. One with a problem is not in effect here. Never empty. */
+  readonly attached?: readonly { readonly key: string; readonly problem?: Problem }[];
   /** The Accepted condition: no conflicts, and a supported protocol. */
   readonly accepted: boolean;
   /** Envoy does not terminate TLS. */

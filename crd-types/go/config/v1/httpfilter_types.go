@@ -8,7 +8,7 @@ import (
 // HTTPFilter configures one of Envoy's HTTP filters for the requests of certain rules.
 //
 // A rule of an HTTPRoute or GRPCRoute refers to it with a filter of type `ExtensionRef`. With `targetRefs` it applies
-// to all routes to a Service. References to it must come from its own namespace.
+// to all requests to a Gateway, a listener or a Service. References to it must come from its own namespace.
 //
 // It has one of two forms: the opaque form has the name of an Envoy filter and its configuration in Envoy's API; the
 // typed forms have a field for one purpose, such as `localRateLimit`. The administrator sets in a MeshConfig which
@@ -95,12 +95,12 @@ type HTTPFilterSpec struct {
 	// +optional
 	Compression *Compression `json:"compression,omitempty"`
 
-	// ErrorPages replaces the bodies of error responses with pages from a Service. It is for rules and listeners.
+	// ErrorPages replaces the bodies of error responses with pages from a Service. It is for rules, listeners and Gateways.
 	//
 	// +optional
 	ErrorPages *ErrorPages `json:"errorPages,omitempty"`
 
-	// ForwardAuth asks an HTTP server, such as oauth2-proxy, about each request. It is for rules and listeners.
+	// ForwardAuth asks an HTTP server, such as oauth2-proxy, about each request. It is for rules, listeners and Gateways.
 	//
 	// +optional
 	ForwardAuth *ForwardAuth `json:"forwardAuth,omitempty"`
@@ -147,13 +147,13 @@ type HTTPFilterSpec struct {
 	RBAC *RBAC `json:"rbac,omitempty"`
 
 	// Scope is `route` if the filter applies to the routes that refer to it, or `chain` if it applies to all routes to
-	// its Services. The spellings in capitals mean the same; `SCOPE_UNSPECIFIED` means `route`.
+	// its targets. The spellings in capitals mean the same; `SCOPE_UNSPECIFIED` means `route`.
 	//
 	// +optional
 	// +kubebuilder:default=route
 	Scope FilterScope `json:"scope,omitempty"`
 
-	// TargetRefs are the Services, in the same namespace, to whose routes the filter applies.
+	// TargetRefs are the Gateways, ListenerSets and Services, in the same namespace, to whose requests the filter applies.
 	//
 	// +optional
 	// +listType=atomic
@@ -225,14 +225,14 @@ type HeaderToMetadataRule struct {
 
 // TargetRef names an object in the same namespace.
 type TargetRef struct {
-	// Group is the group of the object's kind. `core` means the same as the empty group.
+	// Group is the group of the object's kind. `core` means the same as the empty group. Gateways and ListenerSets need none.
 	//
 	// +optional
 	// +kubebuilder:default=""
 	// +kubebuilder:validation:MaxLength=253
 	Group string `json:"group"`
 
-	// Kind is the kind of the object. Only `Service` has an effect.
+	// Kind is the kind of the object. `Gateway`, `ListenerSet` and `Service` have an effect.
 	//
 	// +optional
 	// +kubebuilder:default=Service
@@ -247,7 +247,7 @@ type TargetRef struct {
 	// +kubebuilder:validation:MaxLength=253
 	Name string `json:"name"`
 
-	// SectionName is the name of a port of the Service. Default: all ports.
+	// SectionName is the name of a listener, or of a port of the Service. Default: all of them.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -271,7 +271,7 @@ type HTTPFilterStatus struct {
 	// +kubebuilder:validation:MaxItems=8
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
-	// Ancestors are the Gateways that send requests to Services in `targetRefs`, with what each makes of the filter.
+	// Ancestors are the Gateways in `targetRefs`, and those that send requests to Services there, with what each makes of the filter.
 	//
 	// +optional
 	// +listType=atomic

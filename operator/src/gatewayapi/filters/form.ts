@@ -1,4 +1,4 @@
-import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
+import type { HTTPFilterSpec, TargetRef } from "@gatewright/crd-types/config/v1";
 import type { ExtensionSpec } from "../../core/ir/index.ts";
 import type { BuiltIn } from "../views.ts";
 import { builtInFields, builtInFieldsOf, translateBuiltIn } from "./built-in.ts";
@@ -32,6 +32,9 @@ const scopes: ReadonlyMap<string, "route" | "chain"> = new Map([
 
 const problem = (field: string, message: string): Form => ({ kind: "problem", field, message });
 
+export const isService = ({ group = "", kind = "Service" }: Partial<TargetRef>): boolean =>
+  (group === "" || group === "core") && kind === "Service";
+
 /** Undefined for an unknown scope, which a file may contain. */
 export const scopeOf = ({ scope = "route" }: HTTPFilterSpec): "route" | "chain" | undefined => scopes.get(scope);
 
@@ -61,7 +64,10 @@ function parseBuiltIn(stated: HTTPFilterSpec): Form | undefined {
   const builtIn = translateBuiltIn(stated);
   if (builtIn === undefined) return undefined;
   if ("message" in builtIn) return problem(`spec.${builtIn.field}`, builtIn.message);
-  return (stated.targetRefs ?? []).length > 0
+  const { targetRefs = [] } = stated;
+  if (!("filter" in builtIn) && targetRefs.length > 0)
+    return problem("spec.targetRefs", `${builtIn.form} cannot have targets; refer to the filter from a rule`);
+  return targetRefs.some(isService)
     ? problem("spec.targetRefs", `Services do not support ${builtIn.form}; refer to the filter from a rule`)
     : { kind: "built-in", builtIn };
 }

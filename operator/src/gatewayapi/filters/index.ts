@@ -2,7 +2,15 @@ export { createClassFilters, disallowance } from "./class-filters.ts";
 export { createServiceFilters, type ServiceFilter, type ServiceFilters } from "./service-filters.ts";
 export { conflictProblem, hasChainScope } from "./chain-conflicts.ts";
 export { isMeantToGuard } from "./guard.ts";
-export { type FilterTarget, misplacement, missingTarget, strangeTargets, targetsOf } from "./targets.ts";
+export {
+  type FilterTarget,
+  misplacement,
+  missingTarget,
+  type ParentTarget,
+  parentTargetsOf,
+  strangeTargets,
+  targetsOf,
+} from "./targets.ts";
 export { filterNameOf } from "./form.ts";
 export { createFilters } from "./filters.ts";
 export { judgeFilter } from "./judge.ts";

@@ -5,10 +5,13 @@ import {
   HTTPFilterReasonTargetNotFound,
 } from "@gatewright/crd-types/config/v1";
 import type { Service } from "@gatewright/crd-types/core/v1";
+import { GroupName } from "@gatewright/crd-types/gateway/v1";
 import { routeChoosingExtensionFilters } from "../../core/ir/index.ts";
 import { objectKey } from "../../core/store/index.ts";
+import { describeKind } from "../backends/index.ts";
+import { type ListenerParentKind, type ParentKey, parentKey } from "../listener-parents.ts";
 import type { Problem } from "../problem.ts";
-import { filterNameOf, scopeOf } from "./form.ts";
+import { filterNameOf, isService, scopeOf } from "./form.ts";
 
 /** A Service that an HTTPFilter names, in its own namespace. */
 export type FilterTarget = {
@@ -17,9 +20,6 @@ export type FilterTarget = {
   readonly port?: string;
   readonly field: string;
 };
-
-const isService = ({ group = "", kind = "Service" }: Partial<TargetRef>): boolean =>
-  (group === "" || group === "core") && kind === "Service";
 
 export const targetsOf = ({ metadata: { namespace = "" }, spec }: HTTPFilter): readonly FilterTarget[] =>
   (spec.targetRefs ?? []).flatMap((ref, index) =>
@@ -34,12 +34,35 @@ export const targetsOf = ({ metadata: { namespace = "" }, spec }: HTTPFilter): r
       : [],
   );
 
+/** A Gateway or ListenerSet that an HTTPFilter names, in its own namespace. */
+export type ParentTarget = {
+  readonly parent: ParentKey;
+  /** The name of the listener; undefined: all for HTTP and HTTPS, and for a Gateway also those of its ListenerSets. */
+  readonly listener?: string;
+  readonly field: string;
+};
+
+/** The group defaults to that of Services, which has no such kinds. */
+const parentKindOf = ({ group = "", kind }: Partial<TargetRef>): ListenerParentKind | undefined =>
+  (group === "" || group === GroupName) && (kind === "Gateway" || kind === "ListenerSet") ? kind : undefined;
+
+export const parentTargetsOf = ({ metadata: { namespace = "" }, spec }: HTTPFilter): readonly ParentTarget[] =>
+  (spec.targetRefs ?? []).flatMap((ref, index) => {
+    const kind = parentKindOf(ref);
+    if (kind === undefined) return [];
+    const { name, sectionName = "" } = ref;
+    return {
+      parent: parentKey(kind, objectKey(namespace, name)),
+      ...(sectionName !== "" && { listener: sectionName }),
+      field: `spec.targetRefs[${index}]`,
+    };
+  });
+
 /** Reports targets of unsupported kinds. */
 export const strangeTargets = ({ spec }: HTTPFilter): readonly Problem[] =>
   (spec.targetRefs ?? []).flatMap((ref, index) => {
-    if (isService(ref)) return [];
-    const { group = "", kind } = ref;
-    const message = `${JSON.stringify(group === "" ? kind : `${kind}.${group}`)} is not supported as a target; Service is`;
+    if (isService(ref) || parentKindOf(ref) !== undefined) return [];
+    const message = `${describeKind(ref)} is not supported as a target; Gateway, ListenerSet and Service are`;
     return [{ reason: HTTPFilterReasonInvalidTarget, field: `spec.targetRefs[${index}]`, message }];
   });
 

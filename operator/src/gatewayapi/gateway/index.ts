@@ -24,4 +24,5 @@ export { createOverlaps, type OverlapsOf } from "./overlaps.ts";
 export { createListenerBackends, createListenerClusters } from "./listener-backends.ts";
 export { createStatedListeners } from "./stated-listeners.ts";
 export { indexListenerAuthorities } from "./listener-tls.ts";
+export { createAttachedFilters } from "./attached-filters.ts";
 export { isServing } from "./listener-view.ts";

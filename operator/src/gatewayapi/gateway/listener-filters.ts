@@ -11,19 +11,33 @@ import {
 } from "@gatewright/crd-types/gateway/v1";
 import { countedFor, maxWaiting, mayWait, type RequestFilter } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
+import { objectKey } from "../../core/store/index.ts";
+import { isHttp } from "../attach/index.ts";
 import type { BackendView } from "../backends/index.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 import { type ClassFilters, disallowance } from "../filters/index.ts";
-import type { ListenerParentKind } from "../listener-parents.ts";
+import { type ListenerParentKind, parentKey } from "../listener-parents.ts";
 import type { Grants } from "../refs/index.ts";
-import { createReferences, type References, translateExternalAuth, type Unresolved } from "../routes/index.ts";
-import type { FilterView } from "../views.ts";
+import {
+  createReferences,
+  type FoundFilter,
+  inUnwrittenOrder,
+  type References,
+  translateExternalAuth,
+  type Unresolved,
+} from "../routes/index.ts";
+import type { FilterView, ListenerView } from "../views.ts";
+import type { AttachedFilter, AttachedFilters } from "./attached-filters.ts";
 
 /** The translated filters of a listener. https://gateway-api.sigs.k8s.io/geps/gep-5224/ */
 export type CheckedFilters = {
   /** In the listener's order. If one is invalid, a single filter that rejects all requests replaces them. */
   readonly requests: readonly RequestFilter[];
   readonly blocked?: true;
+  /** The HTTPFilters that target it. Never empty. */
+  readonly attached?: ListenerView["attached"];
+  /** A guard targets it, which the other listeners of its port may lack. */
+  readonly hasOwnGuard?: true;
   /** Why the listener is not accepted. */
   readonly refusal?: Problem;
   /** Why its references are not resolved. */
@@ -37,6 +51,7 @@ export type FilterTables = {
   readonly classFilters: Table<ClassFilters>;
   /** By `formatBackendKey`: those that listeners refer to. */
   readonly listenerBackends: Pick<Table<BackendView>, "get">;
+  readonly attachedFilters?: AttachedFilters;
 };
 
 // The API documents these two reasons, but its Go types lack them.
@@ -48,6 +63,8 @@ type Owner = {
   readonly namespace: string;
   /** Key of the Gateway that serves the listener. */
   readonly gateway: string;
+  /** Its own key, if it is a ListenerSet. */
+  readonly set?: string;
 };
 
 export const filtersOf = ({ filters }: Pick<Listener | ListenerEntry, "filters">): readonly ListenerFilter[] =>
@@ -55,18 +72,32 @@ export const filtersOf = ({ filters }: Pick<Listener | ListenerEntry, "filters">
 
 /** Envoy supports any filter order, so the order never causes a rejection. */
 export function checkListenerFilters(
-  listener: Pick<Listener | ListenerEntry, "filters" | "hostname">,
+  listener: Pick<Listener | ListenerEntry, "filters" | "hostname"> & Partial<Pick<Listener, "name" | "protocol">>,
   owner: Owner,
   grants: Grants,
-  { filters, classFilters, listenerBackends }: FilterTables,
+  { filters, classFilters, listenerBackends, attachedFilters }: FilterTables,
 ): CheckedFilters {
+  const { name = "", protocol = "", hostname = "*" } = listener;
+  const parent = parentKey(owner.kind, owner.set ?? owner.gateway);
+  const lists = (isHttp(protocol) ? attachedFilters?.(owner.gateway, parent, name) : undefined) ?? [];
   const stated = filtersOf(listener);
-  if (stated.length === 0) return none;
+  if (stated.length === 0 && lists.every((list) => list.length === 0)) return none;
   const references = createReferences(owner.namespace, { grants, filters, backends: listenerBackends }, owner.kind);
-  const allowed = () => classFilters.get(owner.gateway);
-  const checked = stated.map((filter, index) =>
-    checkFilter(filter, `filters.requests[${index}]`, { references, allowed, hostname: listener.hostname ?? "*" }),
-  );
+  const context = { references, allowed: () => classFilters.get(owner.gateway), hostname };
+  const attached = lists.map((list) => list.map((filter) => checkAttached(filter, context)));
+  const isAttached = ({ extensionRef }: ListenerFilter) =>
+    extensionRef?.kind === "HTTPFilter" &&
+    lists.flat().some(({ key }) => key === objectKey(owner.namespace, extensionRef.name));
+  const checked = [
+    ...attached.flatMap((list) => servedAttached(list, context)),
+    ...stated.flatMap((filter, index) => {
+      const own = checkFilter(filter, `filters.requests[${index}]`, context);
+      // A filter that also targets the listener runs once.
+      return own.kind === "filter" && isAttached(filter) ? [] : [own];
+    }),
+  ];
+  const isOwnGuard = ({ isGuard, target }: AttachedFilter) => isGuard && target !== parentKey("Gateway", owner.gateway);
+  const outcomes = attached.flat().map(({ key, problem }) => ({ key, ...(problem && { problem }) }));
   const requests = checked.flatMap((each) => (each.kind === "filter" ? [each.filter] : []));
   const refusal =
     joinProblems(checked.flatMap((each) => (each.kind === "refused" ? [each.problem] : []))) ??
@@ -76,6 +107,8 @@ export function checkListenerFilters(
   return {
     requests: isBlocked ? refuseAll : requests,
     ...(isBlocked && { blocked: true }),
+    ...(lists.flat().some(isOwnGuard) && { hasOwnGuard: true }),
+    ...(outcomes.length > 0 && { attached: outcomes }),
     ...(refusal && { refusal }),
     ...(unresolved && { unresolved }),
   };
@@ -120,16 +153,53 @@ function checkFilter({ type, externalAuth, extensionRef }: ListenerFilter, at: s
     : refused(`${at}.type`, `${JSON.stringify(type)} is not supported`, ListenerReasonUnsupportedValue);
 }
 
-function checkExtension(ref: LocalObjectReference, at: string, { references, allowed, hostname }: Context): Checked {
-  const target = references.filter(ref);
+function checkExtension(ref: LocalObjectReference, at: string, context: Context): Checked {
+  const target = context.references.filter(ref);
   if (target.kind === "unresolved") return unfollowed(target, at);
-  if (target.kind === "setting") return refused(at, `${target.form} is supported on rules, not on listeners`);
-  if (target.kind === "call") return { kind: "filter", filter: target.filter };
-  const problem = target.need && disallowance(target.need, allowed());
-  return problem === undefined
-    ? { kind: "filter", filter: { kind: "extension", ...countedFor(`listener ${hostname}`, target.extension) } }
-    : refused(at, problem);
+  const filter = usable(target, `listener ${context.hostname}`, context);
+  return "reason" in filter ? refused(at, filter) : { kind: "filter", filter };
 }
+
+/** `counter` names the requests that count together in a limit. */
+function usable(target: FoundFilter, counter: string, { allowed }: Context): RequestFilter | Problem {
+  if (target.kind === "setting")
+    return { reason: invalidFilter, message: `${target.form} is supported on rules, not on listeners` };
+  if (target.kind === "call") return target.filter;
+  const problem = target.need && disallowance(target.need, allowed());
+  return problem ?? { kind: "extension", ...countedFor(counter, target.extension) };
+}
+
+type CheckedAttached = AttachedFilter & { readonly filter?: RequestFilter; readonly problem?: Problem };
+
+function checkAttached(attached: AttachedFilter, context: Context): CheckedAttached {
+  const target = context.references.attached(attached.key);
+  if (target.kind === "unresolved") {
+    const { kind: _, ...problem } = target;
+    return { ...attached, problem };
+  }
+  const filter = usable(target, attached.target, context);
+  return "reason" in filter ? { ...attached, problem: filter } : { ...attached, filter };
+}
+
+/** An unusable guard closes the listener, and other unusable filters are left out. Their own status has the details. */
+const servedAttached = (list: readonly CheckedAttached[], { allowed }: Context): readonly Checked[] => [
+  ...inUnwrittenOrder(
+    list.flatMap(({ filter }) => filter ?? []),
+    allowed()?.order ?? [],
+  ).map((filter): Checked => ({ kind: "filter", filter })),
+  ...list
+    .filter(({ isGuard, filter }) => isGuard && filter === undefined)
+    .map(
+      ({ key }): Checked => ({
+        kind: "unresolved",
+        problem: {
+          reason: "InvalidFilter",
+          subject: { kind: "HTTPFilter", key, trouble: "invalid" },
+          message: `HTTPFilter ${key}, which guards the listener, cannot be used; requests are answered 500`,
+        },
+      }),
+    ),
+];
 
 /** An existing but invalid filter is a problem of the filter, not of the reference. */
 function unfollowed({ reason, subject, message }: Unresolved, at: string): Checked {

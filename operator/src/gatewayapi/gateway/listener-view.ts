@@ -48,6 +48,7 @@ export function viewListener(checked: CheckedListener, around: Surroundings): Li
     ...(!programmable && closesHost(checked, around) && { closesHost: true }),
     ...(filters.blocked && { blocked: true }),
     ...(filters.requests.length > 0 && { filters: filters.requests }),
+    ...(filters.attached && { attached: filters.attached }),
     ...(checked.passthrough && { passthrough: true }),
     certificates,
     ...(clients && { clients }),

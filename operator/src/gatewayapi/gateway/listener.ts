@@ -69,6 +69,8 @@ export type ListenerOwner = {
   readonly namespace: string;
   /** Key of the Gateway that serves them. */
   readonly gateway: string;
+  /** Its own key, if it is a ListenerSet. */
+  readonly set?: string;
   readonly gatewayTls: GatewayTlsView | undefined;
 };
 
@@ -111,7 +113,7 @@ export function checkListener(
     ...(refusal && { refusal }),
     ...(unresolved && { unresolved }),
     warnings: [...certificates.warnings, ...(frontend.warnings ?? []), ...foreignOptions(listener)],
-    isGuarded: isGuarded(listener, frontend, owner),
+    isGuarded: filters.hasOwnGuard ?? isGuarded(listener, frontend, owner),
     claims: misstated === undefined,
     serves: refusal === undefined && kinds.supported.length > 0 && (!terminates || certificates.names.length > 0),
   };

@@ -74,7 +74,7 @@ export function createStatedListeners(
     if (set === undefined || admission === undefined) return undefined;
     const { namespace = "" } = set.metadata;
     const { gateway } = admission;
-    const owner = { kind: "ListenerSet", namespace, gateway, gatewayTls: gatewayTls.get(gateway) } as const;
+    const owner = { kind: "ListenerSet", namespace, set: key, gateway, gatewayTls: gatewayTls.get(gateway) } as const;
     const tables = tablesFor(gateway);
     return {
       gateway,

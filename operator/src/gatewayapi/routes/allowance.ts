@@ -1,4 +1,5 @@
 import {
+  changingExtensionFilters,
   type RequestFilter,
   type Route,
   type RouteAction,
@@ -90,6 +91,17 @@ const inOrder = <F extends RouteExtension | RequestFilter>(filters: readonly F[]
       placeIn(order, nameOf(left)) - placeIn(order, nameOf(right)) ||
       compareText(nameOf(left), nameOf(right)),
   );
+
+/** For a list that nobody has written. Error pages and CORS come first: they also apply to the responses of guards. Changes come last. */
+export const inUnwrittenOrder = (
+  filters: readonly RequestFilter[],
+  order: readonly string[],
+): readonly RequestFilter[] => inOrder(filters, order).toSorted((left, right) => groupOf(left) - groupOf(right));
+
+function groupOf(filter: RequestFilter): number {
+  if (filter.kind === "error-pages" || nameOf(filter) === "envoy.filters.http.cors") return 0;
+  return changingExtensionFilters.includes(nameOf(filter)) ? 2 : 1;
+}
 
 const choosesRoute = (filter: RouteExtension | RequestFilter): boolean =>
   routeChoosingExtensionFilters.includes(nameOf(filter));

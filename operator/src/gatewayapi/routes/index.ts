@@ -1,4 +1,4 @@
-export { disallowancesOf, rulesWhere } from "./allowance.ts";
+export { disallowancesOf, inUnwrittenOrder, rulesWhere } from "./allowance.ts";
 export { createRouteClusters } from "./client-certificate.ts";
 export { clusterNamesOf, serversAskedBy } from "./clusters-of.ts";
 export { translateExternalAuth } from "./external-auth.ts";
@@ -6,6 +6,7 @@ export {
   backendKeysOf,
   backendsCalledBy,
   createReferences,
+  type FoundFilter,
   type References,
   type Unresolved,
 } from "./references.ts";

@@ -45,6 +45,8 @@ export type References = {
   /** `transport` is the backend's protocol, if it differs from that of the referrer's requests. */
   readonly backend: (ref: BackendObjectReference, transport?: BackendTransport) => FoundBackend | Unresolved;
   readonly filter: (ref: LocalObjectReference) => FoundFilter | Unresolved;
+  /** An HTTPFilter that targets the referrer, by its key. */
+  readonly attached: (key: string) => FoundFilter | Unresolved;
   /** A cluster that `backend` gave before, or a variant of it. */
   readonly cluster: (name: string) => Cluster | undefined;
 };
@@ -77,14 +79,35 @@ export function createReferences(
 
   function resolveBuiltIn(
     { builtIn, server = "" }: FilterView & { kind: "built-in" },
-    name: string,
+    origin: RouteExtension["origin"],
   ): FoundBuiltIn | Unresolved {
-    if (!("filter" in builtIn)) return { kind: "setting", origin: { kind: "HTTPFilter", namespace, name }, ...builtIn };
+    if (!("filter" in builtIn)) return { kind: "setting", origin, ...builtIn };
     const backend = backends.get(server);
     if (backend === undefined) return unresolved("BackendNotFound", `the server of ${builtIn.form} does not exist`);
     if (backend.kind === "invalid") return unresolved(backend.reason, backend.message, backend.subject);
     clusters.set(backend.cluster.name, backend.cluster);
     return { kind: "call", form: builtIn.form, filter: { ...builtIn.filter, cluster: backend.cluster.name } };
+  }
+
+  function resolveFilter(key: string): FoundFilter | Unresolved {
+    const filter = filters.get(key);
+    const subject = (trouble: Subject["trouble"]) => ({ kind: "HTTPFilter", key, trouble });
+    if (filter === undefined)
+      return unresolved("FilterNotFound", `HTTPFilter ${key} does not exist`, subject("missing"));
+    if (filter.kind === "invalid")
+      return unresolved(
+        "InvalidFilter",
+        `HTTPFilter ${key} cannot be used: ${describeProblems(filter.problems)}`,
+        subject("invalid"),
+      );
+    const [home = "", name = ""] = key.split("/");
+    const origin = { kind: "HTTPFilter", namespace: home, name };
+    if (filter.kind === "built-in") return resolveBuiltIn(filter, origin);
+    return {
+      kind: "extension",
+      extension: { filter: filter.filter, config: filter.config, origin },
+      ...(filter.typed !== true && { need: { filter: filter.filter, key } }),
+    };
   }
 
   return {
@@ -107,26 +130,13 @@ export function createReferences(
           `${describeKind({ group, kind })} is not supported as a filter; HTTPFilter.config.aether.io is`,
         );
       const key = objectKey(namespace, name);
-      const filter = filters.get(key);
-      const subject = (trouble: Subject["trouble"]) => ({ kind: "HTTPFilter", key, trouble });
-      if (filter === undefined)
-        return unresolved("FilterNotFound", `HTTPFilter ${key} does not exist`, subject("missing"));
-      if (filter.kind === "invalid")
-        return unresolved(
-          "InvalidFilter",
-          `HTTPFilter ${key} cannot be used: ${describeProblems(filter.problems)}`,
-          subject("invalid"),
-        );
-      if (filter.kind === "built-in") return resolveBuiltIn(filter, name);
-      if (filter.scope === "chain")
-        return unresolved("InvalidFilter", `HTTPFilter ${key} has scope chain, which rules cannot use`);
-      const origin = { kind: "HTTPFilter", namespace, name };
-      return {
-        kind: "extension",
-        extension: { filter: filter.filter, config: filter.config, origin },
-        ...(filter.typed !== true && { need: { filter: filter.filter, key } }),
-      };
+      const view = filters.get(key);
+      return view?.kind === "valid" && view.scope === "chain"
+        ? unresolved("InvalidFilter", `HTTPFilter ${key} has scope chain, which rules cannot use`)
+        : resolveFilter(key);
     },
+
+    attached: resolveFilter,
 
     cluster: (name) => {
       const own = clusters.get(parseVariant(name).base);

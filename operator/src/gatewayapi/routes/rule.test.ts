@@ -15,6 +15,7 @@ const references: References = {
     name.startsWith("missing")
       ? { kind: "unresolved", reason: "FilterNotFound", message: `HTTPFilter ${name} does not exist` }
       : { kind: "extension", extension: extension(name) },
+  attached: () => assert.fail("a rule has no attached filters"),
   cluster: () => undefined,
 };
 

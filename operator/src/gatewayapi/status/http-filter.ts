@@ -17,6 +17,8 @@ import {
   isMeantToGuard,
   misplacement,
   missingTarget,
+  type ParentTarget,
+  parentTargetsOf,
   type ServiceFilters,
   strangeTargets,
   targetsOf,
@@ -25,6 +27,7 @@ import { listed } from "../messages.ts";
 import { describeProblems, joinProblems, type Problem } from "../problem.ts";
 import type { ClassView, DesiredCondition, DesiredStatus, FilterView } from "../views.ts";
 import { ancestorsStatus, inMesh } from "./ancestors.ts";
+import type { Reach } from "./parent-targets.ts";
 
 export type FilterSources = {
   readonly classes: Table<ClassView>;
@@ -40,15 +43,16 @@ type Surroundings = {
   readonly service: (key: string) => Service | undefined;
   /** The Gateways that send requests to any of these Services. */
   readonly gatewaysOf: (services: readonly string[]) => readonly string[];
+  readonly reachOf: (filter: string, target: ParentTarget) => Reach;
 };
 
 type FilterStatus = (key: string, filter: HTTPFilter) => Omit<DesiredStatus, "kind" | "key"> | undefined;
 
-/** The status of an HTTPFilter: its own condition, and one for each Gateway that reaches its Services. */
+/** The status of an HTTPFilter: its own condition, and one for each Gateway that it targets, or that reaches its Services. */
 export function createFilterStatus(
   graph: Graph,
   { classes, classFilters, filters, serviceFilters }: FilterSources,
-  { controllerName, service, gatewaysOf }: Surroundings,
+  { controllerName, service, gatewaysOf, reachOf }: Surroundings,
 ): FilterStatus {
   const allowingClasses = graph.index("classesAllowingFilter", classes, ({ isInEffect, mesh }) =>
     isInEffect ? [anyFilter, ...allowedBy(mesh)] : [],
@@ -70,22 +74,26 @@ export function createFilterStatus(
   function problemOf(key: string, filter: HTTPFilter, view: FilterView, lost: readonly Problem[]): Problem | undefined {
     if (view.kind === "invalid")
       return { reason: view.reason, message: `${describeProblems(view.problems)}${consequence(filter)}` };
-    if (view.kind === "built-in") return undefined;
     const conflict = joinProblems(targetsOf(filter).flatMap((target) => conflictAt(key, target)));
     if (conflict !== undefined) return conflict;
     if (lost.length > 0 && lost.length === filter.spec.targetRefs?.length) return joinProblems(lost);
+    if (view.kind === "built-in") return undefined;
     return misplacement(filter) ?? (isAllowedSomewhere(view) ? undefined : notAllowedAnywhere(key, view.filter));
   }
 
   /** The filter's own condition. A rejection here applies to all Gateways. */
-  function conditionOf(key: string, filter: HTTPFilter, view: FilterView): DesiredCondition {
+  function conditionOf(key: string, filter: HTTPFilter, view: FilterView, reaches: readonly Reach[]): DesiredCondition {
     const lost = [
       ...strangeTargets(filter),
       ...targetsOf(filter).flatMap((target) => missingTarget(target, service(target.service)) ?? []),
+      ...reaches.flatMap((reach) => (reach.kind === "lost" ? [reach.problem] : [])),
     ];
+    const gaps = reaches.flatMap((reach) =>
+      reach.kind === "attached" && isMeantToGuard(filter.spec) ? (reach.gap ?? []) : [],
+    );
     const problem = problemOf(key, filter, view, lost);
     return problem === undefined
-      ? isTrue(HTTPFilterConditionAccepted, HTTPFilterReasonAccepted, lost)
+      ? isTrue(HTTPFilterConditionAccepted, HTTPFilterReasonAccepted, [...lost, ...gaps])
       : isFalse(HTTPFilterConditionAccepted, problem);
   }
 
@@ -97,9 +105,14 @@ export function createFilterStatus(
   return (key, filter) => {
     const view = filters.get(key);
     if (view === undefined) return undefined;
-    const own = conditionOf(key, filter, view);
-    const ancestors = gatewaysOf(servicesOf(filter)).map((gateway) => {
-      const refusal = own.status === "True" ? disallowedAt(gateway, key, view) : undefined;
+    const reaches = parentTargetsOf(filter).map((target) => reachOf(key, target));
+    const own = conditionOf(key, filter, view, reaches);
+    const problems = new Map([
+      ...gatewaysOf(servicesOf(filter)).map((gateway) => [gateway, disallowedAt(gateway, key, view)] as const),
+      ...reaches.flatMap((reach) => (reach.kind === "attached" ? [[reach.gateway, reach.problem] as const] : [])),
+    ]);
+    const ancestors = [...problems.keys()].toSorted().map((gateway) => {
+      const refusal = own.status === "True" ? problems.get(gateway) : undefined;
       return { gateway, conditions: [refusal === undefined ? own : isFalse(HTTPFilterConditionAccepted, refusal)] };
     });
     const atGateways = ancestors.flatMap(({ conditions }) => conditions);
@@ -141,11 +154,12 @@ const notAllowedAnywhere = (key: string, filter: string): Problem => ({
   message: `no GatewayClass allows ${filter}`,
 });
 
-/** The consequence for requests to the Services. */
+/** The consequence for requests to the targets. */
 function consequence(filter: HTTPFilter): string {
-  const services = listed(servicesOf(filter));
-  if (services === "") return "";
-  return isMeantToGuard(filter.spec)
-    ? `; requests to ${services} are answered 500`
-    : `; requests to ${services} are served without it`;
+  const parents = parentTargetsOf(filter).map(({ parent, listener }) =>
+    listener === undefined ? parent : `listener ${listener} of ${parent}`,
+  );
+  const targets = listed([...parents, ...servicesOf(filter)]);
+  if (targets === "") return "";
+  return `; requests to ${targets} are ${isMeantToGuard(filter.spec) ? "answered 500" : "served without it"}`;
 }

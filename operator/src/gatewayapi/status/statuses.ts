@@ -28,6 +28,7 @@ import { createExtensionStatuses, type Extensions } from "../extensions/index.ts
 import { listenerSetStatus } from "./listener-set.ts";
 import { hasEntriesOf, isAccepted, type ParentConditions, parentConditions, withRefusedClusters } from "./route.ts";
 import { withInvalidObjects } from "./invalid-objects.ts";
+import { createReach } from "./parent-targets.ts";
 import { servicePolicyStatus } from "./service-policy.ts";
 import { featuresWhere } from "./supported-features.ts";
 import { createXMeshStatuses } from "./xmesh.ts";
@@ -298,13 +299,17 @@ function createServicePolicyStatuses(
 
 function createFilterStatuses(
   graph: Graph,
-  { store, settings: { controllerName } }: Inputs,
-  sources: FilterSources,
+  inputs: Inputs,
+  sources: StatusSources,
   { requesting }: Ancestors,
 ): Table<DesiredStatus> {
-  const { HTTPFilter, Service } = store.objects;
-  const surroundings = { controllerName, service: (key: string) => Service.get(key), gatewaysOf: requesting };
-  const statusAt = createFilterStatus(graph, sources, surroundings);
+  const { HTTPFilter, Service } = inputs.store.objects;
+  const statusAt = createFilterStatus(graph, sources, {
+    controllerName: inputs.settings.controllerName,
+    service: (key) => Service.get(key),
+    gatewaysOf: requesting,
+    reachOf: createReach(graph, inputs, sources.listenerGroups),
+  });
   return deriveStatuses(graph, "HTTPFilter", {
     keysOf: [HTTPFilter],
     compute: (key) => {

@@ -25,6 +25,8 @@ export type ListenerItem = {
   readonly hostname?: string;
   /** Of all namespaces, as in the status. */
   readonly attachedRoutes: number;
+  /** The HTTPFilters that target it or its Gateway, and are in effect. */
+  readonly filters?: readonly ObjectName[];
   readonly failure?: string;
 };
 

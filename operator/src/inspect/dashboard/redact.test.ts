@@ -16,6 +16,16 @@ const items: Readonly<Record<string, Item>> = {
     port: 80,
     attachedRoutes: 0,
   },
+  "the filters of a listener": {
+    ...own,
+    type: "listener",
+    gateway: "",
+    name: "a",
+    protocol: "HTTP",
+    port: 80,
+    attachedRoutes: 0,
+    filters: [foreign],
+  },
   "parents and backends": {
     ...own,
     type: "route",

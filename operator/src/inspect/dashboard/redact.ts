@@ -1,5 +1,5 @@
 import { storedKinds } from "../../core/store/index.ts";
-import type { EnvoyItem, Item, ObjectName, RouteItem } from "./items.ts";
+import type { EnvoyItem, Item, ListenerItem, ObjectName, RouteItem } from "./items.ts";
 import { nameOf, parseName } from "./model/names.ts";
 import type { MayRead } from "./viewer.ts";
 
@@ -10,7 +10,7 @@ export function redact(item: Item, mayRead: MayRead): Item | undefined {
   const mayName = (other: ObjectName) => other.namespace === namespace || mayRead(other.kind, other.namespace);
   switch (item.type) {
     case "listener":
-      return item.gateway === "" || mayName(nameOf("Gateway", item.gateway)) ? item : { ...item, gateway: "" };
+      return redactListener(item, mayName);
     case "route":
       return redactRoute(item, mayName);
     case "certificate":
@@ -32,6 +32,13 @@ export function redact(item: Item, mayRead: MayRead): Item | undefined {
 }
 
 type MayName = (object: ObjectName) => boolean;
+
+function redactListener(listener: ListenerItem, mayName: MayName): ListenerItem {
+  const { gateway, filters } = listener;
+  const isOpen = gateway === "" || mayName(nameOf("Gateway", gateway));
+  if (isOpen && (filters ?? []).every(mayName)) return listener;
+  return { ...listener, gateway: isOpen ? gateway : "", ...(filters && { filters: filters.filter(mayName) }) };
+}
 
 function redactRoute(route: RouteItem, mayName: MayName): RouteItem {
   const isOpenParent = ({ listener }: { readonly listener: string }) => mayName(parseName(listener));

@@ -1,6 +1,7 @@
 // Explains objects that take effect through references: Services, Secrets, filters, policies, grants and classes.
 import { parseUseKey } from "../../core/ir/index.ts";
 import { isStoredKind, storedKinds } from "../../core/store/index.ts";
+import { backendOfCluster, isSameDestination } from "../../gatewayapi/index.ts";
 import { describeCluster } from "./backends.ts";
 import { type Context, isSame, isVisible, nameOf, namespaceOf, type Ref, sentTo, sourceOf } from "./context.ts";
 import type { ObjectExplanation, Step } from "./explanation.ts";
@@ -111,13 +112,14 @@ const isCaptured = ({ ir }: Context, { key }: Ref): boolean =>
 
 /** The clusters that Envoys are sent with endpoints of a Service. */
 function clustersOf({ xds, rules }: Context, { key }: Ref): readonly ReturnType<typeof parseUseKey>[] {
+  const isOwn = (cluster: string) => backendOfCluster(cluster)?.key === key;
   const merged = [...rules.keys()]
     .flatMap((route) => rules.get(route)?.weighted ?? [])
-    .filter(({ shares }) => shares.some(({ cluster }) => cluster.startsWith(`${key}|`)))
+    .filter(({ shares }) => shares.some(({ cluster }) => isOwn(cluster)))
     .map(({ cluster }) => cluster.name);
   return [...xds.cluster.keys()]
     .map(parseUseKey)
-    .filter(({ name }) => [`${key}|`, ...merged].some((start) => name.startsWith(start)));
+    .filter(({ name }) => isOwn(name) || merged.some((each) => isSameDestination(each, name)));
 }
 
 function ownSteps(context: Context, ref: Ref): readonly Step[] {

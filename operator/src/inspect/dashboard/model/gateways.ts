@@ -1,7 +1,7 @@
 import type { Translation } from "../../../gatewayapi/index.ts";
 import { fieldOf, listOf, textOf } from "../../../core/lib/index.ts";
 import type { GatewayItem, ListenerItem } from "../items.ts";
-import { listenerId, parseName } from "./names.ts";
+import { listenerId, nameOf, parseName } from "./names.ts";
 
 /** Gateways and their listeners, in the states that their statuses report. */
 export function* gatewayItems({ listenerGroups, statuses }: Translation): Generator<GatewayItem | ListenerItem> {
@@ -13,7 +13,7 @@ export function* gatewayItems({ listenerGroups, statuses }: Translation): Genera
       const addresses = listOf(status?.["addresses"]).map((address) => textOf(fieldOf(address, "value")));
       yield { type: "gateway", id: gateway, object, addresses, ...failureOf(status) };
     }
-    for (const { name, protocol, port, hostname } of listeners) {
+    for (const { name, protocol, port, hostname, attached } of listeners) {
       const own = listOf(status?.["listeners"]).find((listener) => fieldOf(listener, "name") === name);
       yield {
         type: "listener",
@@ -25,6 +25,9 @@ export function* gatewayItems({ listenerGroups, statuses }: Translation): Genera
         port,
         ...(hostname !== undefined && { hostname }),
         attachedRoutes: Number(fieldOf(own, "attachedRoutes") ?? 0),
+        ...(attached && {
+          filters: attached.flatMap(({ key, problem }) => (problem ? [] : nameOf("HTTPFilter", key))),
+        }),
         ...failureOf(own),
       };
     }

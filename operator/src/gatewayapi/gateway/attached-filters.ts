@@ -1,0 +1,51 @@
+// HTTPFilters whose `targetRefs` name a Gateway, a ListenerSet or one listener. They run before the listener's own filters, and so before
+// a route is selected: docs/adr/0040-filters-of-gateways.md.
+import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
+import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { isMeantToGuard, parentTargetsOf } from "../filters/index.ts";
+import { type ParentKey, parentKey } from "../listener-parents.ts";
+
+export type AttachedFilter = {
+  /** The key of the HTTPFilter. */
+  readonly key: string;
+  /** If it is unusable, requests must not be served without it. */
+  readonly isGuard: boolean;
+  /** The target as a text. All its requests count together in a limit. */
+  readonly target: string;
+};
+
+/**
+ * The filters for a listener of a Gateway or ListenerSet. Those of the Gateway are a list of their own, which runs first: a ListenerSet
+ * may have another owner, who must not change what they see.
+ */
+export type AttachedFilters = (
+  gateway: string,
+  parent: ParentKey,
+  listener: string,
+) => readonly (readonly AttachedFilter[])[];
+
+const formatTarget = (parent: ParentKey, listener?: string): string =>
+  listener === undefined ? parent : `${parent} listener ${listener}`;
+
+export function createAttachedFilters(graph: Graph, filters: Table<HTTPFilter>): AttachedFilters {
+  const naming = graph.index("filtersNamingParent", filters, (filter) =>
+    parentTargetsOf(filter).map(({ parent, listener }) => formatTarget(parent, listener)),
+  );
+  const atTarget = graph.derive<readonly AttachedFilter[]>("filtersAtParent", {
+    keysOf: [naming],
+    compute: (target) =>
+      [...(naming.get(target) ?? [])]
+        .toSorted(compareText)
+        .map((key) => ({ key, target, isGuard: isMeantToGuard(filters.get(key)?.spec ?? {}) })),
+    equal: deepEqual,
+  });
+
+  return (gateway, parent, listener) => {
+    const seen = new Set<string>();
+    /** A filter that names several of the targets runs once. */
+    const at = (...targets: readonly string[]) =>
+      targets.flatMap((target) => atTarget.get(target) ?? []).filter(({ key }) => !seen.has(key) && seen.add(key));
+    const whole = parentKey("Gateway", gateway);
+    return [parent === whole ? [] : at(whole), at(parent, formatTarget(parent, listener))];
+  };
+}

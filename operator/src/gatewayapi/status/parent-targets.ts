@@ -1,0 +1,74 @@
+import { HTTPFilterReasonInvalidTarget, HTTPFilterReasonTargetNotFound } from "@gatewright/crd-types/config/v1";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { isHttp } from "../attach/index.ts";
+import type { ParentTarget } from "../filters/index.ts";
+import type { Inputs } from "../inputs.ts";
+import { parentKey, parseParentKey } from "../listener-parents.ts";
+import { listed } from "../messages.ts";
+import type { Problem } from "../problem.ts";
+import type { ListenerGroup, ListenerView } from "../views.ts";
+
+/** What becomes of an HTTPFilter at a Gateway or ListenerSet that it targets. */
+export type Reach =
+  | { readonly kind: "lost"; readonly problem: Problem }
+  | {
+      readonly kind: "attached";
+      readonly gateway: string;
+      /** Why this Gateway cannot use the filter. */
+      readonly problem: Problem | undefined;
+      /** Names the listeners whose traffic does not pass it. */
+      readonly gap: Problem | undefined;
+    };
+
+export function createReach(
+  graph: Graph,
+  { store, settings }: Inputs,
+  groups: Table<ListenerGroup>,
+): (filter: string, target: ParentTarget) => Reach {
+  const serving = graph.index("httpParentsOfGateway", groups, ({ gateway, listeners }) =>
+    listeners.some(takesRequests) ? [parentKey("Gateway", gateway)] : [],
+  );
+
+  /** A Gateway may leave HTTP to its ListenerSets. Its class decides, so any of their listeners speaks for all. */
+  function listenerOfSets(parent: string): ListenerView | undefined {
+    const [first = ""] = serving.get(parent) ?? [];
+    return groups.get(first)?.listeners.find(takesRequests);
+  }
+
+  return (filter, { parent, listener, field }) => {
+    const lost = (reason: string, message: string, more?: Partial<Problem>): Reach => ({
+      kind: "lost",
+      problem: { reason, field, message, ...more },
+    });
+    const { kind, key } = parseParentKey(parent);
+    const group = groups.get(parent);
+    if (group === undefined)
+      return store.objects[kind].get(key) === undefined
+        ? lost(HTTPFilterReasonTargetNotFound, `${parent} does not exist`, {
+            subject: { kind, key, trouble: "missing" },
+          })
+        : lost(HTTPFilterReasonInvalidTarget, `${parent} is not served by ${settings.controllerName}`);
+    if (group.closed !== undefined) return lost(HTTPFilterReasonInvalidTarget, group.closed);
+    const chosen = group.listeners.filter(({ name }) => listener === undefined || name === listener);
+    const section = { field: listener === undefined ? field : `${field}.sectionName` };
+    if (listener !== undefined && chosen.length === 0) {
+      const message = `${parent} has no listener named ${listener}; it has ${namesOf(group.listeners)}`;
+      return lost(HTTPFilterReasonTargetNotFound, message, section);
+    }
+    const others = chosen.filter((each) => !takesRequests(each));
+    const skips = `HTTPFilters apply only to HTTP and HTTPS, so not to ${namesOf(others)} of ${parent}`;
+    const served = chosen.find(takesRequests) ?? (listener === undefined ? listenerOfSets(parent) : undefined);
+    if (served === undefined) return lost(HTTPFilterReasonInvalidTarget, skips, section);
+    return {
+      kind: "attached",
+      gateway: group.gateway,
+      problem: served.attached?.find((each) => each.key === filter)?.problem,
+      gap: others.length === 0 ? undefined : { reason: HTTPFilterReasonInvalidTarget, field, message: skips },
+    };
+  };
+}
+
+const takesRequests = ({ protocol }: ListenerView): boolean => isHttp(protocol);
+
+const namesOf = (listeners: readonly ListenerView[]): string =>
+  `listener${listeners.length === 1 ? "" : "s"} ${listed(listeners.map(({ name }) => name))}`;
