@@ -16,6 +16,7 @@ import { effectivePart, meshConfigProblem, neglectedPart } from "./mesh-config.t
 import { formatKind } from "./messages.ts";
 import { describeProblem, type Problem, type Subject } from "./problem.ts";
 import type { ClassView, DesiredCondition } from "./views.ts";
+import { unreadProblem } from "./unread.ts";
 
 /** The Gateway API release that our types and rules come from. */
 const gatewayApiVersion = "v1.7.1";
@@ -29,7 +30,7 @@ export function createClasses(graph: Graph, inputs: Inputs): Table<ClassView> {
     compute: (name) => {
       const gatewayClass = GatewayClass.get(name);
       if (gatewayClass?.spec.controllerName !== settings.controllerName) return undefined;
-      const parameters = resolveParameters(gatewayClass.spec.parametersRef, settings.rootNamespace, MeshConfig);
+      const parameters = resolveParameters(gatewayClass, settings.rootNamespace, MeshConfig);
       const view =
         parameters.kind === "invalid"
           ? viewInvalid(parameters.problem, inEffect?.classes.get(name))
@@ -55,10 +56,13 @@ const invalid = (message: string, subject?: Subject): Parameters => ({
 
 /** Resolves the `parametersRef` of a GatewayClass or an XMesh. */
 export function resolveParameters(
-  ref: GatewayClass["spec"]["parametersRef"],
+  owner: { readonly metadata: unknown; readonly spec: Pick<GatewayClass["spec"], "parametersRef"> },
   rootNamespace: string,
   meshConfigs: Table<MeshConfig>,
 ): Parameters {
+  const unread = unreadProblem(owner, GatewayClassReasonInvalidParameters);
+  if (unread !== undefined) return { kind: "invalid", problem: unread };
+  const ref = owner.spec.parametersRef;
   if (ref === undefined) return { kind: "none" };
   const { group, kind, name, namespace } = ref;
   if (group !== storedKinds.MeshConfig.group || kind !== "MeshConfig")

@@ -5,13 +5,16 @@ import type { Refusal } from "./inputs.ts";
 import { listed } from "./messages.ts";
 import { joinProblems, type Problem } from "./problem.ts";
 import { refusalOf } from "./refusals.ts";
+import { unreadProblem } from "./unread.ts";
 
 /**
  * Why a MeshConfig as a whole has no effect; undefined: it has. Outside of the root namespace one may say how the proxies of
  * Gateways that name it are deployed and who their clients are, and nothing that reaches others.
  */
-export function meshConfigProblem({ metadata, spec = {} }: MeshConfig, rootNamespace: string): Problem | undefined {
-  if (metadata.namespace === rootNamespace) return undefined;
+export function meshConfigProblem(mesh: MeshConfig, rootNamespace: string): Problem | undefined {
+  const { metadata, spec = {} } = mesh;
+  const unread = unreadProblem(mesh, MeshConfigReasonInvalid);
+  if (unread !== undefined || metadata.namespace === rootNamespace) return unread;
   const beyond = Object.keys(spec).filter((field) => field !== "proxy" && field !== "clients");
   if (beyond.length === 0) return undefined;
   const names = listed(beyond.map((field) => `spec.${field}`));

@@ -33,7 +33,7 @@ export const describeProblem = ({ field, message }: Pick<Problem, "field" | "mes
   field === undefined ? message : `${field}: ${message}`;
 
 export const describeProblems = (problems: readonly Pick<Problem, "field" | "message">[]): string =>
-  listed(problems.map(describeProblem), "; ");
+  listed([...new Set(problems.map(describeProblem))], "; ");
 
 /** The path of a field below another. */
 export const joinFields = (base: string, field: string | undefined): string =>

@@ -100,6 +100,7 @@ function policiesOf(
 ) {
   const { name = "", appProtocol } = port ?? {};
   const spec = transport === "udp" ? undefined : settingsFor(service, name);
+  if (spec === "unread") return { policy: { tls: undefined }, settings: undefined, appProtocol };
   const policy = isRaw(transport) ? undefined : (policyFor(service, name) ?? unverifiedTls(spec));
   // A port that asks for TLS never gets plain text, whatever version of HTTP is set.
   const lacksTls = policy === undefined && needsTls(appProtocol);

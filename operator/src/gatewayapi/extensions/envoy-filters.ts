@@ -7,6 +7,8 @@ import { below, type Problem } from "../problem.ts";
 import { type Grants, overrideProblem, refusalOf } from "../refs/index.ts";
 import { entriesField, parsePatch } from "./patch.ts";
 import { fallbackOf, isGuard } from "./running.ts";
+import { unreadFieldsOf } from "../../core/store/index.ts";
+import { asProblems } from "../unread.ts";
 
 export type RoutePatch = {
   readonly match: PatchMatch;
@@ -45,6 +47,7 @@ function translateEnvoyFilter(object: EnvoyFilter, inputs: Inputs, grants: Grant
   const refusal = refusalOf(inputs.quarantine, origin.kind, object);
   const problems: Problem[] =
     refusal === undefined ? [] : [{ reason: "Rejected", message: `Envoy rejected the configuration: ${refusal}` }];
+  problems.push(...asProblems(unreadFieldsOf(object)));
   const patches = configPatches.flatMap((patch, index) => {
     const report = (problem: Problem) => problems.push(below(`spec.configPatches[${index}]`, problem));
     const entries = parsePatch(patch);
@@ -56,7 +59,8 @@ function translateEnvoyFilter(object: EnvoyFilter, inputs: Inputs, grants: Grant
       const key = parseExtensionName(entry.extension) ?? "";
       const problem = overrideProblem(key, origin, inputs, grants) ?? own;
       if (problem !== undefined) report({ field: entriesField, ...problem });
-      const isBad = problem !== undefined || refusal !== undefined;
+      const isUnread = unreadFieldsOf(object, ["configPatches", index]).length > 0;
+      const isBad = problem !== undefined || refusal !== undefined || isUnread;
       const spec = inputs.store.objects.TrafficExtension.get(key)?.spec;
       const failsClosed = spec !== undefined && isGuard(spec) && fallbackOf(spec) === "deny";
       if (isBad && !failsClosed) return [];

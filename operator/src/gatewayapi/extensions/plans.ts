@@ -11,6 +11,7 @@ import { privilegedField, prohibition } from "./permission.ts";
 import type { Selection } from "./selection.ts";
 import type { ExtensionPolicy, Site } from "./sites.ts";
 import { wantedModule } from "./wanted-module.ts";
+import { unreadProblem } from "../unread.ts";
 
 /** What one class makes of a TrafficExtension, before any code is fetched. */
 export type ExtensionPlan =
@@ -36,6 +37,7 @@ export function createPlans(
     const subject = { kind: "GatewayClass", key: policy.className, trouble: "not-allowed" } as const;
     if (forbidden !== undefined) return { kind: "forbidden", problem: { ...forbidden, subject } };
     const problem =
+      unreadProblem(object) ??
       specProblem(spec) ??
       (metadata.namespace === policy.rootNamespace ? undefined : privilegedField(spec)) ??
       calloutProblem(object, sources);

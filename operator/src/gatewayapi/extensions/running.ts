@@ -40,7 +40,9 @@ export function rejectionOf(object: Stated, { quarantine, modules }: Inputs): st
   return refusal && refusal.content === extensionContent(object, modules) ? refusal.message : undefined;
 }
 
-export const isGuard = ({ phase }: TrafficExtensionSpec): boolean => phase === "AUTHN" || phase === "AUTHZ";
+/** A phase of another release may be one of guards. */
+export const isGuard = ({ phase = "UNSPECIFIED" }: TrafficExtensionSpec): boolean =>
+  phase !== "STATS" && phase !== "UNSPECIFIED";
 
 /** What stands in for code that cannot run. Lua has no fail strategy, so its phase decides. */
 export function fallbackOf(spec: TrafficExtensionSpec): "allow" | "deny" | "error" {

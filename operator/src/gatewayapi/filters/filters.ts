@@ -1,4 +1,5 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
+import { unreadFieldsOf } from "../../core/store/index.ts";
 import { extensionFilterNames } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { type Grants, overrideProblem, refusalOf } from "../refs/index.ts";
@@ -27,6 +28,8 @@ export function createFilters(
     compute: (key) => {
       const filter = store.objects.HTTPFilter.get(key);
       if (filter === undefined) return undefined;
+      const unread = unreadFieldsOf(filter);
+      if (unread.length > 0) return invalid("Invalid", ...unread.map(({ field, message }) => ({ field, message })));
       const refusal = refusalOf(quarantine, "HTTPFilter", filter);
       if (refusal !== undefined)
         return invalid("Rejected", { message: `Envoy rejected the configuration: ${refusal}` });

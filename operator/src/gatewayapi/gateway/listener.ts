@@ -15,7 +15,7 @@ import {
 } from "@gatewright/crd-types/gateway/v1";
 import type { ClientValidation, TlsParameters } from "../../core/ir/index.ts";
 import { allowedNamespacesOf, type GroupKind, isHttp, kindsOfProtocol, normalizeHostname } from "../attach/index.ts";
-import type { Problem } from "../problem.ts";
+import { describeProblems, type Problem } from "../problem.ts";
 import { formatKind, listed } from "../messages.ts";
 import type { Grants } from "../refs/index.ts";
 import type { Authorities } from "../trust/index.ts";
@@ -33,6 +33,7 @@ import {
 } from "./listener-filters.ts";
 import { type ListenerTls, resolveListenerTls } from "./listener-tls.ts";
 import { foreignOptions } from "./tls-options.ts";
+import type { UnreadField } from "../../core/store/index.ts";
 
 /** A listener that was validated by itself, before conflict detection. */
 export type CheckedListener = {
@@ -79,14 +80,16 @@ export function checkListener(
   owner: ListenerOwner,
   grants: Grants,
   tables: CertificateTables & FilterTables & { readonly authorities: Authorities },
+  unread?: readonly UnreadField[],
 ): CheckedListener {
   const { name, port, protocol } = listener;
   const terminates = endsTls(listener);
-  const frontend = resolveListenerTls(listener, frontendOf(listener, owner), {
+  const stated = resolveListenerTls(listener, frontendOf(listener, owner), {
     ...owner,
     grants,
     authorities: tables.authorities,
   });
+  const frontend = closedBy(unread, stated);
   const misstated = refusalOf(listener);
   const refusal = misstated ?? tlsRefusal(frontend, protocol);
   const kinds = kindsOf(listener);
@@ -118,6 +121,12 @@ export function checkListener(
     serves: refusal === undefined && kinds.supported.length > 0 && (!terminates || certificates.names.length > 0),
   };
 }
+
+/** Like an invalid option, an unread field may be the one that asks for client certificates. */
+const closedBy = (unread: readonly UnreadField[] | undefined, tls: ListenerTls): ListenerTls =>
+  unread === undefined || unread.length === 0
+    ? tls
+    : { ...tls, invalid: { reason: ListenerReasonUnsupportedValue, message: describeProblems(unread) } };
 
 const isGuarded = (
   listener: Listener | ListenerEntry,

@@ -24,15 +24,15 @@ export function createXMeshes(graph: Graph, { store, settings, quarantine, inEff
   return graph.derive<XMeshView>("xmeshes", {
     keysOf: [XMesh],
     compute: (name) => {
-      const spec = XMesh.get(name)?.spec;
-      if (spec?.controllerName !== settings.controllerName) return undefined;
-      const own = [...(byController.get(spec.controllerName) ?? [])];
+      const xmesh = XMesh.get(name);
+      if (xmesh?.spec.controllerName !== settings.controllerName) return undefined;
+      const own = [...(byController.get(settings.controllerName) ?? [])];
       const [oldest] = own.toSorted((left, right) => compareText(ageOf(left), ageOf(right)));
       if (oldest !== name) {
         const message = `XMesh ${oldest} is older, and a controller runs only one mesh`;
         return { accepted: isFalse(MeshConditionAccepted, { reason: "Conflicted", message }) };
       }
-      const parameters = resolveParameters(spec.parametersRef, settings.rootNamespace, configs);
+      const parameters = resolveParameters(xmesh, settings.rootNamespace, configs);
       if (parameters.kind !== "invalid")
         return {
           accepted: isTrue(MeshConditionAccepted, MeshReasonAccepted),

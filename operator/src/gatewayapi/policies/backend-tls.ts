@@ -20,6 +20,7 @@ import type { Authorities, AuthorityProblem, AuthorityRef, Trust } from "../trus
 import { authorityKey, bundleRefOf } from "../trust/index.ts";
 import type { DesiredCondition } from "../views.ts";
 import { createPrecedence, serviceOf, type StatedTarget, statedTargets, targetProblem } from "./targets.ts";
+import { unreadProblem } from "../unread.ts";
 
 /** A translated BackendTLSPolicy, by its key. */
 export type BackendTlsView = {
@@ -107,11 +108,13 @@ type PolicyParts = {
 };
 
 function translatePolicy(
-  { spec: { validation } }: BackendTLSPolicy,
+  policy: BackendTLSPolicy,
   { trust, conflict, missing, lost }: PolicyParts,
 ): Omit<BackendTlsView, "services"> {
-  const authorities = authoritiesOf(validation, trust);
-  const problem = distrust(validation, trust, authorities) ?? conflict ?? lost;
+  const { validation } = policy.spec;
+  const unread = unreadProblem(policy, PolicyReasonInvalid);
+  const authorities = unread === undefined ? authoritiesOf(validation, trust) : undefined;
+  const problem = unread ?? distrust(validation, trust, authorities) ?? conflict ?? lost;
   return {
     tls: authorities && {
       serverName: validation.hostname,

@@ -1,5 +1,5 @@
 import type { ServicePolicySpec } from "@gatewright/crd-types/config/v1";
-import { PolicyConditionAccepted, PolicyReasonAccepted } from "@gatewright/crd-types/gateway/v1";
+import { PolicyConditionAccepted, PolicyReasonAccepted, PolicyReasonInvalid } from "@gatewright/crd-types/gateway/v1";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { isFalse, isTrue } from "../conditions.ts";
@@ -7,6 +7,7 @@ import { joinProblems, type Problem } from "../problem.ts";
 import type { DesiredCondition } from "../views.ts";
 import type { BackendTls } from "./backend-tls.ts";
 import { createPrecedence, portOf, serviceOf, statedTargets, targetProblem } from "./targets.ts";
+import { unreadProblem } from "../unread.ts";
 
 export type ServicePolicyView = {
   /** Independent of any Gateway. */
@@ -20,8 +21,8 @@ export type ServicePolicyView = {
 export type ServicePolicies = {
   /** By ServicePolicy key. */
   readonly views: Table<ServicePolicyView>;
-  /** The policy that applies to a port of a Service. */
-  readonly settingsFor: (service: string, portName: string) => ServicePolicySpec | undefined;
+  /** The policy that applies to a port of a Service. If it is `unread`, Envoy must not connect to the backends. */
+  readonly settingsFor: (service: string, portName: string) => ServicePolicySpec | "unread" | undefined;
 };
 
 /** The schema rejects all wrong values, so only targets can be a problem here. */
@@ -39,7 +40,9 @@ export function createServicePolicies(
       const targets = statedTargets(policy);
       const missing = targets.flatMap((stated) => targetProblem(stated, Service.get(serviceOf(stated.target))) ?? []);
       const problem =
-        conflictOf(key, targets) ?? (missing.length === targets.length ? joinProblems(missing) : undefined);
+        unreadProblem(policy, PolicyReasonInvalid) ??
+        conflictOf(key, targets) ??
+        (missing.length === targets.length ? joinProblems(missing) : undefined);
       const unverified = policy.spec.unverifiedTLS === undefined ? [] : targets.map(({ target }) => target);
       const verified = unverified.filter((target) => policyFor(serviceOf(target), portOf(target)) !== undefined);
       return {
@@ -57,7 +60,8 @@ export function createServicePolicies(
     views,
     settingsFor: (service, portName) => {
       const winner = winnerAt(service, portName);
-      return winner === undefined ? undefined : ServicePolicy.get(winner)?.spec;
+      const policy = winner === undefined ? undefined : ServicePolicy.get(winner);
+      return policy && (unreadProblem(policy) === undefined ? policy.spec : "unread");
     },
   };
 }

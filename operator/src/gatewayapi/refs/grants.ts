@@ -1,6 +1,6 @@
 import type { ReferenceGrant } from "@gatewright/crd-types/gateway/v1beta1";
 import type { Graph } from "../../core/lib/index.ts";
-import { objectKey, type Store } from "../../core/store/index.ts";
+import { objectKey, type Store, unreadFieldsOf } from "../../core/store/index.ts";
 import type { Problem, Subject } from "../problem.ts";
 
 /** The referrer's group, kind and namespace. */
@@ -25,8 +25,11 @@ const bucketOf = ({ group, kind, namespace }: GrantFrom, target: string): string
 /** Grants by referrer and target namespace, so that a change affects only those referrers. https://gateway-api.sigs.k8s.io/geps/gep-709/ */
 export function createGrants(graph: Graph, store: Store): Grants {
   const grants = store.objects.ReferenceGrant;
-  const byTrusted = graph.index("grantsByTrusted", grants, ({ metadata, spec }) =>
-    spec.from.map((from) => bucketOf(from, metadata.namespace ?? "")),
+  // A field that we cannot read may narrow a grant, so such a grant permits nothing.
+  const byTrusted = graph.index("grantsByTrusted", grants, (grant) =>
+    unreadFieldsOf(grant).length > 0
+      ? []
+      : grant.spec.from.map((from) => bucketOf(from, grant.metadata.namespace ?? "")),
   );
 
   return {

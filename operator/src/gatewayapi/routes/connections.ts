@@ -8,6 +8,7 @@ import type { References } from "./references.ts";
 import { createRuleReport, type RuleReport } from "./report.ts";
 import { verdictOf } from "./verdict.ts";
 import type { HttpRouteKind } from "./unavailable.ts";
+import { unreadFieldsOf } from "../../core/store/index.ts";
 
 /** Routes that forward connections rather than requests. */
 export type ConnectionRoute = Exclude<RouteObject, { kind: HttpRouteKind }>;
@@ -21,10 +22,11 @@ export function translateConnections(
   /** For listeners that terminate TLS. It resolves to the same backends. */
   reencrypting?: References,
 ): RulesView {
-  const report = createRuleReport(0);
+  const report = createRuleReport(0, unreadFieldsOf(object));
   if (object.spec.rules.length > 1) report.refuse("", "a route for connections can have only one rule");
   const { tcp, clusters } = shareOut(object, references, report);
-  const reencrypted = reencrypting && shareOut(object, reencrypting, createRuleReport(0));
+  const reencrypted =
+    reencrypting && shareOut(object, reencrypting, { ...createRuleReport(0), invalid: report.invalid });
   return {
     createdAt: createdAt(object),
     rules: [],

@@ -1,4 +1,6 @@
 import type { Problem } from "../problem.ts";
+import type { UnreadField } from "../../core/store/index.ts";
+import { asProblems } from "../unread.ts";
 
 /** What is wrong with a rule. */
 export type RuleProblems = {
@@ -24,8 +26,9 @@ export type RuleReport = RuleProblems & {
 
 export type RefusalReason = "UnsupportedValue" | "IncompatibleFilters";
 
-export function createRuleReport(index: number): RuleReport {
-  const invalid: Problem[] = [];
+/** A rule with `unread` fields is invalid. */
+export function createRuleReport(index: number, unread: readonly UnreadField[] = []): RuleReport {
+  const invalid = [...asProblems(unread)];
   const unresolved: Problem[] = [];
   const remarks: Remark[] = [];
   const place = (field: string) => (field === "" ? `spec.rules[${index}]` : `spec.rules[${index}].${field}`);

@@ -10,6 +10,7 @@ import { hasRegex, rankOf, translateMatch } from "./match.ts";
 import type { References } from "./references.ts";
 import { createRuleReport, type RuleProblems } from "./report.ts";
 import { translateSession } from "./session.ts";
+import type { UnreadField } from "../../core/store/index.ts";
 
 /** The place of a rule in its route. */
 export type RulePlace = {
@@ -34,8 +35,13 @@ const matchesOf = ({ matches = [] }: HTTPRouteRule): readonly HTTPRouteMatch[] =
   matches.length === 0 ? [matchAll] : matches;
 
 /** An invalid rule, or one with a missing filter, must not let requests pass: it answers 500. */
-export function translateRule(rule: HTTPRouteRule, place: RulePlace, references: References): TranslatedRule {
-  const report = createRuleReport(place.index);
+export function translateRule(
+  rule: HTTPRouteRule,
+  place: RulePlace,
+  references: References,
+  unread: readonly UnreadField[] = [],
+): TranslatedRule {
+  const report = createRuleReport(place.index, unread);
   const matches = matchesOf(rule);
   const unavailable = unavailableTo(place.kind);
   const name = ruleName(rule, place);

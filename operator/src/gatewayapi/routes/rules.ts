@@ -11,12 +11,13 @@ import { httpRulesOf } from "./grpc.ts";
 import type { HttpRouteKind } from "./unavailable.ts";
 import { failRule, translateRule } from "./rule.ts";
 import { verdictOf } from "./verdict.ts";
+import { type MaybeUnread, unreadFieldsOf } from "../../core/store/index.ts";
 
 /** The API server's default for a route without rules. */
 const defaultRules: readonly HTTPRouteRule[] = [{}];
 
 /** An HTTPRoute or GRPCRoute, with its rules in HTTP form. */
-export type RuledRoute = {
+export type RuledRoute = MaybeUnread & {
   readonly kind: HttpRouteKind;
   readonly metadata: ObjectMeta;
   readonly rules: readonly HTTPRouteRule[] | undefined;
@@ -30,6 +31,7 @@ export const isRuled = (route: RouteObject): route is HttpRouteObject =>
 export const ruledRoute = (route: HttpRouteObject): RuledRoute => ({
   kind: route.kind,
   metadata: route.object.metadata,
+  unread: unreadFieldsOf(route.object),
   rules: route.kind === "GRPCRoute" ? httpRulesOf(route.object) : route.object.spec.rules,
 });
 
@@ -38,7 +40,7 @@ export function translateRules(route: RuledRoute, references: References): Rules
   const { namespace = "", name = "" } = route.metadata;
   const rules = route.rules ?? defaultRules;
   const translated = rules.map((rule, index) =>
-    translateRule(rule, { kind, namespace, route: name, index }, references),
+    translateRule(rule, { kind, namespace, route: name, index }, references, unreadFieldsOf(route, ["rules", index])),
   );
   const routes = translated.flatMap((rule) => rule.routes.map((ranked) => ranked.route));
   const clusterNames = new Set(routes.flatMap(clusterNamesOf));

@@ -1,6 +1,6 @@
 import { deepEqual, type Fields, fieldsOf, isFields, textOf } from "../../core/lib/index.ts";
 import { readClusterObject } from "../../cluster/source/kubernetes/index.ts";
-import { storedKindOf, storedKinds } from "../../core/store/index.ts";
+import { storedKindOf, storedKinds, unreadFieldsOf } from "../../core/store/index.ts";
 import { isJudged, judge, type JudgedKind, type Judgement, type Remark, type Surroundings } from "./judges.ts";
 
 /** The result of an AdmissionReview. */
@@ -89,15 +89,14 @@ function judgeObject(kind: JudgedKind, { object, isNew }: Proposal, surroundings
       resourceVersion: "",
     },
   });
-  if (reading.kind === "change") return judge(reading.change, surroundings);
-  // The cluster's CRDs are from another release; otherwise the API server would have rejected the object.
-  return { problems: reading.problems.map(remarkIn), warnings: [] };
-}
-
-/** Parses a message that starts with a field path. */
-function remarkIn(sentence: string): Remark {
-  const [, field, message] = /^([^\s:]+): (.*)$/s.exec(sentence) ?? [];
-  return field === undefined || message === undefined ? { message: sentence } : { field, message };
+  if (reading.kind === "problems") return { problems: reading.problems.map((message) => ({ message })), warnings: [] };
+  // The cluster's CRDs are from another release if it has any; otherwise the API server would have rejected the object.
+  const unread = reading.change.object === undefined ? [] : unreadFieldsOf(reading.change.object);
+  if (unread.length === 0) return judge(reading.change, surroundings);
+  // A newer replica, or another controller, may know the fields.
+  return unread.every(({ reason }) => reason === "UnknownField")
+    ? { problems: [], warnings: unread }
+    : { problems: unread, warnings: [] };
 }
 
 const describe = ({ field, message }: Remark): string => (field === undefined ? message : `${field}: ${message}`);

@@ -182,23 +182,22 @@ describe("createKubernetesSource()", () => {
     assert.ok(store.has("Secret a/s"));
   });
 
-  it("skips invalid objects, logs them, and keeps their last valid version", async () => {
+  it("passes on custom resources that violate our schema, skips such built-in objects, and logs both", async () => {
     server.put("httproutes", route("one"));
     server.put("httproutes", route("two", "not a host!"));
     server.put("secrets", { metadata: { name: "s", namespace: "a" }, data: { "tls.key": 42 } });
-    const { recorder, store, changes, synced } = start();
+    const { recorder, store, synced } = start();
     await until(() => synced() === 1);
-    assert.deepEqual([...store.keys()], ["HTTPRoute a/one"]);
+    assert.deepEqual([...store.keys()], ["HTTPRoute a/one", "HTTPRoute a/two"]);
     server.put("httproutes", route("one", "neither!"));
     await until(() => recorder.lines("warn").length === 3);
     assert.equal(source.state().get("HTTPRoute")?.skipped, 2);
-    assert.match(recorder.lines("warn")[2] ?? "", /^HTTPRoute a\/one is ignored/);
-    assert.match(JSON.stringify(store.get("HTTPRoute a/one")), /a\.example/);
+    assert.match(recorder.lines("warn")[2] ?? "", /^HTTPRoute a\/one has fields that Gatewright cannot read/);
+    assert.partialDeepStrictEqual(store.get("HTTPRoute a/one"), { unread: [{ field: "spec.hostnames[0]" }] });
     server.put("httproutes", route("two"));
     server.remove("httproutes", "a/one");
-    await until(() => store.has("HTTPRoute a/two") && !store.has("HTTPRoute a/one"));
+    await until(() => !store.has("HTTPRoute a/one"));
     assert.equal(source.state().get("HTTPRoute")?.skipped, 0);
-    assert.equal(changes.length, 3);
   });
 
   it("limits the log if no object is valid", async () => {

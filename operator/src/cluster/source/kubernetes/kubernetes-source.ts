@@ -10,7 +10,7 @@ import {
   type ServedKinds,
 } from "../../kubernetes/index.ts";
 import { type Clock, createSharing, type Logger } from "../../../core/lib/index.ts";
-import { type Change, isStoredKind, type StoredKind, storedKinds } from "../../../core/store/index.ts";
+import { type Change, isStoredKind, type StoredKind, storedKinds, unreadFieldsOf } from "../../../core/store/index.ts";
 import { readClusterObject } from "./read-object.ts";
 import { createReferencedData, type DataRef } from "./referenced-data.ts";
 import { selectorsOf } from "./selectors.ts";
@@ -37,7 +37,7 @@ export type KubernetesSourceOptions = {
 };
 
 export type KindState = ListWatchState & {
-  /** The number of invalid objects. Their last valid versions stay in effect. */
+  /** The number of objects that cannot be read in full. */
   readonly skipped: number;
   readonly version: string;
 };
@@ -121,13 +121,15 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
     skipped.delete(key);
     if (event.kind === "gone") return { kind, key, object: undefined };
     const reading = readClusterObject(kind, event.object, referenced.isReferenced({ kind, key }));
-    if (reading.kind === "change") return reading.change;
+    const change = reading.kind === "change" ? reading.change : undefined;
+    const problems = reading.kind === "change" ? unreadIn(reading.change) : reading.problems;
+    if (problems.length === 0) return change;
     skipped.add(key);
-    const message = `${kind} ${key} is ignored: it violates the schema`;
-    if (skipped.size <= maxTold) logger.warn({ problems: reading.problems }, message);
-    else logger.debug({ problems: reading.problems }, message);
+    const message = `${kind} ${key} ${change ? "has fields that Gatewright cannot read" : "is ignored: it violates the schema"}`;
+    if (skipped.size <= maxTold) logger.warn({ problems }, message);
+    else logger.debug({ problems }, message);
     if (skipped.size === maxTold) logger.warn({}, `${kind}: further invalid objects are logged at level debug only`);
-    return undefined;
+    return change;
   }
 
   function drop(kind: StoredKind, { watch }: Reading): void {
@@ -172,6 +174,9 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
     },
   };
 }
+
+const unreadIn = ({ object }: Change): readonly string[] =>
+  (object === undefined ? [] : unreadFieldsOf(object)).slice(0, 5).map(({ field, message }) => `${field}: ${message}`);
 
 /** How many invalid objects of a kind are logged as warnings. */
 const maxTold = 20;

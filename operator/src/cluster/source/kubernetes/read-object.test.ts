@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { RawObject } from "../../kubernetes/index.ts";
-import type { StoredKind } from "../../../core/store/index.ts";
+import { type StoredKind, unreadFieldsOf } from "../../../core/store/index.ts";
 import { readClusterObject } from "./read-object.ts";
 
 const metadata = { name: "one", namespace: "a", resourceVersion: "7", generation: 3, uid: "u" };
@@ -59,10 +59,33 @@ describe("readClusterObject()", () => {
     assert.equal(slice.endpoints, undefined);
   });
 
-  it("reports schema problems", () => {
-    const reading = readClusterObject("HTTPRoute", { metadata, spec: { rules: [{ filters: [{ type: "Newer" }] }] } });
-    assert.ok(reading.kind === "problems");
-    assert.match(reading.problems[0] ?? "", /^spec\.rules\[0\]\.filters\[0\]\.type: Unsupported value: "Newer"/);
+  it("keeps a custom resource that violates our schema, with notes of its fields and with the types of the schema", () => {
+    const rules = [{ filters: [{ type: "Newer" }], newer: true }, { backendRefs: [{ port: "80" }] }];
+    const { object } = read("HTTPRoute", { metadata, spec: { rules } });
+    assert.ok(object?.kind === "HTTPRoute");
+    assert.deepEqual(
+      unreadFieldsOf(object)
+        .map(({ field, reason }) => `${field} ${reason}`)
+        .toSorted(),
+      [
+        "spec.rules[0].filters[0].type UnsupportedValue",
+        "spec.rules[0].newer UnknownField",
+        "spec.rules[1].backendRefs[0].name UnsupportedValue",
+        "spec.rules[1].backendRefs[0].port UnsupportedValue",
+      ],
+    );
+    assert.partialDeepStrictEqual(object.spec.rules?.[1]?.backendRefs, [{ name: "", port: 0 }]);
+  });
+
+  it("closes all rules if one has more unknown fields than are listed", () => {
+    const crowded = Object.fromEntries(Array.from({ length: 200 }, (_, index) => [`field${index}`, 1]));
+    const { object } = read("HTTPRoute", { metadata, spec: { rules: [crowded, { newer: true }] } });
+    assert.ok(object !== undefined && unreadFieldsOf(object, ["rules", 1]).length > 0);
+  });
+
+  it("ignores new fields of built-in kinds", () => {
+    const { object } = read("Service", { metadata, spec: { newer: true } });
+    assert.ok(object !== undefined && unreadFieldsOf(object).length === 0);
   });
 
   it("never quotes a Secret", () => {

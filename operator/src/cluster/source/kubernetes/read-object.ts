@@ -1,10 +1,11 @@
 import { kinds } from "@gatewright/crd-types";
 import { applyDefaults, formatPath, type SchemaProblem, validate } from "@gatewright/crd-types/schema";
 import { schemas } from "@gatewright/crd-types/schemas";
-import { fieldOf, isFields } from "../../../core/lib/index.ts";
+import { fieldOf, fieldsOf, isFields } from "../../../core/lib/index.ts";
 import type { RawObject } from "../../kubernetes/index.ts";
 import { type Change, keyOf, type StoredKind } from "../../../core/store/index.ts";
 import { overlaySchemaOf } from "../checks/index.ts";
+import { findUnreadFields, withTypesOf } from "./unread-fields.ts";
 
 export type ClusterReading =
   | { readonly kind: "change"; readonly change: Change }
@@ -18,31 +19,27 @@ const maxProblems = 5;
 const largeValue = 16 * 1024;
 
 /**
- * Converts an object to the form of the store. It is validated again, since the cluster may have an older or newer
- * release of the CRDs. The status is kept as it is.
+ * Converts an object to the form of the store, and keeps its status as it is. A custom resource is always read, with notes of the fields
+ * that we cannot read. Only an object of a built-in kind can have problems.
  */
 export function readClusterObject(kind: StoredKind, raw: RawObject, keepsAllData = false): ClusterReading {
   const { status, ...given } = keepsAllData ? raw : slim(kind, raw);
-  // List items have no kind. All versions have the same fields, so objects are stored in the version that translation
-  // reads.
-  const { apiVersion } = kinds[kind];
+  // List items have no kind. Objects are stored in the version that translation reads.
+  const { apiVersion, source } = kinds[kind];
   const schema = overlaySchemaOf(kind, given) ?? schemas[kind];
-  const defaulted = applyDefaults(schema, { ...given, apiVersion, kind, metadata: slimMetadata(raw.metadata) });
-  const problems = validate(schema, defaulted);
-  if (!fits(defaulted, problems))
-    return { kind: "problems", problems: problems.slice(0, maxProblems).map(wordsOf(kind)) };
+  const metadata = slimMetadata(raw.metadata);
   // Drop the default status of an object that has none.
-  const { status: _, ...object } = defaulted;
-  const change = { kind, key: keyOf(object), object: status === undefined ? object : { ...object, status } };
+  const { status: _, ...defaulted } = fieldsOf(applyDefaults(schema, { ...given, apiVersion, kind, metadata }));
+  const isBuiltIn = source === "kubernetes";
+  const problems = isBuiltIn ? validate(schema, defaulted) : [];
+  if (problems.length > 0) return { kind: "problems", problems: problems.slice(0, maxProblems).map(wordsOf(kind)) };
+  const unread = isBuiltIn ? [] : findUnreadFields(kind, schema, defaulted);
+  const object = unread.length === 0 ? defaulted : { ...fieldsOf(withTypesOf(schema, defaulted)), unread };
+  const change = { kind, key: keyOf({ metadata }), object: status === undefined ? object : { ...object, status } };
   return isChange(change)
     ? { kind: "change", change }
     : { kind: "problems", problems: ["the object has another kind"] };
 }
-
-type Stored = NonNullable<Change["object"]> & { readonly status?: unknown };
-
-/** The schema has validated the type. */
-const fits = (_: unknown, problems: readonly SchemaProblem[]): _ is Stored => problems.length === 0;
 
 type ChangeOfSome = { readonly kind: StoredKind; readonly key: string; readonly object: unknown };
 const isChange = (change: ChangeOfSome): change is Change =>

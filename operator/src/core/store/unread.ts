@@ -1,0 +1,20 @@
+/** A field that a cluster has stored and that we cannot read, because its CRD is from another release. docs/adr/0046. */
+export type UnreadField = {
+  /** As in `spec.rules[0].retry`. */
+  readonly field: string;
+  readonly reason: "UnknownField" | "UnsupportedValue";
+  readonly message: string;
+};
+
+/** The source adds `unread` to an object that has such fields. */
+export type MaybeUnread = { readonly metadata: unknown; readonly unread?: readonly UnreadField[] };
+
+/** An item of a list in `spec` that can fail by itself. */
+export type SpecItem = readonly [list: "rules" | "listeners" | "configPatches", index: number];
+
+/** The unread fields of an object. With `item`, all but those in the other items of its list. */
+export function unreadFieldsOf({ unread }: MaybeUnread, item?: SpecItem): readonly UnreadField[] {
+  if (unread === undefined || item === undefined) return unread ?? [];
+  const list = `spec.${item[0]}[`;
+  return unread.filter(({ field }) => !field.startsWith(list) || field.startsWith(`${list}${item[1]}]`));
+}

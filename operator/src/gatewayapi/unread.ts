@@ -1,0 +1,10 @@
+// What has a field that we cannot read fails closed: the field may be the one that protects it. docs/adr/0046.
+import { type MaybeUnread, type UnreadField, unreadFieldsOf } from "../core/store/index.ts";
+import { joinProblems, type Problem } from "./problem.ts";
+
+/** Gives the fields the reason that the API has for an object's condition. */
+export const asProblems = (unread: readonly UnreadField[], reason = "UnsupportedValue"): readonly Problem[] =>
+  unread.map(({ field, message }) => ({ reason, field, message }));
+
+export const unreadProblem = (object: MaybeUnread, reason?: string): Problem | undefined =>
+  joinProblems(asProblems(unreadFieldsOf(object), reason));
