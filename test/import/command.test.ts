@@ -14,6 +14,17 @@ import {
 } from "./support/ingresses.ts";
 import { createWorkspace, gatewright, type Workspace } from "./support/workspace.ts";
 
+const classOf = (name: string, controller: string, annotations = {}) => ({
+  apiVersion: "networking.k8s.io/v1",
+  kind: "IngressClass",
+  metadata: { name, annotations },
+  spec: { controller },
+});
+const having = (host: string, ingressClassName: string | undefined, annotations = {}) => {
+  const object = ingress({ host, annotations });
+  return { ...object, spec: { ...object.spec, ingressClassName } };
+};
+
 describe("gatewright import", function () {
   this.timeout(120_000);
   const [a, b] = [
@@ -88,6 +99,97 @@ describe("gatewright import", function () {
     }
   });
 
+  it("writes and removes nothing if it cannot read an input to its end", async () => {
+    give(a, b);
+    await space.run();
+    const before = space.result();
+    const large = `${toYaml([ingress({ host: "c.example" })])}---\n${"#".repeat(64 * 2 ** 20)}\n`;
+    space.write("in.yaml", large);
+    for (const [input, name] of [
+      ["-", "standard input"],
+      [space.path("in.yaml"), "in.yaml"],
+    ] as const)
+      for (const out of [[], ["--out", space.path("out")]]) {
+        const result = await gatewright(["import", input, ...out], large);
+        assert.deepEqual([result.code, result.out, space.result()], [2, "", before]);
+        assert.match(result.err, new RegExp(`${name}: the file is larger than 64 MiB`));
+      }
+  });
+
+  it("asks about ssl-passthrough if the input lacks the controller's arguments", async () => {
+    const passing = ingress({ ...a, annotations: { "ssl-passthrough": "true" } });
+    for (const [others, answer, verdict, kinds] of [
+      [[], undefined, "decide", []],
+      [[], "passthrough", "decided", ["HTTPRoute", "TLSRoute"]],
+      [[], "terminate", "decided", ["HTTPRoute"]],
+      [[deployment([])], undefined, "no effect", ["HTTPRoute"]],
+      [[deployment(["--enable-ssl-passthrough"])], undefined, "same", ["HTTPRoute", "TLSRoute"]],
+    ] as const) {
+      space.give([passing, ...others]);
+      space.decide(...(answer ? [`shop/a/ssl-passthrough: ${answer}`] : []));
+      const { code, notes } = await space.report();
+      assert.deepEqual(
+        [
+          code,
+          notes.find(({ topic }) => topic === "ssl-passthrough")?.verdict,
+          [...new Set(space.result().match(/(?<=^kind: )\w+Route/gm))].toSorted(),
+        ],
+        [verdict === "decide" ? 1 : 0, verdict, kinds],
+      );
+    }
+  });
+
+  it("asks about a guard with another prefix if the input lacks the controller's arguments", async () => {
+    const topic = "ingress.kubernetes.io/whitelist-source-range";
+    const guarded = ingress({ ...a, annotations: { [topic]: "10.0.0.0/8" } });
+    space.give([guarded]);
+    assert.equal((await verdicts())[topic], "decide");
+    space.give([guarded, deployment([])]);
+    assert.equal((await verdicts())[topic], "no effect");
+  });
+
+  for (const className of ["nginx", undefined])
+    it(`says in its headline and exit code that it leaves out Ingresses of the class ${className}`, async () => {
+      const all = [having("own", "inner"), having("x", className), having("y", className)];
+      space.give(all.slice(1));
+      await space.run();
+      space.give([classOf("inner", "k8s.io/ingress-nginx"), ...all]);
+      const { code, out } = await space.run();
+      assert.deepEqual(
+        [code, out.split("\n")[0], existsSync(space.path("out/shop/x.yaml"))],
+        [1, "1 of 3 hosts are ready, 2 need a decision; 2 Ingresses are not imported", true],
+      );
+      space.edit("decisions.txt", /^# (?=\S+: accept)/gm, "");
+      const decided = await space.run();
+      assert.deepEqual(
+        [decided.code, decided.out.split("\n")[0]],
+        [0, "1 of 1 host is ready; 2 Ingresses are not imported"],
+      );
+    });
+
+  it("counts no host as ready that refuses everybody", async () => {
+    const waf = { "enable-modsecurity": "true" };
+    space.give(
+      objectsOf({
+        config: withSnippets,
+        ingresses: [
+          { ...a, annotations: waf },
+          { ...b },
+          { ...b, name: "admin", paths: ["/admin P web"], annotations: waf },
+          { host: "c.example", annotations: { "denylist-source-range": "0.0.0.0/0" } },
+          { host: "d.example", annotations: { "server-snippet": "return 403;" } },
+          { host: "e.example", annotations: { "configuration-snippet": "deny all;" } },
+          { host: "f.example", annotations: { "whitelist-source-range": "10.0.0.0/8" } },
+        ],
+      }),
+    );
+    space.decide("shop/a/enable-modsecurity: deny", "shop/admin/enable-modsecurity: deny");
+    assert.deepEqual(
+      (await space.report()).hosts.map(({ state }) => state),
+      ["blocked", "ready", "decide", "decide", "decide", "ready"],
+    );
+  });
+
   it("writes its questions to a file, and exits 0 when they are answered", async () => {
     give({ ...a, annotations: { "enable-modsecurity": "true" } });
     space.write("decisions.txt", "escaped-slashes: kept\n");
@@ -159,16 +261,6 @@ describe("gatewright import", function () {
   });
 
   it("selects Ingresses by class, and reads the controller's prefix", async () => {
-    const classOf = (name: string, controller: string, annotations = {}) => ({
-      apiVersion: "networking.k8s.io/v1",
-      kind: "IngressClass",
-      metadata: { name, annotations },
-      spec: { controller },
-    });
-    const having = (host: string, ingressClassName: string | undefined, annotations = {}) => {
-      const object = ingress({ host, annotations });
-      return { ...object, spec: { ...object.spec, ingressClassName } };
-    };
     space.give([
       classOf("outer", "k8s.io/ingress-nginx", { "ingressclass.kubernetes.io/is-default-class": "true" }),
       classOf("inner", "example.com/inner"),
@@ -207,13 +299,13 @@ describe("gatewright import", function () {
     assert.equal(statSync(space.path("out/shop/_secrets.yaml")).mode & 0o777, 0o600);
   });
 
-  it("moves the annotations of cert-manager and external-dns", async () => {
+  it("moves the annotations of external-dns, and says that those of cert-manager would not work", async () => {
     give({
       ...a,
       annotations: { "cert-manager.io/cluster-issuer": "acme", "external-dns.alpha.kubernetes.io/ttl": "60" },
     });
-    assert.match((await space.run()).out, /deletes its Certificate.*HTTP-01/);
-    assert.match(space.read("out/gateway.yaml"), /cluster-issuer: acme[^]*name: certificate\n +namespace: shop/);
+    assert.match((await space.run()).out, /cluster-issuer: differs, not imported: .*deletes its Certificate.*HTTP-01/);
+    assert.doesNotMatch(space.result(), /cluster-issuer/);
     assert.match(space.read("out/shop/a.yaml"), /io\/ttl/);
   });
 

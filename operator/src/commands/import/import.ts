@@ -6,6 +6,7 @@ import { streamsOf } from "./convert/streams.ts";
 import { createLookup, dig, keyOf, type SourceObject } from "./input/objects.ts";
 import { findControllers } from "./nginx/controller.ts";
 import { type Ingress, parseIngress } from "./nginx/ingress.ts";
+import { deniesEverybody } from "./nginx/locations.ts";
 import { isFor, servedIngresses } from "./nginx/served.ts";
 import { buildSite, hostsOf, type Location, type Server, type Site } from "./nginx/servers.ts";
 import { isHostname } from "./nginx/values.ts";
@@ -43,13 +44,16 @@ export function importObjects(objects: readonly SourceObject[], options: ImportO
   const isChosen = (host: string) => options.hosts?.has(host) ?? true;
   const controllers = findControllers(objects, createLookup(objects), options.className);
   const ingresses = parseIngresses(objects, notes);
-  for (const source of ingresses.filter((ingress) => !controllers.some((controller) => isFor(ingress, controller)))) {
-    const why =
-      source.className === undefined
-        ? "it has no class, and none is the default"
-        : `no controller of this import serves it: its class is ${source.className}; see --class`;
-    notes.add({ source, topic: "ingressClassName", hosts: hostsOf(source) }, "not served", why);
-  }
+  const others = ingresses.filter((ingress) => !controllers.some((controller) => isFor(ingress, controller)));
+  // Files can lack what tells whether ingress-nginx serves a class. A cluster has it all.
+  const classes = new Set(objects.flatMap(({ kind, name }) => (kind === "IngressClass" ? name : [])));
+  const isInDoubt = ({ className, locate }: Ingress) =>
+    locate !== undefined &&
+    options.className === undefined &&
+    (className === undefined
+      ? classes.size === 0 || controllers.some(({ hasWorkload }) => !hasWorkload)
+      : !classes.has(className) && !controllers.some(({ classNames }) => classNames.includes(className)));
+  for (const source of others) noteOtherClass(source, isInDoubt(source), notes);
   const sites = controllers.flatMap((controller): readonly ImportedSite[] => {
     const served = servedIngresses(ingresses, controller, notes);
     const site = buildSite(served, controller, notes);
@@ -58,6 +62,7 @@ export function importObjects(objects: readonly SourceObject[], options: ImportO
     if (chosen.length === 0 && !hasStreams) return [];
     const closed = new Set<Location>();
     addGateway({ ...site, options, notes, output, closed, needs: new Set() }, chosen, hasStreams);
+    for (const server of chosen) confirmDenial(server, notes);
     for (const settings of served) noteAnnotations(settings, site, notes);
     noteGlobalKeys(controller, notes);
     return [{ ...site, gateway: `${options.gatewayNamespace}/${controller.className}`, chosen, hasStreams, closed }];
@@ -69,6 +74,52 @@ export function importObjects(objects: readonly SourceObject[], options: ImportO
     );
   return { sites, files: output.files(), notes: relevant };
 }
+
+function confirmDenial(server: Server, notes: Notes): void {
+  if (!isEveryPath(server, (location) => deniesEverybody(server, location))) return;
+  const subject = { source: server.members[0].ingress, topic: "denies-everybody", hosts: [server.host] };
+  notes.confirm(subject, "as in nginx, the host refuses every request");
+}
+
+/** Paths without a backend answer 404 anyway. */
+function isEveryPath({ locations }: Server, test: (location: Location) => boolean): boolean {
+  const served = locations.filter(({ backend }) => backend !== undefined);
+  return served.length > 0 && served.every(test);
+}
+
+/** The hosts of which no path is served, because something that they need cannot be imported. */
+export const closedHosts = ({ sites }: Imported): readonly string[] =>
+  sites.flatMap(({ chosen, closed }) =>
+    chosen.flatMap((server) => (isEveryPath(server, (location) => closed.has(location)) ? server.host : [])),
+  );
+
+function noteOtherClass(source: Ingress, isInDoubt: boolean, notes: Notes): void {
+  const { className } = source;
+  const hosts = hostsOf(source);
+  const why =
+    className === undefined
+      ? "it has no class, and none is the default"
+      : `no controller of this import serves it: its class is ${className}; see --class`;
+  notes.add({ source, topic: "ingressClassName", hosts }, "not served", why);
+  if (!isInDoubt) return;
+  notes.ask(
+    { topic: className === undefined ? noClassTopic : `${classTopic}${className.replaceAll(/[\s:#]/g, "-")}`, hosts },
+    className === undefined
+      ? "Ingresses without a class are left out: if ingress-nginx serves them, add its Deployment and its IngressClass to the input"
+      : `Ingresses of the class ${className} are left out: if ingress-nginx serves them, add their IngressClass to the input, or give --class`,
+    { accept: "leave them out" },
+  );
+}
+
+const [classTopic, noClassTopic] = ["class/", "no-class"];
+
+/** Whether Ingresses are left out that the user may want. */
+export const lacksIngresses = (notes: readonly Note[]): boolean =>
+  notes.some(
+    ({ topic, verdict }) =>
+      (topic === "invalid" && verdict === "blocked") ||
+      ((topic === noClassTopic || topic.startsWith(classTopic)) && verdict === "decide"),
+  );
 
 function parseIngresses(objects: readonly SourceObject[], notes: Notes): readonly Ingress[] {
   const ingresses = new Map<string, Ingress>();

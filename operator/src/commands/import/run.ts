@@ -5,7 +5,14 @@ import { resolveEnvoy } from "../../serve/envoy/index.ts";
 import { ownNamespace } from "./convert/gateway.ts";
 import { readIfPresent, readIndex, replaceFile, updateFolder } from "./folder.ts";
 import { ImportError } from "./import-error.ts";
-import { type Imported, importObjects, type ImportOptions, streamsHost } from "./import.ts";
+import {
+  closedHosts,
+  type Imported,
+  importObjects,
+  type ImportOptions,
+  lacksIngresses,
+  streamsHost,
+} from "./import.ts";
 import { parseInputs, type Sources } from "./input/objects.ts";
 import { formatPlan, parsePlan } from "./prove/kept-probes.ts";
 import { type Plan, planProof } from "./prove/trials.ts";
@@ -38,8 +45,7 @@ export async function runImport(sources: Sources, options: RunOptions): Promise<
   const { out, check } = options;
   const decisionsFile = options.decisions ?? (out && join(out, "decisions.txt"));
   const imported = convert(sources, options, decisionsFile);
-  const isIncomplete =
-    unreadable.length > 0 || imported.notes.some(({ topic, verdict }) => topic === "invalid" && verdict === "blocked");
+  const isIncomplete = unreadable.length > 0 || lacksIngresses(imported.notes);
   const mode = check ? "check" : isIncomplete ? "add" : "update";
   const files = out === undefined ? [] : updateFolder(out, { files: imported.files, hosts: hostsOf(imported), mode });
   if (out === undefined) options.print([...imported.files.values()].join("---\n"));
@@ -55,7 +61,7 @@ export async function runImport(sources: Sources, options: RunOptions): Promise<
   const hosts = hostStates(
     hostsOf(imported).filter((host) => host !== streamsHost),
     notes,
-    proof,
+    [...closedHosts(imported), ...(proof?.mismatches ?? []).map(({ host }) => host)],
   );
   return {
     hosts,

@@ -24,7 +24,7 @@ export async function collectInputs(paths: readonly string[], readStdin: () => P
   if (message !== undefined) return { kind: "unreadable", message };
   const inputs = new Map<string, Input>();
   for (const path of paths) {
-    if (isStdin(path)) inputs.set("-", { name: "standard input", bytes: await readStdin() });
+    if (isStdin(path)) inputs.set("-", await readInput("standard input", readStdin));
     else if (isStream(path)) inputs.set(path, await readInput(path, readStream));
     else for (const input of await readPath(normalize(path))) inputs.set(input.name, input);
   }
@@ -43,16 +43,19 @@ async function readPath(path: string): Promise<readonly Input[]> {
   return inputs;
 }
 
-async function readInput(name: string, read: (path: string) => Promise<Uint8Array | string>): Promise<Input> {
+async function readInput(name: string, read: (path: string) => Promise<Uint8Array | undefined>): Promise<Input> {
   try {
     const content = await read(name);
-    return typeof content === "string" ? { name, message: content } : { name, bytes: content };
+    // A stream ends early if it is too large.
+    return content === undefined || content.length > maxFileBytes
+      ? { name, message: tooLarge }
+      : { name, bytes: content };
   } catch (error) {
     return { name, message: messageOf(error) };
   }
 }
 
-async function readWhole(path: string): Promise<Uint8Array | string> {
-  const { size } = statSync(path);
-  return size > maxFileBytes ? `the file is larger than ${maxFileBytes / 1024 / 1024} MiB` : readFile(path);
-}
+const tooLarge = `the file is larger than ${maxFileBytes / 1024 / 1024} MiB`;
+
+const readWhole = async (path: string): Promise<Uint8Array | undefined> =>
+  statSync(path).size > maxFileBytes ? undefined : readFile(path);

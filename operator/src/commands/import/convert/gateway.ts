@@ -48,7 +48,7 @@ export function addGateway(conversion: Conversion, servers: readonly Server[], h
   const chosen = new Map(servers.map((server) => [server.host, server]));
 
   function secureParent(server: Server): ParentReference | undefined {
-    if (isPassthrough(server, controller))
+    if (isPassthrough(server))
       return addListener(nameOf("tls", server.host), () => ({
         hostname: server.host,
         port: 443,
@@ -58,8 +58,7 @@ export function addGateway(conversion: Conversion, servers: readonly Server[], h
     const tls = tlsOf(conversion, server);
     if (tls === undefined) return undefined;
     const wider = chosen.get(wildcardOf(server.host));
-    const { host } =
-      wider && !isPassthrough(wider, controller) && deepEqual(tlsOf(conversion, wider), tls) ? wider : server;
+    const { host } = wider && !isPassthrough(wider) && deepEqual(tlsOf(conversion, wider), tls) ? wider : server;
     return addListener(nameOf("https", host), (owner) => {
       if (tls.authority) output.refer(owner, "Secret", tls.authority);
       const certificateRefs = [output.refer(owner, "Secret", tls.secret)];
@@ -172,27 +171,28 @@ function compression({ controller, options, output, notes }: Conversion): Pick<L
 }
 
 const certificateWarning =
-  "deleting the Ingress deletes its Certificate, so remove the Certificate's ownerReferences first; HTTP-01 solvers must name the Gateway";
+  "not imported: cert-manager issues no certificate for a Gateway whose Secret is in another namespace; deleting the Ingress deletes its Certificate, so remove the Certificate's ownerReferences first; HTTP-01 solvers must name the Gateway";
 const dnsWarning =
   "external-dns needs --source=gateway-httproute, and may move the DNS record as soon as it sees the route";
 
-/** The annotations of cert-manager and external-dns that belong on a Gateway. */
+/** The annotations of external-dns that belong on a Gateway. */
 function movedAnnotations({ notes }: Conversion, servers: readonly Server[]): Readonly<Record<string, string>> {
   const moved = new Map<string, string>();
   for (const { host, members } of servers)
     for (const { ingress } of members)
       for (const [topic, value] of ingress.annotations) {
         const subject = { source: ingress, topic, hosts: [host] };
-        const isOfDns = topic.startsWith("external-dns.");
-        if (!isOfDns && !/^cert-manager\.io\/|^kubernetes\.io\/tls-acme$/.test(topic)) continue;
-        const isOfRoutes = isOfDns && !topic.endsWith("/target");
+        if (/^(?:acme\.)?cert-manager\.io\/|^certmanager\.k8s\.io\/|^kubernetes\.io\/tls-acme$/.test(topic))
+          notes.add(subject, "differs", certificateWarning);
+        if (!topic.startsWith("external-dns.")) continue;
+        const isOfRoutes = !topic.endsWith("/target");
         if (!isOfRoutes && !moved.has(topic)) moved.set(topic, value);
         const first = moved.get(topic) ?? value;
         const fate =
           first === value
             ? `moved to the ${isOfRoutes ? "routes" : "Gateway"}`
             : `the Gateway has the value ${first} of an older Ingress`;
-        notes.add(subject, "differs", `${fate}; ${isOfDns ? dnsWarning : certificateWarning}`);
+        notes.add(subject, "differs", `${fate}; ${dnsWarning}`);
       }
   return Object.fromEntries(moved);
 }

@@ -23,7 +23,7 @@ type Placed = PathRules & { readonly listener: Scheme; readonly isOffloaded: boo
 
 export function addRoutes(conversion: Conversion, server: Server, parents: Parents): void {
   const { controller, output } = conversion;
-  const passes = isPassthrough(server, controller);
+  const passes = isPassthrough(server);
   if (passes) addPassthrough(conversion, server, parents);
   const arriving = (scheme: Scheme, listener: Scheme) =>
     rulesOf(conversion, server, { scheme, listener }).map(

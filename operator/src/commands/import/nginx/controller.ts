@@ -12,6 +12,8 @@ export type Controller = {
   readonly prefix: string;
   /** The Service through which clients reach it. */
   readonly service: SourceObject | undefined;
+  /** False: its Deployment is not in the input, so its flags are unknown. */
+  readonly hasWorkload: boolean;
   readonly flags: ReadonlyMap<string, string>;
   readonly configMap: SourceObject | undefined;
   readonly config: ReadonlyMap<string, string>;
@@ -107,6 +109,7 @@ export function findControllers(
         parseFlag(flags.get("watch-ingress-without-class")) === true,
       prefix: `${flags.get("annotations-prefix") ?? "nginx.ingress.kubernetes.io"}/`,
       service: lookup("Service", flags.get("publish-service") ?? (configMap ? keyOf(configMap) : "")),
+      hasWorkload: workload !== undefined,
       flags,
       configMap,
       config: dataOf(configMap),

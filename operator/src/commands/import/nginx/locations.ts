@@ -71,3 +71,12 @@ export function addressRulesAt(server: Server, { settings }: Location): readonly
 
 export const holds = ({ pattern, isNegated = false }: Condition, value: string): boolean =>
   (search(pattern, value) === undefined) === isNegated;
+
+/** Whether every client of IPv4 is refused. */
+export function deniesEverybody(server: Server, location: Location): boolean {
+  const first = statementsAt(server, location).find(({ kind }) => kind === "denial" || kind === "rewrite");
+  if (first?.kind === "denial" && first.when === undefined) return true;
+  const rules = addressRulesAt(server, location);
+  const deciding = rules.find(({ allows, range }) => allows || range === "all" || range === "0.0.0.0/0");
+  return deciding?.allows === false && location.settings.get("satisfy") !== "any";
+}

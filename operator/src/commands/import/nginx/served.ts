@@ -1,10 +1,10 @@
 import { compareText } from "../../../core/lib/index.ts";
 import { keyOf } from "../input/objects.ts";
-import type { Notes } from "../report/notes.ts";
+import type { Notes, Subject } from "../report/notes.ts";
 import { type Controller, isOn } from "./controller.ts";
 import type { Ingress } from "./ingress.ts";
 import { annotationsFor, parseSettings, type Settings } from "./settings.ts";
-import { parseList } from "./values.ts";
+import { parseFlag, parseList } from "./values.ts";
 
 export const isFor = ({ className, namespace }: Ingress, { classNames, servesClassless, flags }: Controller): boolean =>
   (className === undefined ? servesClassless : classNames.includes(className)) &&
@@ -13,6 +13,24 @@ export const isFor = ({ className, namespace }: Ingress, { classNames, servesCla
 const isSnippet = (name: string): boolean => /^(?:configuration|server|stream|auth|modsecurity)-snippet$/.test(name);
 const highRisk =
   /^(?:server-alias|auth-(?:url|signin|tls-error-page|tls-match-cn)|mirror-(?:host|target)|modsecurity-transaction-id|proxy-ssl-name|upstream-hash-by)$/;
+
+const passthrough = "ssl-passthrough";
+
+/** The annotation needs a flag of the controller. Undefined until the user decides: either guess could bypass a guard. */
+function tlsModeOf(subject: Subject, { hasWorkload, flags }: Controller, notes: Notes): string | undefined {
+  if (!hasWorkload)
+    return notes.ask(
+      subject,
+      "the controller's Deployment is not in the input, and by default the controller ignores this annotation",
+      {
+        passthrough: "the controller has --enable-ssl-passthrough: pass TLS on to the Service",
+        terminate: "it does not: terminate TLS at the Gateway",
+      },
+    );
+  if (parseFlag(flags.get("enable-ssl-passthrough"))) return "passthrough";
+  notes.add(subject, "no effect", "the controller lacks --enable-ssl-passthrough");
+  return "terminate";
+}
 
 /** The Ingresses that the controller accepts, in its order: the oldest first, and those of the same age by descending name. */
 export function servedIngresses(
@@ -27,6 +45,11 @@ export function servedIngresses(
   function serve(ingress: Ingress): readonly Settings[] {
     const own = new Map(annotationsFor(ingress, controller));
     const about = (topic: string) => ({ source: ingress, topic, hosts: ingress.rules.map(({ host }) => host) });
+    if (parseFlag(own.get(passthrough))) {
+      const mode = tlsModeOf(about(passthrough), controller, notes);
+      if (mode === undefined) return [];
+      if (mode === "terminate") own.delete(passthrough);
+    }
     for (const [name, value] of own) {
       const isVouchedFor =
         isSnippet(name) &&

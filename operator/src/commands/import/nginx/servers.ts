@@ -6,7 +6,7 @@ import { type Controller, redirectStatusOf } from "./controller.ts";
 import { anyHost, type Backend, type Ingress, type IngressPath } from "./ingress.ts";
 import { globalStatements, parseSettings, type Settings } from "./settings.ts";
 import { parseSnippet, type Statement } from "./snippet.ts";
-import { isHostname, isReference, parseFlag, parseList, qualified, type Reference } from "./values.ts";
+import { isHostname, isReference, parseList, qualified, type Reference } from "./values.ts";
 
 export type Location = IngressPath & {
   readonly settings: Settings;
@@ -41,10 +41,8 @@ export const wildcardOf = (host: string): string => host.replace(/^[^.]+/, "*");
 export const usesRegex = ({ path, settings }: Location): boolean =>
   settings.isOn("use-regex") || (settings.get("rewrite-target") ?? path) !== path;
 
-export const isPassthrough = ({ host, members }: Server, { flags }: Controller): boolean =>
-  host !== anyHost &&
-  parseFlag(flags.get("enable-ssl-passthrough")) === true &&
-  members.some(({ isOn }) => isOn("ssl-passthrough"));
+export const isPassthrough = ({ host, members }: Server): boolean =>
+  host !== anyHost && members.some(({ isOn }) => isOn("ssl-passthrough"));
 
 export function buildSite(served: readonly Settings[], controller: Controller, notes: Notes): Site {
   const shared = globalStatements(controller);

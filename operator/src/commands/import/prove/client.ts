@@ -16,6 +16,7 @@ export type Target = {
 
 export const noAnswer = "no answer";
 const timeoutMs = 30_000;
+const maxTextLength = 200;
 const maxBurstMs = 20_000;
 
 /** Sends the probes over a few connections, and returns their outcomes in the same order. */
@@ -100,7 +101,9 @@ const send = (agent: Agent, probe: Probe): Promise<Outcome> =>
     const signal = AbortSignal.timeout(timeoutMs);
     request({ agent, method, path, headers: { host, ...headers }, maxHeaderSize: 256 * 1024, signal }, (response) => {
       isAnswered = true;
-      response.resume().on("close", () => resolve(outcomeOf(probe, response)));
+      let text = "";
+      response.setEncoding("latin1").on("data", (chunk: string) => (text = (text + chunk).slice(0, maxTextLength)));
+      response.on("close", () => resolve({ ...outcomeOf(probe, response), text }));
     })
       .on("error", () => isAnswered || resolve({ status: noAnswer }))
       .end(bodyBytes === undefined ? undefined : Buffer.alloc(bodyBytes));

@@ -48,7 +48,7 @@ export function predict(site: Site, probe: Probe): Prediction {
   const location = server && findLocation(server, uri);
   if (server === undefined || location === undefined) return { expected: { status: "404" } };
   const root = findLocation(server, "/");
-  if (probe.scheme === "https" && isPassthrough(server, controller) && root?.backend)
+  if (probe.scheme === "https" && isPassthrough(server) && root?.backend)
     return { server, location: root, expected: { service: formatBackend(root.backend) } };
   const visit = { probe, controller, server, location, variable: variablesOf(probe, uri, controller) };
   return { server, location, expected: rejectEarly(visit) ?? answer(visit, uri) };

@@ -23,7 +23,7 @@ export type Probe = {
 };
 
 /**
- * What a probe observes, by aspect: `status`, `service`, `path`, `location`, `cookie`, `request NAME` for a header that the Service
+ * What a probe observes, by aspect: `status`, `service`, `path`, `location`, `cookie`, `text` for the start of the body, `request NAME` for a header that the Service
  * gets, and `response NAME` for one that the client gets.
  */
 export type Outcome = Readonly<Record<string, string>>;

@@ -149,6 +149,8 @@ const globalKeys = table([
   ],
 ]);
 
+const guards = /^(?:auth-(?:type|url|tls-secret)|\w+list-source-range|ssl-passthrough|enable-modsecurity)$/;
+
 /** Annotations that need another one. */
 const prerequisites: readonly (readonly [RegExp, string])[] = [
   [/^cors-/, "enable-cors"],
@@ -174,7 +176,7 @@ function whyInvalid(name: string, value: string): string | undefined {
     : undefined;
 }
 
-function whyIgnored(name: string, settings: Settings, { controller, servers }: Site): string | undefined {
+function whyIgnored(name: string, settings: Settings, { servers }: Site): string | undefined {
   const { get, isOn, ingress } = settings;
   if (isOn("canary") && !name.startsWith("canary")) return "a canary has the settings of its main Ingress";
   const needed = prerequisites.find(([names]) => names.test(name))?.[1];
@@ -182,8 +184,6 @@ function whyIgnored(name: string, settings: Settings, { controller, servers }: S
     return `${needed} is not set`;
   if (name === "rewrite-target" && ingress.rules.every(({ paths }) => paths.every(({ path }) => path === get(name))))
     return `the path is ${get(name)}`;
-  if (name === "ssl-passthrough" && !parseFlag(controller.flags.get("enable-ssl-passthrough")))
-    return "the input has no controller with --enable-ssl-passthrough";
   const isOutranked = (host: string) => servers.get(host)?.members.find(({ own }) => own.has(name)) !== settings;
   return /^(?:server-|auth-tls-|ssl-ciphers)/.test(name) && hostsOf(ingress).every(isOutranked)
     ? "an older Ingress of the host sets it"
@@ -201,14 +201,19 @@ function rule(notes: Notes, subject: Subject, value: string, ruling: Ruling | un
 
 export function noteAnnotations(settings: Settings, site: Site, notes: Notes): void {
   const { ingress: source, own } = settings;
-  const { prefix } = site.controller;
+  const { prefix, hasWorkload } = site.controller;
   const hosts = hostsOf(source);
   for (const [topic, value] of own)
     if (!notes.has(source, topic))
       rule(notes, { source, topic, hosts }, value, lookUp(annotations, topic), whyIgnored(topic, settings, site));
-  for (const topic of source.annotations.keys())
-    if (!topic.startsWith(prefix) && (/nginx|^ingress\./.test(topic) || lookUp(annotations, topic.replace(/.*\//, ""))))
-      notes.add({ source, topic, hosts }, "no effect", `the controller reads annotations that begin with ${prefix}`);
+  for (const topic of source.annotations.keys().filter((each) => !each.startsWith(prefix))) {
+    const name = topic.replace(/.*\//, "");
+    if (!/nginx|^ingress\./.test(topic) && !lookUp(annotations, name)) continue;
+    const message = `the controller reads annotations that begin with ${prefix}`;
+    if (hasWorkload || own.has(name) || !guards.test(name)) notes.add({ source, topic, hosts }, "no effect", message);
+    else
+      notes.confirm({ source, topic, hosts }, `it is not imported: ${message}, unless its Deployment says otherwise`);
+  }
 }
 
 export function noteGlobalKeys({ config, configMap: source }: Controller, notes: Notes): void {

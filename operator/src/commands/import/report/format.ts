@@ -53,12 +53,18 @@ function hostSection({ hosts }: Report, notes: readonly Entry[]): Section {
     notes.flatMap((note) => note.hosts.map((host) => ({ host, note }))),
     ({ host }) => host,
   );
+  // A note on `rules` is about one path.
+  const left = new Set(
+    notes.flatMap(({ verdict, topic, object }) => (verdict === "not served" && topic !== "rules" ? [object] : [])),
+  ).size;
+  const rest = left === 0 ? "" : `; ${left} ${left === 1 ? "Ingress is" : "Ingresses are"} not imported`;
   return {
-    title: [
-      `${ready} of ${hosts.length} ${hosts.length === 1 ? "host is" : "hosts are"} ready`,
-      ...(open > 0 ? [`${open} ${open === 1 ? "needs" : "need"} a decision`] : []),
-      ...(blocked > 0 ? [`${blocked} ${blocked === 1 ? "is" : "are"} blocked`] : []),
-    ].join(", "),
+    title:
+      [
+        `${ready} of ${hosts.length} ${hosts.length === 1 ? "host is" : "hosts are"} ready`,
+        ...(open > 0 ? [`${open} ${open === 1 ? "needs" : "need"} a decision`] : []),
+        ...(blocked > 0 ? [`${blocked} ${blocked === 1 ? "is" : "are"} blocked`] : []),
+      ].join(", ") + rest,
     columns: ["host", "state", "notes"],
     rows: hosts.flatMap(({ host, state }) =>
       (byHost.get(host)?.map(({ note }) => describe(note)) ?? [""]).map((text, index) =>

@@ -49,14 +49,14 @@ function placeOf({ source, topic }: Note): Place | undefined {
   return source?.locate?.(annotation === undefined ? ["spec", topic] : ["metadata", "annotations", annotation]);
 }
 
-/** A host whose proof has failed is blocked. */
+/** `broken` are the hosts that refuse all requests, or whose proof has failed. */
 export function hostStates(
   hosts: readonly string[],
   notes: readonly Entry[],
-  proof: Proof | undefined,
+  broken: readonly string[],
 ): Report["hosts"] {
   const having = (state: HostState) => notes.flatMap((note) => (note.verdict === state ? note.hosts : []));
-  const blocked = new Set([...having("blocked"), ...(proof?.mismatches ?? []).map(({ host }) => host)]);
+  const blocked = new Set([...having("blocked"), ...broken]);
   const undecided = new Set(having("decide"));
   return [...new Set([...hosts, ...blocked, ...undecided])]
     .toSorted(compareText)
