@@ -232,7 +232,7 @@ describe("gatewright import", function () {
     ].map((topic) => [topic, "no effect"]);
     assert.partialDeepStrictEqual(await verdicts(), {
       ...Object.fromEntries(ignored),
-      "proxy-body-size": "same",
+      "proxy-body-size": "differs",
       hsts: "same",
       "limit-connections": "decide",
       affinity: "differs",
@@ -243,7 +243,7 @@ describe("gatewright import", function () {
   });
 
   it("imports a snippet only if the controller served it", async () => {
-    const snippet = ingress({ ...a, annotations: { "configuration-snippet": "add_header x-a b;" } });
+    const snippet = ingress({ ...a, annotations: { "configuration-snippet": "more_set_headers 'x-a: b';" } });
     const config = (data: object) => configMap("ingress-nginx-controller", data);
     for (const [others, verdict, hasRoute] of [
       [[], "decide", false],

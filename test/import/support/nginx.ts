@@ -53,20 +53,42 @@ function locationsOf(members: readonly TestIngress[]): readonly Location[] {
     });
 }
 
-function cors(origins = "*"): string {
+function cors(a: Annotations): string {
+  const { "cors-allow-origin": origins = "*" } = a;
   const pattern = origins.replaceAll(".", "\\.").replaceAll("*", "[a-z0-9-]+").replaceAll(", ", "|");
-  const headers = `more_set_headers "Access-Control-Allow-Origin: ${origins === "*" ? "*" : "$http_origin"}" "Access-Control-Allow-Credentials: true";`;
+  const usual =
+    "DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,Cache-Control,Content-Type,Range,Authorization";
+  const headers = Object.entries({
+    "Allow-Origin": origins === "*" ? "*" : "$http_origin",
+    "Allow-Credentials": when(a["cors-allow-credentials"] !== "false", "true"),
+    "Allow-Methods": a["cors-allow-methods"] ?? "GET, PUT, POST, DELETE, PATCH, OPTIONS",
+    "Allow-Headers": a["cors-allow-headers"] ?? usual,
+    "Expose-Headers": a["cors-expose-headers"] ?? "",
+    "Max-Age": a["cors-max-age"] ?? "1728000",
+  })
+    .map(([name, value]) => when(value, `more_set_headers "Access-Control-${name}: ${value}";`))
+    .join(" ");
   return `${origins === "*" ? "set $cors yes;" : `if ($http_origin ~* "(${pattern})$") { set $cors yes; }`}
     if ($request_method = OPTIONS) { set $cors "$cors-preflight"; }
     if ($cors = yes) { ${headers} }
     if ($cors = yes-preflight) { ${headers} return 204; }`;
 }
 
+/** Annotations that become the directive of their name. */
+const directives = [
+  "proxy-request-buffering",
+  "proxy-buffering",
+  "proxy-buffer-size",
+  "proxy-max-temp-file-size",
+  "proxy-http-version",
+  "client-body-buffer-size",
+];
+
 function locationBody(location: Location, hasTls: boolean): string {
   const { annotations: a, path, service } = location;
   const rewrite = when(rewrites(location), `rewrite ${quoted(`(?i)${path}`)} ${a["rewrite-target"]} break;`);
   const needsHttps =
-    (a["force-ssl-redirect"] ?? (hasTls && a["ssl-redirect"] !== "false")) &&
+    (a["force-ssl-redirect"] === "true" || (hasTls && a["ssl-redirect"] !== "false")) &&
     !path.startsWith("/.well-known/acme-challenge");
   const protocol = service === "default" ? "http" : (a["backend-protocol"]?.toLowerCase() ?? "http");
   const module = protocol.startsWith("grpc") ? "grpc" : "proxy";
@@ -77,25 +99,34 @@ function locationBody(location: Location, hasTls: boolean): string {
     "X-Forwarded-Host": "$best_http_host",
     "X-Forwarded-Port": "$pass_port",
     "X-Forwarded-Proto": "$pass_access_scheme",
+    "X-Forwarded-Scheme": "$pass_access_scheme",
+    "X-Scheme": "$pass_access_scheme",
+    "X-Original-Forwarded-For": "$http_x_forwarded_for",
+    "X-Request-ID": "$req_id",
+    Upgrade: "$http_upgrade",
+    Connection: a["connection-proxy-header"] ?? "$connection_upgrade",
     Proxy: "",
     ...(rewrite && { "X-Forwarded-Prefix": a["x-forwarded-prefix"] ?? "" }),
   };
   return `
     ${each(a["denylist-source-range"], (range) => `deny ${range};`)}
     ${each(a["whitelist-source-range"], (range) => `allow ${range};`)} ${when(a["whitelist-source-range"], "deny all;")}
-    ${when(a["enable-cors"], cors(a["cors-allow-origin"]))}
+    ${when(a["enable-cors"], cors(a))}
     ${when(a["auth-url"], "auth_request /_auth;")} ${when(a["auth-signin"], "error_page 401 = @signin;")}
     ${each(a["auth-response-headers"], (name) => `auth_request_set $user $upstream_http_${name.toLowerCase().replaceAll("-", "_")}; proxy_set_header ${name} $user;`)}
     ${when(a["auth-type"], `auth_basic "${a["auth-realm"]}"; auth_basic_user_file users; proxy_set_header Authorization "";`)}
-    ${when(a["limit-rps"], `limit_req zone=rps${a["limit-rps"]} burst=${Number(a["limit-rps"]) * 5} nodelay;`)}
+    ${when(a["limit-rps"], `limit_req zone=rps${a["limit-rps"]} burst=${Number(a["limit-rps"]) * Number(a["limit-burst-multiplier"] ?? 5)} nodelay;`)}
+    ${when(a["satisfy"], `satisfy ${a["satisfy"]};`)}
+    ${when(a["custom-http-errors"], "proxy_intercept_errors on;")} ${each(a["custom-http-errors"], (code) => `error_page ${code} = @custom_${code};`)}
+    ${directives.map((name) => when(a[name], `${name.replaceAll("-", "_")} ${a[name]};`)).join(" ")}
     client_max_body_size ${a["proxy-body-size"] ?? "1m"}; proxy_read_timeout ${a["proxy-read-timeout"] ?? 60}s;
     ${Object.entries(headers)
       .map(([name, value]) => `${module}_set_header ${name} "${value}";`)
       .join("\n")}
     ${a["configuration-snippet"] ?? ""}
     ${when(a["permanent-redirect"], `return ${a["permanent-redirect-code"] ?? 301} ${a["permanent-redirect"]};`)}
-    ${when(a["temporal-redirect"], `return 302 "${a["temporal-redirect"]}";`)}
-    ${when(needsHttps, "if ($pass_access_scheme = http) { return 308 https://$host$without_slash; }")}
+    ${when(a["temporal-redirect"], `return ${a["temporal-redirect-code"] ?? 302} "${a["temporal-redirect"]}";`)}
+    ${when(needsHttps, `if ($pass_access_scheme = http) { return 308 https://$host${a["preserve-trailing-slash"] === "true" ? "$request_uri" : "$without_slash"}; }`)}
     ${rewrite} ${module}_pass ${protocol}://${service};`;
 }
 
@@ -116,7 +147,12 @@ function server(host: string, members: readonly TestIngress[], listen: string): 
       `location = /_auth { internal; proxy_pass_request_body off; proxy_set_header Content-Length "";
       proxy_set_header X-Sent-From nginx-ingress-controller; proxy_pass http://login${a["auth-url"]?.replace(/^.*?\/\/[^/]*/, "")}; }`,
     )}
-    ${when(a["auth-signin"], `location @signin { return 302 ${a["auth-signin"]}?rd=$scheme://$http_host$request_uri; }`)}
+    ${when(a["auth-signin"], `location @signin { return 302 ${a["auth-signin"]}?${a["auth-signin-redirect-param"] ?? "rd"}=$scheme://$http_host$request_uri; }`)}
+    ${each(
+      a["custom-http-errors"],
+      (code) => `location @custom_${code} { proxy_set_header X-Code ${code}; proxy_set_header Host $best_http_host;
+      rewrite (.*) / break; proxy_pass http://${a["default-backend"]}; }`,
+    )}
     ${locations
       .map(
         (one) =>
@@ -157,13 +193,15 @@ export async function startNginx({ ingresses, config = {} }: Installation, users
       log_format usual '$remote_addr - $remote_user [$time_local] "$request" $status $body_bytes_sent "$http_referer" "$http_user_agent" '
         '$request_length $request_time [${namespace}-$proxy_host-80] [] $upstream_addr $upstream_response_length $upstream_response_time $upstream_status $request_id';
       access_log access.log usual;
-      ssl_certificate cert.pem; ssl_certificate_key key.pem; port_in_redirect off; proxy_http_version 1.1; proxy_buffering off;
+      ssl_certificate cert.pem; ssl_certificate_key key.pem; port_in_redirect off; server_tokens off; server_names_hash_bucket_size 128; proxy_http_version 1.1; proxy_buffering off;
       set_real_ip_from 0.0.0.0/0; real_ip_recursive on; real_ip_header ${isForwarded ? "X-Forwarded-For" : "proxy_protocol"};
       ${forwarded("host", "best_http_host", "$http_host")} ${forwarded("proto", "pass_access_scheme", "$scheme")} ${forwarded("port", "pass_port", "$proxy_protocol_server_port")}
       map $request_uri $without_slash { ~^(?<rest>.*)/$ $rest; default $request_uri; }
+      map $http_upgrade $connection_upgrade { "" ""; default upgrade; }
+      map $http_x_request_id $req_id { "" $request_id; default $http_x_request_id; }
       map $scheme $hsts { https "max-age=31536000; includeSubDomains"; }
       more_set_headers "Strict-Transport-Security: $hsts"; more_clear_headers Server;
-      limit_req_zone $binary_remote_addr zone=rps5:1m rate=5r/s;
+      limit_req_zone $binary_remote_addr zone=rps5:1m rate=5r/s; limit_req_zone $binary_remote_addr zone=rps1:1m rate=1r/s;
       ${config["http-snippet"] ?? ""}
       ${upstreams.join("\n")} upstream default { server ${loopback}:${notFound}; }
       server { ${listen} listen ${loopback}:${notFound}; return 404; }

@@ -77,14 +77,31 @@ function clientsOf(controller: Controller): ClientPolicy {
   };
 }
 
+/** Differences of all hosts for which a proof has no probes. */
+const unproved = {
+  "chunked-uploads":
+    "an upload without Content-Length reaches the Service chunked, which some PHP and WSGI servers read as empty; nginx adds the length",
+  upgrades:
+    "upgrades other than WebSocket and SPDY, such as those of Tailscale and Docker, get 403; nginx passes them on",
+  methods: "unusual methods, such as Vault's LIST, get 400, and TRACE is passed on; nginx does the opposite",
+  "unencoded-url": "a URL with characters beyond ASCII that are not percent-encoded gets 400; nginx passes it on",
+  "forwarding-headers":
+    "Services get no X-Original-Forwarded-For or -Host, but X-Envoy-External-Address; X-Request-ID is a UUID, and names of headers are in lower case",
+  "own-answers": "the Gateway's own errors and redirects have a short text or no body, not the HTML page of nginx",
+};
+
 function noteDifferences({ notes, controller }: Conversion): void {
   const { configMap: source, config } = controller;
   const always = [
-    ["normalized-path", "Services get paths with // and .. resolved; nginx passes them on as they came"],
+    [
+      "normalized-path",
+      "Services get paths with // and .. resolved, and with ~ for %7E and the like; nginx passes them on as they came",
+    ],
     ["refused-connection", "if all pods refuse connections, clients get 503, not 502"],
     ["large-headers", "a request header above 8 KB is passed on; nginx answers 400"],
   ] as const;
   for (const [topic, message] of always) notes.add({ topic, difference: topic }, "differs", message);
+  for (const [topic, message] of Object.entries(unproved)) notes.add({ topic }, "differs", message);
   if (source === undefined)
     notes.add(
       { topic: "configmap" },

@@ -172,7 +172,7 @@ function forwardAuth(scope: Scope): readonly Filter[] {
   if (hasSignIn)
     notes.add(
       about(scope, "auth-signin", "sign-in-encoding"),
-      "same",
+      "differs",
       "the way back in the query is always percent-encoded",
     );
   else if (signInURL !== "")
@@ -180,7 +180,7 @@ function forwardAuth(scope: Scope): readonly Filter[] {
   notes.add(
     about(scope, "auth-url", "guard-order"),
     "differs",
-    "if the server fails, clients get 503, not 500; it is asked before address lists are checked",
+    "clients get the server's own 3xx, 401 and 403 with their bodies, and 503, not 500, if it fails; it is asked before address lists are checked",
   );
   const method = (["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"] as const).find(
     (each) => each === get("auth-method"),

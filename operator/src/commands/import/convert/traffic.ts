@@ -77,7 +77,7 @@ export function corsFilters(scope: Scope): readonly Filter[] {
   notes.add(
     subject,
     "differs",
-    `Envoy answers all preflights, with 200 instead of 204${isForAll ? "; credentials are off, because browsers reject them with the origin *" : ""}`,
+    `Envoy answers preflights with 200 instead of 204, passes other OPTIONS requests on, and names the origin instead of *${isForAll ? "; credentials are off, because browsers reject them with the origin *" : ""}`,
   );
   if (allowOrigins.some((origin) => origin.includes("*.")))
     notes.add(subject, "differs", "* in an origin matches any number of labels, in nginx one");

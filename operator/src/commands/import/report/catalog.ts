@@ -8,27 +8,56 @@ import type { Notes, Subject } from "./notes.ts";
 type Ruling = readonly [verdict: "same" | "differs" | "no effect" | "decide", message: string];
 type Table = readonly (readonly [RegExp, ...Ruling])[];
 
+/** The first row applies whose pattern matches the name, or `name=value`. */
 const table = (rows: readonly (readonly [string, ...Ruling])[]): Table =>
-  rows.map(([names, ...ruling]) => [new RegExp(`^(?:${names})$`), ...ruling]);
+  rows.map(([names, ...ruling]) => [new RegExp(`^(?:${names})$`, "s"), ...ruling]);
 
-function lookUp(rows: Table, name: string): Ruling | undefined {
-  const row = rows.find(([names]) => names.test(name));
+function lookUp(rows: Table, name: string, value = ""): Ruling | undefined {
+  const row = rows.find(([names]) => names.test(name) || names.test(`${name}=${value}`));
   return row && [row[1], row[2]];
 }
 
-const annotations = table([
-  ["proxy-body-size", "same", "bodyLimit"],
-  ["(force-)?ssl-redirect|preserve-trailing-slash", "same", "the route of the HTTP listener"],
-  ["use-regex", "same", "paths match as in nginx"],
-  ["rewrite-target|upstream-vhost", "same", "a rewrite"],
-  ["app-root|from-to-www-redirect|(permanent|temporal)-redirect(-code)?", "same", "RequestRedirect"],
-  ["proxy-read-timeout", "same", "an idle timeout"],
-  ["proxy-send-timeout", "differs", "proxy-read-timeout limits silence in both directions"],
+const off = "(0|f|F|false|False|FALSE)";
+const withoutPage = (status: string) => `${status} lacks the HTML page of nginx`;
+
+/** Statements after which nginx answers itself, and `add_header`. */
+const snippetRow = (names: string) =>
   [
-    "proxy-connect-timeout|backend-protocol|proxy-ssl-(secret|verify|name|server-name)",
-    "same",
-    "settings of the Service",
+    String.raw`(${names})-snippet=.*\b(add_header|return|rewrite|deny|internal|location|limit_req|client_max_body_size|\w+_timeout)\b.*`,
+    "differs",
+    `imported, but add_header applies to every status, and ${withoutPage("a redirect or a refusal")}`,
+  ] as const;
+
+const annotations = table([
+  ["proxy-body-size=0", "same", "no limit"],
+  [
+    "proxy-body-size",
+    "differs",
+    `bodyLimit; the Service may get the start of a chunked body that is too large, and ${withoutPage("the 413")}`,
   ],
+  [`(force-)?ssl-redirect=${off}`, "same", "it adds no redirect"],
+  ["(force-)?ssl-redirect", "differs", `it keeps a trailing slash, and ${withoutPage("the redirect")}`],
+  [`preserve-trailing-slash=${off}`, "differs", "the redirect to HTTPS keeps a trailing slash"],
+  ["preserve-trailing-slash", "same", "the redirect to HTTPS keeps a trailing slash"],
+  ["use-regex", "same", "paths match as in nginx"],
+  ["rewrite-target", "differs", "a rewrite; the Service also gets X-Envoy-Original-Path"],
+  ["upstream-vhost", "differs", "a rewrite; the Service also gets X-Envoy-Original-Host"],
+  [
+    "app-root|from-to-www-redirect|(permanent|temporal)-redirect(-code)?",
+    "differs",
+    `RequestRedirect; ${withoutPage("the redirect")}`,
+  ],
+  ["proxy-read-timeout", "differs", `an idle timeout for both directions; ${withoutPage("the 504")}`],
+  ["proxy-send-timeout", "differs", "proxy-read-timeout limits silence in both directions"],
+  ["proxy-connect-timeout", "differs", "a setting of the Service; when it runs out, clients get 503, not 504"],
+  [
+    "backend-protocol=(GRPCS?|grpcs?)",
+    "differs",
+    "HTTP/2 to the Service, which gets the host in :authority, not in Host",
+  ],
+  ["proxy-ssl-verify=on", "differs", "a BackendTLSPolicy; if the certificate is invalid, clients get 503, not 502"],
+  ["proxy-ssl-server-name=off", "differs", "a BackendTLSPolicy always sends its hostname by SNI"],
+  ["backend-protocol|proxy-ssl-(secret|verify|name|server-name)", "same", "settings of the Service"],
   [
     "proxy-ssl-(ciphers|protocols|verify-depth)|auth-tls-verify-depth|ssl-prefer-server-ciphers",
     "differs",
@@ -39,30 +68,48 @@ const annotations = table([
     "differs",
     "only ECDHE ciphers with GCM or ChaCha20 that it names in full are taken; without any, the defaults apply",
   ],
-  ["enable-cors|cors-(allow-(origin|methods|headers|credentials)|expose-headers|max-age)", "same", "the CORS filter"],
+  ["cors-allow-(origin|credentials)", "same", "the CORS filter"],
+  ["cors-expose-headers", "differs", "the CORS filter lists them without spaces"],
+  [
+    "enable-cors|cors-(allow-(methods|headers)|max-age)",
+    "differs",
+    "only answers to preflights have this header; lists lose their spaces, and an age of 0 becomes 1",
+  ],
   ["limit-(rps|rpm|burst-multiplier|whitelist|allowlist)", "same", "localRateLimit"],
   ["limit-(connections|rate|rate-after)", "decide", "connections and bandwidth are not limited for each client"],
-  ["(white|allow|deny)list-source-range|satisfy", "same", "the guards of the rule"],
-  ["auth-(type|secret|secret-type|realm)", "same", "basicAuth"],
+  ["(white|allow|deny)list-source-range", "differs", `rbac; ${withoutPage("the 403")}`],
+  ["satisfy", "same", "the guards of the rule"],
+  ["auth-type", "differs", `basicAuth; ${withoutPage("the 401")}`],
+  ["auth-(secret|secret-type|realm)", "same", "basicAuth"],
+  [`auth-always-set-cookie=${off}`, "differs", "clients get the server's cookies also with an error of the Service"],
+  ["auth-signin(-redirect-param)?", "differs", "forwardAuth; the way back in the query is always percent-encoded"],
   [
-    "auth-(url|signin|signin-redirect-param|response-headers|method|request-redirect|proxy-set-headers|always-set-cookie|snippet)|enable-global-auth",
+    "auth-(url|response-headers|method|request-redirect|proxy-set-headers|always-set-cookie|snippet)|enable-global-auth",
     "same",
     "forwardAuth",
   ],
   ["auth-cache-(key|duration)", "differs", "the server is asked for every request"],
-  [
-    "auth-keepalive.*|connection-proxy-header|proxy-http-version",
-    "no effect",
-    "Envoy keeps its connections to backends open",
-  ],
+  ["proxy-http-version=1\\.0", "differs", "the Service gets HTTP/1.1"],
+  ["connection-proxy-header", "differs", "the Service gets no Connection header, and its connections stay open"],
+  ["auth-keepalive.*|proxy-http-version", "no effect", "Envoy keeps its connections to backends open"],
   ["auth-tls-(secret|verify-client|match-cn|pass-certificate-to-upstream)", "same", "settings of the listener"],
   ["auth-tls-error-page", "differs", "the handshake fails, so there is no page"],
   ["ssl-passthrough", "same", "a TLSRoute"],
-  ["custom-http-errors", "same", "errorPages"],
+  [
+    "custom-http-errors",
+    "differs",
+    "errorPages; the default backend gets a GET without the client's headers, and the status stays if it answers 2xx",
+  ],
   ["disable-proxy-intercept-errors", "differs", "Envoy's own errors get no custom page either"],
   ["default-backend", "differs", "it replaces a Service without ready pods only if custom-http-errors has 503"],
   [
-    "proxy-((request-)?buffering|buffer-size|buffers-number|busy-buffers-size|max-temp-file-size)|client-body-buffer-size",
+    "proxy-request-buffering=on",
+    "differs",
+    "Envoy streams bodies, so a chunked upload reaches the Service without Content-Length",
+  ],
+  ["proxy-buffer-size", "differs", "larger response headers are passed on, where nginx answers 502"],
+  [
+    "proxy-((request-)?buffering|buffers-number|busy-buffers-size|max-temp-file-size)|client-body-buffer-size",
     "no effect",
     "Envoy streams bodies",
   ],
@@ -70,7 +117,8 @@ const annotations = table([
   ["upstream-hash-by-subset(-size)?", "differs", "a key has one pod, not a subset"],
   ["load-balance", "differs", "round_robin stays; for ewma, Envoy prefers pods with fewer open requests"],
   ["affinity", "differs", "sessionPersistence; every client gets a new pod once"],
-  ["session-cookie-(name|path|max-age|expires)", "same", "sessionPersistence"],
+  ["session-cookie-expires", "differs", "the cookie has Max-Age instead of Expires"],
+  ["session-cookie-(name|path|max-age)", "same", "sessionPersistence"],
   [
     "affinity-(mode|canary-behavior)|session-cookie-change-on-failure",
     "differs",
@@ -81,7 +129,12 @@ const annotations = table([
     "differs",
     "the cookie has no Domain, Secure or SameSite",
   ],
-  ["service-upstream", "no effect", "Envoy connects to the endpoints of the Service"],
+  [`service-upstream=${off}`, "same", "Envoy connects to the pods"],
+  [
+    "service-upstream",
+    "differs",
+    "Envoy connects to the pods, not to the address of the Service, which a mesh may rely on",
+  ],
   ["server-alias", "same", "routes for these names, unless an Ingress has them"],
   ["canary", "differs", "it gets requests for its own paths; in nginx, also for other paths to the same main Service"],
   ["relative-redirects|use-port-in-redirects", "differs", "redirects are absolute and have no port"],
@@ -99,6 +152,7 @@ const annotations = table([
     "decide",
     "cookies and redirects of the Service are not changed: configure the application",
   ],
+  snippetRow("configuration|server"),
   ["(configuration|server)-snippet", "same", "its statements are imported"],
   ["stream-snippet", "decide", "it is not imported: write a TCPRoute or UDPRoute"],
   ["enable-(modsecurity|owasp-core-rules)|modsecurity-.*", "differs", "Gatewright has no WAF"],
@@ -114,8 +168,10 @@ const globalKeys = table([
     "same",
     "header changes",
   ],
+  ["block-(cidrs|user-agents|referers)", "differs", `applied to every rule; ${withoutPage("the 403")}`],
+  snippetRow("http|server|location"),
   [
-    "block-(cidrs|user-agents|referers)|no-(auth|tls-redirect)-locations|http-redirect-code|limit-req-status-code|(http|server|location)-snippet",
+    "no-(auth|tls-redirect)-locations|http-redirect-code|limit-req-status-code|(http|server|location)-snippet",
     "same",
     "applied to every rule",
   ],
@@ -124,7 +180,14 @@ const globalKeys = table([
     "same",
     "a setting of the MeshConfig",
   ],
-  ["use-gzip|enable-brotli|(gzip|brotli)-(types|min-length)", "same", "compression on the listeners"],
+  [`(use-gzip|enable-brotli|server-tokens)=${off}`, "same", "it is off"],
+  [
+    "use-gzip|enable-brotli",
+    "differs",
+    "compression on the listeners, with Envoy's level and, unless they are listed, its content types",
+  ],
+  ["server-tokens", "differs", "responses have no Server header"],
+  ["(gzip|brotli)-(types|min-length)", "same", "compression on the listeners"],
   [
     "allow-(snippet-annotations|cross-namespace-resources)|annotations?-.*|global-allowed-response-headers",
     "same",
@@ -138,7 +201,7 @@ const globalKeys = table([
   ["forwarded-.*-header", "decide", "Envoy reads only X-Forwarded-For and X-Forwarded-Host"],
   ["main-snippet", "decide", "it is not imported"],
   [
-    "(max-)?worker-.*|.*-hash-(max|bucket)-size|.*keep-?alive-.*|reuse-port|lua-.*|enable-(multi-accept|aio-write|serial-reloads)|server-tokens|error-log-.*|nginx-status-.*|strict-validate-path-type",
+    "(max-)?worker-.*|.*-hash-(max|bucket)-size|.*keep-?alive-.*|reuse-port|lua-.*|enable-(multi-accept|aio-write|serial-reloads)|error-log-.*|nginx-status-.*|strict-validate-path-type",
     "no effect",
     "it tunes nginx itself",
   ],
@@ -171,7 +234,7 @@ function whyInvalid(name: string, value: string): string | undefined {
   if (name === "proxy-body-size" && parseBytes(value) === undefined)
     return "the controller takes only a size such as 8m";
   if (/^(?:limit|proxy-cookie|proxy-redirect)-/.test(name) && /^(?:0|off)$/.test(value)) return "it is off";
-  return /^(?:enable-(?:cors|modsecurity)|canary|ssl-passthrough)$/.test(name) && !parseFlag(value)
+  return /^(?:enable-(?:cors|modsecurity)|canary|ssl-passthrough|from-to-www-redirect)$/.test(name) && !parseFlag(value)
     ? "it is off"
     : undefined;
 }
@@ -184,6 +247,8 @@ function whyIgnored(name: string, settings: Settings, { servers }: Site): string
     return `${needed} is not set`;
   if (name === "rewrite-target" && ingress.rules.every(({ paths }) => paths.every(({ path }) => path === get(name))))
     return `the path is ${get(name)}`;
+  if (name.startsWith("proxy-ssl-") && !/^(?:HTTP|GRPC)S$/i.test(get("backend-protocol") ?? ""))
+    return "backend-protocol is not HTTPS or GRPCS";
   const isOutranked = (host: string) => servers.get(host)?.members.find(({ own }) => own.has(name)) !== settings;
   return /^(?:server-|auth-tls-|ssl-ciphers)/.test(name) && hostsOf(ingress).every(isOutranked)
     ? "an older Ingress of the host sets it"
@@ -193,7 +258,10 @@ function whyIgnored(name: string, settings: Settings, { servers }: Site): string
 function rule(notes: Notes, subject: Subject, value: string, ruling: Ruling | undefined, ignored?: string): void {
   const [verdict, message] = ruling ?? ["no effect", "ingress-nginx has no such setting"];
   const why = ruling && (whyInvalid(subject.topic, value) ?? ignored);
-  const quote = subject.topic.endsWith("-snippet") && verdict !== "same" ? `"${value.replaceAll(/\s+/g, " ")}": ` : "";
+  const quote =
+    subject.topic.endsWith("-snippet") && verdict !== "same" && !message.startsWith("imported")
+      ? `"${value.replaceAll(/\s+/g, " ")}": `
+      : "";
   if (why !== undefined) notes.add(subject, "no effect", why);
   else if (verdict === "decide") notes.confirm(subject, quote + message);
   else notes.add(subject, verdict, quote + message);
@@ -205,7 +273,13 @@ export function noteAnnotations(settings: Settings, site: Site, notes: Notes): v
   const hosts = hostsOf(source);
   for (const [topic, value] of own)
     if (!notes.has(source, topic))
-      rule(notes, { source, topic, hosts }, value, lookUp(annotations, topic), whyIgnored(topic, settings, site));
+      rule(
+        notes,
+        { source, topic, hosts },
+        value,
+        lookUp(annotations, topic, value),
+        whyIgnored(topic, settings, site),
+      );
   for (const topic of source.annotations.keys().filter((each) => !each.startsWith(prefix))) {
     const name = topic.replace(/.*\//, "");
     if (!/nginx|^ingress\./.test(topic) && !lookUp(annotations, name)) continue;
@@ -226,7 +300,7 @@ export function noteGlobalKeys({ config, configMap: source }: Controller, notes:
       notes,
       { source, topic },
       value,
-      isShared ? lookUp(annotations, topic.replace("global-", "")) : lookUp(globalKeys, topic),
+      isShared ? lookUp(annotations, topic.replace("global-", ""), value) : lookUp(globalKeys, topic, value),
     );
   }
 }
