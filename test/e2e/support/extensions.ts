@@ -18,14 +18,16 @@ export type ExtendedGateway = Awaited<ReturnType<typeof startExtendedGateway>>;
 /** It has two HTTP ports. At `app.example`, the rule `admin` for `/admin` requires `x-ok: 1`. */
 export async function startExtendedGateway() {
   const folder = await mkdtemp(join(tmpdir(), "gatewright-extensions-"));
-  const [app, helper, port, secondPort] = await Promise.all([
+  const [app, helper, port, secondPort, adminPort] = await Promise.all([
     startEchoBackend("app"),
     startEchoBackend("helper"),
+    freePort(),
     freePort(),
     freePort(),
   ]);
   const admin = { name: "admin", ...atPath("/admin"), filters: [filterRef("guard")], backendRefs };
   const product = await startStandalone({
+    args: ["--admin-port", String(adminPort)],
     env: { XDG_RUNTIME_DIR: folder },
     files: {
       "class.yaml": extensionClass({ modules: { enabled: true } }),
@@ -48,6 +50,7 @@ export async function startExtendedGateway() {
     folder,
     target,
     second: { ...target, port: secondPort },
+    admin: { port: adminPort, host: "localhost" },
     when,
     answers: (code: number, path?: string, options?: SendOptions) =>
       when(({ status }) => status === code, path, options),

@@ -128,3 +128,4 @@ export {
   type TrafficExtension,
   type WasmCode,
 } from "./traffic-extension.ts";
+export { luaGlobals, luaModules, luaOsFunctions, plainLuaGlobals, reservedStatePrefixes } from "./lua-sandbox.ts";

@@ -1,44 +1,52 @@
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
-import type { TrafficExtension } from "../../core/ir/index.ts";
+import {
+  luaModules,
+  luaOsFunctions,
+  plainLuaGlobals,
+  reservedStatePrefixes,
+  type TrafficExtension,
+} from "../../core/ir/index.ts";
 import { packAny } from "../proto/index.ts";
+
+const each = (names: readonly string[]): string => `("${names.join(" ")}"):gmatch("%S+")`;
 
 /**
  * Runs `source` with globals of its own, which lead to no file, process or native code.
  *
- * Envoy registers its classes after it has loaded the script, so the first request seals them. That limits calls to
+ * Envoy registers its classes and constants after it has loaded the script, so the first request seals them. That limits calls to
  * `clusters`, protects the filter state that selects routes and addresses, and hides `__gc`, which runs a C++ destructor.
  */
 const sandbox = `
-local env = {}
-for key in ([[_VERSION assert bit collectgarbage coroutine error ipairs math next pairs pcall print rawequal rawget rawset
-  select setmetatable string table tonumber tostring type unpack xpcall EnvoyTimestampResolution]]):gmatch("%S+") do
-  env[key] = _G[key]
-end
+local env, modules = {os = {}}, {}
+for key in ${each(plainLuaGlobals)} do env[key] = _G[key] end
+for key in ${each(luaOsFunctions)} do env.os[key] = os[key] end
+for key in ${each(luaModules)} do modules[key] = env[key] or require(key) end
 env._G = env
-env.os = {clock = os.clock, date = os.date, difftime = os.difftime, time = os.time}
 function env.getmetatable(value)
   if type(value) == "table" then return getmetatable(value) end
 end
 function env.load(text, label) return load(text, label, "t", env) end
 env.loadstring = env.load
 function env.require(module)
-  return env[module] or error("module " .. tostring(module) .. " is not available to extensions", 2)
+  return modules[module] or error("module " .. tostring(module) .. " is not available to extensions", 2)
 end
-local find = string.find
-assert(env.load(source, "=" .. name))()
+local find, gmatch = string.find, string.gmatch
 
 local function checkCall(_, cluster)
   if not clusters[cluster] then error("cluster " .. tostring(cluster) .. " is not in spec.backendRefs", 3) end
 end
 local function checkState(_, key)
-  if find(key, "^envoy%.") or find(key, "^gatewright%.") then error("filter state " .. key .. " is reserved", 3) end
+  for prefix in gmatch("${reservedStatePrefixes.join(" ")}", "%S+") do
+    if find(key, prefix, 1, true) == 1 then error("filter state " .. key .. " is reserved", 3) end
+  end
 end
 local function checked(method, check)
   return method and function(...) check(...) return method(...) end
 end
 local isSealed
 local function seal()
+  rawset(env, "EnvoyTimestampResolution", rawget(env, "EnvoyTimestampResolution") or EnvoyTimestampResolution)
   for class, meta in pairs(debug.getregistry()) do
     if type(class) == "string" and type(meta) == "table" and rawget(meta, "__index") == meta then
       local methods = {}
@@ -58,17 +66,64 @@ local function confined(hook)
     hook(handle)
   end
 end
-envoy_on_request = confined(env.envoy_on_request)
-envoy_on_response = confined(env.envoy_on_response)
+local function loadScript()
+  assert(env.load(source, "=" .. name))()
+  return confined(env.envoy_on_request), confined(env.envoy_on_response)
+end
 `;
 
-export function buildLua({ origin, callouts }: TrafficExtension, source: string): Any {
+const plainHooks = "envoy_on_request, envoy_on_response = loadScript()";
+
+/**
+ * Envoy lets a request pass after an error, and takes a yield outside of the script's own coroutines as one. A request whose body the script
+ * `streams` has gone on before the error, so only its response can be withheld.
+ */
+const guardHooks = `
+local own, running = setmetatable({}, {__mode = "k"}), coroutine.running
+for _, key in ipairs({"create", "wrap"}) do
+  local start = coroutine[key]
+  coroutine[key] = function(body) return start(function(...) own[running()] = true return body(...) end) end
+end
+coroutine.yield = checked(coroutine.yield, function()
+  if not own[running()] then error("attempt to yield from outside a coroutine", 3) end
+end)
+local onRequest, onResponse = loadScript()
+
+local function fails(hook, handle)
+  local isDone, message = pcall(hook, handle)
+  if isDone then return false end
+  handle:logErr(type(message) == "string" and message or name .. " raised an error")
+  handle:stats():counter("errors"):inc()
+  return true
+end
+local function withhold(handle)
+  local headers, names = handle:headers(), {}
+  for key in pairs(headers) do names[#names + 1] = key end
+  for _, key in ipairs(names) do headers:remove(key) end
+  headers:add(":status", "500")
+  local body = handle:body()
+  if body then body:setBytes("") end
+end
+local function failures(handle) return handle:streamInfo():dynamicMetadata() end
+envoy_on_request = onRequest and function(handle)
+  if fails(onRequest, handle) and not pcall(handle.respond, handle, {[":status"] = "500"}, "") then
+    failures(handle):set("gatewright.failed", name, true)
+  end
+end
+envoy_on_response = (onResponse or streams) and function(handle)
+  local failed = streams and failures(handle):get("gatewright.failed")
+  if failed and failed[name] or onResponse and fails(onResponse, handle) then pcall(withhold, handle) end
+end or nil
+`;
+
+export function buildLua({ origin, callouts, stage }: TrafficExtension, source: string): Any {
   const name = `${origin.namespace}.${origin.name}`;
   const script = [
     `local name = ${quote(name)}`,
     `local clusters = {${callouts.map((cluster) => `[${quote(cluster)}] = true`).join(", ")}}`,
     `local source = ${quote(source)}`,
     sandbox,
+    ...(stage === "last" ? [plainHooks] : [`local streams = ${/bodyChunks|trailers/.test(source)}`, guardHooks]),
   ].join("\n");
   return packAny(LuaSchema, {
     defaultSourceCode: { specifier: { case: "inlineString", value: script } },

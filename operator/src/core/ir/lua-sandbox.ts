@@ -1,0 +1,19 @@
+// What a script gets of LuaJIT and Envoy. Nothing here leads to a file, a process or native code.
+
+/** The globals that it gets as they are. */
+export const plainLuaGlobals: readonly string[] =
+  `_VERSION assert bit collectgarbage coroutine error gcinfo ipairs math next pairs pcall print rawequal
+  rawget rawlen rawset select setmetatable string table tonumber tostring type unpack xpcall`.split(/\s+/);
+
+/** All its globals. */
+export const luaGlobals: readonly string[] = [
+  ...plainLuaGlobals,
+  ..."_G EnvoyTimestampResolution getmetatable load loadstring os require".split(" "),
+];
+
+export const luaOsFunctions: readonly string[] = ["clock", "date", "difftime", "time"];
+
+export const luaModules: readonly string[] = "bit coroutine math os string table table.clear table.new".split(" ");
+
+/** Filter state that selects routes and addresses has these prefixes. */
+export const reservedStatePrefixes: readonly string[] = ["envoy.", "gatewright."];
