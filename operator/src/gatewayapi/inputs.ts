@@ -84,6 +84,8 @@ export type Settings = {
   readonly observation?: Observation;
   /** The domain of the cluster's DNS. `cluster.local` unless given. */
   readonly clusterDomain?: string;
+  /** No other controller reads the objects, as with files. Those of Istio's kinds then get a status wherever they are. */
+  readonly isOnlyController?: true;
 };
 
 export type Placement = {

@@ -104,7 +104,12 @@ async function run(io: Io, paths: readonly string[], options: Options): Promise<
     concurrency: options.concurrency,
     drainMs: options.drainSeconds * 1000,
     gatewayClass: options.gatewayClass,
-    settings: { controllerName, rootNamespace, ...(accessLogPath === undefined ? {} : { accessLogPath }) },
+    settings: {
+      controllerName,
+      rootNamespace,
+      isOnlyController: true,
+      ...(accessLogPath === undefined ? {} : { accessLogPath }),
+    },
     strict: options.strict,
     terminal: options.plain || logFormat === "json" ? undefined : io.terminal,
     log: { level: options.logLevel, format: logFormat },

@@ -12,11 +12,11 @@ import { fallbackOf, rejectionOf, servingModule } from "./running.ts";
 
 const effects = { allow: "traffic passes without it", deny: "traffic is denied", error: "requests are answered 500" };
 
-/** `sites` are the keys of those where it matches a port. */
+/** `sites` are the keys of those where it matches a port; `missed` are its other targets. */
 export function extensionConditions(
   object: TrafficExtension,
   plans: readonly ExtensionPlan[],
-  sites: readonly string[],
+  { sites, missed }: { readonly sites: readonly string[]; readonly missed: readonly Problem[] },
   inputs: Inputs,
 ): readonly DesiredCondition[] {
   const { spec } = object;
@@ -26,7 +26,7 @@ export function extensionConditions(
     const effect = effects[plans.some(({ kind }) => kind === "invalid") ? fallbackOf(spec) : "allow"];
     return [isFalse("Accepted", problem), repeats("Programmed", "Invalid", `where it is not accepted, ${effect}`)];
   }
-  const accepted = isTrue("Accepted", "Accepted", specWarnings(spec));
+  const accepted = isTrue("Accepted", "Accepted", [...missed, ...specWarnings(object)]);
   const states = [...(inputs.modules?.get(keyOf(object))?.values() ?? [])];
   const obstacle = obstacleOf(object, states, sites, inputs);
   // Commands that only read files fetch no code, and cannot tell.

@@ -6,7 +6,8 @@ import type { Inputs } from "../inputs.ts";
 import { below, type Problem } from "../problem.ts";
 import { type Grants, overrideProblem, refusalOf } from "../refs/index.ts";
 import { entriesField, parsePatch } from "./patch.ts";
-import { fallbackOf, isGuard } from "./running.ts";
+import { isGuard } from "./phase.ts";
+import { fallbackOf } from "./running.ts";
 import { unreadFieldsOf } from "../../core/store/index.ts";
 import { asProblems } from "../unread.ts";
 

@@ -72,6 +72,17 @@ describe("translation of extensions", () => {
     assert.deepEqual(problemsOf("TrafficExtension a/x"), ["TargetNotFound undefined"]);
   });
 
+  it("says which target is missing, if its namespace is named in the MeshConfig or another target is ours", () => {
+    const { apply, problemsOf } = openWorld();
+    const typo = { group, kind: "Gateway", name: "wg" };
+    apply(extension("x", { targetRefs: [typo], ...greeting("") }, "a"));
+    assert.deepEqual(problemsOf("TrafficExtension a/x"), ["TargetNotFound spec.targetRefs[0]"]);
+    apply(extension("x", { targetRefs: [typo], ...greeting("") }, "b"));
+    assert.equal(problemsOf("TrafficExtension b/x"), undefined);
+    apply(extension("x", { targetRefs: [...toGateway.targetRefs, typo], ...greeting("") }, "b"));
+    assert.deepEqual(problemsOf("TrafficExtension b/x"), ["TargetNotFound spec.targetRefs[1]"]);
+  });
+
   it("gives a team's wasm no files, environment, calls or Secrets of others", () => {
     const { apply, at, problemsOf } = openWorld();
     apply(
@@ -92,7 +103,7 @@ describe("translation of extensions", () => {
   });
 
   it("takes LuaJIT's syntax, limits scripts by bytes, and survives deep nesting", () => {
-    const { apply, problemsOf } = openWorld();
+    const { apply, statuses } = openWorld();
     for (const [inlineCode, count] of [
       ["local größe = 1ULL goto done ::done::", 0],
       ["-".repeat(65_536), 0],
@@ -101,7 +112,8 @@ describe("translation of extensions", () => {
       ["(".repeat(60_000), 1],
     ] as const) {
       apply(extension("x", { lua: { inlineCode } }, "a"));
-      assert.equal(problemsOf("TrafficExtension a/x")?.length, count, inlineCode.slice(0, 40));
+      const errors = statuses.get("TrafficExtension a/x")?.problems?.filter(({ isWarning }) => !isWarning);
+      assert.equal(errors?.length, count, inlineCode.slice(0, 40));
     }
   });
 

@@ -1,23 +1,25 @@
 import type { TrafficExtension, TrafficExtensionSpec } from "@gatewright/crd-types/extensions/v1alpha1";
-import luaparse from "luaparse";
-import { messageOf } from "../../core/lib/index.ts";
+import { calloutCluster } from "../backends/index.ts";
 import { formatKind } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import { configText, sizeProblem } from "../../core/ir/index.ts";
 import { outsideRoot } from "./permission.ts";
+import { isGuard } from "./phase.ts";
+import { parseScript, scriptWarnings } from "./script.ts";
 import { isSupportedTarget } from "../refs/index.ts";
 
 const invalid = (field: string, message: string): Problem => ({ reason: "Invalid", field, message });
 
 /** What is wrong with a TrafficExtension in any class. `roots` are all root namespaces. */
 export function judgeExtension(
-  { metadata: { namespace = "" }, spec }: TrafficExtension,
+  object: TrafficExtension,
   roots: readonly string[],
 ): { readonly problems: readonly Problem[]; readonly warnings: readonly Problem[] } {
-  const isMisplaced = spec.dynamicModule?.url !== undefined && !roots.includes(namespace);
+  const { metadata, spec } = object;
+  const isMisplaced = spec.dynamicModule?.url !== undefined && !roots.includes(metadata.namespace ?? "");
   return {
     problems: [isMisplaced ? outsideRoot(roots[0] ?? "") : [], specProblem(spec) ?? []].flat(),
-    warnings: specWarnings(spec),
+    warnings: specWarnings(object),
   };
 }
 
@@ -36,12 +38,13 @@ export function specProblem({ lua, wasm, dynamicModule }: TrafficExtensionSpec):
   );
 }
 
-export const specWarnings = ({ targetRefs = [], wasm }: TrafficExtensionSpec): readonly Problem[] => [
-  ...targetRefs.flatMap((ref, index) => {
+export const specWarnings = (object: TrafficExtension): readonly Problem[] => [
+  ...luaWarnings(object),
+  ...(object.spec.targetRefs ?? []).flatMap((ref, index) => {
     const message = `${formatKind({ group: "", ...ref })} is ignored; targets are Service, and Gateway and GatewayClass of group gateway.networking.k8s.io`;
     return isSupportedTarget(ref) ? [] : [invalid(`spec.targetRefs[${index}]`, message)];
   }),
-  ...(wasm?.verificationKey
+  ...(object.spec.wasm?.verificationKey
     ? [invalid("spec.wasm.verificationKey", "is ignored; set sha256 to verify the plugin")]
     : []),
 ];
@@ -53,18 +56,16 @@ function urlProblem(url: string | undefined, field: string): Problem | undefined
   return isValid ? undefined : invalid(field, "is not a valid oci, https, http or file URL");
 }
 
+const scriptField = "spec.lua.inlineCode";
+
 function luaProblem(source: string): Problem | undefined {
-  const field = "spec.lua.inlineCode";
-  try {
-    // LuaJIT takes any non-ASCII character as a letter; the parser does not.
-    luaparse.parse(source.replace(/^\uFEFF/, "").replaceAll(/\P{ASCII}/gu, "_"), {
-      luaVersion: "LuaJIT",
-      comments: false,
-    });
-    return sizeProblem(source, field);
-  } catch (error) {
-    const message =
-      error instanceof SyntaxError ? messageOf(error).replace(/^\[(\d+):\d+\]/, "line $1:") : "the script";
-    return invalid(field, `syntax error in ${message}`);
-  }
+  const script = parseScript(source);
+  return script.kind === "invalid" ? invalid(scriptField, script.message) : sizeProblem(source, scriptField);
+}
+
+function luaWarnings({ metadata: { namespace = "" }, spec }: TrafficExtension): readonly Problem[] {
+  const script = spec.lua && parseScript(spec.lua.inlineCode);
+  if (script?.kind !== "parsed") return [];
+  const clusters = (spec.backendRefs ?? []).map((ref) => calloutCluster({ namespace, ...ref }));
+  return scriptWarnings(script.nodes, { clusters, isGuard: isGuard(spec) }).map((each) => invalid(scriptField, each));
 }

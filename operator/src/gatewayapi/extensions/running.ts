@@ -6,6 +6,7 @@ import type { ModuleState, ReadyModule } from "../../modules/index.ts";
 import { keyOf } from "../../core/store/index.ts";
 import { createdAt } from "../created-at.ts";
 import { contentOf, type Inputs } from "../inputs.ts";
+import { isGuard } from "./phase.ts";
 import type { ExtensionPlan, ExtensionPlans } from "./plans.ts";
 import { matchedPorts, type Selection } from "./selection.ts";
 import type { Site } from "./sites.ts";
@@ -39,10 +40,6 @@ export function rejectionOf(object: Stated, { quarantine, modules }: Inputs): st
   const refusal = quarantine.get(`TrafficExtension ${keyOf(object)}`);
   return refusal && refusal.content === extensionContent(object, modules) ? refusal.message : undefined;
 }
-
-/** A phase of another release may be one of guards. */
-export const isGuard = ({ phase = "UNSPECIFIED" }: TrafficExtensionSpec): boolean =>
-  phase !== "STATS" && phase !== "UNSPECIFIED";
 
 /** What stands in for code that cannot run. Lua has no fail strategy, so its phase decides. */
 export function fallbackOf(spec: TrafficExtensionSpec): "allow" | "deny" | "error" {

@@ -4,7 +4,7 @@ import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { Site } from "./sites.ts";
 import { isSupportedTarget } from "../refs/index.ts";
 
-type Selecting = TrafficExtension | EnvoyFilter;
+export type Selecting = TrafficExtension | EnvoyFilter;
 
 export type Selection = {
   /** Keys of the objects that select a site; never empty. */
@@ -37,12 +37,13 @@ function selects(object: Selecting | undefined, site: Site): boolean {
   if (object === undefined) return false;
   const { targetRefs = [] } = object.spec;
   if (targetRefs.length > 0) return targetRefs.some((ref) => names(ref, object.metadata.namespace, site));
-  const labels =
-    object.kind === "EnvoyFilter" ? object.spec.workloadSelector?.labels : object.spec.selector?.matchLabels;
-  return Object.entries(labels ?? {}).every(([name, value]) => site.labels[name] === value);
+  return Object.entries(labelsOf(object)).every(([name, value]) => site.labels[name] === value);
 }
 
-function names(ref: PolicyTargetReference, namespace: string | undefined, site: Site): boolean {
+export const labelsOf = (object: Selecting): Readonly<Record<string, string>> =>
+  (object.kind === "EnvoyFilter" ? object.spec.workloadSelector?.labels : object.spec.selector?.matchLabels) ?? {};
+
+export function names(ref: PolicyTargetReference, namespace: string | undefined, site: Site): boolean {
   if (!isSupportedTarget(ref)) return false;
   if (ref.kind === "GatewayClass")
     return site.kind === "Gateway" && namespace === site.policy.rootNamespace && ref.name === site.policy.className;

@@ -1,24 +1,36 @@
+import type { VirtualHost } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { objectKey } from "../../core/store/index.ts";
 import { isFalse, isTrue, observedAt, problemsIn } from "../conditions.ts";
 import type { Inputs } from "../inputs.ts";
-import { joinProblems } from "../problem.ts";
-import type { DesiredCondition, DesiredStatus } from "../views.ts";
+import { joinProblems, type Problem } from "../problem.ts";
+import type { ClassView, DesiredCondition, DesiredStatus } from "../views.ts";
 import { extensionConditions } from "./conditions.ts";
 import type { Extensions } from "./extensions.ts";
-import { matchedPorts } from "./selection.ts";
+import { missedTargets, noTarget } from "./missed-targets.ts";
+import { matchedPorts, type Selecting } from "./selection.ts";
 
 type Kind = "TrafficExtension" | "EnvoyFilter";
 
-const noTarget = isFalse("Accepted", {
-  reason: "TargetNotFound",
-  message: "it selects no Gateway and no Service of the mesh",
-});
+type Sources = {
+  readonly extensions: Extensions;
+  readonly classes: Table<ClassView>;
+  readonly virtualHosts: Table<VirtualHost>;
+};
 
-/** Istio has the same kinds. An object is ours if it selects one of our proxies, is in our namespace, or has a status that we signed. */
+/** Undefined if the object selects nothing. */
+type ConditionsOf = (key: string, missed: readonly Problem[]) => readonly DesiredCondition[] | undefined;
+
+const noRoute: Problem = {
+  reason: "TargetNotFound",
+  field: "spec.configPatches",
+  message: "no patch is in effect: each matches no route where its module runs, or a later one wins",
+};
+
 export function createExtensionStatuses(
   graph: Graph,
   inputs: Inputs,
-  { sites, sitesOf, plans, envoyFilters }: Extensions,
+  { extensions: { sites, sitesOf, selectedBy, plans, envoyFilters }, classes, virtualHosts }: Sources,
 ): Readonly<Record<Kind, Table<DesiredStatus>>> {
   const { store, settings } = inputs;
   const signature = `(${settings.controllerName})`;
@@ -27,16 +39,38 @@ export function createExtensionStatuses(
       ? { ...condition, message: `${condition.message || "accepted"} ${signature}` }
       : condition;
 
-  const statuses = (kind: Kind, conditionsOf: (key: string) => readonly DesiredCondition[] | undefined) =>
+  const ownNamespaces = graph.index("namespaces with extensions", classes, ({ mesh }) => {
+    const { rootNamespace = [], trafficExtensions: { luaNamespaces = [], wasmNamespaces = [] } = {} } =
+      mesh?.spec ?? {};
+    return [rootNamespace, luaNamespaces, wasmNamespaces].flat();
+  });
+  const patchedHosts = graph.index("hosts by EnvoyFilter", virtualHosts, ({ rerouting, routes }) =>
+    (rerouting === undefined ? [] : routes)
+      .flatMap(({ overrides = [] }) => overrides)
+      .flatMap(({ origin }) => (origin.kind === "EnvoyFilter" ? [objectKey(origin.namespace, origin.name)] : [])),
+  );
+
+  /** Istio has the same kinds. An object that selects nothing is ours if we signed its status, or a MeshConfig names its namespace. */
+  function isOurs({ metadata: { namespace = "" }, status }: Selecting): boolean {
+    const { conditions = [] } = status ?? {};
+    if (settings.isOnlyController || namespace === settings.rootNamespace) return true;
+    return conditions.length === 0
+      ? ownNamespaces.get(namespace) !== undefined
+      : conditions.some(({ message }) => message.endsWith(signature));
+  }
+
+  const statuses = (kind: Kind, conditionsOf: ConditionsOf) =>
     graph.derive<DesiredStatus>(`statusOf${kind}`, {
       keysOf: [store.objects[kind]],
       compute: (key) => {
         const object = store.objects[kind].get(key);
         if (object === undefined) return undefined;
-        const { namespace, generation = 0 } = object.metadata;
-        const isSigned = object.status?.conditions?.some(({ message }) => message.endsWith(signature));
+        const { generation = 0 } = object.metadata;
+        const selected = [...selectedBy(kind, key)].flatMap((site) => sites.get(site) ?? []);
+        const missed = missedTargets(object, selected, store);
         const conditions =
-          conditionsOf(key) ?? (namespace === settings.rootNamespace || isSigned ? [noTarget] : undefined);
+          conditionsOf(key, missed) ??
+          (isOurs(object) ? [isFalse("Accepted", joinProblems(missed) ?? noTarget(object))] : undefined);
         if (conditions === undefined) return undefined;
         return {
           kind,
@@ -50,7 +84,7 @@ export function createExtensionStatuses(
     });
 
   return {
-    TrafficExtension: statuses("TrafficExtension", (key) => {
+    TrafficExtension: statuses("TrafficExtension", (key, missed) => {
       const object = store.objects.TrafficExtension.get(key);
       const byClass = plans.get(key);
       if (object === undefined || byClass === undefined) return undefined;
@@ -58,12 +92,13 @@ export function createExtensionStatuses(
         const site = sites.get(each);
         return site !== undefined && matchedPorts(object, site).length > 0;
       });
-      return extensionConditions(object, [...byClass.values()], matched.toSorted(), inputs);
+      return extensionConditions(object, [...byClass.values()], { sites: matched.toSorted(), missed }, inputs);
     }),
-    EnvoyFilter: statuses("EnvoyFilter", (key) => {
+    EnvoyFilter: statuses("EnvoyFilter", (key, missed) => {
       const view = envoyFilters.get(key);
-      const problem = view && joinProblems(view.problems);
-      return view && [problem ? isFalse("Accepted", problem) : isTrue("Accepted", "Accepted")];
+      if (view === undefined) return undefined;
+      const problem = joinProblems(view.problems) ?? (patchedHosts.get(key) ? undefined : noRoute);
+      return [problem ? isFalse("Accepted", problem) : isTrue("Accepted", "Accepted", missed)];
     }),
   };
 }

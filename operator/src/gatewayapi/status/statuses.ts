@@ -1,5 +1,5 @@
 import { MeshConfigConditionAccepted, MeshConfigReasonAccepted } from "@gatewright/crd-types/config/v1";
-import { configurationOf } from "../../core/ir/index.ts";
+import { configurationOf, type VirtualHost } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { isFalse, isTrue, observedAt, problemsIn } from "../conditions.ts";
 import { type BackendLimits, listenerKeyOf, type OverlapsOf, rulesWithin } from "../gateway/index.ts";
@@ -40,6 +40,7 @@ export type StatusSources = PolicySources &
     readonly xmeshes: Table<XMeshView>;
     readonly overlapsOf: OverlapsOf;
     readonly extensions: Extensions;
+    readonly virtualHosts: Table<VirtualHost>;
     readonly attachments: Table<AttachmentView>;
     readonly backendLimits: Table<BackendLimits>;
     readonly servicePolicies: ServicePolicies;
@@ -68,7 +69,7 @@ export function createStatuses(graph: Graph, inputs: Inputs, sources: StatusSour
     BackendTLSPolicy: createPolicyStatuses(graph, inputs, sources, ancestors),
     ServicePolicy: createServicePolicyStatuses(graph, inputs, sources, ancestors),
     HTTPFilter: createFilterStatuses(graph, inputs, sources, ancestors),
-    ...createExtensionStatuses(graph, inputs, sources.extensions),
+    ...createExtensionStatuses(graph, inputs, sources),
     MeshConfig: createMeshConfigStatuses(graph, inputs),
   };
   return mergeStatuses(graph, tables, inputs);

@@ -63,7 +63,7 @@ describe("check()", () => {
     ]);
     assert.match(
       messages(`${gateway()}${head}  lua: {inlineCode: return}`).join(),
-      /^warning namespace a .*luaNamespaces/,
+      /warning namespace a .*luaNamespaces/,
     );
   });
 

@@ -67,7 +67,7 @@ function judge(inputs: readonly Input[], options: CheckOptions) {
     tally,
     written,
     isComplete,
-    mayAllowMore: !isComplete && !changes.some(({ kind }) => kind === "MeshConfig"),
+    mayAllowMore: !isComplete && !hasClassSettings(changes, controllerName),
   });
   const isWritten = (kind: string, key: string) =>
     written.has(`${kind} ${key}`) || (kind === "GatewayClass" && key === gatewayClass);
@@ -88,6 +88,16 @@ function judge(inputs: readonly Input[], options: CheckOptions) {
   const standIns = tellWithStandIns(translated, conditions, controllerName);
   tellLooseEnds(present, { reporter, controllerName });
   return { verdict, rendered: { changes: [...all, ...standIns], translated, translate, reporter } };
+}
+
+/** Whether the files have the MeshConfig of a class or mesh of ours. A Gateway's own allows nothing, nor does one that nothing refers to. */
+function hasClassSettings(changes: readonly Change[], controllerName: string): boolean {
+  const configs = new Set(changes.flatMap(({ kind, key }) => (kind === "MeshConfig" ? [key] : [])));
+  return changes.some(({ kind, object }) => {
+    if ((kind !== "GatewayClass" && kind !== "XMesh") || object?.spec.controllerName !== controllerName) return false;
+    const { namespace, name } = object.spec.parametersRef ?? {};
+    return configs.has(`${namespace}/${name}`);
+  });
 }
 
 function classOf(name: string, controllerName: string): Change {

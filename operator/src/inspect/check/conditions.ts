@@ -32,7 +32,7 @@ export function tellConditions(translated: Translated, options: ConditionOptions
   tellRoutes(translated, options);
   tellFilters(translated, options);
   tellPolicies(translated, options);
-  tellExtensions(translated, options.reporter);
+  tellExtensions(translated, options.reporter, options.isComplete);
   tellStatuses(translated, options);
   tellEnvoy(translated, options);
 }

@@ -39,7 +39,7 @@ export type ReporterOptions = {
 };
 
 const warningRules: Readonly<Record<string, RuleId>> = { certificate: "certificate", OverlappingHostnames: "overlap" };
-const allowHint = "a MeshConfig may allow it, but the files contain none";
+const allowHint = "the MeshConfig of the GatewayClass may allow it, but the files do not contain that";
 const missingHint = "a cluster may have it; with --complete this is an error";
 
 export function createReporter({ tally, written, isComplete, mayAllowMore }: ReporterOptions): Reporter {

@@ -42,7 +42,7 @@ export function translateOnce(changes: readonly Change[], options: TranslateOpti
     refusedListeners: graph.source<Refusal>("refusedListeners"),
     quarantine: graph.source<Refusal>("quarantine"),
     checkExtension,
-    settings: { controllerName, rootNamespace },
+    settings: { controllerName, rootNamespace, isOnlyController: true },
     clock,
     unavailable,
   });

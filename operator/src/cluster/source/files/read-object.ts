@@ -77,7 +77,7 @@ export const allKinds: ServedKinds = {
       .map(({ name }) => name),
 };
 
-/** Groups whose unsupported kinds are reported; kinds of other groups are ignored. */
+/** Groups of which we know all kinds. */
 const ownGroups = new Set(["gateway.networking.k8s.io", "gateway.networking.x-k8s.io", "config.aether.io"]);
 
 /**
@@ -128,12 +128,21 @@ function readList(items: readonly unknown[], path: Path, served: ServedKinds): R
   return { objects: results.flatMap(({ objects }) => objects), problems: results.flatMap(({ problems }) => problems) };
 }
 
+/** Istio's WasmPlugin, and the policies that other implementations attach to Gateways and routes. Their authors may rely on them as guards. */
+function isMeantForGateways(group: string, { spec }: Fields): boolean {
+  const targets = isFields(spec) ? [spec["targetRef"], spec["targetRefs"]].flat() : [];
+  return (
+    group === storedKinds.TrafficExtension.group ||
+    targets.some((target) => isFields(target) && target["group"] === storedKinds.Gateway.group)
+  );
+}
+
 function notServed(apiVersion: string, kind: string, value: Fields, path: Path): readonly ObjectProblem[] {
   const group = groupOf(apiVersion);
-  if (!ownGroups.has(group)) return [];
+  if (!ownGroups.has(group) && !isMeantForGateways(group, value)) return [];
   const object = nameOf(kind, value);
   const at = { object, path: [...path, "kind"] };
-  return findKindInGroup(group, kind) === undefined
+  return ownGroups.has(group) && findKindInGroup(group, kind) === undefined
     ? [{ ...at, severity: "error", rule: "unknown-kind", message: `${group} has no kind ${kind}` }]
     : [{ ...at, severity: "warning", rule: "no-effect", message: `${kind} is not supported and has no effect` }];
 }

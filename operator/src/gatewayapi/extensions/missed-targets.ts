@@ -1,0 +1,38 @@
+import type { PolicyTargetReference } from "@gatewright/crd-types/extensions/v1alpha1";
+import { objectKey, type Store } from "../../core/store/index.ts";
+import type { Problem } from "../problem.ts";
+import { isSupportedTarget } from "../refs/index.ts";
+import { labelsOf, names, type Selecting } from "./selection.ts";
+import type { Site } from "./sites.ts";
+
+const reason = "TargetNotFound";
+
+const unserved = {
+  Gateway: "is not served by this controller",
+  Service: "is not in the mesh: that needs an enabled mesh, and a port that carries HTTP or has routes",
+  GatewayClass: "has no Gateway of this controller, or is targeted from outside its root namespace",
+};
+
+/** The entries of `targetRefs` that name none of the `sites` which the object selects. */
+export const missedTargets = (object: Selecting, sites: readonly Site[], store: Store): readonly Problem[] =>
+  (object.spec.targetRefs ?? []).flatMap((ref, index) => {
+    const { namespace = "" } = object.metadata;
+    if (!isSupportedTarget(ref) || sites.some((site) => names(ref, namespace, site))) return [];
+    return [{ reason, field: `spec.targetRefs[${index}]`, ...missOf(ref, namespace, store) }];
+  });
+
+function missOf(ref: PolicyTargetReference, namespace: string, { objects }: Store) {
+  const kind = ref.kind === "Service" || ref.kind === "Gateway" ? ref.kind : "GatewayClass";
+  const key = kind === "GatewayClass" ? ref.name : objectKey(namespace, ref.name);
+  return objects[kind].get(key) === undefined
+    ? { subject: { kind, key, trouble: "missing" } as const, message: `${kind} ${key} does not exist` }
+    : { message: `${kind} ${key} ${unserved[kind]}` };
+}
+
+/** Why an object selects nothing, if no entry of `targetRefs` says it. */
+export function noTarget(object: Selecting): Problem {
+  const labels = Object.entries(labelsOf(object)).map(([name, value]) => `${name}=${value}`);
+  if (labels.length === 0) return { reason, message: "it selects no Gateway and no Service of the mesh" };
+  const field = object.kind === "EnvoyFilter" ? "spec.workloadSelector" : "spec.selector";
+  return { reason, field, message: `no Gateway and no Service of the mesh has the labels ${labels.join(",")}` };
+}

@@ -1,0 +1,109 @@
+import luaparse, { type Expression, type Node } from "luaparse";
+import { luaGlobals, luaModules, luaOsFunctions, reservedStatePrefixes } from "../../core/ir/index.ts";
+import { messageOf } from "../../core/lib/index.ts";
+import { listed } from "../messages.ts";
+
+export type Script =
+  { readonly kind: "parsed"; readonly nodes: readonly Node[] } | { readonly kind: "invalid"; readonly message: string };
+
+export function parseScript(source: string): Script {
+  const nodes: Node[] = [];
+  try {
+    // LuaJIT takes any non-ASCII character as a letter; the parser does not.
+    luaparse.parse(source.replace(/^\uFEFF/, "").replaceAll(/\P{ASCII}/gu, "_"), {
+      luaVersion: "LuaJIT",
+      comments: false,
+      scope: true,
+      locations: true,
+      onCreateNode: (node) => nodes.push(node),
+    });
+    return { kind: "parsed", nodes };
+  } catch (error) {
+    const place = error instanceof SyntaxError ? messageOf(error).replace(/^\[(\d+):\d+\]/, "line $1:") : "the script";
+    return { kind: "invalid", message: `syntax error in ${place}` };
+  }
+}
+
+type Use = { readonly clusters: readonly string[]; readonly isGuard: boolean };
+
+/** What will fail or have no effect when the script runs, as far as its text shows. */
+export function scriptWarnings(nodes: readonly Node[], { clusters, isGuard }: Use): readonly string[] {
+  const targets = nodes.flatMap(targetsOf);
+  const defined = new Set([...luaGlobals, ...targets.flatMap((target) => globalOf(target) ?? [])]);
+  const textOf = createTextReader(nodes, targets);
+  const effect = isGuard ? "a request that gets there is answered 500" : "the script ends there";
+
+  function failureOf(node: Node): string | undefined {
+    const name = "base" in node ? globalOf(node.base) : undefined;
+    if (name !== undefined && !defined.has(name)) return `${name} is not available to extensions`;
+    if (node.type === "MemberExpression" && name === "os" && !luaOsFunctions.includes(node.identifier.name))
+      return `os.${node.identifier.name} is not available to extensions`;
+    const first = textOf(firstArgumentOf(node));
+    if (first === undefined) return undefined;
+    if (name === "require" && !luaModules.includes(first)) return `module ${first} is not available to extensions`;
+    if (methodOf(node) === "httpCall" && !clusters.includes(first))
+      return `cluster ${first} is not in spec.backendRefs${clusters.length === 0 ? "" : `, which gives ${listed(clusters)}`}`;
+    const isState = methodOf(node) === "set" && methodOf(receiverOf(node)) === "filterState";
+    return isState && reservedStatePrefixes.some((prefix) => first.startsWith(prefix))
+      ? `filter state ${first} is reserved`
+      : undefined;
+  }
+
+  function warningOf(node: Node): string | undefined {
+    const failure = failureOf(node);
+    if (failure !== undefined) return `${failure}, so ${effect}`;
+    const method = methodOf(node);
+    return isGuard && (method === "bodyChunks" || method === "trailers")
+      ? `${method}() lets the request go on to the backend; call body() to refuse it by its content`
+      : undefined;
+  }
+
+  const warnings = nodes.flatMap((node) => {
+    const warning = warningOf(node);
+    return warning === undefined ? [] : [`line ${node.loc?.start.line}: ${warning}`];
+  });
+  return defined.has("envoy_on_request") || defined.has("envoy_on_response")
+    ? [...new Set(warnings)]
+    : ["it defines neither the global function envoy_on_request nor envoy_on_response, so it has no effect"];
+}
+
+/** What a statement assigns to. */
+function targetsOf(node: Node): readonly Node[] {
+  if (node.type === "AssignmentStatement" || node.type === "LocalStatement") return node.variables;
+  return node.type === "FunctionDeclaration" ? [...(node.identifier ? [node.identifier] : []), ...node.parameters] : [];
+}
+
+/** The name of a global variable, also in the form `_G.name`. */
+function globalOf(node: Node): string | undefined {
+  if (node.type === "Identifier") return "isLocal" in node && node.isLocal === false ? node.name : undefined;
+  const isField = node.type === "MemberExpression" && node.base.type === "Identifier" && node.base.name === "_G";
+  return isField ? node.identifier.name : undefined;
+}
+
+function firstArgumentOf(node: Node): Expression | undefined {
+  if (node.type === "StringCallExpression") return node.argument;
+  return node.type === "CallExpression" ? node.arguments[0] : undefined;
+}
+
+const calledMember = (node: Node | undefined) =>
+  node?.type === "CallExpression" && node.base.type === "MemberExpression" && node.base.indexer === ":"
+    ? node.base
+    : undefined;
+
+const methodOf = (node: Node | undefined): string | undefined => calledMember(node)?.identifier.name;
+const receiverOf = (node: Node): Node | undefined => calledMember(node)?.base;
+
+/** Returns a function that gives the text of a literal without escapes, or of a variable that is set to one and to nothing else. */
+function createTextReader(nodes: readonly Node[], targets: readonly Node[]) {
+  const literalOf = (node: Node | undefined) =>
+    node?.type === "StringLiteral" ? /^["']([^\\]*)["']$/.exec(node.raw)?.[1] : undefined;
+  const byName = Map.groupBy(targets, (target) => (target.type === "Identifier" ? target.name : ""));
+  const values = new Map<Node | undefined, Node | undefined>(
+    nodes.flatMap((node) => ("init" in node ? node.variables.map((each, at) => [each, node.init[at]] as const) : [])),
+  );
+  return (node: Node | undefined): string | undefined => {
+    if (node?.type !== "Identifier") return literalOf(node);
+    const own = byName.get(node.name);
+    return own?.length === 1 ? literalOf(values.get(own[0])) : undefined;
+  };
+}

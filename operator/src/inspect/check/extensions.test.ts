@@ -1,0 +1,120 @@
+import assert from "node:assert/strict";
+import { joinDocuments, httpGateway, httpRoute, service } from "../../../../test/e2e/support/manifests.ts";
+import {
+  envoyFilter,
+  extension,
+  extensionClass,
+  onRequest,
+  root,
+} from "../../../../test/support/extension-manifests.ts";
+import { check } from "./check.ts";
+
+const app = joinDocuments(
+  httpGateway(80),
+  service("app", [{ port: 8000 }]),
+  httpRoute("app", "app.example", "  rules: [{backendRefs: [{name: app, port: 80}]}]"),
+);
+const allowing = extensionClass({ modules: { enabled: true }, trafficExtensions: { luaNamespaces: ["*"] } });
+
+const findingsOf = (...documents: readonly string[]): readonly string[] =>
+  check([{ name: "a.yaml", bytes: Buffer.from(joinDocuments(...documents)) }], {
+    channel: "experimental",
+    isComplete: false,
+    controllerName: "gatewright.dev/gateway-controller",
+    gatewayClass: "gatewright",
+    rootNamespace: root,
+    nowMs: 0,
+  }).findings.map(({ severity, field, message }) => `${severity} ${field}: ${message}`);
+
+function assertOnly(findings: readonly string[], expected: RegExp): void {
+  assert.equal(findings.length, 1, findings.join("\n"));
+  assert.match(findings[0] ?? "", expected);
+}
+
+describe("check of extensions", () => {
+  const group = "gateway.networking.k8s.io";
+  const gateway = (name: string) => ({ group, kind: "Gateway", name });
+  for (const [selection, expected] of [
+    [{ targetRefs: [gateway("wg")] }, /^warning spec.targetRefs\[0\]: Gateway team-a\/wg does not exist/],
+    [{ targetRefs: [gateway("gw"), gateway("wg")] }, /^warning spec.targetRefs\[1\]: Gateway team-a\/wg does not/],
+    [{ targetRefs: [{ kind: "Service", name: "app" }] }, /Service team-a\/app is not in the mesh/],
+    [{ targetRefs: [{ group, kind: "GatewayClass", name: "gatewright" }] }, /outside its root namespace/],
+    [{ selector: { matchLabels: { istio: "ingress" } } }, /^warning spec.selector: .* has the labels istio=ingress/],
+  ] as const)
+    it(`says that a team's guard misses a target with ${JSON.stringify(selection)}`, () => {
+      const guard = extension("guard", { phase: "AUTHZ", ...selection, ...onRequest("") }, "team-a");
+      assertOnly(findingsOf(app, allowing, guard), expected);
+    });
+
+  it("says that an EnvoyFilter matches no route", () => {
+    const dynamicModule = { url: "example.com/m", sha256: "a".repeat(64), filterName: "f" };
+    const rest = [app, allowing, extension("module", { dynamicModule })];
+    assert.deepEqual(findingsOf(...rest, envoyFilter("team-a/app", {})), []);
+    assertOnly(findingsOf(...rest, envoyFilter("team-a/pap", {})), /^warning spec.configPatches: no patch is in/);
+  });
+
+  it("says that a WasmPlugin, or another implementation's policy of a Gateway, has no effect", () => {
+    const objectOf = (apiVersion: string, kind: string, spec: object) =>
+      JSON.stringify({ apiVersion, kind, metadata: { name: "x", namespace: "team-a" }, spec });
+    for (const [apiVersion, kind, spec] of [
+      ["extensions.istio.io/v1alpha1", "WasmPlugin", { url: "example.com/auth" }],
+      ["security.istio.io/v1", "AuthorizationPolicy", { targetRefs: [gateway("gw")] }],
+      ["gateway.envoyproxy.io/v1alpha1", "SecurityPolicy", { targetRef: gateway("gw") }],
+    ] as const)
+      assertOnly(findingsOf(app, objectOf(apiVersion, kind, spec)), new RegExp(`^warning .*${kind} is not supported`));
+    assert.deepEqual(findingsOf(app, objectOf("security.istio.io/v1", "AuthorizationPolicy", { selector: {} })), []);
+  });
+
+  it("takes only the MeshConfig of the class as proof that a script is not allowed", () => {
+    const script = extension("stamp", onRequest(""), "team-a");
+    const config = (namespace: string) =>
+      `{apiVersion: config.aether.io/v1, kind: MeshConfig, metadata: {name: size, namespace: ${namespace}}, spec: {proxy: {replicas: 3}}}`;
+    const sized = `${httpGateway(80)}\n  infrastructure: {parametersRef: {group: config.aether.io, kind: MeshConfig, name: size}}`;
+    assertOnly(findingsOf(sized, config("team-a"), script), /^warning spec.lua:/);
+    assert.ok(findingsOf(app, config(root), script).every((finding) => finding.startsWith("warning")));
+    assertOnly(findingsOf(app, extensionClass({}), script), /^error spec.lua:/);
+  });
+
+  const backend = service("authz", [{ port: 8000 }], root);
+  const cluster = `outbound|80||authz.${root}.svc.cluster.local`;
+  const ofScript = (script: object, phase = "AUTHZ") =>
+    findingsOf(app, backend, extension("x", { phase, backendRefs: [{ name: "authz", port: 80 }], ...script }));
+
+  for (const [code, expected] of [
+    [`local json = require("json")`, /line 2: module json is not available to extensions, so .* answered 500/],
+    [`require "ffi"`, /module ffi is not available/],
+    [`io.open("/key")`, /io is not available/],
+    [`dofile("/key")`, /dofile is not available/],
+    [`local a = cjson.decode("1")`, /cjson is not available/],
+    [`local a = os.getenv("KEY")`, /os.getenv is not available/],
+    [
+      `handle:httpCall("${cluster.replace("80", "8080")}", {}, "", 1)`,
+      /8080.* is not in spec.backendRefs, which gives/,
+    ],
+    [`local to = "authz"\nhandle:httpCall(to, {}, "", 1)`, /line 3: cluster authz is not in/],
+    [`handle:streamInfo():filterState():set("envoy.a", "b", "c")`, /filter state envoy.a is reserved/],
+    [`for chunk in handle:bodyChunks() do end`, /lets the request go on to the backend/],
+  ] as const)
+    it(`names the mistake in ${JSON.stringify(code)}`, () => assertOnly(ofScript(onRequest(code)), expected));
+
+  it("says what an error does outside of guards, and that a script has no hook", () => {
+    assertOnly(ofScript(onRequest("io.read()"), "STATS"), /so the script ends there/);
+    for (const inlineCode of ["function envoy_on_requests(h) end", "local function envoy_on_request(h) end"])
+      assertOnly(ofScript({ lua: { inlineCode } }), /defines neither/);
+  });
+
+  it("finds nothing in a script that stays in the sandbox", () => {
+    const inlineCode = `local io, to = {open = print}, "a"
+      json = {}
+      function json.decode(text) return helper(text) end
+      function helper(text) return string.upper(text) end
+      _G.envoy_on_request = function(handle)
+        to = "${cluster}"
+        io.open(json.decode(os.date()), require("bit"), pcall(require, "cjson"), debug)
+        handle:httpCall(to, {}, "", handle:timestamp(EnvoyTimestampResolution.MILLISECOND))
+        handle:httpCall("${cluster}", {}, "", 1)
+        handle:streamInfo():dynamicMetadata():set("envoy.lb", "a", "b")
+      end`;
+    assert.deepEqual(ofScript({ lua: { inlineCode } }), []);
+  });
+});
