@@ -140,6 +140,27 @@ describe("an update of TrafficExtensions", function () {
     }
   });
 
+  it("admits no new connection while a guard changes between the types HTTP and NETWORK", async () => {
+    const script = extension("guard", { phase: "AUTHN", ...onRequest(`handle:respond({[":status"] = "401"}, "")`) });
+    // No cache has this build.
+    const dynamicModule = { ...(await build("network", { REPLY: gateway.folder })), type: "NETWORK" };
+    await gateway.apply(script);
+    await gateway.answers(401);
+    // Envoy closes new connections while it downloads a network guard.
+    const ask = () =>
+      send(gateway.target, "/").then(
+        ({ status }) => status,
+        () => "closed",
+      );
+    for (const [guard, status] of [
+      [extension("guard", { phase: "AUTHN", dynamicModule }), 418],
+      [script, 401],
+    ] as const) {
+      await gateway.apply(guard);
+      for (let answer = await ask(); answer !== status; answer = await ask()) assert.notEqual(answer, 200);
+    }
+  });
+
   it("loads a module, and restarts Envoy, after a cleaner has deleted the temporary files", async () => {
     await replaceAll();
     const [runFolder] = globSync(`${gateway.folder}/gatewright-*`);

@@ -107,7 +107,7 @@ export async function startGuardedGateway() {
       while (own.length > 0 && !ended.signal.aborted)
         for (const probe of own)
           if ((await isServed(probe, agents[connection])) === (lapse === "served"))
-            lapses[lapse].add(`${JSON.stringify(probe)} on a ${connection} connection`);
+            lapses[lapse].add(`${JSON.stringify(probe)}, ${connection} connection`);
     };
     const loads = [
       load(guarded, "open", "served"),

@@ -10,8 +10,9 @@ export type Edit = {
   readonly next: Extensions;
   /** Nothing else is on its way to the listener's Envoys. */
   readonly isAlone: boolean;
-  /** Whether the old version of an extension can run beside its new one. */
-  readonly canRunTwice: (extension: TrafficExtension) => boolean;
+  /** Whether routes configure the extension both before and after the edit. Their table then owns its instances, and changes them at once. */
+  readonly isOverridden: (extension: TrafficExtension) => boolean;
+  readonly isRejected: (extension: TrafficExtension) => boolean;
 };
 
 export const without = (extensions: Extensions, others: Extensions): Extensions =>
@@ -20,14 +21,21 @@ export const without = (extensions: Extensions, others: Extensions): Extensions 
 const hasSameName = (left: TrafficExtension, right: TrafficExtension): boolean =>
   extensionName(left.origin) === extensionName(right.origin);
 
+const versionOf = (extension: TrafficExtension, extensions: Extensions): TrafficExtension | undefined =>
+  extensions.find((each) => each.stage === extension.stage && hasSameName(each, extension));
+
 const isGuard = ({ stage, network }: TrafficExtension): boolean => network?.isGuard ?? stage !== "last";
 
 /** What a listener runs until its Envoys have applied an edit: `next`, and what may refuse requests that a part of the edit will refuse. */
-export function withLeaving({ before, next, isAlone, canRunTwice }: Edit): Extensions {
+export function withLeaving(edit: Edit): Extensions {
+  const { before, isAlone, isOverridden, isRejected } = edit;
+  const next = isAlone ? edit.next : withEarlierBuilds(edit);
   const leaving = without(before, next).filter((old) => {
     if (old.code.kind === "allow" || old.code.kind === "pending") return false;
-    const isEdited = next.some((each) => each.stage === old.stage && hasSameName(each, old));
-    return !isEdited || (old.stage !== "network" && isGuard(old) && canRunTwice(old));
+    const edited = versionOf(old, next);
+    if (edited === undefined) return true;
+    if (old.stage === "network" || isRejected(old)) return false;
+    return edited.code.kind !== old.code.kind || (isGuard(old) && !isOverridden(old));
   });
   const coming = without(next, before);
   // Envoy updates a stage at once.
@@ -46,10 +54,22 @@ export function withLeaving({ before, next, isAlone, canRunTwice }: Edit): Exten
   });
 }
 
+/** A new build with overrides makes its stage wait for the routes. So it comes later if the stage has other news, which must precede them. */
+function withEarlierBuilds({ before, next, isOverridden }: Edit): Extensions {
+  const earlierOf = (extension: TrafficExtension) => {
+    const old = versionOf(extension, before);
+    return extension.code.kind === "native" && old?.code.kind === "native" && isOverridden(old) ? old : undefined;
+  };
+  const others = without(next, before).filter((each) => earlierOf(each) === undefined);
+  return next.map((each) => (others.some(({ stage }) => stage === each.stage) && earlierOf(each)) || each);
+}
+
 /** Envoy loads all modules of a changed stage again, but the operator serves only those that an extension asks for. */
 const isStillServed = (extension: TrafficExtension, next: Extensions): boolean =>
   !("file" in extension.code) ||
-  next.some((each) => hasSameName(each, extension) && each.code.kind === extension.code.kind);
+  next.some(
+    (each) => each.stage !== "network" && hasSameName(each, extension) && each.code.kind === extension.code.kind,
+  );
 
 const standInFor = (extension: TrafficExtension): TrafficExtension => ({
   ...extension,

@@ -190,6 +190,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
   const { served, overlapping } = createServedListeners(graph, ir.listeners);
   const xds = createXdsTables(graph, { ...ir, listeners: served }, options.needsHost);
   const transitions = createTransitions(
+    graph,
     { ir, xds, overlapping },
     {
       barrier: publisher?.barrier,

@@ -2,10 +2,12 @@
 // docs/adr/0045-guards-overlap-during-an-edit.md
 import {
   type ConfigurationKey,
+  extensionName,
   type Ir,
   type Listener,
   parseUseKey,
   type TrafficExtension,
+  useKey,
 } from "../../core/ir/index.ts";
 import { type Clock, deepEqual, type Graph, type Source, type Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
@@ -23,6 +25,13 @@ type Transition = {
   /** Undefined until the edit is published. */
   isApplied: (() => boolean) | undefined;
   checks: number;
+};
+
+/** What a round has done to routes. */
+type RouteChanges = {
+  readonly concern: (proxy: ConfigurationKey) => boolean;
+  /** The extensions that have got their first override or lost their last, by `useKey`. */
+  readonly overridden: ReadonlySet<string>;
 };
 
 export type Transitions = {
@@ -68,6 +77,7 @@ export function createServedListeners(graph: Graph, listeners: Table<Listener>) 
 
 /** Keeps the extensions that leave a listener running until its Envoys have applied the rest of the edit. */
 export function createTransitions(
+  graph: Graph,
   { ir, xds, overlapping }: { readonly ir: Ir; readonly xds: XdsTables; readonly overlapping: Source<Extensions> },
   { barrier, unapplied, isRejected, clock, enqueue }: Options,
 ): Transitions {
@@ -75,6 +85,13 @@ export function createTransitions(
     return { sync: () => false, isHeld: () => false, published: () => {}, answered: () => {}, close: () => {} };
   const changedListeners = ir.listeners.watch();
   const changedRoutes = [xds.route.watch(), xds.virtualHost.watch()];
+  const overriding = graph.index("hosts by overridden extension", ir.virtualHosts, ({ proxy, modules, routes }) =>
+    (modules ? routes : []).flatMap(({ overrides = [] }) =>
+      overrides.flatMap(({ extension, builds }) => (builds.length > 0 ? [useKey(proxy, extension)] : [])),
+    ),
+  );
+  const overridden = graph.derive("overridden extensions", { keysOf: [overriding], compute: () => true });
+  const changedOverridden = overridden.watch();
   /** As of the last round. This and the next two are by the key of the listener. */
   const known = new Map<string, Listener>();
   const running = new Map<string, Transition>();
@@ -82,22 +99,40 @@ export function createTransitions(
   let held = new Set<ConfigurationKey>();
   let cancelCheck: (() => void) | undefined;
 
-  const hasOverrides = ({ filterChains }: Listener): boolean =>
-    filterChains.some(({ http }) => http && Object.keys(xds.modulesIn(http.routeTable)).length > 0);
-
-  function begin(key: string, last: Listener, listener: Listener, areRoutesChanged: boolean): void {
+  function begin(key: string, last: Listener, listener: Listener, changes: RouteChanges): void {
     const { proxy, extensions: next = [], awaits } = listener;
     const before = overlapping.get(key) ?? last.extensions ?? [];
     const extensions = withLeaving({
       before,
       next,
-      isAlone: !areRoutesChanged && awaits === undefined && !held.has(proxy) && barrier?.(proxy)() === true,
-      // A table with overrides owns the instances of its modules, and changes them together with its routes.
-      canRunTwice: (old) => !isRejected(keyOf(old)) && !(old.code.kind === "native" && hasOverrides(listener)),
+      isAlone: !changes.concern(proxy) && awaits === undefined && !held.has(proxy) && barrier?.(proxy)() === true,
+      isOverridden: ({ origin }) => {
+        const use = useKey(proxy, extensionName(origin));
+        return overridden.get(use) === true && !changes.overridden.has(use);
+      },
+      isRejected: (extension) => isRejected(keyOf(extension)),
     });
-    overlapping.set(key, extensions === next ? undefined : extensions);
+    overlapping.set(key, deepEqual(extensions, next) ? undefined : extensions);
     const coming = new Set([...(running.get(key)?.coming ?? []), ...without(next, before).map(keyOf)]);
     running.set(key, { proxy, coming, isApplied: undefined, checks: 0 });
+  }
+
+  function finish(key: string, transition: Transition, changes: RouteChanges): void {
+    const listener = known.get(key);
+    const { extensions: next = [], awaits } = listener ?? {};
+    if (listener && without(next, overlapping.get(key) ?? next).length > 0) begin(key, listener, listener, changes);
+    else if (awaits === undefined) end(key);
+    else running.set(key, { ...transition, coming: new Set() });
+  }
+
+  function takeRouteChanges(): RouteChanges {
+    const keys = changedRoutes.map((each) => each.take());
+    let proxies: ReadonlySet<ConfigurationKey> | undefined;
+    return {
+      concern: (proxy) =>
+        (proxies ??= new Set(keys.flatMap((own) => [...own].map((key) => parseUseKey(key).proxy)))).has(proxy),
+      overridden: changedOverridden.take(),
+    };
   }
 
   function end(key: string): void {
@@ -107,8 +142,7 @@ export function createTransitions(
 
   function sync(): boolean {
     const wasRunning = running.size > 0;
-    const routeKeys = changedRoutes.map((changes) => changes.take());
-    let rerouted: ReadonlySet<ConfigurationKey> | undefined;
+    const changes = takeRouteChanges();
     for (const key of changedListeners.take()) {
       const [last, listener] = [known.get(key), ir.listeners.get(key)];
       if (listener === undefined) {
@@ -119,14 +153,9 @@ export function createTransitions(
       known.set(key, listener);
       if (last === undefined || (last.awaits === listener.awaits && deepEqual(last.extensions, listener.extensions)))
         continue;
-      rerouted ??= new Set(routeKeys.flatMap((keys) => [...keys].map((each) => parseUseKey(each).proxy)));
-      begin(key, last, listener, rerouted.has(listener.proxy));
+      begin(key, last, listener, changes);
     }
-    for (const [key, transition] of finished) {
-      if (running.get(key) !== transition) continue;
-      if (known.get(key)?.awaits === undefined) end(key);
-      else running.set(key, { ...transition, coming: new Set() });
-    }
+    for (const [key, transition] of finished) if (running.get(key) === transition) finish(key, transition, changes);
     finished.clear();
     if (!wasRunning && running.size === 0) return false;
     held = new Set([...running].flatMap(([key, { proxy }]) => (known.get(key)?.awaits === "guard" ? [proxy] : [])));
