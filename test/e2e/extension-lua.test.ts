@@ -100,6 +100,15 @@ describe("a TrafficExtension with Lua", function () {
     await gateway.reports("c", "Accepted=False TargetNotFound");
   });
 
+  it("says in its status and in the log that it selects nothing, as does a WasmPlugin", async () => {
+    const targetRefs = [{ group: "gateway.networking.k8s.io", kind: "Gateway", name: "wg" }];
+    const plugin = extension("plugin", { url: "example.com/auth" }).replace("TrafficExtension", "WasmPlugin");
+    await gateway.apply(extension("typo", { targetRefs, ...greeting("") }, "team-a"), plugin);
+    await gateway.reports("typo", "Accepted=False TargetNotFound", { namespace: "team-a" });
+    for (const line of ["Gateway team-a/wg does not exist", "WasmPlugin is not supported"])
+      await gateway.product.outputWhen((text) => text.includes(line));
+  });
+
   it("applies to open connections when it is added, changed and removed", async () => {
     const connections = [openHttp1(gateway.target), openHttp2(gateway.target)];
     try {

@@ -67,5 +67,9 @@ function luaWarnings({ metadata: { namespace = "" }, spec }: TrafficExtension): 
   const script = spec.lua && parseScript(spec.lua.inlineCode);
   if (script?.kind !== "parsed") return [];
   const clusters = (spec.backendRefs ?? []).map((ref) => calloutCluster({ namespace, ...ref }));
-  return scriptWarnings(script.nodes, { clusters, isGuard: isGuard(spec) }).map((each) => invalid(scriptField, each));
+  return scriptWarnings(script.nodes, { clusters, isGuard: isGuard(spec) }).map((message) => ({
+    reason: "script",
+    field: scriptField,
+    message,
+  }));
 }

@@ -38,7 +38,11 @@ export type ReporterOptions = {
   readonly mayAllowMore: boolean;
 };
 
-const warningRules: Readonly<Record<string, RuleId>> = { certificate: "certificate", OverlappingHostnames: "overlap" };
+const warningRules: Readonly<Record<string, RuleId>> = {
+  certificate: "certificate",
+  script: "script",
+  OverlappingHostnames: "overlap",
+};
 const allowHint = "the MeshConfig of the GatewayClass may allow it, but the files do not contain that";
 const missingHint = "a cluster may have it; with --complete this is an error";
 

@@ -16,6 +16,7 @@ export const rules = {
   envoy: "Envoy would reject the configuration.",
   "not-among-files": "A referenced object is not in the files; the cluster may have it.",
   "no-effect": "The object is valid but has no effect.",
+  script: "A Lua script uses what the sandbox lacks, or cannot do what it seems to.",
   "duplicate-match": "A host has the same match twice: only one of them is ever used.",
   "shadowed-rule": "The match never applies, because an earlier one takes all its requests.",
   "unmatched-hostname": "A hostname of the route matches no listener that the route is attached to.",
