@@ -3,8 +3,8 @@
 // Imports go one way: a folder may import what its row names, and a row may name only folders that stand before it here.
 // `operator/src/main.ts` and `compat` may import everything.
 const layout = [
-  { group: "core", folders: ["lib", "text", "ir", "store", "telemetry"] },
-  { folders: ["modules", "gatewayapi", "xds"] },
+  { group: "core", folders: ["lib", "text", "ir", "store", "telemetry", "proto", "replay"] },
+  { folders: ["modules", "filters", "gatewayapi", "xds"] },
   { group: "cluster", folders: ["kubernetes", "source", "discovery", "lease", "identity", "infra", "writer"] },
   { group: "serve", folders: ["reconcile", "ads", "delivery", "agent", "admission", "envoy"] },
   { group: "inspect", folders: ["overview", "explain", "check", "dashboard"] },
@@ -76,9 +76,12 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     folders: ["lib"],
     libraries: ["modern-tar", "yaml"],
   },
-  gatewayapi: { folders: ["ir", "lib", "modules", "store"], libraries: ["@gatewright/crd-types"] },
+  proto: { folders: ["lib"], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"] },
+  replay: { folders: [], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "re2js"] },
+  filters: { folders: ["ir", "lib", "proto", "replay"], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"] },
+  gatewayapi: { folders: ["filters", "ir", "lib", "modules", "store"], libraries: ["@gatewright/crd-types"] },
   xds: {
-    folders: ["ir", "lib"],
+    folders: ["filters", "ir", "lib", "proto"],
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"],
   },
   // Its tests speak to it with the client of grpc-js.
@@ -105,7 +108,20 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
   writer: { folders: ["gatewayapi", "kubernetes", "lib", "store"], libraries: ["@gatewright/crd-types", "yaml"] },
   overview: { folders: ["gatewayapi", "lib", "source", "store"], libraries: ["@gatewright/crd-types"] },
   explain: {
-    folders: ["discovery", "gatewayapi", "ir", "kubernetes", "lib", "overview", "source", "store", "text", "xds"],
+    folders: [
+      "discovery",
+      "filters",
+      "replay",
+      "gatewayapi",
+      "ir",
+      "kubernetes",
+      "lib",
+      "overview",
+      "source",
+      "store",
+      "text",
+      "xds",
+    ],
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "re2js"],
   },
   envoy: { folders: ["lib"], libraries: [] },
@@ -221,9 +237,11 @@ const patternsOf = (folder: OperatorFolder) => [
     message: `${folder} may not import this folder: see the import table`,
   },
   {
-    regex: `${upward}(${operatorFolders.filter((other) => other !== folder).join("|")})/${notIndex}`,
+    regex: `${upward}(${operatorFolders.filter((other) => other !== folder && other !== "filters").join("|")})/${notIndex}`,
     message: "a folder is entered through its index.ts",
   },
+  // Two folders have a subfolder of this name.
+  { regex: `${upward}filters/([^/]+/|list)`, message: "a folder is entered through its index.ts" },
   forbidLibraries(folder, importTable[folder].libraries),
 ];
 
@@ -279,5 +297,12 @@ export const boundaries = [
     forbidLibraries("codegen", ["ts-morph", "yaml", "@gatewright/crd-types", "@bufbuild/cel"]),
   ]),
   ...operatorFolders.map((folder) => restrict(`operator/src/${pathOf(folder)}/**/*.ts`, patternsOf(folder))),
+  restrict("operator/src/filters/*/*.ts", [
+    ...patternsOf("filters"),
+    {
+      regex: "^\\.\\./([^.k]|k[^i]|ki[^t]|kit[^/]|kit/[^i])",
+      message: "a filter imports no other filter, only kit/index.ts",
+    },
+  ]),
   ...translationBoundaries,
 ];

@@ -21,7 +21,7 @@ export const releasedPaths: Readonly<Record<string, string>> = {
   "gatewayapi/backends": "compat/gatewayapi-backends",
   "gatewayapi/extensions": "gatewayapi/extensions/index",
   "gatewayapi/filters": "gatewayapi/filters/index",
-  "gatewayapi/filters/forms": "gatewayapi/filters/forms/index",
+  "gatewayapi/filters/forms": "compat/gatewayapi-filters-forms",
   "gatewayapi/gateway": "compat/gatewayapi-gateway",
   "gatewayapi/mesh": "gatewayapi/mesh/index",
   "gatewayapi/policies": "gatewayapi/policies/index",

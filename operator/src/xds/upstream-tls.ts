@@ -5,10 +5,10 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
 import { UpstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
 import type { Cluster, UpstreamTls } from "../core/ir/index.ts";
+import { escapeRegex } from "../core/lib/index.ts";
 import { adsConfigSource } from "./config-source.ts";
 import type { Init } from "./init.ts";
 import { packAny } from "./proto/index.ts";
-import { escapeRegex } from "./route/regex.ts";
 import { validatedBy } from "./trust-bundle.ts";
 
 /** The path of the `ca-certificates` bundle on Debian and its derivatives. */

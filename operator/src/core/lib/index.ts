@@ -38,7 +38,7 @@ export { parseQuantity } from "./quantity.ts";
 export { messageOf } from "./message-of.ts";
 export { compareText } from "./compare-text.ts";
 export { parseRegex, type Regex, regexProblem } from "./regex.ts";
-export { embedRegex, literalPrefix, mapEncoded, regexTokens } from "./regex-text.ts";
+export { embedRegex, escapeRegex, literalPrefix, mapEncoded, regexTokens } from "./regex-text.ts";
 export { Sensitive } from "./sensitive.ts";
 export { type FormatPlace, type FormatProblem, formatProblem } from "./substitution.ts";
 export { maxTrustBundleBytes, readTrustBundle, type TrustBundleReading } from "./trust-bundle.ts";

@@ -32,3 +32,6 @@ export function literalPrefix(expression: string): string {
   }
   return /^\^?([\w/-]*)(?![*?{])/.exec(expression)?.[1] ?? "";
 }
+
+/** A pattern that matches `text` and nothing else. */
+export const escapeRegex = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`);

@@ -4,7 +4,7 @@ import { parseDurationMs } from "../../core/lib/index.ts";
 import type { BuiltIn, CallingFilter } from "../views.ts";
 import { translatePathRewrite } from "./forms/path-rewrite.ts";
 import { translateErrorPages, translateForwardAuth } from "./forms/server-calls.ts";
-import type { FormProblem } from "./forms/typed-form.ts";
+import type { FormProblem } from "../../filters/index.ts";
 
 export const builtInFields = ["errorPages", "forwardAuth", "idleTimeout", "moduleOverride", "pathRewrite"] as const;
 

@@ -1,9 +1,8 @@
 import type { HTTPFilterSpec, TargetRef } from "@gatewright/crd-types/config/v1";
 import type { ExtensionSpec } from "../../core/ir/index.ts";
+import { typedFormFields, typedForms, type ValueReader } from "../../filters/index.ts";
 import type { BuiltIn } from "../views.ts";
 import { builtInFields, builtInFieldsOf, translateBuiltIn } from "./built-in.ts";
-import { typedFormFields, typedForms } from "./forms/index.ts";
-import type { ValueReader } from "./values.ts";
 import { withValues } from "./values-from.ts";
 
 /** The Envoy configuration from an HTTPFilter's spec, in any of its forms. */

@@ -1,5 +1,5 @@
 import type { ValueFrom } from "@gatewright/crd-types/config/v1";
-import type { ValueReader } from "./values.ts";
+import type { ValueReader } from "../../filters/index.ts";
 
 type Tree = { [key: string]: unknown };
 

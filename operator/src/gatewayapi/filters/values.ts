@@ -1,16 +1,9 @@
-import type { KeyReference, SecretReference } from "@gatewright/crd-types/config/v1";
+import type { KeyReference } from "@gatewright/crd-types/config/v1";
 import { objectKey, type Store } from "../../core/store/index.ts";
+import type { ValueReader } from "../../filters/index.ts";
 import { entryNames, entryText } from "../entry-text.ts";
 import type { Subject } from "../problem.ts";
 import { grantProblem, type Grants } from "../refs/index.ts";
-
-/** Reads the data that an HTTPFilter refers to. Unavailable data is recorded as a problem, and returned empty. */
-export type ValueReader = {
-  /** One entry of an object. `field` is the path of the reference in the spec. */
-  readonly text: (ref: Pick<KeyReference, "kind" | "name" | "namespace" | "key">, field: string) => string;
-  /** All entries of a Secret, by their names. */
-  readonly entries: (ref: SecretReference, field: string) => Readonly<Record<string, string>>;
-};
 
 export type ValueProblem = {
   readonly reason: "RefNotPermitted" | "RefNotFound";

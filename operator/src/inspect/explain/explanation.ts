@@ -1,4 +1,7 @@
 // The answers of `explain`, as `-o json` prints them. docs/explain.schema.json describes the same. Browsers use this file: it imports nothing.
+import type { Dependency, LocalResponse } from "../../core/replay/index.ts";
+
+export type { Dependency, LocalResponse };
 
 export type Explanation = RequestExplanation | ObjectExplanation;
 
@@ -30,8 +33,6 @@ type Common = Source & {
   readonly notes: readonly string[];
 };
 
-export type Dependency = "share" | "server" | "filter" | "program" | "header" | "client" | "gateway" | "assumption";
-
 /** `steps` say in sentences what `response`, `backends` and `branches` hold as data. */
 export type RequestExplanation = Common & {
   readonly kind: "request";
@@ -59,15 +60,6 @@ export type RequestExplanation = Common & {
   readonly lost: readonly Lost[];
   /** How many more of them there are. */
   readonly moreLost: number;
-};
-
-export type LocalResponse = {
-  readonly status: number;
-  /** Envoy's RESPONSE_CODE_DETAILS, without any part in brackets. */
-  readonly details: string;
-  readonly location?: string;
-  /** The reason in the status of the object that causes it, such as `BackendNotFound`. */
-  readonly reason?: string;
 };
 
 /** A share of the requests. With a `status` Envoy answers them itself. */

@@ -1,9 +1,14 @@
 import type { DescMessage, Message } from "@bufbuild/protobuf";
-import type { ExtensionProblem, ExtensionSpec, ExtensionVerdict } from "../../core/ir/index.ts";
+import {
+  defaultExtensionFilters,
+  type ExtensionProblem,
+  type ExtensionSpec,
+  type ExtensionVerdict,
+} from "../../core/ir/index.ts";
 import { more } from "../../core/lib/index.ts";
+import { type KnownFilter, knownFilters } from "../../filters/index.ts";
 import { encode, typeUrl } from "../proto/index.ts";
 import { validateMessage } from "../validate/index.ts";
-import { defaultFilters, type KnownFilter, knownFilters } from "./filters.ts";
 import { ignoredFields } from "./ignored-fields.ts";
 import { isPlainObject } from "./json.ts";
 import { sizeProblem } from "./limits.ts";
@@ -25,7 +30,7 @@ import { visitMessages } from "./visit.ts";
  */
 export function checkExtension(
   { filter, typedConfig }: ExtensionSpec,
-  allowed: readonly string[] = defaultFilters,
+  allowed: readonly string[] = defaultExtensionFilters,
 ): ExtensionVerdict {
   const known = knownFilters.get(filter);
   if (known === undefined || !allowed.includes(filter)) {

@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
-import { type DescMessage, hasOption } from "@bufbuild/protobuf";
+import { type DescMessage, hasOption, create } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
-import { create } from "@bufbuild/protobuf";
+import { knownFilters } from "../../filters/index.ts";
 import { messageToJson, protoRegistry } from "../proto/index.ts";
 import { checkExtension } from "./check-extension.ts";
 import { withoutCredentials } from "./credentials.ts";
-import { knownFilters } from "./filters.ts";
 import { authenticationCases } from "./testing/authentication-cases.ts";
 
 const everything = [...knownFilters.keys()];

@@ -8,7 +8,7 @@ import {
   type FractionalPercent,
   FractionalPercent_DenominatorType,
 } from "@gatewright/crd-types/proto/envoy/type/v3/percent_pb";
-import { checkEach, type MessageCheck } from "./visit.ts";
+import { checkEach, type MessageCheck } from "../../filters/index.ts";
 
 /**
  * Fields that Envoy accepts but silently ignores when certain others are set. Their author may rely on them for access

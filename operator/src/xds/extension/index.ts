@@ -1,7 +1,8 @@
 export { checkExtension } from "./check-extension.ts";
 export { withoutCredentials } from "./credentials.ts";
 export { deprecatedFields } from "./deprecated-fields.ts";
-export { defaultFilters, type KnownFilter, knownFilters } from "./filters.ts";
-export { removeSpellings, spellingsOf } from "./spellings.ts";
-export type { AuthScheme, IdentityHeaders, Placement, Prepared } from "./traits.ts";
+export { defaultExtensionFilters as defaultFilters } from "../../core/ir/index.ts";
+export { type KnownFilter, knownFilters } from "../../filters/index.ts";
+export { removeSpellings, spellingsOf } from "../../filters/index.ts";
+export type { AuthScheme, IdentityHeaders, Placement, Prepared } from "../../filters/index.ts";
 export { unavailableFilters } from "./unavailable-filters.ts";

@@ -5,7 +5,7 @@ import {
 import { RegexMatcherSchema as XdsRegexMatcherSchema } from "@gatewright/crd-types/proto/xds/type/matcher/v3/regex_pb";
 import { maxRegexProgramSize } from "../../core/ir/index.ts";
 import { parseRegex, type Regex } from "../../core/lib/index.ts";
-import { checkEach, type MessageCheck, type Report } from "./visit.ts";
+import { checkEach, type MessageCheck, type Report } from "../../filters/index.ts";
 
 /** Parses each regular expression of a configuration once. Undefined if their total size exceeds the limit. */
 export type ReadRegex = (pattern: string) => Regex | undefined;

@@ -2,8 +2,8 @@ import type { HeaderMutation } from "@gatewright/crd-types/proto/envoy/config/co
 import { MutationsSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import type { StringMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import { framingHeaders } from "../../core/lib/index.ts";
+import { checkEach, type MessageCheck } from "../../filters/index.ts";
 import type { ReadRegex } from "./regex-check.ts";
-import { checkEach, type MessageCheck } from "./visit.ts";
 
 /** Headers that no filter may remove. They are few, so a pattern is simply tested against each. */
 const ofRequests = [":authority", ":method", ":path", ":protocol", ":scheme", "host", ...framingHeaders];

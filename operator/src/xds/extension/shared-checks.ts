@@ -3,6 +3,7 @@ import type { JsonValue } from "@bufbuild/protobuf";
 import { DurationSchema } from "@bufbuild/protobuf/wkt";
 import { CidrRangeSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/address_pb";
 import {
+  DataSourceSchema,
   HeaderValueOptionSchema,
   KeyValueAppendSchema,
   KeyValueMutationSchema,
@@ -15,17 +16,28 @@ import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/config/c
 import { StringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import { CidrRangeSchema as XdsCidrRangeSchema } from "@gatewright/crd-types/proto/xds/core/v3/cidr_pb";
 import { StringMatcherSchema as XdsStringMatcherSchema } from "@gatewright/crd-types/proto/xds/type/matcher/v3/string_pb";
-import { formatProblem, isFraming, isHeaderValue, isToken } from "../../core/lib/index.ts";
-import { dataSourceCheck, inlineText } from "./data-source.ts";
-import { checkEach, type MessageCheck, type Report } from "./visit.ts";
-
-/** Why a filter may not make Envoy select the route again. */
-export const otherRoute = "is not supported: the request could go to another route, past the filters of its own";
+import { isHeaderValue } from "../../core/lib/index.ts";
+import {
+  checkChangeable,
+  checkCommands,
+  checkEach,
+  inlineText,
+  type MessageCheck,
+  type Report,
+} from "../../filters/index.ts";
 
 const caseOfRegex = "has no effect on safeRegex; write (?i) into the expression";
 
 /** What fits into 64 bits as nanoseconds. */
 const maxSeconds = 9_223_372_035n;
+
+/** Route authors must not read the proxy's files or environment, which contain its keys. */
+const dataSourceCheck: MessageCheck = checkEach(DataSourceSchema, ({ specifier, watchedDirectory }, report) => {
+  const message = "is not supported; give the content";
+  if (specifier.case === "filename") report(["filename"], message, "NotSupported");
+  if (specifier.case === "environmentVariable") report(["environment_variable"], message, "NotSupported");
+  if (watchedDirectory !== undefined) report(["watched_directory"], message, "NotSupported");
+});
 
 /** What Envoy's code refuses, beyond the rules of its API, in messages that many filters share. Each was seen on Envoy 1.40. */
 export const sharedChecks: readonly MessageCheck[] = [
@@ -78,18 +90,6 @@ export const sharedChecks: readonly MessageCheck[] = [
   }),
 ];
 
-/** A text with commands such as `%REQ(x-tenant)%`. */
-export function checkCommands(text: string, fields: readonly string[], report: Report): void {
-  const problem = formatProblem(text);
-  if (problem !== undefined) report(fields, problem.message, problem.reason);
-}
-
-/** Texts that Envoy puts into headers unchecked, by the names of their fields. A line break would begin another header. */
-export function checkHeaderValues(values: Readonly<Record<string, string>>, report: Report): void {
-  for (const [field, value] of Object.entries(values))
-    if (!isHeaderValue(value)) report([field], "has control characters or is too long", "InvalidValue");
-}
-
 function checkFormat({ format }: SubstitutionFormatString, report: Report): void {
   if (format.case === "textFormat") checkCommands(format.value, ["text_format"], report);
   if (format.case === "textFormatSource") checkCommands(inlineText(format.value) ?? "", ["text_format_source"], report);
@@ -100,14 +100,4 @@ function checkFormat({ format }: SubstitutionFormatString, report: Report): void
 function textsIn(value: JsonValue): readonly string[] {
   if (typeof value === "string") return [value];
   return typeof value === "object" && value !== null ? Object.values(value).flatMap(textsIn) : [];
-}
-
-/**
- * Reports a header that a filter may not set or remove. Envoy accepts some such changes, but they break requests, even
- * those of other rules.
- */
-export function checkChangeable(name: string, fields: readonly string[], report: Report): void {
-  if (name.startsWith(":") || name.toLowerCase() === "host") report(fields, `may not be ${name}`);
-  else if (isFraming(name)) report(fields, `may not be ${name}, which belongs to the connection`, "NotSupported");
-  else if (!isToken(name)) report(fields, `${JSON.stringify(name)} is not the name of a header`, "InvalidValue");
 }

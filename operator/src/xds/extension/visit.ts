@@ -1,27 +1,8 @@
-import { type DescMessage, isMessage, type Message, type MessageShape } from "@bufbuild/protobuf";
+import { type DescMessage, isMessage, type Message } from "@bufbuild/protobuf";
 import { isReflectMessage, type ReflectMessage, reflect } from "@bufbuild/protobuf/reflect";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import { unpackAny } from "../proto/index.ts";
 import { fieldAt, indexAt, keyAt, type Place } from "./place.ts";
-import type { ExtensionProblemReason } from "../../core/ir/index.ts";
-
-/** Reports a problem at a field path in the current message. An empty path means the message itself. */
-export type Report = (fields: readonly (string | number)[], message: string, reason?: ExtensionProblemReason) => void;
-
-/** Visits the messages of one type at any depth of a configuration. */
-export type MessageCheck = { readonly typeName: string; readonly check: (message: Message, report: Report) => void };
-
-export function checkEach<Desc extends DescMessage>(
-  schema: Desc,
-  check: (message: MessageShape<Desc>, report: Report) => void,
-): MessageCheck {
-  return {
-    typeName: schema.typeName,
-    check: (message, report) => {
-      if (isMessage(message, schema)) check(message, report);
-    },
-  };
-}
 
 /** Called with every message in a configuration, packed ones included, and its place. */
 export type Visitor = (message: Message, place: Place) => void;

@@ -1,3 +1,1 @@
-export { encode, packAny, typeNameOf, typeUrl, type Unpacked, unpackAny } from "./any.ts";
-export { messageToJson } from "./json.ts";
-export { protoRegistry } from "./registry.ts";
+export * from "../../core/proto/index.ts";

@@ -4,11 +4,11 @@ import { CorsPolicySchema } from "@gatewright/crd-types/proto/envoy/extensions/f
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import type { StringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import type { CorsPolicy, RequestFilter } from "../../core/ir/index.ts";
+import { escapeRegex } from "../../core/lib/index.ts";
 import { knownFilters } from "../extension/index.ts";
 import type { NamedFilter } from "../filters/chain.ts";
 import { corsFilter } from "../filters/names.ts";
 import { packAny } from "../proto/index.ts";
-import { escapeRegex } from "./regex.ts";
 import type { Init } from "../init.ts";
 
 /**

@@ -1,7 +1,6 @@
 import type {
   HeaderMatcherSchema,
   QueryParameterMatcherSchema,
-  RouteMatchSchema,
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { StringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import {
@@ -12,11 +11,11 @@ import {
   type ValueMatch,
 } from "../../core/ir/index.ts";
 import { regexProblem } from "../../core/lib/index.ts";
+import type { MatchInit } from "../../filters/index.ts";
 import type { ProblemDetail } from "../resource.ts";
 import type { Init } from "../init.ts";
 import { hasLetteredCode, wholePathPattern } from "./regex.ts";
 
-export type MatchInit = Init<typeof RouteMatchSchema>;
 type HeaderInit = Init<typeof HeaderMatcherSchema>;
 
 export function buildMatch({ path, method, headers, queryParams }: RouteMatch): MatchInit {
@@ -64,22 +63,6 @@ export const ofOrigin = (match: MatchInit, origin: Init<typeof StringMatcherSche
   headers: [...(match.headers ?? []), { name: "origin", headerMatchSpecifier: { case: "stringMatch", value: origin } }],
 });
 
-/** Narrows `match` to requests whose path and query match the pattern. */
-export const whosePath = (match: MatchInit, pattern: string, { invertMatch = false } = {}): MatchInit => ({
-  ...match,
-  headers: [
-    ...(match.headers ?? []),
-    { ...headerMatch({ name: ":path", kind: "regex", value: pattern }), invertMatch },
-  ],
-});
-
-/** Envoy tests this first, which spares nearly all requests the expressions of `match`. */
-export const withSemicolon = (match: MatchInit): MatchInit => ({
-  ...match,
-  headers: [{ name: ":path", headerMatchSpecifier: semicolon }, ...(match.headers ?? [])],
-});
-
-const semicolon = { case: "stringMatch", value: { matchPattern: { case: "contains", value: ";" } } } as const;
 const present = { case: "presentMatch", value: true } as const;
 const exact = (value: string) => ({ case: "stringMatch", value: { matchPattern: { case: "exact", value } } }) as const;
 

@@ -1,9 +1,16 @@
 // Path parameters must not lead a request past the guards of a rule: docs/adr/0033-gaps-in-envoys-guards.md.
 import type { PathChange, PathMatch, Route, RouteAction, RouteMatch } from "../../core/ir/index.ts";
 import { literalPrefix } from "../../core/lib/index.ts";
-import { anyParameters, ignoringParameters, skippingParameters } from "../path-parameters.ts";
+import {
+  anyParameters,
+  ignoringParameters,
+  type MatchInit,
+  skippingParameters,
+  whosePath,
+  withSemicolon,
+} from "../../filters/index.ts";
 import { type Guards, guardsOf, mayHaveGuards, satisfies } from "./guards.ts";
-import { buildMatch, type MatchInit, whosePath, withSemicolon } from "./match.ts";
+import { buildMatch } from "./match.ts";
 import { overlapsOf } from "./overlaps.ts";
 import { pathPattern, wholePathPattern } from "./regex.ts";
 import type { RouteInit } from "./route-init.ts";

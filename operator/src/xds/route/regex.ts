@@ -1,7 +1,5 @@
 import type { PathMatch } from "../../core/ir/index.ts";
-
-/** A pattern that matches `text` and nothing else. */
-export const escapeRegex = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`);
+import { escapeRegex } from "../../core/lib/index.ts";
 
 /** Whether a path has encoded characters whose digits a client may write in either case. Envoy compares them literally. */
 export const hasLetteredCode = (path: string): boolean => /%(?:[A-F]|[0-9][A-F])/.test(path);

@@ -1,7 +1,7 @@
 import type * as api from "@gatewright/crd-types/config/v1";
 import type { CallingFilter } from "../../views.ts";
 import { isFraming, parseDurationMs } from "../../../core/lib/index.ts";
-import type { FormProblem } from "./typed-form.ts";
+import type { FormProblem } from "../../../filters/index.ts";
 
 type Call = api.ForwardAuth | api.ErrorPages;
 

@@ -7,10 +7,18 @@ import type {
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { RegexMatchAndSubstitute } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/regex_pb";
 import type { LocalResponse } from "../explanation.ts";
-import { addHeader, editHeaders, formatterOf } from "./headers.ts";
-import { CannotSay } from "./known-fields.ts";
-import { replaceRegex } from "./matchers.ts";
-import { type Headers, headerOf, type Request, splitPath, withoutPort } from "./request.ts";
+import {
+  addHeader,
+  CannotSay,
+  editHeaders,
+  formatterOf,
+  headerOf,
+  type Headers,
+  replaceRegex,
+  type Request,
+  splitPath,
+  withoutPort,
+} from "../../../core/replay/index.ts";
 
 /** Turns the request into the one that the backend receives. */
 export function forward(

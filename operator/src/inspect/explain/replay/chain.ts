@@ -13,9 +13,15 @@ import { HttpRequestHeaderMatchInputSchema } from "@gatewright/crd-types/proto/e
 import { dotSegmentsFilter, knownFilters } from "../../../xds/index.ts";
 import type { LocalResponse } from "../explanation.ts";
 import { filterReplays } from "./filters.ts";
-import { CannotSay, holds, unpack } from "./known-fields.ts";
-import { selectAction } from "./matchers.ts";
-import { type Event, headerOf, type Request } from "./request.ts";
+import {
+  CannotSay,
+  type Event,
+  headerOf,
+  holds,
+  type Request,
+  selectAction,
+  unpack,
+} from "../../../core/replay/index.ts";
 import { scriptNameOf } from "./scripts.ts";
 import { readFilter, type Sent } from "./sent.ts";
 

@@ -17,9 +17,15 @@ import { RouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filter
 import { UdpProxyConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/udp/udp_proxy/v3/udp_proxy_pb";
 import { SourceIPInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
 import { DownstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
-import { CannotSay, holds, unpack } from "./known-fields.ts";
-import { isInRanges, lookupNames, selectAction } from "./matchers.ts";
-import type { Event } from "./request.ts";
+import {
+  CannotSay,
+  type Event,
+  holds,
+  isInRanges,
+  lookupNames,
+  selectAction,
+  unpack,
+} from "../../../core/replay/index.ts";
 import { readFilter, type Sent } from "./sent.ts";
 
 export type Connection = {

@@ -11,11 +11,18 @@ import type { HttpConnectionManager } from "@gatewright/crd-types/proto/envoy/ex
 import type { LocalResponse } from "../explanation.ts";
 import { forward, redirect } from "./actions.ts";
 import { type ChainRun, runFilters } from "./chain.ts";
-import { compareHeaders, describeChanges } from "./headers.ts";
-import { CannotSay, known } from "./known-fields.ts";
-import { lookupNames } from "./matchers.ts";
+import {
+  CannotSay,
+  compareHeaders,
+  describeChanges,
+  type Event,
+  headerOf,
+  known,
+  lookupNames,
+  type Request,
+  withoutPort,
+} from "../../../core/replay/index.ts";
 import { prepareRequest } from "./prepare.ts";
-import { type Event, headerOf, type Request, withoutPort } from "./request.ts";
 import { findMismatch, type Mismatch } from "./route-match.ts";
 import { readRouteTable, readVirtualHost, type Sent } from "./sent.ts";
 

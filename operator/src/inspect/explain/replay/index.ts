@@ -1,10 +1,17 @@
 // Follows a request through the resources that Envoy is sent. Knows nothing of the Gateway API.
 export { filterNameOf } from "./chain.ts";
 export { type Accepted, acceptConnection, type Connection, handlerOf, type Weighted } from "./connection.ts";
-export { formatPercent, fractionOf } from "./filters.ts";
-export { addHeader, compareHeaders } from "./headers.ts";
+export { formatPercent, fractionOf } from "../../../core/replay/index.ts";
+export { addHeader, compareHeaders } from "../../../core/replay/index.ts";
 export { type Arrival, arrive, followRoute, type Outcome, type Routing, selectRoute } from "./http.ts";
-export { CannotSay } from "./known-fields.ts";
-export { type Event, type Headers, isGrpc, isUnsettled, type Request, withoutPort } from "./request.ts";
+export { CannotSay } from "../../../core/replay/index.ts";
+export {
+  type Event,
+  type Headers,
+  isGrpc,
+  isUnsettled,
+  type Request,
+  withoutPort,
+} from "../../../core/replay/index.ts";
 export { findMismatch } from "./route-match.ts";
 export { readEndpoints, readListener, readRouteTable, readVirtualHost, type Sent } from "./sent.ts";

@@ -1,22 +1,6 @@
-import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
 import { fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
-import type { FilterReplay } from "./effect.ts";
-import { compareHeaders, describeChanges, type Formatter, formatterOf, mutateHeaders } from "./headers.ts";
-import { unpack } from "./known-fields.ts";
-import { splitPair, splitPath, unknownValue } from "./request.ts";
-
-export const replayMutation: FilterReplay = (config, request, isSecret) => {
-  const { requestMutations = [], responseMutations = [] } = unpack(HeaderMutationSchema, config).mutations ?? {};
-  const format: Formatter = isSecret ? () => undefined : formatterOf(request);
-  const before = structuredClone(request);
-  mutateHeaders(request.headers, requestMutations, format);
-  const changes = [
-    describeChanges(compareHeaders(before.headers, request.headers)),
-    responseMutations.length > 0 && "changes response headers",
-  ];
-  return { text: changes.filter(Boolean).join("; ") || "changes no header" };
-};
+import { type FilterReplay, splitPair, splitPath, unknownValue, unpack } from "../../../core/replay/index.ts";
 
 /** The script of `xds/filters/query.ts`. */
 export const replayQueryMutation: FilterReplay = (config, request, isSecret) => {

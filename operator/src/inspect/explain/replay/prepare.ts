@@ -9,10 +9,22 @@ import {
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/early_header_mutation/header_mutation/v3/header_mutation_pb";
 import { XffConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/original_ip_detection/xff/v3/xff_pb";
 import type { LocalResponse } from "../explanation.ts";
-import { addHeader, compareHeaders, describeChanges, formatterOf, mutateHeaders } from "./headers.ts";
-import { CannotSay, unpack } from "./known-fields.ts";
-import { isInRanges, matchesString } from "./matchers.ts";
-import { type Event, headerOf, isGrpc, type Request, splitPath } from "./request.ts";
+import {
+  addHeader,
+  CannotSay,
+  compareHeaders,
+  describeChanges,
+  type Event,
+  formatterOf,
+  headerOf,
+  isGrpc,
+  isInRanges,
+  matchesString,
+  mutateHeaders,
+  type Request,
+  splitPath,
+  unpack,
+} from "../../../core/replay/index.ts";
 
 /** Whether Envoy accepts other methods depends on the version of HTTP. */
 const methods = new Set(

@@ -1,7 +1,18 @@
 import type { RouteMatch } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { StringMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
-import { type Maybe, matchesHeader, matchesRegex, matchesString } from "./matchers.ts";
-import { isUnsettled, linesOf, queryParameters, type Request, splitPair, splitPath, unknownValue } from "./request.ts";
+import {
+  isUnsettled,
+  linesOf,
+  matchesHeader,
+  matchesRegex,
+  matchesString,
+  type Maybe,
+  queryParameters,
+  type Request,
+  splitPair,
+  splitPath,
+  unknownValue,
+} from "../../../core/replay/index.ts";
 
 /** The first condition of a match that a request does not meet. */
 export type Mismatch = {

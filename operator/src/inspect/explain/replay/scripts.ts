@@ -2,8 +2,7 @@
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
 import { fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
-import type { FilterReplay } from "./effect.ts";
-import { holds, unpack } from "./known-fields.ts";
+import { type FilterReplay, holds, unpack } from "../../../core/replay/index.ts";
 
 /** Undefined for other filters and for users' scripts. */
 export function scriptNameOf(config: Any): string | undefined {

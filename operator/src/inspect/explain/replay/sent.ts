@@ -19,7 +19,7 @@ import type {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { virtualHostName } from "../../../core/ir/index.ts";
 import type { ResourceType } from "../../../core/lib/index.ts";
-import { CannotSay, known } from "./known-fields.ts";
+import { CannotSay, known } from "../../../core/replay/index.ts";
 
 /** The encoded resources that one Envoy is sent. The replay reads nothing else. */
 export type Sent = (type: ResourceType, name: string) => Uint8Array | undefined;

@@ -1,0 +1,1 @@
+export { type StatedForm, typedFormFields, typedForms } from "../filters/index.ts";

@@ -1,0 +1,4 @@
+export { encode, packAny, typeNameOf, typeUrl, type Unpacked, unpackAny } from "./any.ts";
+export type { Init } from "./init.ts";
+export { messageToJson } from "./json.ts";
+export { protoRegistry } from "./registry.ts";

@@ -1,0 +1,49 @@
+import type { Any } from "@bufbuild/protobuf/wkt";
+import type { FractionalPercent } from "@gatewright/crd-types/proto/envoy/type/v3/percent_pb";
+import type { Dependency, Request } from "./request.ts";
+
+export type LocalResponse = {
+  readonly status: number;
+  /** Envoy's RESPONSE_CODE_DETAILS, without any part in brackets. */
+  readonly details: string;
+  readonly location?: string;
+  /** The reason in the status of the object that causes it, such as `BackendNotFound`. */
+  readonly reason?: string;
+};
+
+/** What a filter does with a request, besides changing it. */
+export type Effect = {
+  /** Default: the description of the filter. */
+  readonly text?: string;
+  /** It certainly answers. */
+  readonly response?: LocalResponse;
+  readonly branches?: readonly { readonly on: Dependency; readonly text: string; readonly status?: number }[];
+};
+
+/** `isSecret`: values of the configuration must not show in the explanation. */
+export type FilterReplay = (config: Any, request: Request, isSecret: boolean) => Effect;
+
+export const answers = (status: number, details: string, text: string): Effect => ({
+  text,
+  response: { status, details },
+});
+
+export const mayAnswer = (status: number, condition: string, on: Dependency = "filter"): Effect => ({
+  branches: [{ on, status, text: `${status}, if ${condition}` }],
+});
+
+export const passes: FilterReplay = () => ({});
+
+/** For a filter that converts the protocol. */
+export const converts: FilterReplay = () => ({
+  branches: [{ on: "filter", text: "another method, path and content type, or an error, if it converts the request" }],
+});
+
+export const limitsBody = ({ method, headers }: Request, condition: string): Effect =>
+  ["GET", "HEAD"].includes(method) && !headers.has("content-length") ? {} : mayAnswer(413, condition);
+
+/** From 0 to 1. */
+export const fractionOf = ({ numerator, denominator }: FractionalPercent): number =>
+  Math.min(1, numerator / 100 ** (denominator + 1));
+
+export const formatPercent = (fraction: number): string => `${Number((fraction * 100).toFixed(4))}%`;

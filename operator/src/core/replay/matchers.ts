@@ -1,0 +1,123 @@
+// Envoy's matchers. A result of undefined means that it depends on a value which is not known.
+import { BlockList, isIPv6 } from "node:net";
+import type { Any } from "@bufbuild/protobuf/wkt";
+import type { CidrRange } from "@gatewright/crd-types/proto/envoy/config/core/v3/address_pb";
+import type { HeaderMatcher } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import type { StringMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
+import type { Matcher } from "@gatewright/crd-types/proto/xds/type/matcher/v3/matcher_pb";
+import { RE2JS } from "re2js";
+import { CannotSay } from "./known-fields.ts";
+import { linesOf, type Request } from "./request.ts";
+
+export type Maybe = boolean | undefined;
+
+export const not = (value: Maybe): Maybe => (value === undefined ? undefined : !value);
+export const some = (values: readonly Maybe[]): Maybe =>
+  values.includes(true) || (values.includes(undefined) ? undefined : false);
+export const every = (values: readonly Maybe[]): Maybe => not(some(values.map(not)));
+
+/** Envoy matches bytes, not characters. */
+const bytesOf = (text: string): string => Buffer.from(text).toString("latin1");
+
+/** Some patterns are matched against every header of every request. */
+const compiled = new Map<string, RE2JS>();
+const maxCompiled = 100;
+
+export function matchesRegex(pattern: string, text: string): boolean {
+  const regex = compiled.get(pattern) ?? RE2JS.compile(bytesOf(pattern));
+  if (compiled.size >= maxCompiled) compiled.clear();
+  compiled.set(pattern, regex);
+  return regex.matches(bytesOf(text));
+}
+
+/** Replaces all matches; `\1` in the substitution is a group. */
+export function replaceRegex(pattern: string, substitution: string, text: string): string {
+  const matcher = RE2JS.compile(pattern).matcher(text);
+  const expand = (_: string, escaped: string) =>
+    /\d/.test(escaped) ? (matcher.group(Number(escaped)) ?? "") : escaped;
+  let result = "";
+  let end: number | undefined;
+  while (matcher.find()) {
+    // RE2 skips an empty match directly after another match.
+    if (matcher.end() === end) continue;
+    result += text.slice(end, matcher.start()) + substitution.replaceAll(/\\(.)/g, expand);
+    end = matcher.end();
+  }
+  return result + text.slice(end);
+}
+
+export function matchesString(matcher: StringMatcher | undefined, text: string | undefined): Maybe {
+  if (matcher === undefined || text === undefined) return undefined;
+  const { matchPattern: pattern, ignoreCase } = matcher;
+  const fold = (value: string) => (ignoreCase ? value.toLowerCase() : value);
+  switch (pattern.case) {
+    case "exact":
+      return fold(text) === fold(pattern.value);
+    case "prefix":
+      return fold(text).startsWith(fold(pattern.value));
+    case "suffix":
+      return fold(text).endsWith(fold(pattern.value));
+    case "contains":
+      return fold(text).includes(fold(pattern.value));
+    case "safeRegex":
+      return matchesRegex(pattern.value.regex, text);
+    default:
+      return undefined;
+  }
+}
+
+/** One matching line of a repeated header is enough. */
+export function matchesHeader(matcher: HeaderMatcher, lines: readonly (string | undefined)[]): Maybe {
+  const { headerMatchSpecifier: wanted, invertMatch, treatMissingHeaderAsEmpty } = matcher;
+  if (treatMissingHeaderAsEmpty) return undefined;
+  const isPresent = lines.length > 0;
+  if (wanted.case === "presentMatch") return (isPresent === wanted.value) !== invertMatch;
+  if (wanted.case !== "stringMatch") return undefined;
+  const matches = some(lines.map((line) => matchesString(wanted.value, line)));
+  return isPresent && invertMatch ? not(matches) : matches;
+}
+
+const familyOf = (address: string) => (isIPv6(address) ? "ipv6" : "ipv4");
+
+export function isInRanges(ranges: readonly CidrRange[], address: string | undefined): Maybe {
+  if (address === undefined) return undefined;
+  const family = familyOf(address);
+  const list = new BlockList();
+  for (const { addressPrefix, prefixLen = 0 } of ranges)
+    if (familyOf(addressPrefix) === family)
+      list.addSubnet(addressPrefix, Math.min(prefixLen, family === "ipv4" ? 32 : 128), family);
+  return list.check(address, family);
+}
+
+/** The action that a matcher tree selects, given the value of each input. */
+export function selectAction(
+  matcher: Matcher | undefined,
+  valueOf: (input: Any | undefined) => string | undefined,
+): Any | undefined {
+  if (matcher === undefined) return undefined;
+  const { matcherType: tree, onNoMatch } = matcher;
+  let selected = onNoMatch;
+  if (tree.case === "matcherTree" && tree.value.treeType.case === "exactMatchMap") {
+    const { map } = tree.value.treeType.value;
+    const value = valueOf(tree.value.input?.typedConfig);
+    if (value !== undefined && Object.hasOwn(map, value)) selected = map[value];
+  } else if (tree.case === "matcherTree" && tree.value.treeType.case === "prefixMatchMap") {
+    const { map } = tree.value.treeType.value;
+    const value = valueOf(tree.value.input?.typedConfig);
+    const longest = Object.keys(map)
+      .toSorted()
+      .findLast((prefix) => value?.startsWith(prefix));
+    if (longest !== undefined) selected = map[longest];
+  } else if (tree.case !== undefined) throw new CannotSay("a matcher that is not a map");
+  const outcome = selected?.onMatch;
+  return outcome?.case === "matcher" ? selectAction(outcome.value, valueOf) : outcome?.value?.typedConfig;
+}
+
+/** The name and its wildcards, in the order in which Envoy looks them up. */
+export const lookupNames = (name: string): readonly string[] => [
+  name,
+  ...[...name.matchAll(/(?<=.)\./g)].map(({ index }) => `*${name.slice(index)}`),
+];
+
+export const matchesAll = (headers: readonly HeaderMatcher[], request: Request): Maybe =>
+  every(headers.map((matcher) => matchesHeader(matcher, linesOf(request, matcher.name.toLowerCase()))));

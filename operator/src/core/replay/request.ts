@@ -1,0 +1,88 @@
+import type { Any } from "@bufbuild/protobuf/wkt";
+
+/** The lines of each header. A line is undefined if its value is not known. */
+export type Headers = Map<string, readonly (string | undefined)[]>;
+
+/** A request on its way through Envoy. The steps of the replay change it. */
+export type Request = {
+  readonly method: string;
+  readonly scheme: "http" | "https";
+  authority: string;
+  /** With the query. */
+  path: string;
+  readonly headers: Headers;
+  /** The address that the connection comes from, if known. */
+  readonly peer: string | undefined;
+  /** The client's address according to trusted proxies, if known. */
+  client: string | undefined;
+  readonly filterState: Map<string, string>;
+  /** Headers that a filter may or may not have changed; `*` stands for all. */
+  readonly unsettled: Set<string>;
+};
+
+export type Dependency = "share" | "server" | "filter" | "program" | "header" | "client" | "gateway" | "assumption";
+
+/** Something that happens to a request. With `on`, it only may happen. */
+export type Event = {
+  readonly label: string;
+  readonly text: string;
+  /** The configuration of the filter that causes it. */
+  readonly filter?: Any;
+  /** The name of that filter. */
+  readonly name?: string;
+  readonly on?: Dependency;
+  readonly status?: number;
+};
+
+/** Stands in a path for a value that is not known. No request has this character. */
+export const unknownValue = "…";
+
+export function splitPath(whole: string): { readonly path: string; readonly query: string } {
+  const mark = whole.indexOf("?");
+  return mark === -1 ? { path: whole, query: "" } : { path: whole.slice(0, mark), query: whole.slice(mark) };
+}
+
+/** Names and values as they are sent, not decoded. */
+export function queryParameters(path: string): readonly (readonly [name: string, value: string])[] {
+  const pairs = splitPath(path).query.slice(1).split("&");
+  return (pairs.at(-1) === "" ? pairs.slice(0, -1) : pairs).map(splitPair);
+}
+
+export function splitPair(pair: string): readonly [name: string, value: string] {
+  const [name = "", ...rest] = pair.split("=");
+  return [name, rest.join("=")];
+}
+
+export function linesOf(request: Request, name: string): readonly (string | undefined)[] {
+  switch (name) {
+    case ":method":
+      return [request.method];
+    case ":path":
+      return [request.path];
+    case ":authority":
+    case "host":
+      return [request.authority];
+    case ":scheme":
+      return linesOf(request, "x-forwarded-proto");
+    default:
+      return request.headers.get(name) ?? [];
+  }
+}
+
+/** All lines as one value; undefined if one is not known. */
+export const joinLines = (lines: readonly (string | undefined)[]): string | undefined =>
+  lines.includes(undefined) ? undefined : lines.join(",");
+
+/** Empty if the header is absent or not known. */
+export const headerOf = (request: Request, name: string): string => joinLines(linesOf(request, name)) ?? "";
+
+export const isUnsettled = ({ unsettled }: Request, name: string): boolean =>
+  !name.startsWith(":") && (unsettled.has("*") || unsettled.has(name));
+
+export const isGrpc = (request: Request): boolean => /^application\/grpc($|\+)/.test(headerOf(request, "content-type"));
+
+export const withoutPort = (authority: string): string => authority.replace(/:\d+$/, "");
+
+/** Whether the request certainly has no such header. */
+export const lacks = (request: Request, name: string): boolean =>
+  !request.headers.has(name) && !isUnsettled(request, name);

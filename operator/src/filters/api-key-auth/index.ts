@@ -1,0 +1,68 @@
+import {
+  type ApiKeyAuth,
+  ApiKeyAuthSchema,
+  CredentialSchema,
+  ForwardingSchema,
+  KeySourceSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/api_key_auth/v3/api_key_auth_pb";
+import { isFields } from "../../core/lib/index.ts";
+import { answers, type FilterReplay, lacks, mayAnswer, unpack } from "../../core/replay/index.ts";
+import { checkChangeable, checkEach, checkHeaderValues, envoyFilter, type Prepared } from "../kit/index.ts";
+import { form } from "./form.ts";
+
+const prepare = ({ forwarding, keySources }: ApiKeyAuth): Partial<Prepared> => ({
+  identityHeaders: { sets: [forwarding?.header ?? ""], reads: keySources.map(({ header }) => header) },
+  schemes: keySources.some(({ header }) => header.toLowerCase() === "authorization")
+    ? [{ header: "authorization", scheme: "Bearer" }]
+    : [],
+  hiddenParameters: forwarding?.hideCredentials ? keySources.flatMap(({ query }) => query || []) : [],
+});
+
+// Credentials are never verified here: `explain` must not tell anyone whether a password is right.
+const replay: FilterReplay = (config, request) => {
+  const { keySources, forwarding } = unpack(ApiKeyAuthSchema, config);
+  const names = keySources.map(({ header }) => header.toLowerCase());
+  if (names.length > 0 && names.every((name) => name !== "" && lacks(request, name)))
+    return answers(401, "missing_api_key", `the request has no ${names.join(" or ")} header`);
+  if (forwarding?.hideCredentials) for (const name of names) request.headers.delete(name);
+  if (forwarding?.header) request.headers.set(forwarding.header.toLowerCase(), [undefined]);
+  return mayAnswer(401, "the key is missing or unknown");
+};
+
+export const apiKeyAuth = envoyFilter({
+  name: "envoy.filters.http.api_key_auth",
+  does: "requires one of the listed API keys, and can tell the backend whose key it is",
+  reason: "can only refuse requests",
+  perRoute: ApiKeyAuthSchema,
+  checks: [
+    checkEach(ApiKeyAuthSchema, ({ credentials, keySources }, report) => {
+      if (credentials.length === 0) report(["credentials"], "is missing: nobody would be let in", "MissingField");
+      if (keySources.length === 0) report(["key_sources"], "is missing: nobody would be let in", "MissingField");
+      const known = new Set<string>();
+      for (const [index, { key, client }] of credentials.entries()) {
+        if (key === "" || client === "") continue;
+        if (known.has(key)) report(["credentials", index, "key"], "is the same as another one");
+        known.add(key);
+      }
+    }),
+    checkEach(CredentialSchema, ({ client }, report) => checkHeaderValues({ client }, report)),
+    checkEach(KeySourceSchema, ({ header, query, cookie }, report) => {
+      const given = [header, query, cookie].filter((name) => name !== "");
+      if (given.length === 0) report([], "needs one of: header, query, cookie");
+      if (given.length > 1)
+        report([], "can have only one of header, query and cookie: others are ignored", "NotSupported");
+    }),
+    checkEach(ForwardingSchema, ({ header }, report) => {
+      if (header !== "") checkChangeable(header, ["header"], report);
+    }),
+  ],
+  form,
+  prepare,
+  replay,
+  redact: ({ credentials, ...config }) => ({
+    ...config,
+    credentials: Array.isArray(credentials)
+      ? credentials.map((one, index) => (isFields(one) ? { ...one, key: `[redacted ${index + 1}]` } : one))
+      : [],
+  }),
+});

@@ -1,0 +1,24 @@
+import {
+  BandwidthLimit_EnableMode,
+  BandwidthLimitSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/bandwidth_limit/v3/bandwidth_limit_pb";
+import { isToken } from "../../core/lib/index.ts";
+import { passes } from "../../core/replay/index.ts";
+import { checkEach, envoyFilter } from "../kit/index.ts";
+
+export const bandwidthLimit = envoyFilter({
+  name: "envoy.filters.http.bandwidth_limit",
+  does: "slows requests, responses or both down to a number of KiB a second",
+  reason: "slows only the rule that names it",
+  perRoute: BandwidthLimitSchema,
+  checks: [
+    checkEach(BandwidthLimitSchema, ({ limitKbps, enableMode, responseTrailerPrefix }, report) => {
+      if (limitKbps === undefined) report(["limit_kbps"], "is missing", "MissingField");
+      if (enableMode === BandwidthLimit_EnableMode.DISABLED)
+        report(["enable_mode"], "is missing: nothing would be limited", "MissingField");
+      if (responseTrailerPrefix !== "" && !isToken(responseTrailerPrefix))
+        report(["response_trailer_prefix"], "cannot begin the name of a trailer", "InvalidValue");
+    }),
+  ],
+  replay: passes,
+});

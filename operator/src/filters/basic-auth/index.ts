@@ -1,0 +1,35 @@
+import {
+  type BasicAuth,
+  BasicAuthSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/basic_auth/v3/basic_auth_pb";
+import { answers, type FilterReplay, lacks, mayAnswer, unpack } from "../../core/replay/index.ts";
+import { checkEach, envoyFilter, type Prepared } from "../kit/index.ts";
+import { checkBasicAuth } from "./checks.ts";
+import { form } from "./form.ts";
+
+const prepare = ({ forwardUsernameHeader, authenticationHeader }: BasicAuth): Partial<Prepared> => ({
+  identityHeaders: { sets: [forwardUsernameHeader], reads: [authenticationHeader] },
+  schemes: [{ header: authenticationHeader.toLowerCase() || "authorization", scheme: "Basic" }],
+});
+
+// Credentials are never verified here: `explain` must not tell anyone whether a password is right.
+const replay: FilterReplay = (config, request) => {
+  const { authenticationHeader, allowMissing, forwardUsernameHeader } = unpack(BasicAuthSchema, config);
+  const name = authenticationHeader.toLowerCase() || "authorization";
+  if (!allowMissing && lacks(request, name))
+    return answers(401, "no_credential_for_basic_auth", `the request has no ${name} header`);
+  request.unsettled.add(forwardUsernameHeader.toLowerCase());
+  return mayAnswer(401, "user name or password are wrong");
+};
+
+export const basicAuth = envoyFilter({
+  name: "envoy.filters.http.basic_auth",
+  does: "asks for a user name and a password (RFC 7617)",
+  reason: "can only refuse requests",
+  perRoute: BasicAuthSchema,
+  checks: [checkEach(BasicAuthSchema, checkBasicAuth)],
+  form,
+  prepare,
+  replay,
+  redact: (config) => ({ ...config, users: { inline_string: `redacted:{SHA}${"A".repeat(27)}=` } }),
+});

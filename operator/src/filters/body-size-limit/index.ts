@@ -1,0 +1,16 @@
+import { BodySizeLimitSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/body_size_limit/v3/body_size_limit_pb";
+import { limitsBody, unpack } from "../../core/replay/index.ts";
+import { envoyFilter } from "../kit/index.ts";
+import { form } from "./form.ts";
+
+export const bodySizeLimit = envoyFilter({
+  name: "envoy.filters.http.body_size_limit",
+  does: "answers 413 to requests with a body that is too long, without holding bodies back",
+  reason: "can only refuse requests",
+  perRoute: BodySizeLimitSchema,
+  prepare: ({ maxRequestBytes }) => ({ maxBodyBytes: Number(maxRequestBytes ?? Infinity) }),
+  limitsBody: true,
+  form,
+  replay: (config, request) =>
+    limitsBody(request, `the body has more than ${unpack(BodySizeLimitSchema, config).maxRequestBytes} bytes`),
+});

@@ -1,0 +1,28 @@
+import {
+  BufferPerRouteSchema,
+  BufferSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/buffer/v3/buffer_pb";
+import { ConfigSchema as HeaderToMetadataSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_to_metadata/v3/header_to_metadata_pb";
+import { packAny } from "../../core/proto/index.ts";
+import { limitsBody } from "../../core/replay/index.ts";
+import { envoyFilter } from "../kit/index.ts";
+
+export const buffer = envoyFilter({
+  name: "envoy.filters.http.buffer",
+  does: "waits for the whole body of a request before the backend gets any of it",
+  reason: "a route may make the proxy hold large bodies in memory",
+  perRoute: BufferPerRouteSchema,
+  prepare: ({ override }) => {
+    // Envoy's buffer filter has no no-op configuration.
+    if (override.case !== "buffer") return { typedConfig: packAny(HeaderToMetadataSchema, {}) };
+    return {
+      typedConfig: packAny(BufferSchema, override.value),
+      maxBodyBytes: override.value.maxRequestBytes ?? Infinity,
+    };
+  },
+  limitsBody: true,
+  // It does not count what has come while another filter waited, and a body beyond that filter's buffer would never be read to its end.
+  waitsFirst: true,
+  isInOldChains: true,
+  replay: (_, request) => limitsBody(request, "the body is too large"),
+});

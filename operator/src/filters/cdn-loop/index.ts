@@ -1,0 +1,24 @@
+import { CdnLoopConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/cdn_loop/v3/cdn_loop_pb";
+import { isToken } from "../../core/lib/index.ts";
+import { mayAnswer } from "../../core/replay/index.ts";
+import { checkEach, envoyFilter } from "../kit/index.ts";
+
+/** https://www.rfc-editor.org/rfc/rfc8586#section-2 */
+const isCdnId = (id: string): boolean => isToken(id) || /^(\[[0-9A-Fa-f:.]+\]|[\w.~-]+)(:\d*)?$/.test(id);
+
+export const cdnLoop = envoyFilter({
+  name: "envoy.filters.http.cdn_loop",
+  does: "answers 502 to requests that have come through here before (RFC 8586)",
+  reason: "can only refuse requests",
+  perRoute: CdnLoopConfigSchema,
+  checks: [
+    checkEach(CdnLoopConfigSchema, ({ cdnId }, report) => {
+      if (cdnId !== "" && !isCdnId(cdnId)) report(["cdn_id"], "must be a host name or a token");
+    }),
+  ],
+  replay: (_, { headers }) => {
+    const isMarked = headers.has("cdn-loop");
+    headers.set("cdn-loop", [undefined]);
+    return isMarked ? mayAnswer(502, "cdn-loop shows a loop") : {};
+  },
+});

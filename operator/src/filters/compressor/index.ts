@@ -1,0 +1,42 @@
+import { ZstdSchema as ZstdCompressorSchema } from "@gatewright/crd-types/proto/envoy/extensions/compression/zstd/compressor/v3/zstd_pb";
+import {
+  type Compressor,
+  CompressorSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/compressor/v3/compressor_pb";
+import { passes } from "../../core/replay/index.ts";
+import { checkEach, compressionLibraries, envoyFilter, noDictionary, type Prepared } from "../kit/index.ts";
+import { form } from "./form.ts";
+
+/** Higher levels take tens to hundreds of MiB for each response. */
+const maxZstdLevel = 9;
+
+/** Envoy flushes gzip and Brotli after each piece of a body, but not zstd. */
+function prepareCompressor(config: Compressor): Partial<Prepared> {
+  const isZstd = config.compressorLibrary?.typedConfig?.typeUrl.endsWith(`/${ZstdCompressorSchema.typeName}`) === true;
+  const common = config.responseDirectionConfig?.commonConfig;
+  // The compressor skips a response only if it is shorter than this.
+  if (isZstd && common?.minContentLength === 0) common.minContentLength = 1;
+  return isZstd ? { needsLength: true } : {};
+}
+
+export const compressor = envoyFilter({
+  name: "envoy.filters.http.compressor",
+  does: "compresses responses, requests or both",
+  reason: "changes nothing but how a body is encoded",
+  perRoute: CompressorSchema,
+  prepare: prepareCompressor,
+  checks: [
+    checkEach(ZstdCompressorSchema, ({ dictionary, compressionLevel = 0 }, report) => {
+      if (dictionary !== undefined) report(["dictionary"], noDictionary);
+      if (compressionLevel > maxZstdLevel)
+        report(
+          ["compression_level"],
+          `must be at most ${maxZstdLevel}: higher levels take too much memory`,
+          "NotSupported",
+        );
+    }),
+  ],
+  nested: compressionLibraries("compressor"),
+  form,
+  replay: passes,
+});

@@ -1,0 +1,40 @@
+import { CorsPolicySchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/cors/v3/cors_pb";
+import { answers, type FilterReplay, headerOf, matchesString, mayAnswer, unpack } from "../../core/replay/index.ts";
+import { checkEach, checkHeaderValues, envoyFilter } from "../kit/index.ts";
+
+const replay: FilterReplay = (config, request) => {
+  const policy = unpack(CorsPolicySchema, config);
+  const origin = headerOf(request, "origin");
+  if (origin === "") return { text: "nothing to do without an origin header" };
+  const isAllowed = policy.allowOriginStringMatch.some(
+    (matcher) => matchesString(matcher, "*") || matchesString(matcher, origin),
+  );
+  const verdict = `origin ${origin} is ${isAllowed ? "" : "not "}allowed`;
+  const isPreflight = request.method === "OPTIONS" && headerOf(request, "access-control-request-method") !== "";
+  if (!isPreflight || (!isAllowed && policy.forwardNotMatchingPreflights !== false))
+    return { text: `${verdict}, so it adds ${isAllowed ? "" : "no "}CORS headers to the response` };
+  if (policy.filterEnabled !== undefined) return mayAnswer(200, "it is enabled for this preflight", "share");
+  return answers(
+    200,
+    "cors_response",
+    `answers the preflight: ${verdict}${isAllowed && policy.allowMethods ? ` for ${policy.allowMethods}` : ""}`,
+  );
+};
+
+export const cors = envoyFilter({
+  name: "envoy.filters.http.cors",
+  does: "answers CORS preflights and adds CORS headers, also for GRPCRoutes and Services",
+  reason: "does what the filter CORS of an HTTPRoute does",
+  perRoute: CorsPolicySchema,
+  hasOwnEntry: true,
+  variesByOrigin: true,
+  checks: [
+    checkEach(CorsPolicySchema, ({ allowMethods, allowHeaders, exposeHeaders, maxAge }, report) =>
+      checkHeaderValues(
+        { allow_methods: allowMethods, allow_headers: allowHeaders, expose_headers: exposeHeaders, max_age: maxAge },
+        report,
+      ),
+    ),
+  ],
+  replay,
+});

@@ -1,0 +1,13 @@
+import { CsrfPolicySchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/csrf/v3/csrf_pb";
+import { mayAnswer } from "../../core/replay/index.ts";
+import { envoyFilter } from "../kit/index.ts";
+
+export const csrf = envoyFilter({
+  name: "envoy.filters.http.csrf",
+  does: "refuses requests that change something and come from a page of another site",
+  reason: "can only refuse requests",
+  perRoute: CsrfPolicySchema,
+  isInOldChains: true,
+  replay: (_, { method }) =>
+    ["POST", "PUT", "DELETE", "PATCH"].includes(method) ? mayAnswer(403, "the origin is missing or another site") : {},
+});

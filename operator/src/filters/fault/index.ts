@@ -1,0 +1,34 @@
+import { HTTPFaultSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/fault/v3/fault_pb";
+import {
+  answers,
+  type FilterReplay,
+  formatPercent,
+  fractionOf,
+  matchesAll,
+  mayAnswer,
+  unpack,
+} from "../../core/replay/index.ts";
+import { envoyFilter } from "../kit/index.ts";
+
+const replay: FilterReplay = (config, request) => {
+  const { abort, headers, upstreamCluster, downstreamNodes, maxActiveFaults } = unpack(HTTPFaultSchema, config);
+  const applies = matchesAll(headers, request);
+  if (abort === undefined || applies === false) return {};
+  if (abort.errorType.case !== "httpStatus")
+    return { branches: [{ on: "filter", text: "an error, if it aborts the request" }] };
+  const fraction = abort.percentage === undefined ? 0 : fractionOf(abort.percentage);
+  const isUnconditional =
+    applies && upstreamCluster === "" && downstreamNodes.length === 0 && maxActiveFaults === undefined;
+  return fraction === 1 && isUnconditional
+    ? answers(abort.errorType.value, "fault_filter_abort", "answers the request")
+    : mayAnswer(abort.errorType.value, `the request is among the ${formatPercent(fraction)} that it aborts`, "share");
+};
+
+export const fault = envoyFilter({
+  name: "envoy.filters.http.fault",
+  does: "delays or aborts a share of requests, to test how clients take it",
+  reason: "a route may make the proxy hold many requests for long, and let clients ask for it",
+  perRoute: HTTPFaultSchema,
+  isInOldChains: true,
+  replay,
+});

@@ -1,0 +1,46 @@
+import { createFileRegistry, type FileRegistry, fromBinary } from "@bufbuild/protobuf";
+import { FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
+import {
+  type GrpcJsonTranscoder,
+  GrpcJsonTranscoderSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/grpc_json_transcoder/v3/transcoder_pb";
+import { converts } from "../../core/replay/index.ts";
+import { checkEach, envoyFilter, type Report } from "../kit/index.ts";
+
+/** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/grpc_json_transcoder_filter */
+function checkTranscoder(config: GrpcJsonTranscoder, report: Report): void {
+  const { descriptorSet, services, matchIncomingRequestRoute } = config;
+  if (!matchIncomingRequestRoute)
+    report(
+      ["match_incoming_request_route"],
+      "must be true: otherwise the call goes to another route, past the filters of its own",
+      "NotSupported",
+    );
+  if (services.length === 0) report(["services"], "is missing: no request would be translated", "MissingField");
+  if (descriptorSet.case === "protoDescriptor")
+    return report(["proto_descriptor"], "is not supported; give protoDescriptorBin", "NotSupported");
+  if (descriptorSet.case === undefined) return report(["proto_descriptor_bin"], "is missing", "MissingField");
+  const files = readFiles(descriptorSet.value);
+  if (files === undefined)
+    return report(["proto_descriptor_bin"], "is not what protoc --include_imports --descriptor_set_out writes");
+  for (const [index, name] of services.entries())
+    if (files.getService(name) === undefined)
+      report(["services", index], `${JSON.stringify(name)} is no service of protoDescriptorBin`);
+}
+
+function readFiles(bytes: Uint8Array): FileRegistry | undefined {
+  try {
+    return createFileRegistry(fromBinary(FileDescriptorSetSchema, bytes));
+  } catch {
+    return undefined;
+  }
+}
+
+export const grpcJsonTranscoder = envoyFilter({
+  name: "envoy.filters.http.grpc_json_transcoder",
+  does: "turns REST requests with JSON into gRPC calls, as google.api.http annotations say",
+  reason: "holds whole messages, and the description of all services, in memory",
+  perRoute: GrpcJsonTranscoderSchema,
+  checks: [checkEach(GrpcJsonTranscoderSchema, checkTranscoder)],
+  replay: converts,
+});

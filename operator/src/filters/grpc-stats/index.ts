@@ -1,0 +1,21 @@
+import { FilterConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/grpc_stats/v3/config_pb";
+import { passes } from "../../core/replay/index.ts";
+import { checkEach, envoyFilter } from "../kit/index.ts";
+
+export const grpcStats = envoyFilter({
+  name: "envoy.filters.http.grpc_stats",
+  does: "counts gRPC calls and messages in Envoy's statistics",
+  reason: "only counts",
+  perRoute: FilterConfigSchema,
+  checks: [
+    checkEach(FilterConfigSchema, ({ perMethodStatSpecifier: methods }, report) => {
+      if (methods.case === "statsForAllMethods" && methods.value)
+        report(
+          ["stats_for_all_methods"],
+          "is not supported: every name that a client makes up would be one more statistic; list the methods",
+          "NotSupported",
+        );
+    }),
+  ],
+  replay: passes,
+});

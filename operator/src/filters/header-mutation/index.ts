@@ -1,0 +1,39 @@
+import {
+  HeaderMutationPerRouteSchema,
+  HeaderMutationSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
+import {
+  compareHeaders,
+  describeChanges,
+  type FilterReplay,
+  type Formatter,
+  formatterOf,
+  mutateHeaders,
+  unpack,
+} from "../../core/replay/index.ts";
+import { envoyFilter } from "../kit/index.ts";
+import { form } from "./form.ts";
+import { prepareHeaderMutation } from "./prepare.ts";
+
+const replay: FilterReplay = (config, request, isSecret) => {
+  const { requestMutations = [], responseMutations = [] } = unpack(HeaderMutationSchema, config).mutations ?? {};
+  const format: Formatter = isSecret ? () => undefined : formatterOf(request);
+  const before = structuredClone(request);
+  mutateHeaders(request.headers, requestMutations, format);
+  const changes = [
+    describeChanges(compareHeaders(before.headers, request.headers)),
+    responseMutations.length > 0 && "changes response headers",
+  ];
+  return { text: changes.filter(Boolean).join("; ") || "changes no header" };
+};
+
+export const headerMutation = envoyFilter({
+  name: "envoy.filters.http.header_mutation",
+  does: "sets, adds and removes headers of requests and responses, and query parameters",
+  reason: "changes headers and query parameters as a route may",
+  perRoute: HeaderMutationPerRouteSchema,
+  prepare: prepareHeaderMutation,
+  isInOldChains: true,
+  form,
+  replay,
+});

@@ -1,0 +1,53 @@
+// Envoy skips a mutation whose value turns out empty, so the header that was to be overwritten would stay.
+import type {
+  HeaderMutation,
+  HeaderMutationSchema as MutationSchema,
+} from "@gatewright/crd-types/proto/envoy/config/common/mutation_rules/v3/mutation_rules_pb";
+import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
+import {
+  type HeaderMutationPerRoute,
+  HeaderMutationSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
+import { type Init, packAny } from "../../core/proto/index.ts";
+import { type Prepared, removeSpellings, spellingsOf } from "../kit/index.ts";
+
+type Mutation = HeaderMutation | Init<typeof MutationSchema>;
+
+export function prepareHeaderMutation({ mutations }: HeaderMutationPerRoute): Prepared {
+  if (mutations === undefined) return { typedConfig: packAny(HeaderMutationSchema, {}) };
+  const { $typeName: _, queryParameterMutations, ...others } = mutations;
+  const requestMutations = replacing(mutations.requestMutations, removeSpellings);
+  const responseMutations = replacing(mutations.responseMutations, remove);
+  return {
+    typedConfig: packAny(HeaderMutationSchema, { mutations: { ...others, requestMutations, responseMutations } }),
+    queryMutations: queryParameterMutations,
+  };
+}
+
+const remove = (value: string): Mutation => ({ action: { case: "remove", value } });
+
+/** Holds a value while the header that it is made from is removed. */
+const spare = "x-gatewright-value";
+
+/** Removes each header before it is overwritten. */
+function replacing(mutations: readonly HeaderMutation[], removeFirst: typeof remove): Mutation[] {
+  const replaced = new Set<string>();
+  return mutations.flatMap((mutation): readonly Mutation[] => {
+    if (mutation.action.case !== "append") return [mutation];
+    const { header, appendAction, keepEmptyValue } = mutation.action.value;
+    if (header === undefined) return [mutation];
+    const write = (key: string, value: string, keepsEmpty = keepEmptyValue): Mutation => ({
+      action: { case: "append", value: { header: { key, value }, appendAction, keepEmptyValue: keepsEmpty } },
+    });
+    const { key, value } = header;
+    if (appendAction === Action.OVERWRITE_IF_EXISTS) return [write(key, value, true)];
+    if (appendAction !== Action.OVERWRITE_IF_EXISTS_OR_ADD) return [mutation];
+    const spellings = spellingsOf(key);
+    // An earlier mutation may have set another spelling on purpose.
+    const removal = replaced.has(spellings) ? remove(key) : removeFirst(key);
+    replaced.add(spellings);
+    const mayReadItself = value.includes("%") && spellingsOf(value).includes(spellings);
+    if (!mayReadItself) return [removal, mutation];
+    return [remove(spare), write(spare, value), removal, write(key, `%REQ(${spare})%`), remove(spare)];
+  });
+}

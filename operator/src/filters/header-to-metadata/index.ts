@@ -1,0 +1,22 @@
+import { ConfigSchema as HeaderToMetadataSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_to_metadata/v3/header_to_metadata_pb";
+import { type FilterReplay, unpack } from "../../core/replay/index.ts";
+import { envoyFilter } from "../kit/index.ts";
+import { headerToMetadataChecks } from "./checks.ts";
+import { form } from "./form.ts";
+
+const replay: FilterReplay = (config, request) => {
+  for (const { header, remove } of unpack(HeaderToMetadataSchema, config).requestRules)
+    if (remove) request.headers.delete(header.toLowerCase());
+  return {};
+};
+
+export const headerToMetadata = envoyFilter({
+  name: "envoy.filters.http.header_to_metadata",
+  does: "copies headers and cookies to metadata, for access logs and other filters",
+  reason: "writes metadata of its own request only",
+  perRoute: HeaderToMetadataSchema,
+  isInOldChains: true,
+  checks: headerToMetadataChecks,
+  form,
+  replay,
+});

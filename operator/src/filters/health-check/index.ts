@@ -1,0 +1,28 @@
+import { HealthCheckSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/health_check/v3/health_check_pb";
+import { type FilterReplay, matchesAll, unpack } from "../../core/replay/index.ts";
+import { checkEach, envoyFilter } from "../kit/index.ts";
+
+const replay: FilterReplay = (config, request) =>
+  matchesAll(unpack(HealthCheckSchema, config).headers, request) === false
+    ? {}
+    : { branches: [{ on: "filter", text: "200 or 503, if it answers the request as a health check" }] };
+
+export const healthCheck = envoyFilter({
+  name: "envoy.filters.http.health_check",
+  does: "answers health checks of load balancers, with 503 while the proxy drains",
+  reason: "a route could answer the health checks of load balancers",
+  perRoute: HealthCheckSchema,
+  checks: [
+    checkEach(HealthCheckSchema, (config, report) => {
+      if (config.passThroughMode === false && config.cacheTime !== undefined)
+        report(["cache_time"], "needs passThroughMode");
+      if (Object.keys(config.clusterMinHealthyPercentages).length > 0)
+        report(
+          ["cluster_min_healthy_percentages"],
+          "is not supported: names of clusters are not for users",
+          "NotSupported",
+        );
+    }),
+  ],
+  replay,
+});

@@ -1,0 +1,29 @@
+import {
+  IPTagging_IPTagSchema,
+  IPTaggingSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ip_tagging/v3/ip_tagging_pb";
+import { type FilterReplay, unpack } from "../../core/replay/index.ts";
+import { checkChangeable, checkEach, checkHeaderValues, envoyFilter } from "../kit/index.ts";
+
+const replay: FilterReplay = (config, request) => {
+  request.unsettled.add(unpack(IPTaggingSchema, config).ipTagHeader?.header.toLowerCase() ?? "x-envoy-ip-tags");
+  return {};
+};
+
+export const ipTagging = envoyFilter({
+  name: "envoy.filters.http.ip_tagging",
+  does: "tells the backend in a header to which of the named networks the client belongs",
+  reason: "changes one header of its own requests",
+  perRoute: IPTaggingSchema,
+  checks: [
+    checkEach(IPTagging_IPTagSchema, ({ ipTagName }, report) => checkHeaderValues({ ip_tag_name: ipTagName }, report)),
+    checkEach(IPTaggingSchema, ({ ipTags, ipTagsDatasource, ipTagHeader }, report) => {
+      if (ipTagsDatasource !== undefined)
+        report(["ip_tags_datasource"], "is not supported: it names a file; give ipTags", "NotSupported");
+      else if (ipTags.length === 0) report(["ip_tags"], "is missing");
+      if (ipTagHeader !== undefined && ipTagHeader.header !== "")
+        checkChangeable(ipTagHeader.header, ["ip_tag_header", "header"], report);
+    }),
+  ],
+  replay,
+});

@@ -1,0 +1,37 @@
+// Credentials are never verified here: `explain` must not tell anyone whether a password is right.
+import { JwtAuthenticationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
+import { type FilterReplay, headerOf, unpack } from "../../core/replay/index.ts";
+import { envoyFilter } from "../kit/index.ts";
+import { jwtChecks } from "./checks.ts";
+import { form } from "./form.ts";
+import { prepareJwt } from "./prepare.ts";
+
+const replay: FilterReplay = (config, request) => {
+  const { providers, bypassCorsPreflight } = unpack(JwtAuthenticationSchema, config);
+  const isPreflight =
+    request.method === "OPTIONS" &&
+    ["origin", "access-control-request-method"].every((name) => headerOf(request, name) !== "");
+  if (bypassCorsPreflight && isPreflight) return { text: "lets the CORS preflight pass" };
+  for (const provider of Object.values(providers)) {
+    const names = [provider.forwardPayloadHeader, ...provider.claimToHeaders.map(({ headerName }) => headerName)];
+    for (const name of provider.forward ? names : [...names, "authorization"])
+      request.unsettled.add(name.toLowerCase());
+  }
+  return {
+    branches: [
+      { on: "filter", status: 401, text: "401, if a required token is missing, or the token is invalid" },
+      { on: "filter", status: 403, text: "403, if the token is for another audience" },
+    ],
+  };
+};
+
+export const jwtAuthn = envoyFilter({
+  name: "envoy.filters.http.jwt_authn",
+  does: "requires a valid JSON Web Token, and can tell the backend what it claims",
+  reason: "can only refuse requests",
+  perRoute: JwtAuthenticationSchema,
+  prepare: prepareJwt,
+  checks: jwtChecks,
+  form,
+  replay,
+});

@@ -1,0 +1,66 @@
+// Path parameters must not lead a request past a rule that requires a token: docs/adr/0033-gaps-in-envoys-guards.md.
+import { create, equals } from "@bufbuild/protobuf";
+import type { RouteMatch } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import {
+  type JwtAuthentication,
+  type JwtRequirement,
+  JwtRequirementSchema,
+  type RequirementRule,
+  RequirementRuleSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
+import { escapeRegex, literalPrefix } from "../../core/lib/index.ts";
+import { anyParameters, ignoringParameters, type MatchInit, whosePath, withSemicolon } from "../kit/index.ts";
+
+/** A path that matches a rule in only one reading must also meet the requirements of the later rules that it may match. */
+export function coverJwtPaths(config: JwtAuthentication): JwtAuthentication {
+  const all = config.rules.map((rule) => {
+    const pattern = rule.match && patternOf(rule.match);
+    return { rule, pattern, start: literalPrefix(pattern ?? ""), required: requirementsOf(rule, config) };
+  });
+  const rules = all.flatMap(({ rule, pattern, start, required }, index) => {
+    if (rule.match === undefined || pattern === undefined) return [rule];
+    const together = all
+      .slice(index)
+      .filter((other) => other.start.startsWith(start) || start.startsWith(other.start))
+      .flatMap((other) => other.required);
+    const { $typeName: _, ...match } = rule.match;
+    const regex = ignoringParameters(pattern);
+    const disguised = whosePath(match, regex ?? anyParameters, { invertMatch: regex !== undefined });
+    const pathSpecifier = { case: "safeRegex", value: { regex: regex ?? anyParameters } } as const;
+    return [
+      ...(match.pathSpecifier.case === "safeRegex" ? requiring(together, disguised) : []),
+      rule,
+      ...(required.length > 0 ? requiring(together, { ...match, pathSpecifier }) : []),
+    ];
+  });
+  return { ...config, rules };
+}
+
+function requirementsOf(
+  { requirementType: type }: RequirementRule,
+  { requirementMap }: JwtAuthentication,
+): readonly JwtRequirement[] {
+  const requirement = type.case === "requirementName" ? requirementMap[type.value] : type.value;
+  return requirement?.requiresType.case === undefined ? [] : [requirement];
+}
+
+function requiring(all: readonly JwtRequirement[], match: MatchInit): readonly RequirementRule[] {
+  const requirements = all.filter(
+    (one, index) => all.findIndex((other) => equals(JwtRequirementSchema, one, other)) === index,
+  );
+  const value =
+    requirements.length > 1
+      ? ({ requiresType: { case: "requiresAll", value: { requirements } } } as const)
+      : requirements[0];
+  return value === undefined
+    ? []
+    : [create(RequirementRuleSchema, { match: withSemicolon(match), requirementType: { case: "requires", value } })];
+}
+
+function patternOf({ pathSpecifier: path, caseSensitive = true }: RouteMatch): string | undefined {
+  if (path.case === "safeRegex") return path.value.regex;
+  if (path.case !== "path" && path.case !== "prefix" && path.case !== "pathSeparatedPrefix") return undefined;
+  if (path.case === "prefix" && path.value.length <= 1) return undefined;
+  const rest = { path: "", prefix: ".*", pathSeparatedPrefix: "(?:/.*)?" }[path.case];
+  return (caseSensitive ? "" : "(?i)") + escapeRegex(path.value) + rest;
+}

@@ -1,0 +1,52 @@
+import { create } from "@bufbuild/protobuf";
+import {
+  type JwtAuthentication,
+  JwtAuthenticationSchema,
+  type JwtClaimToHeader,
+  JwtClaimToHeaderSchema,
+  type JwtProvider,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
+import { claimPaths } from "../../core/lib/index.ts";
+import { packAny } from "../../core/proto/index.ts";
+import type { AuthScheme, Prepared } from "../kit/index.ts";
+import { coverJwtPaths } from "./paths.ts";
+
+export function prepareJwt(config: JwtAuthentication): Prepared {
+  const providers = Object.values(config.providers);
+  const sets = providers.flatMap(({ forwardPayloadHeader, claimToHeaders }) => [
+    forwardPayloadHeader,
+    ...claimToHeaders.map(({ headerName }) => headerName),
+  ]);
+  const reads = providers.flatMap(({ fromHeaders }) => fromHeaders.map(({ name }) => name));
+  for (const provider of providers) provider.claimToHeaders = provider.claimToHeaders.flatMap(inEachReading);
+  return {
+    typedConfig: packAny(JwtAuthenticationSchema, coverJwtPaths(config)),
+    identityHeaders: { sets, reads },
+    hiddenParameters: providers.flatMap(hiddenTokens),
+    schemes: providers.flatMap(schemesOf),
+  };
+}
+
+/** Envoy splits `claimName` at each dot. */
+function inEachReading(copy: JwtClaimToHeader): readonly JwtClaimToHeader[] {
+  const { headerName, claimName } = copy;
+  if (!claimName.includes(".")) return [copy];
+  return claimPaths(claimName).map((path) =>
+    create(JwtClaimToHeaderSchema, { headerName, claimPath: path.map((key) => ({ key })) }),
+  );
+}
+
+const hasDefaultSources = ({ fromHeaders, fromParams, fromCookies }: JwtProvider): boolean =>
+  fromHeaders.length + fromParams.length + fromCookies.length === 0;
+
+const schemesOf = (provider: JwtProvider): readonly AuthScheme[] =>
+  hasDefaultSources(provider)
+    ? [{ header: "authorization", scheme: "Bearer" }]
+    : provider.fromHeaders
+        .filter(({ valuePrefix }) => /^\S+ $/.test(valuePrefix))
+        .map(({ name, valuePrefix }) => ({ header: name.toLowerCase(), scheme: valuePrefix.trim() }));
+
+function hiddenTokens(provider: JwtProvider): readonly string[] {
+  if (provider.forward) return [];
+  return hasDefaultSources(provider) ? ["access_token"] : provider.fromParams;
+}

@@ -1,0 +1,57 @@
+// What Envoy's code rejects beyond the rules of its API, and what we do not support.
+import { type DescMessage, isMessage, type Message, type MessageShape } from "@bufbuild/protobuf";
+import type { DataSource } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
+import type { ExtensionProblemReason } from "../../core/ir/index.ts";
+import { formatProblem, isFraming, isHeaderValue, isToken } from "../../core/lib/index.ts";
+
+/** Reports a problem at a field path in the current message. An empty path means the message itself. */
+export type Report = (fields: readonly (string | number)[], message: string, reason?: ExtensionProblemReason) => void;
+
+/** Visits the messages of one type at any depth of a configuration. */
+export type MessageCheck = { readonly typeName: string; readonly check: (message: Message, report: Report) => void };
+
+export function checkEach<Desc extends DescMessage>(
+  schema: Desc,
+  check: (message: MessageShape<Desc>, report: Report) => void,
+): MessageCheck {
+  return {
+    typeName: schema.typeName,
+    check: (message, report) => {
+      if (isMessage(message, schema)) check(message, report);
+    },
+  };
+}
+
+/** Why a filter may not make Envoy select the route again. */
+export const otherRoute = "is not supported: the request could go to another route, past the filters of its own";
+
+/** A text with commands such as `%REQ(x-tenant)%`. */
+export function checkCommands(text: string, fields: readonly string[], report: Report): void {
+  const problem = formatProblem(text);
+  if (problem !== undefined) report(fields, problem.message, problem.reason);
+}
+
+/** Texts that Envoy puts into headers unchecked, by the names of their fields. A line break would begin another header. */
+export function checkHeaderValues(values: Readonly<Record<string, string>>, report: Report): void {
+  for (const [field, value] of Object.entries(values))
+    if (!isHeaderValue(value)) report([field], "has control characters or is too long", "InvalidValue");
+}
+
+/**
+ * Reports a header that a filter may not set or remove. Envoy accepts some such changes, but they break requests, even
+ * those of other rules.
+ */
+export function checkChangeable(name: string, fields: readonly string[], report: Report): void {
+  if (name.startsWith(":") || name.toLowerCase() === "host") report(fields, `may not be ${name}`);
+  else if (isFraming(name)) report(fields, `may not be ${name}, which belongs to the connection`, "NotSupported");
+  else if (!isToken(name)) report(fields, `${JSON.stringify(name)} is not the name of a header`, "InvalidValue");
+}
+
+/** Undefined if the source is absent or not inline. */
+export function inlineText(source: DataSource | undefined): string | undefined {
+  const specifier = source?.specifier;
+  if (specifier?.case === "inlineString") return specifier.value;
+  return specifier?.case === "inlineBytes" ? Buffer.from(specifier.value).toString() : undefined;
+}
+
+export const noDictionary = "is not supported: an invalid dictionary crashes Envoy";

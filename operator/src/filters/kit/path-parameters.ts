@@ -1,0 +1,72 @@
+// Servlet containers remove `;…` from each segment of a path, and then merge slashes: they serve `/;a/admin;b/users` as `/admin/users`.
+import type { RouteMatchSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import { maxRegexProgramSize } from "../../core/ir/index.ts";
+import { escapeRegex, parseRegex, regexProblem, regexTokens } from "../../core/lib/index.ts";
+import type { Init } from "../../core/proto/index.ts";
+
+const parameters = "(?:;[^/?]*)?";
+const slash = `(?:${parameters}/(?:;[^/?]*/)*)`;
+const end = String.raw`${parameters}(?:\?.*)?`;
+
+/** Matches each path that has parameters. */
+export const anyParameters = "[^?]*;.*";
+
+/**
+ * Given a valid pattern of whole paths, returns one of the paths that match it without their parameters, with any query. A `;` that the
+ * pattern spells out keeps its meaning. Undefined if the result is too large for Envoy.
+ */
+export function ignoringParameters(pattern: string): string | undefined {
+  const result = `(?:${skippingParameters(pattern)})${end}`;
+  if (result.length < 1_000 && !result.includes("{")) return result;
+  // Sizes are estimates, and Envoy would reject the whole host.
+  return regexProblem(result, maxRegexProgramSize * 0.75) === undefined ? result : undefined;
+}
+
+/** The same for the start of a path: it leaves the parameters of the last segment. */
+export const skippingParameters = (pattern: string): string => regexTokens(pattern).map(convert).join("");
+
+function convert(token: string): string {
+  if (token === "/") return slash;
+  if (token === ".") return `(?:[^/;?]|${slash})`;
+  if (token === "$" || token === String.raw`\z`) return `(?:${end}$)`;
+  if (token.startsWith(String.raw`\Q`)) return skippingParameters(escapeRegex(token.slice(2).replace(/\\E$/, "")));
+  return /^\[|^\\[\w/?]/.test(token) ? convertClass(token) : token;
+}
+
+const delimiters = ["/", ";", "?"];
+
+/** Envoy encodes all others before routing. */
+const printable = Array.from({ length: 94 }, (_, index) => String.fromCodePoint(0x21 + index));
+
+function convertClass(token: string): string {
+  const regex = parseRegex(token);
+  if (regex.kind === "invalid" || !delimiters.some(regex.matches)) return token;
+  const members = printable.filter(regex.matches);
+  if (members.join("") === ";") return token;
+  const kept = members.filter((char) => !delimiters.includes(char));
+  // A negated class stays negated, or `(?i)` would change its meaning.
+  const isNegated = token.startsWith("[^") || kept.length === 0;
+  const listed = isNegated ? printable.filter((char) => !kept.includes(char)) : kept;
+  const rest = `[${isNegated ? "^" : ""}${listed.join("").replaceAll(/[-[\\\]^:]/g, String.raw`\$&`)}]`;
+  if (!members.includes("/")) return rest;
+  return kept.length === 0 ? slash : `(?:${rest}|${slash})`;
+}
+
+export type MatchInit = Init<typeof RouteMatchSchema>;
+
+/** Narrows `match` to requests whose path and query match the pattern. */
+export function whosePath(match: MatchInit, regex: string, { invertMatch = false } = {}): MatchInit {
+  const headerMatchSpecifier = {
+    case: "stringMatch",
+    value: { matchPattern: { case: "safeRegex", value: { regex } } },
+  } as const;
+  return { ...match, headers: [...(match.headers ?? []), { name: ":path", headerMatchSpecifier, invertMatch }] };
+}
+
+/** Envoy tests this first, which spares nearly all requests the expressions of `match`. */
+export const withSemicolon = (match: MatchInit): MatchInit => ({
+  ...match,
+  headers: [{ name: ":path", headerMatchSpecifier: semicolon }, ...(match.headers ?? [])],
+});
+
+const semicolon = { case: "stringMatch", value: { matchPattern: { case: "contains", value: ";" } } } as const;

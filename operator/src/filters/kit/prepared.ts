@@ -1,0 +1,36 @@
+import type { Any } from "@bufbuild/protobuf/wkt";
+import type { KeyValueMutation } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
+
+/** The request headers that a guard sets, and those that it reads. */
+export type IdentityHeaders = { readonly sets: readonly string[]; readonly reads: readonly string[] };
+
+/** A scheme such as `Bearer`, as a guard expects it at the start of a header. The header's name is in lower case. */
+export type AuthScheme = { readonly header: string; readonly scheme: string };
+
+/** A filter's own configuration, and what the filters around it must do for it. */
+export type Prepared = {
+  readonly typedConfig: Any;
+  readonly identityHeaders?: IdentityHeaders;
+  readonly schemes?: readonly AuthScheme[];
+  /** It holds a response back until its end, so it must skip those of unknown length. */
+  readonly needsLength?: true;
+  /** It rejects requests with a larger body. */
+  readonly maxBodyBytes?: number;
+  /** The query parameters that it removes because they hold credentials. */
+  readonly hiddenParameters?: readonly string[];
+  /** Changes of the query that `typedConfig` leaves to a script. */
+  readonly queryMutations?: readonly KeyValueMutation[];
+};
+
+/** What decides where in the chain a filter runs. */
+export type Placement = {
+  /** Envoy reads its configuration only under the name of the chain's own entry, so it takes no place. */
+  readonly hasOwnEntry?: true;
+  /** Upgrades skip it: Envoy takes all that a client sends after one for the body of its request. */
+  readonly limitsBody?: true;
+  /** It must run before other filters that make the request wait. */
+  readonly waitsFirst?: true;
+};
+
+/** The metadata key under which `rbac` finds a token's claims. */
+export const claimsKey = "claims";

@@ -1,0 +1,20 @@
+// Many backends read `_` in the name of a header as `-`, as CGI does.
+import { escapeRegex, framingHeaders } from "../../core/lib/index.ts";
+
+/** A pattern for all spellings of a name. It is the same for each of them. */
+export const spellingsOf = (name: string): string => escapeRegex(name.toLowerCase()).replaceAll(/[-_]/g, "[-_]");
+
+const framing: ReadonlySet<string> = new Set(framingHeaders.map(spellingsOf));
+
+/** The Gateway API's limit for header names. Envoy would reject the pattern of a far longer one. */
+const maxNameLength = 256;
+
+/** A header mutation that removes a header in each spelling. */
+export function removeSpellings(name: string) {
+  const regex = spellingsOf(name);
+  const keyMatcher =
+    !/[-_]/.test(name) || name.length > maxNameLength || framing.has(regex)
+      ? ({ matchPattern: { case: "exact", value: name.toLowerCase() } } as const)
+      : ({ matchPattern: { case: "safeRegex", value: { regex } } } as const);
+  return { action: { case: "removeOnMatch", value: { keyMatcher } } } as const;
+}

@@ -1,0 +1,71 @@
+import { durationMs } from "@bufbuild/protobuf/wkt";
+import type { TokenBucket } from "@gatewright/crd-types/proto/envoy/type/v3/token_bucket_pb";
+import {
+  type LocalRateLimit,
+  LocalRateLimitSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
+import {
+  RateLimit_Action_GenericKeySchema,
+  RateLimit_Action_HeaderValueMatchSchema,
+  RateLimit_Action_QueryParameterValueMatchSchema,
+  RateLimit_Action_RemoteAddressMatchSchema,
+  RateLimit_ActionSchema,
+  RateLimit_HitsAddendSchema,
+  RateLimitSchema,
+} from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import { checkCommands, checkEach, type MessageCheck, type Report } from "../kit/index.ts";
+
+/** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/local_rate_limit_filter */
+export const rateLimitChecks: readonly MessageCheck[] = [
+  checkEach(LocalRateLimitSchema, checkRateLimit),
+  checkEach(RateLimitSchema, ({ stage, disableKey, limit, applyOnStreamDone }, report) => {
+    if (stage !== undefined) report(["stage"], "is not supported");
+    if (disableKey !== "") report(["disable_key"], "is not supported");
+    if (limit !== undefined) report(["limit"], "is not supported");
+    if (applyOnStreamDone) report(["apply_on_stream_done"], "is not supported", "NotSupported");
+  }),
+  checkEach(RateLimit_HitsAddendSchema, ({ number, format }, report) => {
+    if ((number === undefined) === (format === "")) report([], "needs exactly one of: number, format");
+    else if (format !== "" && !/^%[^%]+%$/.test(format))
+      report(["format"], "must be one command, such as %REQ(x-cost)%");
+    else checkCommands(format, ["format"], report);
+  }),
+  ...[
+    RateLimit_Action_GenericKeySchema,
+    RateLimit_Action_HeaderValueMatchSchema,
+    RateLimit_Action_QueryParameterValueMatchSchema,
+    RateLimit_Action_RemoteAddressMatchSchema,
+  ].map((schema) =>
+    checkEach(schema, ({ descriptorValue }, report) => checkCommands(descriptorValue, ["descriptor_value"], report)),
+  ),
+  checkEach(RateLimit_ActionSchema, ({ actionSpecifier }, report) => {
+    if (actionSpecifier.case === "dynamicMetadata") report(["dynamic_metadata"], "is deprecated; use metadata");
+  }),
+];
+
+function checkRateLimit(config: LocalRateLimit, report: Report): void {
+  const { tokenBucket, filterEnabled, descriptors, rateLimits } = config;
+  if (tokenBucket === undefined) report(["token_bucket"], "is missing", "MissingField");
+  else checkInterval(tokenBucket, ["token_bucket"], report);
+  if (filterEnabled === undefined)
+    report(["filter_enabled"], "is missing: no request would be counted", "MissingField");
+  const seen = new Set<string>();
+  for (const [index, descriptor] of descriptors.entries()) {
+    if (descriptor.tokenBucket !== undefined)
+      checkInterval(descriptor.tokenBucket, ["descriptors", index, "token_bucket"], report);
+    const entries = JSON.stringify(descriptor.entries.map(({ key, value }) => [key, value]));
+    if (seen.has(entries)) report(["descriptors", index, "entries"], "are the same as those of an earlier descriptor");
+    seen.add(entries);
+  }
+  if (descriptors.length > 0 && rateLimits.length === 0)
+    report(["descriptors"], "needs rateLimits, which say what a request is counted by", "MissingField");
+  if (config.localClusterRateLimit !== undefined)
+    report(["local_cluster_rate_limit"], "is not supported: proxies do not know how many they are", "NotSupported");
+}
+
+const minIntervalMs = 50;
+
+function checkInterval({ fillInterval }: TokenBucket, at: readonly (string | number)[], report: Report): void {
+  if (fillInterval !== undefined && durationMs(fillInterval) < minIntervalMs)
+    report([...at, "fill_interval"], `must be at least ${minIntervalMs / 1000}s`);
+}

@@ -1,0 +1,57 @@
+import type { PerClientLimit } from "@gatewright/crd-types/config/v1";
+import { parseRanges } from "../../core/ir/index.ts";
+import { parseDurationMs } from "../../core/lib/index.ts";
+import type { TypedForm } from "../kit/index.ts";
+
+const all = { defaultValue: { numerator: 100 } };
+const none = { defaultValue: {} };
+
+/** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/local_rate_limit_filter */
+export const form: TypedForm<"localRateLimit"> = {
+  field: "localRateLimit",
+  config: ({ requests, per = "1s", burst = requests, mode = "ENFORCE", perClient, status }) => {
+    // An invalid duration becomes 0, which validation rejects.
+    const fillInterval = `${(parseDurationMs(per) ?? 0) / 1000}s`;
+    const tokenBucket = { maxTokens: burst, tokensPerFill: requests, fillInterval };
+    return {
+      "@type": "type.googleapis.com/envoy.extensions.filters.http.local_ratelimit.v3.LocalRateLimit",
+      statPrefix: "http_filter",
+      ...(perClient === undefined ? { tokenBucket } : bucketsOfClients(tokenBucket, perClient)),
+      ...(status !== undefined && { status: { code: status } }),
+      filterEnabled: all,
+      filterEnforced: mode === "ENFORCE" ? all : none,
+      enableRetryAfterHeader: true,
+    };
+  },
+  places: {
+    "tokenBucket.maxTokens": "burst",
+    "tokenBucket.tokensPerFill": "requests",
+    "tokenBucket.fillInterval": "per",
+    "descriptors[].tokenBucket.fillInterval": "per",
+    rateLimits: "perClient.exempt",
+    status: "status",
+  },
+};
+
+/** Envoy forgets the client that it has seen least recently. */
+const maxClients = 10_000;
+
+/** Exempt clients have no descriptor, and use this bucket. */
+const endless = { maxTokens: 4_294_967_295, tokensPerFill: 4_294_967_295, fillInterval: "1s" };
+
+function bucketsOfClients(tokenBucket: object, { exempt = [] }: PerClientLimit): object {
+  const key = "remote_address";
+  const ranges = parseRanges(exempt).map((range) => ({ addressPrefix: range.address, prefixLen: range.prefixLength }));
+  const remoteAddressMatch = {
+    descriptorKey: key,
+    descriptorValue: "%DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%",
+    addressMatcher: { ranges, invertMatch: true },
+  };
+  return {
+    tokenBucket: endless,
+    alwaysConsumeDefaultTokenBucket: false,
+    rateLimits: [{ actions: [ranges.length === 0 ? { remoteAddress: {} } : { remoteAddressMatch }] }],
+    descriptors: [{ entries: [{ key }], tokenBucket }],
+    maxDynamicDescriptors: maxClients,
+  };
+}

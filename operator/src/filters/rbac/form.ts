@@ -1,0 +1,111 @@
+import type { ClaimMatch, RBACPermission, RBACPolicy, RBACPrincipal } from "@gatewright/crd-types/config/v1";
+import { claimPaths } from "../../core/lib/index.ts";
+import { claimsKey, type TypedForm } from "../kit/index.ts";
+
+/** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/rbac_filter */
+export const form: TypedForm<"rbac"> = {
+  field: "rbac",
+  config: ({ action = "ALLOW", mode = "ENFORCE", policies }) => {
+    const rules = { action, policies: Object.fromEntries(policies.map((one) => [one.name, policy(one, action)])) };
+    return {
+      "@type": "type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBACPerRoute",
+      rbac: mode === "ENFORCE" ? { rules } : { shadowRules: rules },
+    };
+  },
+  places: {
+    "rbac.rules.policies": "policies",
+    "rbac.rules.policies[]": "policies[]",
+    "rbac.rules.policies[].principals": "policies[].principals",
+    "rbac.rules.policies[].principals[]": "policies[].principals[]",
+    "rbac.rules.policies[].permissions": "policies[].permissions",
+    "rbac.rules.policies[].permissions[]": "policies[].permissions[]",
+    "rbac.shadowRules.policies": "policies",
+    "rbac.shadowRules.policies[]": "policies[]",
+  },
+  names: ({ policies }) => policies.map(({ name }) => name),
+};
+
+const policy = ({ principals = [], permissions = [] }: RBACPolicy, action: string) => ({
+  principals: principals.length === 0 ? [{ any: true }] : principals.map((one) => principal(one, action)),
+  permissions: permissions.length === 0 ? [{ any: true }] : permissions.map(permission),
+});
+
+/** The conjunction of the parts, in its shortest form. */
+function every(parts: readonly object[], all: (parts: readonly object[]) => object): object {
+  const [first = { any: true }, ...others] = parts;
+  return others.length === 0 ? first : all(parts);
+}
+
+function principal({ spiffeId, namespace, cidr, claim }: RBACPrincipal, action: string): object {
+  const parts = [
+    ...(spiffeId === undefined ? [] : [{ authenticated: { principalName: { exact: spiffeId } } }]),
+    ...(namespace === undefined ? [] : [inNamespace(namespace)]),
+    ...(cidr === undefined ? [] : [{ remoteIp: rangeOf(cidr) }]),
+    ...(claim === undefined ? [] : [claims(claim, action)]),
+  ];
+  return every(parts, (ids) => ({ andIds: { ids } }));
+}
+
+/** https://istio.io/latest/docs/concepts/security/#secure-naming: `spiffe://<trust domain>/ns/<namespace>/sa/<service account>` */
+const inNamespace = (namespace: string) => ({
+  authenticated: { principalName: { safeRegex: { regex: `spiffe://[^/]+/ns/${namespace}/sa/.+` } } },
+});
+
+function rangeOf(cidr: string) {
+  const slash = cidr.lastIndexOf("/");
+  return { addressPrefix: cidr.slice(0, slash), prefixLen: Number(cidr.slice(slash + 1)) };
+}
+
+function claims({ name, value }: ClaimMatch, action: string): object {
+  const valueMatchers = [
+    ...readingsOf(value, action).flatMap((oneOf) => [oneOf, { listMatch: { oneOf } }]),
+    ...(wordLists.has(name) && value !== "" ? asWord(value) : []),
+  ];
+  const ids = claimPaths(name).map((path) => ({
+    sourcedMetadata: {
+      metadataMatcher: {
+        filter: "envoy.filters.http.jwt_authn",
+        path: [claimsKey, ...path].map((key) => ({ key })),
+        value: { orMatch: { valueMatchers } },
+      },
+    },
+  }));
+  return ids.length === 1 && ids[0] ? ids[0] : { orIds: { ids } };
+}
+
+/** Matches the text, and the JSON value that it spells. */
+function readingsOf(value: string, action: string): readonly object[] {
+  const text = { stringMatch: { exact: value } };
+  if (value === "true" || value === "false") return [text, { boolMatch: value === "true" }];
+  if (value === "null") return [text, { nullMatch: {} }];
+  const number = /^-?(0|[1-9]\d*)(\.\d+)?([eE][-+]?\d+)?$/.test(value) ? Number(value) : Infinity;
+  // Envoy rounds larger numbers, so their neighbours match too. They must not be allowed by that.
+  const max = action === "DENY" ? Number.MAX_VALUE : Number.MAX_SAFE_INTEGER;
+  return Math.abs(number) <= max ? [text, { doubleMatch: { exact: number } }] : [text];
+}
+
+/** Claims whose text is a list of words: https://www.rfc-editor.org/rfc/rfc8693#section-4.2, and Microsoft's name for it. */
+const wordLists: ReadonlySet<string> = new Set(["scope", "scp"]);
+
+const asWord = (word: string): readonly object[] =>
+  [{ prefix: `${word} ` }, { contains: ` ${word} ` }, { suffix: ` ${word}` }].map((stringMatch) => ({ stringMatch }));
+
+function permission({ path, pathPrefix, method, header }: RBACPermission): object {
+  const parts = [
+    ...(path === undefined ? [] : [urlPath({ exact: path })]),
+    ...(pathPrefix === undefined ? [] : [below(pathPrefix)]),
+    ...(method === undefined ? [] : [hasHeader(":method", method)]),
+    ...(header === undefined ? [] : [hasHeader(header.name, header.value)]),
+  ];
+  return every(parts, (rules) => ({ andRules: { rules } }));
+}
+
+const urlPath = (path: object) => ({ urlPath: { path } });
+const hasHeader = (name: string, exact: string) => ({ header: { name, stringMatch: { exact } } });
+
+/** Matches a prefix by whole segments, as routes do. */
+function below(prefix: string): object {
+  const segments = prefix.replace(/\/+$/, "");
+  if (segments === "") return urlPath({ prefix: "/" });
+  return { orRules: { rules: [urlPath({ exact: segments }), urlPath({ prefix: `${segments}/` })] } };
+}

@@ -1,0 +1,36 @@
+import {
+  RBACPerRouteSchema,
+  RBACSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
+import { packAny } from "../../core/proto/index.ts";
+import { envoyFilter } from "../kit/index.ts";
+import { rbacChecks } from "./checks.ts";
+import { form } from "./form.ts";
+import { coverRbacPaths } from "./paths.ts";
+import { replayRbac } from "./replay.ts";
+
+export const rbac = envoyFilter({
+  name: "envoy.filters.http.rbac",
+  does: "allows or denies requests by client, path, header, address and more",
+  reason: "can only refuse requests",
+  perRoute: RBACPerRouteSchema,
+  prepare: ({ rbac: config }) => {
+    if (config !== undefined) coverRbacPaths(config);
+    return { typedConfig: packAny(RBACSchema, config ?? {}) };
+  },
+  isInOldChains: true,
+  checks: rbacChecks,
+  nested: [
+    "envoy.config.rbac.v3.Action",
+    "envoy.type.matcher.v3.HttpRequestHeaderMatchInput",
+    "envoy.extensions.matching.common_inputs.network.v3.DestinationPortInput",
+    "envoy.extensions.matching.common_inputs.network.v3.DirectSourceIPInput",
+    "envoy.extensions.matching.common_inputs.network.v3.ServerNameInput",
+    "envoy.extensions.matching.common_inputs.network.v3.SourceIPInput",
+    "envoy.extensions.matching.common_inputs.ssl.v3.DnsSanInput",
+    "envoy.extensions.matching.common_inputs.ssl.v3.SubjectInput",
+    "envoy.extensions.matching.common_inputs.ssl.v3.UriSanInput",
+  ],
+  form,
+  replay: replayRbac,
+});

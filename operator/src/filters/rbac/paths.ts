@@ -1,0 +1,63 @@
+// Policies must hold for a path both with and without its parameters: docs/adr/0033-gaps-in-envoys-guards.md.
+import { create } from "@bufbuild/protobuf";
+import {
+  type Permission,
+  Permission_SetSchema,
+  type Principal,
+  Principal_SetSchema,
+  RBAC_Action,
+} from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
+import type { RBAC } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
+import type { PathMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/path_pb";
+import { escapeRegex } from "../../core/lib/index.ts";
+import { anyParameters, ignoringParameters } from "../kit/index.ts";
+
+/** Changes `config` so that a path which denies matches in either reading, and one which allows must match in both. */
+export function coverRbacPaths(config: RBAC): void {
+  for (const rules of [config.rules, config.shadowRules]) {
+    if (rules === undefined || rules.action === RBAC_Action.LOG) continue;
+    const denies = rules.action === RBAC_Action.DENY;
+    for (const { permissions, principals } of Object.values(rules.policies)) {
+      for (const permission of permissions) coverPermission(permission, denies);
+      for (const principal of principals) coverPrincipal(principal, denies);
+    }
+  }
+}
+
+function coverPermission(permission: Permission, denies: boolean): void {
+  const { rule } = permission;
+  if (rule.case === "notRule") coverPermission(rule.value, !denies);
+  if (rule.case === "andRules" || rule.case === "orRules")
+    for (const each of rule.value.rules) coverPermission(each, denies);
+  const other = rule.case === "urlPath" && otherReading(rule.value, denies);
+  if (!other) return;
+  const value = create(Permission_SetSchema, { rules: [{ rule }, { rule: other }] });
+  permission.rule = { case: denies ? "orRules" : "andRules", value };
+}
+
+function coverPrincipal(principal: Principal, denies: boolean): void {
+  const { identifier } = principal;
+  if (identifier.case === "notId") coverPrincipal(identifier.value, !denies);
+  if (identifier.case === "andIds" || identifier.case === "orIds")
+    for (const each of identifier.value.ids) coverPrincipal(each, denies);
+  const other = identifier.case === "urlPath" && otherReading(identifier.value, denies);
+  if (!other) return;
+  const value = create(Principal_SetSchema, { ids: [{ identifier }, { identifier: other }] });
+  principal.identifier = { case: denies ? "orIds" : "andIds", value };
+}
+
+const wildcards = { exact: ["", ""], prefix: ["", ".*"], suffix: [".*", ""], contains: [".*", ".*"] };
+
+function otherReading({ rule }: PathMatcher, denies: boolean) {
+  const { matchPattern: match, ignoreCase } = rule.value ?? {};
+  if (match?.case === undefined || match.case === "custom") return undefined;
+  // Parameters cannot make these match.
+  if (!denies && (match.case === "exact" || match.case === "prefix")) return undefined;
+  const pattern =
+    match.case === "safeRegex"
+      ? match.value.regex
+      : (ignoreCase ? "(?i)" : "") + wildcards[match.case].join(escapeRegex(match.value));
+  const regex = ignoringParameters(pattern) ?? (denies ? anyParameters : "[^;]*");
+  const value = { matchPattern: { case: "safeRegex", value: { regex } } } as const;
+  return { case: "urlPath", value: { rule: { case: "path", value } } } as const;
+}

@@ -1,0 +1,45 @@
+import {
+  FilterStateValue_SharedWithUpstream,
+  FilterStateValueSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/common/set_filter_state/v3/value_pb";
+import { ConfigSchema as SetFilterStateSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_filter_state/v3/set_filter_state_pb";
+import { type FilterReplay, formatterOf, unknownValue, unpack } from "../../core/replay/index.ts";
+import { checkEach, envoyFilter, otherRoute } from "../kit/index.ts";
+
+const ownFactory = "envoy.string";
+
+const replay: FilterReplay = (config, request) => {
+  for (const { key, value } of unpack(SetFilterStateSchema, config).onRequestHeaders) {
+    const format = value.value?.format;
+    const text = format?.case === "textFormatSource" ? format.value.specifier.value : undefined;
+    if (typeof text === "string") request.filterState.set(key.value ?? "", formatterOf(request)(text) ?? unknownValue);
+  }
+  return {};
+};
+
+export const setFilterState = envoyFilter({
+  name: "envoy.filters.http.set_filter_state",
+  does: "keeps a text with the request, for access logs and other filters",
+  reason: "writes texts with names of its own, none that Envoy acts on",
+  perRoute: SetFilterStateSchema,
+  checks: [
+    checkEach(SetFilterStateSchema, ({ clearRouteCache, onRequestHeaders }, report) => {
+      if (clearRouteCache) report(["clear_route_cache"], otherRoute, "NotSupported");
+      if (onRequestHeaders.length === 0) report(["on_request_headers"], "is missing", "MissingField");
+    }),
+    // Envoy's own keys select hosts, server names, and the backend certificates that it accepts.
+    checkEach(FilterStateValueSchema, ({ key, value, factoryKey, sharedWithUpstream }, report) => {
+      if (key.case === "objectKey" && /^(envoy|gatewright)\b/i.test(key.value))
+        report(["object_key"], "may not begin with envoy or gatewright", "NotSupported");
+      if (factoryKey !== ownFactory) report(["factory_key"], `must be ${ownFactory}`, "NotSupported");
+      if (value.case === undefined) report(["format_string"], "is missing", "MissingField");
+      if (sharedWithUpstream !== FilterStateValue_SharedWithUpstream.NONE)
+        report(
+          ["shared_with_upstream"],
+          "is not supported: each value would take connections of its own",
+          "NotSupported",
+        );
+    }),
+  ],
+  replay,
+});

@@ -1,0 +1,19 @@
+import { ConfigSchema as SetMetadataSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_metadata/v3/set_metadata_pb";
+import { passes } from "../../core/replay/index.ts";
+import { checkEach, envoyFilter } from "../kit/index.ts";
+
+export const setMetadata = envoyFilter({
+  name: "envoy.filters.http.set_metadata",
+  does: "adds fixed metadata to requests, for access logs and other filters",
+  reason: "writes metadata of its own request only",
+  perRoute: SetMetadataSchema,
+  checks: [
+    checkEach(SetMetadataSchema, ({ metadata, value }, report) => {
+      if (metadata.length === 0 && value === undefined) report(["metadata"], "is missing", "MissingField");
+      for (const [index, item] of metadata.entries())
+        if (item.value === undefined && item.typedValue === undefined)
+          report(["metadata", index, "value"], "is missing", "MissingField");
+    }),
+  ],
+  replay: passes,
+});
