@@ -74,6 +74,12 @@ spec:
         policies:
           one: {permissions: [{any: true}], principals: [{remoteIp: {addressPrefix: 203.0.113.9, prefixLen: 32}}]}
 ---
+apiVersion: config.aether.io/v1
+kind: HTTPFilter
+metadata: {name: banned, namespace: team-a}
+spec:
+  rbac: {action: DENY, policies: [{name: banned, principals: [{cidr: 203.0.113.0/24}, {cidr: "2001:db9::/32"}]}]}
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata: {name: http, namespace: team-a}
@@ -83,6 +89,9 @@ spec:
   - backendRefs: [{name: echo, port: 80}]
   - matches: [{path: {value: /one}}]
     filters: [{type: ExtensionRef, extensionRef: {group: config.aether.io, kind: HTTPFilter, name: only-one}}]
+    backendRefs: [{name: echo, port: 80}]
+  - matches: [{path: {value: /banned}}]
+    filters: [{type: ExtensionRef, extensionRef: {group: config.aether.io, kind: HTTPFilter, name: banned}}]
     backendRefs: [{name: echo, port: 80}]
   - matches: [{path: {value: /silent}}]
     backendRefs: [{name: silent, port: 80}]
@@ -218,6 +227,49 @@ describe("Clients, with real traffic", function () {
     const one = (address: string) => send(at("hops"), "/one", { headers: { "x-forwarded-for": address } });
     assert.equal((await one("192.0.2.66, 203.0.113.9, 198.51.100.4")).status, 200);
     assert.equal((await one("203.0.113.9, 192.0.2.66, 198.51.100.4")).status, 403);
+  });
+
+  /** The client is followed by one trusted proxy, or for `hops` by any address. */
+  const behindProxies = async (name: Name, path: string, client: string, proxy = "198.51.100.4") => {
+    const headers = { "x-forwarded-for": `garbage, 192.0.2.66:1, ${client},${proxy}` };
+    return (await send(at(name, "127.0.0.3"), path, { headers })).status;
+  };
+
+  for (const name of ["addresses", "hops"] as const) {
+    it(`are identified by each spelling of their address: ${name}`, async () => {
+      const mapped = ["::ffff:203.0.113.9", "::FFFF:203.0.113.9:80", "[::ffff:203.0.113.9]:80", "::ffff:cb00:7109"];
+      for (const proxy of ["198.51.100.4", "198.51.100.4:443", "[2001:db8::1]:443", "::ffff:198.51.100.4"]) {
+        for (const client of ["203.0.113.9:51000", ...mapped])
+          assert.equal(await behindProxies(name, "/one", client, proxy), 200, `${client}, ${proxy}`);
+        for (const client of ["203.0.113.9:51000", ...mapped, "2001:db9::1:80", "[2001:db9::1]", "[2001:DB9::1]:80"]) {
+          const statuses = [
+            await behindProxies(name, "/banned", client, proxy),
+            await behindProxies(name, "/", client, proxy),
+          ];
+          assert.deepEqual(statuses, [403, 200], `${client}, ${proxy}`);
+        }
+      }
+      assert.equal(await behindProxies(name, "/banned", "192.0.2.1:80"), 200);
+    });
+
+    it(`are refused if a proxy names no address, and never taken for the proxy: ${name}`, async () => {
+      for (const client of ["unknown", "203.0.113.256", "203.0.113.9:x", "_hidden", "[a]:1", "1:2:3"])
+        assert.equal(await behindProxies(name, "/", client), 403, client);
+      assert.equal((await send(at(name, "127.0.0.3"), "/")).status, 200, "the proxy's own request");
+    });
+  }
+
+  it("are identified by an IPv4 address that the PROXY protocol maps to IPv6", async () => {
+    const statusOf = async (client: string, path: string) => {
+      const request = `GET ${path} HTTP/1.1\r\nhost: ${host}\r\nconnection: close\r\n\r\n`;
+      return (await exchange(portOf("required", "http"), `PROXY TCP6 ${client} ::1 40000 80\r\n${request}`)).slice(
+        9,
+        12,
+      );
+    };
+    assert.equal(await statusOf("::ffff:203.0.113.9", "/banned"), "403");
+    assert.equal(await statusOf("::ffff:203.0.113.9", "/one"), "200");
+    assert.equal(await statusOf("::ffff:192.0.2.1", "/banned"), "200");
   });
 
   it("are identified by the PROXY protocol if it is enabled", async () => {

@@ -101,6 +101,16 @@ describe("explain names what decided against a route", () => {
       assert.equal(lost.find(({ object }) => object === "HTTPRoute team-a/mine")?.by, by);
     });
 
+  it("the content type, between an HTTPRoute and a GRPCRoute", async () => {
+    const tables = await tablesOf(base + route("a") + route("b", {}, "GRPCRoute"));
+    const loserOf = (options?: QuestionOptions) => ask(tables, "http://a.io/a.B/C", options).lost[0];
+    assert.partialDeepStrictEqual(loserOf(), { object: "GRPCRoute team-a/b", by: "header" });
+    assert.partialDeepStrictEqual(loserOf({ headers: ["content-type: application/grpc"] }), {
+      object: "HTTPRoute team-a/a",
+      by: "header",
+    });
+  });
+
   it("age", async () => assert.equal(ask(await tablesOf(shop), "http://two.io:8080").lost[0]?.by, "age"));
 });
 
@@ -130,6 +140,13 @@ describe("explain", () => {
     assert.deepEqual([backends[0]?.endpoints, lost[0]?.route, lost[0]?.by], [["127.0.0.1:3000"], "team-a/b", "name"]);
     assert.match(textOf(ask(tables, "https://a.io:444")), /listener broken: .*team-a\/absent/);
     assert.equal(askAbout(tables, "tcproute/b").inEffect, false);
+  });
+
+  it("follows an upgrade to a port with h2c", async () => {
+    const tables = await tablesOf(base.replace("port: 80", "$&, appProtocol: kubernetes.io/h2c") + route("a"));
+    const upgrade = ask(tables, "http://a.io", { headers: ["connection: upgrade", "upgrade: websocket"] });
+    assert.match(textOf(upgrade), /127.0.0.1:3000, over HTTP\/1.1 or else HTTP\/2/);
+    assert.match(textOf(ask(tables, "http://a.io")), /127.0.0.1:3000, over HTTP\/2/);
   });
 
   it("gives the yes, the no and the failure of an ExternalAuth", async () => {

@@ -93,6 +93,7 @@ export const rootProtoFiles: readonly string[] = [
   "envoy/extensions/access_loggers/grpc/v3/",
   "envoy/extensions/access_loggers/stats/v3/",
   "envoy/extensions/access_loggers/stream/v3/",
+  "envoy/extensions/clusters/composite/v3/",
   "envoy/extensions/clusters/dynamic_forward_proxy/v3/",
   "envoy/extensions/common/matching/v3/",
   "envoy/extensions/compression/zstd/compressor/v3/",

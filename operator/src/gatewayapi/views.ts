@@ -243,6 +243,8 @@ export type MatchRank = {
   readonly hasMethod: boolean;
   readonly headerCount: number;
   readonly queryParamCount: number;
+  /** A GRPCRoute's match of all methods. */
+  readonly takesAnyCall?: true;
   readonly rule: number;
   readonly match: number;
 };

@@ -2,6 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { Cluster_DiscoveryType, ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import { HealthStatus } from "@gatewright/crd-types/proto/envoy/config/core/v3/health_check_pb";
+import { ClusterConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/clusters/composite/v3/cluster_pb";
 import { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
 import { type Cluster, maxHeaders } from "../core/ir/index.ts";
 import { adsConfigSource } from "./config-source.ts";
@@ -12,7 +13,7 @@ import { upstreamSocket } from "./upstream-socket.ts";
 import { encode, packAny, typeUrl } from "./proto/index.ts";
 import { type Build, type Encoded, encodedBody, type ProblemDetail, violationsOf } from "./resource.ts";
 import type { Init } from "./init.ts";
-import { defaultRetryPolicy } from "./retry-policy.ts";
+import { defaultRetryPolicy, upgradeRetryPolicy } from "./retry-policy.ts";
 
 type ClusterInit = Init<typeof ClusterSchema>;
 
@@ -52,6 +53,10 @@ function tlsViolations({ tls }: Cluster, { hasSecret }: ClusterContext): readonl
 
 function discovery({ name, endpoints }: Cluster): ClusterInit {
   if (endpoints.kind === "eds") return { clusterDiscoveryType: { case: "type", value: Cluster_DiscoveryType.EDS } };
+  if (endpoints.kind === "attempts") {
+    const typedConfig = packAny(ClusterConfigSchema, { clusters: endpoints.clusters.map((each) => ({ name: each })) });
+    return { clusterDiscoveryType: { case: "clusterType", value: { name: "envoy.clusters.composite", typedConfig } } };
+  }
   if (endpoints.kind === "none")
     return {
       clusterDiscoveryType: { case: "type", value: Cluster_DiscoveryType.STATIC },
@@ -120,7 +125,7 @@ const httpOptions = (
       };
 
 function protocolOptions(
-  { protocol, ruleRetries, traffic }: Cluster,
+  { protocol, ruleRetries, traffic, endpoints }: Cluster,
   idleTimeoutMs: number,
 ): Init<typeof HttpProtocolOptionsSchema> {
   const protocolConfig =
@@ -137,6 +142,7 @@ function protocolOptions(
     hashPolicy: hashPolicies(traffic),
     // Set once on the cluster instead of on every route.
     ...(ruleRetries === undefined && { retryPolicy: defaultRetryPolicy }),
+    ...(endpoints.kind === "attempts" && { retryPolicy: upgradeRetryPolicy(endpoints.clusters.length) }),
   };
 }
 
@@ -147,9 +153,10 @@ function protocolOptions(
 const defaultIdleTimeoutMs = 900;
 
 const http2 = {
-  // As Envoy recommends for an edge: its defaults let each stream of a slow client buffer megabytes.
-  initialStreamWindowSize: 65_536,
-  initialConnectionWindowSize: 1_048_576,
+  // Envoy's default lets each stream of a slow client buffer megabytes.
+  initialStreamWindowSize: 512 * 1024,
+  // Clients share the connection, and each one that does not read takes up a stream's window of it.
+  initialConnectionWindowSize: 64 * 1024 * 1024,
   // A larger header closes the connection, with the requests of other clients.
   maxHeaderFieldSizeKb: maxHeaders.kibibytes,
 };

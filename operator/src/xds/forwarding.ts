@@ -2,7 +2,8 @@ import type { HeaderMutationSchema as MutationSchema } from "@gatewright/crd-typ
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/early_header_mutation/header_mutation/v3/header_mutation_pb";
 import { XffConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/original_ip_detection/xff/v3/xff_pb";
 import type { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
-import type { AddressRange, ClientSettings } from "../core/ir/index.ts";
+import { type AddressRange, type ClientSettings, withMappedRanges } from "../core/ir/index.ts";
+import { bareAddress } from "./client-address.ts";
 import type { Init } from "./init.ts";
 import { packAny } from "./proto/index.ts";
 
@@ -31,7 +32,7 @@ const forwardingHeaders: readonly Mutation[] = [
   remove("forwarded"),
 ];
 
-const removing = (mutations: readonly Mutation[]): Settings => ({
+const mutating = (mutations: readonly Mutation[]): Settings => ({
   earlyHeaderMutationExtensions: [
     {
       name: "envoy.http.early_header_mutation.header_mutation",
@@ -47,23 +48,35 @@ const removing = (mutations: readonly Mutation[]): Settings => ({
  */
 export function forwarding(trusted: ClientSettings["trustedProxies"], isFromTrusted: boolean): Settings {
   // No connection comes from this address, so Envoy keeps the headers and never takes the client's address from them.
-  if (trusted?.kind === "pods")
-    return forwarding({ kind: "addresses", ranges: [{ address: "0.0.0.0", prefixLength: 32 }] }, true);
+  if (trusted?.kind === "pods") return trusting([{ address: "0.0.0.0", prefixLength: 32 }], []);
   if (trusted?.kind === "hops")
-    return { useRemoteAddress: true, xffNumTrustedHops: trusted.count, ...removing([madeUp]) };
-  if (trusted === undefined || !isFromTrusted) return { useRemoteAddress: true, ...removing(forwardingHeaders) };
+    return {
+      useRemoteAddress: true,
+      xffNumTrustedHops: trusted.count,
+      ...mutating([madeUp, ...bareAddresses(trusted.count)]),
+    };
+  if (trusted === undefined || !isFromTrusted) return { useRemoteAddress: true, ...mutating(forwardingHeaders) };
+  return trusting(withMappedRanges(trusted.ranges), bareAddresses(maxDecorated));
+}
+
+/** Each one costs every request some time. With more, the request is refused. */
+const maxDecorated = 4;
+
+const bareAddresses = (count: number): readonly Mutation[] => Array.from({ length: count }, () => bareAddress);
+
+function trusting(ranges: readonly AddressRange[], mutations: readonly Mutation[]): Settings {
   return {
     originalIpDetectionExtensions: [
       {
         name: "envoy.http.original_ip_detection.xff",
         typedConfig: packAny(XffConfigSchema, {
-          xffTrustedCidrs: { cidrs: trusted.ranges.map(cidrOf) },
+          xffTrustedCidrs: { cidrs: ranges.map(cidrOf) },
           skipXffAppend: false,
         }),
       },
     ],
     // Envoy sets this header only for untrusted peers.
-    ...removing([madeUp, remove("x-envoy-external-address")]),
+    ...mutating([madeUp, remove("x-envoy-external-address"), ...mutations]),
   };
 }
 

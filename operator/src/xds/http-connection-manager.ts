@@ -15,6 +15,7 @@ import {
   maxHeaders,
 } from "../core/ir/index.ts";
 import { buildAccessLog } from "./access-log.ts";
+import { refuseUnreadable } from "./client-address.ts";
 import { adsConfigSource } from "./config-source.ts";
 import { forwarding } from "./forwarding.ts";
 import { buildHttpFilters, upgradeTypes } from "./filters/index.ts";
@@ -42,7 +43,7 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
       routeTable === undefined
         ? { case: "routeConfig", value: { name: http.routeTable } }
         : { case: "rds", value: { routeConfigName: routeTable, configSource: adsConfigSource() } },
-    httpFilters: [...buildHttpFilters(http, statPrefix)],
+    httpFilters: [...refuseUnreadable(clients.trustedProxies, isFromTrusted), ...buildHttpFilters(http, statPrefix)],
     accessLog: [...(accessLog === undefined ? [] : [buildAccessLog(accessLog)]), ...buildRequestLogs(http)],
     ...forwarding(clients.trustedProxies, isFromTrusted),
     ...paths,
@@ -71,8 +72,9 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
     httpProtocolOptions: { acceptHttp10: true, ignoreHttp11Upgrade: optionalUpgrades },
     http2ProtocolOptions: {
       maxConcurrentStreams: 100,
-      initialStreamWindowSize: 65_536,
-      initialConnectionWindowSize: 1_048_576,
+      // An upload advances by a window in each round trip. The windows also bound what Envoy buffers for a client.
+      initialStreamWindowSize: 512 * 1024,
+      initialConnectionWindowSize: 4 * 1024 * 1024,
       // A larger header closes the connection. Envoy accepts 64, its default, to 256.
       ...(maxHeadersKibibytes > 64 && { maxHeaderFieldSizeKb: Math.min(maxHeadersKibibytes, 256) }),
     },

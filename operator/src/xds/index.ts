@@ -1,3 +1,4 @@
+export { decoratedAddress, unreadableAddress } from "./client-address.ts";
 export { type AdsIdentity, adsIdentityFiles } from "./ads-identity.ts";
 export { type BootstrapOptions, buildBootstrap, type SocketLocation } from "./bootstrap.ts";
 export type { CapturePoint } from "./capture-listener.ts";

@@ -1,4 +1,10 @@
-import type { AddressRange, ClientSettings, FilterChain, Listener } from "../core/ir/index.ts";
+import {
+  type AddressRange,
+  type ClientSettings,
+  type FilterChain,
+  type Listener,
+  withMappedRanges,
+} from "../core/ir/index.ts";
 
 /** One of Envoy's filter chains. */
 export type ListenerChain = FilterChain & {
@@ -17,4 +23,4 @@ export const chainsOf = ({ filterChains, clients }: Listener): readonly Listener
       );
 
 export const trustedRanges = (clients: ClientSettings | undefined): readonly AddressRange[] =>
-  clients?.trustedProxies?.kind === "addresses" ? clients.trustedProxies.ranges : [];
+  clients?.trustedProxies?.kind === "addresses" ? withMappedRanges(clients.trustedProxies.ranges) : [];

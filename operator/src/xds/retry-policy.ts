@@ -47,3 +47,11 @@ export const statedRetryPolicy = ({ attempts, statusCodes, backoffMs }: RetryPol
     retryBackOff: { baseInterval: durationFromMs(backoffMs), maxInterval: durationFromMs(backoffMs * 10) },
   }),
 });
+
+/** A server that speaks only HTTP/2 closes a connection with HTTP/1.1, or answers 400 or 505. */
+export const upgradeRetryPolicy = (attempts: number): PolicyInit => ({
+  retryOn: [...unseen, "reset", "retriable-status-codes"].join(","),
+  retriableStatusCodes: [400, 505],
+  numRetries: attempts - 1,
+  retryBackOff: { baseInterval: durationFromMs(1), maxInterval: durationFromMs(10) },
+});

@@ -40,7 +40,8 @@ const policies = {
   "ring-hash": Cluster_LbPolicy.RING_HASH,
 } as const;
 
-function balancing({ protocol, keepsSessions, traffic = {} }: Cluster): ClusterInit {
+function balancing({ protocol, keepsSessions, endpoints, traffic = {} }: Cluster): ClusterInit {
+  if (endpoints.kind === "attempts") return { lbPolicy: Cluster_LbPolicy.CLUSTER_PROVIDED };
   // Counting requests would distort the weights of endpoints, which stand for those of backends. It would also prefer an endpoint that
   // refuses connections.
   const takesTurns = protocol === "tcp" || protocol === "udp" || keepsSessions;

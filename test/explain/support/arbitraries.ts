@@ -175,6 +175,8 @@ const headerLines = oneOf<readonly string[]>(
   ["x-forwarded-host: a.io"],
   ["x_forwarded_for: 1"],
   ["x-forwarded-for: 10.0.0.1, 127.0.0.2"],
+  ["x-forwarded-for: [2001:db8::1]:80, 10.0.0.1:5, ::ffff:127.0.0.2"],
+  ["x-forwarded-for: unknown"],
   ["x-envoy-internal: true"],
   ["x-request-id: 1"],
   ["origin: https://x.a.io"],

@@ -144,6 +144,10 @@ virtualHosts:
               weight: 1
             - cluster: team-a/app|50051|h2c+tls
               weight: 1
+              upgradeClusters:
+                - team-a/app|50051|h2c+tls+upgrades
+                - team-a/app|50051|h2c+tls+http1
+                - team-a/app|50051|h2c+tls
           mirrors: []
         extensions: []
       - name: team-a/route/1/0
@@ -203,6 +207,37 @@ clusters:
       subjectAltNames:
         - kind: uri
           value: spiffe://example.com/rpc
+  team-a/app|50051|h2c+tls+http1:
+    name: team-a/app|50051|h2c+tls+http1
+    origin:
+      kind: Service
+      namespace: team-a
+      name: app
+    endpoints:
+      kind: eds
+    protocol: http1
+    connectTimeoutMs: 5000
+    tls:
+      serverName: rpc.example.com
+      authorities:
+        kind: system
+      subjectAltNames:
+        - kind: uri
+          value: spiffe://example.com/rpc
+  team-a/app|50051|h2c+tls+upgrades:
+    name: team-a/app|50051|h2c+tls+upgrades
+    origin:
+      kind: Service
+      namespace: team-a
+      name: app
+    connectTimeoutMs: 5000
+    protocol: http1
+    endpoints:
+      kind: attempts
+      clusters:
+        - team-a/app|50051|h2c+tls+http1
+        - team-a/app|50051|h2c+tls
+        - team-a/app|50051|h2c+tls+http1
   team-a/ended|443|tcp:
     name: team-a/ended|443|tcp
     origin:
@@ -301,6 +336,9 @@ endpoints:
   team-a/app|50051|h2c+tls:
     cluster: team-a/app|50051|h2c+tls
     addresses: []
+  team-a/app|50051|h2c+tls+http1:
+    cluster: team-a/app|50051|h2c+tls+http1
+    addresses: []
   team-a/ended|443|tcp:
     cluster: team-a/ended|443|tcp
     addresses: []
@@ -326,6 +364,10 @@ clusterUses:
   team-a/gw team-a/app|443|tls:
     - team-a/gw|80/*
   team-a/gw team-a/app|50051|h2c+tls:
+    - team-a/gw|80/*
+  team-a/gw team-a/app|50051|h2c+tls+http1:
+    - team-a/gw|80/*
+  team-a/gw team-a/app|50051|h2c+tls+upgrades:
     - team-a/gw|80/*
   team-a/gw team-a/lost|443|tls:
     - team-a/gw|80/*

@@ -124,6 +124,10 @@ virtualHosts:
               weight: 9
             - cluster: team-a/app|81|h2c
               weight: 1
+              upgradeClusters:
+                - team-a/app|81|h2c+upgrades
+                - team-a/app|81|h2c+http1
+                - team-a/app|81|h2c
             - cluster: team-a/app|82|ws
               weight: 1
             - cluster: team-a/outside|443
@@ -156,6 +160,30 @@ clusters:
       kind: eds
     protocol: http2
     connectTimeoutMs: 5000
+  team-a/app|81|h2c+http1:
+    name: team-a/app|81|h2c+http1
+    origin:
+      kind: Service
+      namespace: team-a
+      name: app
+    endpoints:
+      kind: eds
+    protocol: http1
+    connectTimeoutMs: 5000
+  team-a/app|81|h2c+upgrades:
+    name: team-a/app|81|h2c+upgrades
+    origin:
+      kind: Service
+      namespace: team-a
+      name: app
+    connectTimeoutMs: 5000
+    protocol: http1
+    endpoints:
+      kind: attempts
+      clusters:
+        - team-a/app|81|h2c+http1
+        - team-a/app|81|h2c
+        - team-a/app|81|h2c+http1
   team-a/app|82|ws:
     name: team-a/app|82|ws
     origin:
@@ -207,6 +235,14 @@ endpoints:
       - address: 192.0.2.2
         port: 8001
         zone: z1
+  team-a/app|81|h2c+http1:
+    cluster: team-a/app|81|h2c+http1
+    addresses:
+      - address: 192.0.2.1
+        port: 8001
+      - address: 192.0.2.2
+        port: 8001
+        zone: z1
   team-a/app|82|ws:
     cluster: team-a/app|82|ws
     addresses: []
@@ -217,6 +253,10 @@ clusterUses:
   team-a/gw team-a/app|80:
     - team-a/gw|80/*
   team-a/gw team-a/app|81|h2c:
+    - team-a/gw|80/*
+  team-a/gw team-a/app|81|h2c+http1:
+    - team-a/gw|80/*
+  team-a/gw team-a/app|81|h2c+upgrades:
     - team-a/gw|80/*
   team-a/gw team-a/app|82|ws:
     - team-a/gw|80/*

@@ -223,8 +223,8 @@ cluster:
           max_response_headers_kb: 128
         explicit_http_config:
           http2_protocol_options:
-            initial_stream_window_size: 65536
-            initial_connection_window_size: 1048576
+            initial_stream_window_size: 524288
+            initial_connection_window_size: 67108864
             max_header_field_size_kb: 128
         retry_policy:
           retry_on: connect-failure,refused-stream,reset-before-request

@@ -243,8 +243,8 @@ listener:
                     ignore_case: true
               http2_protocol_options:
                 max_concurrent_streams: 100
-                initial_stream_window_size: 65536
-                initial_connection_window_size: 1048576
+                initial_stream_window_size: 524288
+                initial_connection_window_size: 4194304
                 max_header_field_size_kb: 128
               use_remote_address: true
               upgrade_configs:

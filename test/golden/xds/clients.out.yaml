@@ -240,8 +240,8 @@ listener:
                     ignore_case: true
               http2_protocol_options:
                 max_concurrent_streams: 100
-                initial_stream_window_size: 65536
-                initial_connection_window_size: 1048576
+                initial_stream_window_size: 524288
+                initial_connection_window_size: 4194304
                 max_header_field_size_kb: 128
               use_remote_address: true
               upgrade_configs:
@@ -278,6 +278,8 @@ listener:
           source_prefix_ranges:
             - address_prefix: 10.0.0.0
               prefix_len: 8
+            - address_prefix: ::ffff:10.0.0.0
+              prefix_len: 104
         filters:
           - name: envoy.filters.network.http_connection_manager
             typed_config:
@@ -286,6 +288,51 @@ listener:
               route_config:
                 name: infra/gw/http-80
               http_filters:
+                - name: gatewright.unreadable-address
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBAC
+                    matcher:
+                      matcher_tree:
+                        input:
+                          name: port
+                          typed_config:
+                            "@type": type.googleapis.com/envoy.extensions.matching.common_inputs.network.v3.SourcePortInput
+                        exact_match_map:
+                          map:
+                            "0":
+                              action:
+                                name: allow
+                                typed_config:
+                                  "@type": type.googleapis.com/envoy.config.rbac.v3.Action
+                                  name: allow
+                      on_no_match:
+                        matcher:
+                          matcher_list:
+                            matchers:
+                              - predicate:
+                                  single_predicate:
+                                    input:
+                                      name: x-forwarded-for
+                                      typed_config:
+                                        "@type": type.googleapis.com/envoy.type.matcher.v3.HttpRequestHeaderMatchInput
+                                        header_name: x-forwarded-for
+                                    value_match:
+                                      safe_regex:
+                                        google_re2: {}
+                                        regex: (?:[^,]*,){1}\C*
+                                on_match:
+                                  action:
+                                    name: unreadable-x-forwarded-for
+                                    typed_config:
+                                      "@type": type.googleapis.com/envoy.config.rbac.v3.Action
+                                      name: unreadable-x-forwarded-for
+                                      action: DENY
+                          on_no_match:
+                            action:
+                              name: allow
+                              typed_config:
+                                "@type": type.googleapis.com/envoy.config.rbac.v3.Action
+                                name: allow
                 - name: gatewright.dot-segments
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
@@ -511,8 +558,8 @@ listener:
                     ignore_case: true
               http2_protocol_options:
                 max_concurrent_streams: 100
-                initial_stream_window_size: 65536
-                initial_connection_window_size: 1048576
+                initial_stream_window_size: 524288
+                initial_connection_window_size: 4194304
                 max_header_field_size_kb: 128
               upgrade_configs:
                 - upgrade_type: websocket
@@ -535,6 +582,8 @@ listener:
                       cidrs:
                         - address_prefix: 10.0.0.0
                           prefix_len: 8
+                        - address_prefix: ::ffff:10.0.0.0
+                          prefix_len: 104
                     skip_xff_append: false
               strip_trailing_host_dot: true
               scheme_header_transformation:
@@ -551,6 +600,42 @@ listener:
                       - remove_on_match:
                           key_matcher:
                             exact: x-envoy-external-address
+                      - append:
+                          header:
+                            key: x-forwarded-for
+                            value: '%CEL(request.headers["x-forwarded-for"].contains(":") && request.headers["x-forwarded-for"].matches(r"^(.*,|)[
+                              \t]*(?:\[?::[fF]{4}:(\d+\.[\d.]+)\]?(?::\d+)?|(\d+\.[\d.]+):\d+|\[([\w:.]+)\](?::\d+)?)[ \t]*(,.*|)$") ?
+                              re.extract(request.headers["x-forwarded-for"], r"^(.*,|)[
+                              \t]*(?:\[?::[fF]{4}:(\d+\.[\d.]+)\]?(?::\d+)?|(\d+\.[\d.]+):\d+|\[([\w:.]+)\](?::\d+)?)[ \t]*(,.*|)$",
+                              r"\1\2\3\4\5") : "")%'
+                          append_action: OVERWRITE_IF_EXISTS
+                      - append:
+                          header:
+                            key: x-forwarded-for
+                            value: '%CEL(request.headers["x-forwarded-for"].contains(":") && request.headers["x-forwarded-for"].matches(r"^(.*,|)[
+                              \t]*(?:\[?::[fF]{4}:(\d+\.[\d.]+)\]?(?::\d+)?|(\d+\.[\d.]+):\d+|\[([\w:.]+)\](?::\d+)?)[ \t]*(,.*|)$") ?
+                              re.extract(request.headers["x-forwarded-for"], r"^(.*,|)[
+                              \t]*(?:\[?::[fF]{4}:(\d+\.[\d.]+)\]?(?::\d+)?|(\d+\.[\d.]+):\d+|\[([\w:.]+)\](?::\d+)?)[ \t]*(,.*|)$",
+                              r"\1\2\3\4\5") : "")%'
+                          append_action: OVERWRITE_IF_EXISTS
+                      - append:
+                          header:
+                            key: x-forwarded-for
+                            value: '%CEL(request.headers["x-forwarded-for"].contains(":") && request.headers["x-forwarded-for"].matches(r"^(.*,|)[
+                              \t]*(?:\[?::[fF]{4}:(\d+\.[\d.]+)\]?(?::\d+)?|(\d+\.[\d.]+):\d+|\[([\w:.]+)\](?::\d+)?)[ \t]*(,.*|)$") ?
+                              re.extract(request.headers["x-forwarded-for"], r"^(.*,|)[
+                              \t]*(?:\[?::[fF]{4}:(\d+\.[\d.]+)\]?(?::\d+)?|(\d+\.[\d.]+):\d+|\[([\w:.]+)\](?::\d+)?)[ \t]*(,.*|)$",
+                              r"\1\2\3\4\5") : "")%'
+                          append_action: OVERWRITE_IF_EXISTS
+                      - append:
+                          header:
+                            key: x-forwarded-for
+                            value: '%CEL(request.headers["x-forwarded-for"].contains(":") && request.headers["x-forwarded-for"].matches(r"^(.*,|)[
+                              \t]*(?:\[?::[fF]{4}:(\d+\.[\d.]+)\]?(?::\d+)?|(\d+\.[\d.]+):\d+|\[([\w:.]+)\](?::\d+)?)[ \t]*(,.*|)$") ?
+                              re.extract(request.headers["x-forwarded-for"], r"^(.*,|)[
+                              \t]*(?:\[?::[fF]{4}:(\d+\.[\d.]+)\]?(?::\d+)?|(\d+\.[\d.]+):\d+|\[([\w:.]+)\](?::\d+)?)[ \t]*(,.*|)$",
+                              r"\1\2\3\4\5") : "")%'
+                          append_action: OVERWRITE_IF_EXISTS
         name: http of trusted proxies
         transport_socket_connect_timeout: 10s
     per_connection_buffer_limit_bytes: 32768

@@ -22,3 +22,18 @@ function withoutCovered(ranges: readonly AddressRange[]): readonly AddressRange[
       return true;
     });
 }
+
+/** The IPv6 range that means the same as an IPv4 range. Proxies with one socket for both families report such addresses. */
+export const mappedRange = ({ address, prefixLength }: AddressRange): AddressRange | undefined =>
+  isIP(address) === 4 ? { address: `::ffff:${address}`, prefixLength: 96 + prefixLength } : undefined;
+
+/** Adds the mapped ranges that are not among them yet. */
+export function withMappedRanges(ranges: readonly AddressRange[]): readonly AddressRange[] {
+  const stated = new BlockList();
+  for (const { address, prefixLength } of ranges)
+    if (isIP(address) === 6) stated.addSubnet(address, prefixLength, "ipv6");
+  return [
+    ...ranges,
+    ...ranges.flatMap((range) => mappedRange(range) ?? []).filter(({ address }) => !stated.check(address, "ipv6")),
+  ];
+}

@@ -9,6 +9,8 @@ export type Cluster = {
     | { readonly kind: "eds" }
     /** No endpoints, and never any: connections are not allowed. */
     | { readonly kind: "none" }
+    /** For upgrades: each attempt goes to the next of these clusters. */
+    | { readonly kind: "attempts"; readonly clusters: readonly string[] }
     /** An ExternalName Service: resolved by Envoy. */
     | { readonly kind: "dns"; readonly hostname: string; readonly port: number };
   /** From the Service port's `appProtocol`. */

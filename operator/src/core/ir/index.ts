@@ -1,5 +1,5 @@
 export { type AddressRange, type ClientSettings, defaultIdleMs } from "./client-settings.ts";
-export { parseRanges } from "./address-ranges.ts";
+export { mappedRange, parseRanges, withMappedRanges } from "./address-ranges.ts";
 export { configText, sizeProblem } from "./config-text.ts";
 export type { CorsPolicy } from "./cors.ts";
 export type { Header, HeaderChange } from "./header-change.ts";

@@ -28,6 +28,8 @@ export type ForwardAction = {
 export type WeightedBackend = {
   /** Name in the `clusters` table. */
   readonly cluster: string;
+  /** For a backend with HTTP/2: the cluster for upgrades, followed by those that it tries. */
+  readonly upgradeClusters?: readonly string[];
   readonly weight: number;
   readonly requestHeaders?: HeaderChange;
   readonly responseHeaders?: HeaderChange;

@@ -11,6 +11,7 @@ import type { RBAC } from "@gatewright/crd-types/proto/envoy/extensions/filters/
 import type { PathMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/path_pb";
 import { escapeRegex } from "../../core/lib/index.ts";
 import { anyParameters, ignoringParameters } from "../kit/index.ts";
+import { coverMappedAddresses } from "./addresses.ts";
 
 /** Changes `config` so that a path which denies matches in either reading, and one which allows must match in both. */
 export function coverRbacPaths(config: RBAC): void {
@@ -40,6 +41,7 @@ function coverPrincipal(principal: Principal, denies: boolean): void {
   if (identifier.case === "notId") coverPrincipal(identifier.value, !denies);
   if (identifier.case === "andIds" || identifier.case === "orIds")
     for (const each of identifier.value.ids) coverPrincipal(each, denies);
+  coverMappedAddresses(principal);
   const other = identifier.case === "urlPath" && otherReading(identifier.value, denies);
   if (!other) return;
   const value = create(Principal_SetSchema, { ids: [{ identifier }, { identifier: other }] });

@@ -52,21 +52,33 @@ export function withRuleRetries(cluster: string): string {
   return [port, [...marks, ruleRetriesMark].join("+")].join("|");
 }
 
+const upgradeMarks = ["upgrades", "http1"] as const;
+
+/** For a backend's own cluster with HTTP/2: the variant for upgrades, and the clusters that it tries. Apply it before `presenting`. */
+export function upgradeClustersOf(cluster: string): readonly [upgrades: string, http1: string, http2: string] {
+  const { port, marks } = parseClusterName(cluster);
+  const marked = (mark: (typeof upgradeMarks)[number]) => `${port}|${[...marks, mark].join("+")}`;
+  return [marked("upgrades"), marked("http1"), cluster];
+}
+
 export type ClusterVariant = {
   /** The name of the backend's own cluster. */
   readonly base: string;
   readonly certificate: string | undefined;
   readonly ruleRetries: boolean;
+  readonly upgrade?: (typeof upgradeMarks)[number];
 };
 
-/** The opposite of `withRuleRetries` and `presenting`. */
+/** The opposite of `withRuleRetries`, `upgradeClustersOf` and `presenting`. */
 export function parseVariant(cluster: string): ClusterVariant {
   const { port, marks, certificate } = parseClusterName(cluster);
-  const own = marks.filter((mark) => mark !== ruleRetriesMark);
+  const upgrade = upgradeMarks.find((mark) => marks.includes(mark));
+  const own = marks.filter((mark) => mark !== ruleRetriesMark && mark !== upgrade);
   return {
     base: own.length === 0 ? port : `${port}|${own.join("+")}`,
     certificate,
-    ruleRetries: own.length < marks.length,
+    ruleRetries: marks.includes(ruleRetriesMark),
+    ...(upgrade && { upgrade }),
   };
 }
 

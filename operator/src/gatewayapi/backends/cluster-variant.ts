@@ -1,16 +1,30 @@
 import type { Cluster } from "../../core/ir/index.ts";
-import { parseVariant, presenting } from "./cluster-name.ts";
+import { parseVariant, presenting, upgradeClustersOf } from "./cluster-name.ts";
 
 /** Derives the named variant from a backend's cluster. Undefined if the name belongs to another backend. */
 export function clusterVariant(own: Cluster, name: string): Cluster | undefined {
   if (own.name === name) return own;
-  const { base, certificate, ruleRetries } = parseVariant(name);
+  const { base, certificate, ruleRetries, upgrade } = parseVariant(name);
   if (own.name !== base) return undefined;
   const { tls } = own;
+  if (upgrade === "upgrades") return forUpgrades(own, name, certificate);
   return {
     ...own,
     name,
     ...(tls && certificate !== undefined && { tls: { ...tls, clientCertificate: certificate } }),
     ...(ruleRetries && { ruleRetries: { statsName: presenting(base, certificate) } }),
+    ...(upgrade === "http1" && { protocol: "http1" }),
   };
+}
+
+/**
+ * Most servers take upgrades only over HTTP/1.1, but some speak only HTTP/2. The last attempt gives the client the answer of a server
+ * that has refused the first: docs/adr/0042-gaps-in-envoys-protocols.md.
+ */
+function forUpgrades(own: Cluster, name: string, certificate: string | undefined): Cluster {
+  const { origin, connectTimeoutMs, traffic: { hashBy } = {} } = own;
+  const [, http1, http2] = upgradeClustersOf(own.name);
+  const clusters = [http1, http2, http1].map((cluster) => presenting(cluster, certificate));
+  const endpoints = { kind: "attempts", clusters } as const;
+  return { name, origin, connectTimeoutMs, protocol: "http1", endpoints, ...(hashBy && { traffic: { hashBy } }) };
 }

@@ -12,6 +12,7 @@ export {
   unverified,
   weightedClusterName,
   withoutCertificate,
+  upgradeClustersOf,
   withRuleRetries,
 } from "./cluster-name.ts";
 export { clusterVariant } from "./cluster-variant.ts";

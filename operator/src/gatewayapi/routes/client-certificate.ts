@@ -1,4 +1,4 @@
-import type { RequestFilter, Route } from "../../core/ir/index.ts";
+import type { RequestFilter, Route, WeightedBackend } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { type NamedClusters, presenting } from "../backends/index.ts";
 import type { GatewaySide, RulesView } from "../views.ts";
@@ -10,9 +10,12 @@ import type { GatewaySide, RulesView } from "../views.ts";
 export function presentingRoute(route: Route, certificate: string | undefined): Route {
   const { action, filters } = route;
   if (certificate === undefined) return route;
-  const present = <T extends { readonly cluster: string }>(target: T): T => ({
+  const present = <T extends Pick<WeightedBackend, "cluster" | "upgradeClusters">>(target: T): T => ({
     ...target,
     cluster: presenting(target.cluster, certificate),
+    ...(target.upgradeClusters && {
+      upgradeClusters: target.upgradeClusters.map((name) => presenting(name, certificate)),
+    }),
   });
   return {
     ...route,

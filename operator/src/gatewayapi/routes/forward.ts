@@ -1,7 +1,7 @@
 import type { HTTPBackendRef, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
-import type { ForwardAction, PathChange, RouteAction, WeightedBackend } from "../../core/ir/index.ts";
+import type { Cluster, ForwardAction, PathChange, RouteAction, WeightedBackend } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
-import { withRuleRetries } from "../backends/index.ts";
+import { upgradeClustersOf, withRuleRetries } from "../backends/index.ts";
 import type { RuleNeed, WeightedCluster } from "../views.ts";
 import { brokenGuard, translateBackendFilters } from "./backend-filters.ts";
 import { type FilterContext, type Filters, translateFilters } from "./filters.ts";
@@ -14,6 +14,8 @@ const maxWeight = 1_000_000;
 export type RuleContext = Omit<FilterContext, "level"> & {
   /** The response to requests whose backend is missing. */
   readonly unavailable: Unavailable;
+  /** Whether its requests may be upgrades, such as WebSockets. */
+  readonly hasUpgrades?: boolean;
   /** Set if the rule has session persistence. */
   readonly sessionOwner?: SessionOwner;
 };
@@ -55,7 +57,9 @@ export function translateForward(rule: HTTPRouteRule, filters: Filters, context:
       : undefined;
   const total = used.reduce((sum, { weight }) => sum + weight, 0);
   const served = valid.reduce((sum, { weight }) => sum + weight, 0);
-  const backends = kept === undefined ? valid : [{ ...kept.backend, weight: served }];
+  const backends = (kept === undefined ? valid : [{ ...kept.backend, weight: served }]).map((backend) =>
+    withUpgrades(backend, kept?.weighted.cluster, context),
+  );
   // Without any weight every new request fails.
   const failing = total === 0 ? { weight: 1, total: 1 } : { weight: total - served, total };
   const { host, mirrors } = filters;
@@ -75,6 +79,14 @@ export function translateForward(rule: HTTPRouteRule, filters: Filters, context:
 }
 
 const idleTimeoutOf = ({ idleTimeoutMs }: Filters) => (idleTimeoutMs === undefined ? {} : { idleTimeoutMs });
+
+function withUpgrades(backend: WeightedBackend, own: Cluster | undefined, context: RuleContext): WeightedBackend {
+  const { protocol } = own ?? context.references.cluster(backend.cluster) ?? {};
+  if (!context.hasUpgrades || protocol !== "http2") return backend;
+  const [attempts, http1, http2] = upgradeClustersOf(backend.cluster);
+  // Envoy keeps no sessions in a cluster of attempts.
+  return { ...backend, upgradeClusters: context.sessionOwner ? [http1] : [attempts, http1, http2] };
+}
 
 const retriedByRule = (backend: WeightedBackend): WeightedBackend => ({
   ...backend,

@@ -81,8 +81,9 @@ function nameProblem(text: string, kind: string): string | undefined {
 const serviceUnit = 2048;
 
 /** A more specific service outranks a more specific method. An exact service with its method stays first. */
-export function grpcRank(path: PathMatch): Partial<Pick<MatchRank, "path" | "pathLength">> {
-  if (path.kind === "exact" || path.value === "/") return {};
+export function grpcRank(path: PathMatch): Partial<Pick<MatchRank, "path" | "pathLength" | "takesAnyCall">> {
+  if (path.kind === "exact") return {};
+  if (path.value === "/") return { takesAnyCall: true };
   const namesService = !path.value.startsWith(`/${anyName}/`);
   return { path: "prefix", pathLength: path.value.length * (namesService ? serviceUnit : 1) };
 }

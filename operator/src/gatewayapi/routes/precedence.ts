@@ -26,6 +26,7 @@ const criteria = [
   ["method", (left, right) => Number(right.rank.hasMethod) - Number(left.rank.hasMethod)],
   ["header", (left, right) => right.rank.headerCount - left.rank.headerCount],
   ["query", (left, right) => right.rank.queryParamCount - left.rank.queryParamCount],
+  ["grpc", (left, right) => Number(right.rank.takesAnyCall === true) - Number(left.rank.takesAnyCall === true)],
   ["age", (left, right) => compareText(left.createdAt, right.createdAt)],
   ["name", (left, right) => compareText(left.key, right.key)],
   ["place", (left, right) => left.rank.rule - right.rank.rule || left.rank.match - right.rank.match],
@@ -46,8 +47,27 @@ export function comparePrecedence(left: Standing, right: Standing): number {
 export const decidingCriterion = (left: Standing, right: Standing): (typeof criteria)[number][0] =>
   criteria.find(([, compare]) => compare(left, right) !== 0)?.[0] ?? "place";
 
-export const inOrder = (contenders: readonly Contender[]): readonly Route[] =>
-  contenders.toSorted(comparePrecedence).map(({ route }) => route);
+/** A GRPCRoute's match of all methods leaves other requests to an HTTPRoute that follows it for the same hostname. */
+export function inOrder(contenders: readonly Contender[]): readonly Route[] {
+  const sorted = contenders.toSorted(
+    (left, right) => comparePrecedence(left, right) || compareText(left.route.origin.kind, right.route.origin.kind),
+  );
+  if (!sorted.some(({ rank }) => rank.takesAnyCall)) return sorted.map(({ route }) => route);
+  const lastHttp = new Map(
+    sorted.flatMap(({ route, statedHost }, index) => (route.origin.kind === "HTTPRoute" ? [[statedHost, index]] : [])),
+  );
+  return sorted.map(({ route, rank, statedHost }, index) =>
+    rank.takesAnyCall && index < (lastHttp.get(statedHost) ?? 0) ? onlyForCalls(route) : route,
+  );
+}
+
+/** https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md#requests */
+const isCall = { name: "content-type", kind: "regex", value: "application/grpc(?:[+;].*)?" } as const;
+
+const onlyForCalls = (route: Route): Route => ({
+  ...route,
+  match: { ...route.match, headers: [...route.match.headers, isCall] },
+});
 
 /** Whether it matches every request. */
 export const takesAll = ({ route: { match } }: Contender): boolean =>

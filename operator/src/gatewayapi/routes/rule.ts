@@ -52,6 +52,7 @@ export function translateRule(
     references,
     report,
     unavailable,
+    hasUpgrades: place.kind === "HTTPRoute",
     ...(session && { sessionOwner: { origin: originOf(place), rule: name } }),
   };
   const filters = translateFilters(rule.filters ?? [], "filters", { ...context, level: "rule" });

@@ -115,6 +115,14 @@ spec:
     route(`- filters: [${asking("{allowedResponseHeaders: [x-user, HTTP2-Settings]}")}]`),
     `error UnsupportedValue HTTPRoute team-a/bad spec.rules[0].filters[0].${copied}[1]`,
   ],
+  "nothing about an HTTPRoute and a GRPCRoute that share a host by the content type": [
+    route("- backendRefs: [{name: app, port: 80}]") + route("- backendRefs: [{name: app, port: 80}]", "GRPCRoute"),
+  ],
+  "the loser by name of an HTTPRoute and a GRPCRoute with one path": [
+    route("- matches: [{path: {type: Exact, value: /a.B/C}}]") +
+      route("- matches: [{method: {service: a.B, method: C}}]", "GRPCRoute").replace("name: bad", "name: later"),
+    "warning duplicate-match GRPCRoute team-a/later spec.rules[0].matches[0]",
+  ],
   "a filter that is not there": [route(uses("not-there")), `error not-among-files HTTPRoute team-a/bad ${extension}`],
   "a kind with a typo": [route(uses("f", "HttpFilter")), `error InvalidKind HTTPRoute team-a/bad ${extension}`],
   "an empty group": [route(uses("f", "HTTPFilter", "")), `error InvalidKind HTTPRoute team-a/bad ${extension}`],

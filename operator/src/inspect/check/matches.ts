@@ -11,6 +11,8 @@ type Contender = {
   readonly key: string;
   readonly field: string;
   readonly match: Match;
+  /** An equal match of an HTTPRoute gets the requests that are not gRPC calls. */
+  readonly takesAnyCall: boolean;
 };
 
 /**
@@ -20,7 +22,10 @@ type Contender = {
 export function tellMatches({ attachments, rules }: Translated, reporter: Reporter): void {
   const hosts = new Map<string, Contender[]>();
   const routes = [...attachments.keys()].toSorted(
-    (left, right) => compareText(ageOf(left), ageOf(right)) || compareText(left, right),
+    (left, right) =>
+      compareText(ageOf(left), ageOf(right)) ||
+      compareText(parseRouteKey(left).key, parseRouteKey(right).key) ||
+      compareText(left, right),
   );
 
   function ageOf(key: string): string {
@@ -35,6 +40,7 @@ export function tellMatches({ attachments, rules }: Translated, reporter: Report
         key,
         field: `spec.rules[${rank.rule}].matches[${rank.match}]`,
         match: route.match,
+        takesAnyCall: rank.takesAnyCall === true,
       })),
     );
     if (contenders.length === 0) continue;
@@ -58,7 +64,7 @@ function tellHost(contenders: readonly Contender[], reporter: Reporter, told: Se
   const takingAll = contenders.filter(({ match }) => match.path.kind === "regex" && everything.has(match.path.value));
   for (const contender of contenders) {
     const { kind, key, field, match } = contender;
-    const id = identityOf(match);
+    const id = `${contender.takesAnyCall} ${identityOf(match)}`;
     const other = first.get(id);
     const shadow = other ?? takingAll.find((wider) => wider !== contender && shadows(wider.match, match));
     if (other === undefined) first.set(id, contender);

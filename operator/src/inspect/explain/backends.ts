@@ -36,6 +36,13 @@ export type Destination = {
 const maxListed = 4;
 
 export function describeCluster(context: Context, sent: Sent, name: string): Destination {
+  const { endpoints } = context.ir.clusters.get(name) ?? {};
+  if (endpoints?.kind !== "attempts") return describeEndpoints(context, sent, name);
+  const first = describeEndpoints(context, sent, endpoints.clusters[0] ?? "");
+  return first.isEmpty ? first : { ...first, text: `${first.text}, over HTTP/1.1 or else HTTP/2` };
+}
+
+function describeEndpoints(context: Context, sent: Sent, name: string): Destination {
   const title = clusterTitle(context, name);
   const cluster = context.ir.clusters.get(name);
   const endpoints = readEndpoints(sent, name) ?? [];

@@ -16,7 +16,7 @@ import type { Position } from "./draft.ts";
 import type { Criterion, Lost } from "./explanation.ts";
 import { problemsOfRule, routeKeyOf, routeKinds } from "./problems.ts";
 import { objectAt } from "../overview/index.ts";
-import { findMismatch, type Request } from "./replay/index.ts";
+import { findMismatch, isGrpc, type Request } from "./replay/index.ts";
 
 type Verdict = { readonly by: Criterion; readonly text: string; readonly distance: number };
 type Loser = Verdict & { readonly ref: Ref; readonly route: string };
@@ -140,6 +140,13 @@ function losingRules(
           distance: distances.detached,
         };
       const own = { ...standing, rank };
+      if (rank.takesAnyCall && !isGrpc(request) && lacksOnlyType(own, winner))
+        return {
+          ...about,
+          by: "header",
+          text: "beside an HTTPRoute it takes only gRPC calls",
+          distance: distances.condition,
+        };
       return {
         ...about,
         ...(winner && comparePrecedence(winner, own) <= 0 ? precededBy(context, winner, own) : invalid()),
@@ -148,28 +155,32 @@ function losingRules(
   });
 }
 
+const lacksOnlyType = (own: Candidate, winner: Candidate | undefined): boolean =>
+  winner === undefined || comparePrecedence(own, winner) < 0;
+
 const pathKinds = { exact: "an exact path", regex: "a regular expression", prefix: "a prefix" };
 
 function precededBy(context: Context, winner: Candidate, loser: Candidate): Verdict {
   const by = decidingCriterion(winner, loser);
-  const isGrpc = winner.ref.kind === "GRPCRoute" && loser.ref.kind === "GRPCRoute";
+  const areGrpc = winner.ref.kind === "GRPCRoute" && loser.ref.kind === "GRPCRoute";
   const winningHost = isVisible(context, winner.ref) ? winner.statedHost : "a more specific hostname";
   const reasons = {
     host: `a route for ${winningHost} precedes one for ${loser.statedHost === "*" ? "any host" : loser.statedHost}`,
-    "path-kind": isGrpc
+    "path-kind": areGrpc
       ? "a match of both service and method precedes it"
       : `${pathKinds[winner.rank.path]} precedes ${pathKinds[loser.rank.path]}`,
-    length: isGrpc
+    length: areGrpc
       ? "a named service precedes a named method, and a longer name a shorter one"
       : "the longer path wins",
     method: "a match with a method precedes one without",
     header: "the match with more headers wins",
     query: "the match with more query parameters wins",
+    grpc: "a GRPCRoute precedes an HTTPRoute for gRPC calls",
     age: "the older route wins",
     name: "of routes of the same age the first by namespace and name wins",
     place: "the earlier rule wins",
   };
-  return { by, text: `matches too, but ${reasons[by]}`, distance: distances.preceded };
+  return { by: by === "grpc" ? "header" : by, text: `matches too, but ${reasons[by]}`, distance: distances.preceded };
 }
 
 export const noParent = "its parentRefs name nothing that exists and that Gatewright serves";

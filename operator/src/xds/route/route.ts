@@ -23,6 +23,7 @@ import { pinFilters, pinnedRoutes } from "./pin.ts";
 import { buildRedirect, locationEdits } from "./redirect.ts";
 import { sessionRoutes } from "./session.ts";
 import { routerSettings } from "./tries.ts";
+import { upgradeRoutes } from "./upgrades.ts";
 import type { RouteInit } from "./route-init.ts";
 
 /** The Envoy routes for one route. Those that its CORS policy needs come first. */
@@ -46,7 +47,7 @@ export function buildRoute(route: Route): readonly RouteInit[] {
     typedPerFilterConfig: filterConfigs(route),
   };
   const { cors } = route;
-  const served = [...pinnedRoutes(built, route), ...sessionRoutes(built, route), built];
+  const served = [...pinnedRoutes(built, route), ...upgradeRoutes(built, route), ...sessionRoutes(built, route), built];
   if (cors === undefined) return served;
   const isRedirect = route.action.kind === "redirect";
   const needsOwn = isRedirect || needsPreflightRoute(route);

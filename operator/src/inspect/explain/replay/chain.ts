@@ -10,7 +10,7 @@ import { FilterChainConfigSchema } from "@gatewright/crd-types/proto/envoy/exten
 import type { HttpFilter } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { FilterStateInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
 import { HttpRequestHeaderMatchInputSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/http_inputs_pb";
-import { dotSegmentsFilter, knownFilters } from "../../../xds/index.ts";
+import { dotSegmentsFilter, knownFilters, unreadableAddress } from "../../../xds/index.ts";
 import type { LocalResponse } from "../explanation.ts";
 import { filterReplays } from "./filters.ts";
 import {
@@ -72,6 +72,8 @@ export function runFilters(entries: readonly HttpFilter[], run: ChainRun): Local
 /** The configurations of the filters that an entry runs for this request. */
 function filtersOf(entry: HttpFilter, { sent, levels, request, isForwarded }: ChainRun): readonly Filter[] {
   const { name, disabled } = entry;
+  // `prepareRequest` has judged the address.
+  if (name === unreadableAddress) return [];
   const settings = levels.flatMap(({ typedPerFilterConfig }) => typedPerFilterConfig[name] ?? []).map(unwrap);
   if (settings[0]?.disabled ?? disabled) return [];
   const own = readFilter(sent, entry);

@@ -8,6 +8,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/early_header_mutation/header_mutation/v3/header_mutation_pb";
 import { XffConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/original_ip_detection/xff/v3/xff_pb";
+import { decoratedAddress, unreadableAddress } from "../../../xds/index.ts";
 import type { LocalResponse } from "../explanation.ts";
 import {
   addHeader,
@@ -15,6 +16,7 @@ import {
   compareHeaders,
   describeChanges,
   type Event,
+  type Formatter,
   formatterOf,
   headerOf,
   isGrpc,
@@ -51,13 +53,30 @@ export function prepareRequest(
   if (manager.stripTrailingHostDot) request.authority = request.authority.replace(/\.(?=(:\d+)?$)/, "");
 
   for (const { typedConfig } of manager.earlyHeaderMutationExtensions)
-    mutateHeaders(request.headers, unpack(HeaderMutationSchema, typedConfig).mutations, formatterOf(request));
+    mutateHeaders(request.headers, unpack(HeaderMutationSchema, typedConfig).mutations, earlyFormatterOf(request));
   ignoreUpgrades(manager, request);
   sanitize(request);
+  const client = clientOf(manager, request);
+  if (client === "unreadable") {
+    events.push({
+      label: "arrival",
+      text: "x-forwarded-for has no address where the trusted proxies must name the client",
+    });
+    return { status: 403, details: "rbac_access_denied_matched_policy" };
+  }
+  request.client = client;
   setForwarding(manager, request);
   events.push({ label: "arrival", text: `Envoy ${describeChanges(compareHeaders(sent, request.headers))}` });
   return undefined;
 }
+
+/** Also evaluates the expression that reduces an entry of `x-forwarded-for` to its address. */
+const earlyFormatterOf =
+  (request: Request): Formatter =>
+  (format) =>
+    format.includes(decoratedAddress)
+      ? headerOf(request, "x-forwarded-for").replace(new RegExp(decoratedAddress), "$1$2$3$4$5")
+      : formatterOf(request)(format);
 
 /** Clients add headers of their own, and versions of HTTP count differently. */
 const sizeMarginBytes = 256;
@@ -151,7 +170,6 @@ function sanitize(request: Request): void {
 function setForwarding(manager: HttpConnectionManager, request: Request): void {
   const { headers, peer } = request;
   const isEdge = manager.useRemoteAddress === true;
-  request.client = clientOf(manager, request);
   // For a client on loopback Envoy writes an address of its own machine.
   addHeader(headers, "x-forwarded-for", /^(127\.0\.0\.1|::1)$/.test(peer ?? "") ? undefined : peer);
   if ((isEdge && manager.xffNumTrustedHops === 0) || !headers.has("x-forwarded-proto"))
@@ -164,7 +182,7 @@ function setForwarding(manager: HttpConnectionManager, request: Request): void {
 }
 
 function clientOf(
-  { originalIpDetectionExtensions: [detection], xffNumTrustedHops }: HttpConnectionManager,
+  { originalIpDetectionExtensions: [detection], xffNumTrustedHops, httpFilters }: HttpConnectionManager,
   request: Request,
 ) {
   const hops = headerOf(request, "x-forwarded-for")
@@ -175,5 +193,10 @@ function clientOf(
   const claimed = trusted
     ? (hops.findLast((hop) => isIP(hop) === 0 || !isInRanges(trusted, hop)) ?? hops[0])
     : hops[hops.length - xffNumTrustedHops];
-  return isIP(claimed ?? "") === 0 ? request.peer : claimed;
+  if (isIP(claimed ?? "") !== 0) return claimed;
+  const isRefused =
+    claimed !== undefined &&
+    request.headers.has("x-forwarded-for") &&
+    httpFilters.some(({ name }) => name === unreadableAddress);
+  return isRefused ? "unreadable" : request.peer;
 }

@@ -1,0 +1,80 @@
+// Envoy reads only bare addresses in `X-Forwarded-For`, and takes the proxy for the client if it meets anything else:
+// docs/adr/0042-gaps-in-envoys-protocols.md.
+import type { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/config/common/mutation_rules/v3/mutation_rules_pb";
+import { HeaderValueOption_HeaderAppendAction as Append } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
+import { ActionSchema, RBAC_Action } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
+import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
+import type { HttpFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
+import { SourcePortInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
+import { HttpRequestHeaderMatchInputSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/http_inputs_pb";
+import type { ClientSettings } from "../core/ir/index.ts";
+import type { Init } from "./init.ts";
+import { packAny } from "./proto/index.ts";
+
+const header = "x-forwarded-for";
+
+/** Matches a list with its last entry that has a port, brackets, or the prefix that maps IPv4 to IPv6. Its groups are all the rest. */
+export const decoratedAddress = String.raw`^(.*,|)[ \t]*(?:\[?::[fF]{4}:(\d+\.[\d.]+)\]?(?::\d+)?|(\d+\.[\d.]+):\d+|\[([\w:.]+)\](?::\d+)?)[ \t]*(,.*|)$`;
+
+const list = `request.headers["${header}"]`;
+
+/** Envoy compiles the expression of `re.extract` for each call, so cheaper tests come first. It skips an empty value. */
+const bareValue = String.raw`%CEL(${list}.contains(":") && ${list}.matches(r"${decoratedAddress}") ? re.extract(${list}, r"${decoratedAddress}", r"\1\2\3\4\5") : "")%`;
+
+/** An early header mutation that leaves only the address of one entry. */
+export const bareAddress: Init<typeof HeaderMutationSchema> = {
+  action: {
+    case: "append",
+    value: { header: { key: header, value: bareValue }, appendAction: Append.OVERWRITE_IF_EXISTS },
+  },
+};
+
+export const unreadableAddress = "gatewright.unreadable-address";
+
+/** For connections of trusted proxies: a filter that refuses requests whose `X-Forwarded-For` should have named the client, and did not. */
+export function refuseUnreadable(
+  trusted: ClientSettings["trustedProxies"],
+  isFromTrusted: boolean,
+): readonly Init<typeof HttpFilterSchema>[] {
+  if (trusted?.kind !== "hops" && !isFromTrusted) return [];
+  // Envoy has appended the proxy's address.
+  const regex = String.raw`(?:[^,]*,){${trusted?.kind === "hops" ? trusted.count : 1}}\C*`;
+  const hasEntries = {
+    input: { name: header, typedConfig: packAny(HttpRequestHeaderMatchInputSchema, { headerName: header }) },
+    matcher: {
+      case: "valueMatch",
+      value: { matchPattern: { case: "safeRegex", value: { engineType: { case: "googleRe2", value: {} }, regex } } },
+    },
+  } as const;
+  const unread = {
+    matcherType: {
+      case: "matcherList",
+      value: {
+        matchers: [
+          {
+            predicate: { matchType: { case: "singlePredicate", value: hasEntries } },
+            onMatch: decision("unreadable-x-forwarded-for", RBAC_Action.DENY),
+          },
+        ],
+      },
+    },
+    onNoMatch: allow,
+  } satisfies Matcher;
+  // An address from the header has port 0.
+  const input = { name: "port", typedConfig: packAny(SourcePortInputSchema, {}) };
+  const matcher = {
+    matcherType: {
+      case: "matcherTree",
+      value: { input, treeType: { case: "exactMatchMap", value: { map: { 0: allow } } } },
+    },
+    onNoMatch: { onMatch: { case: "matcher", value: unread } },
+  } satisfies Matcher;
+  return [{ name: unreadableAddress, configType: { case: "typedConfig", value: packAny(RBACSchema, { matcher }) } }];
+}
+
+type Matcher = Init<typeof RBACSchema>["matcher"];
+
+const decision = (name: string, action: RBAC_Action) =>
+  ({ onMatch: { case: "action", value: { name, typedConfig: packAny(ActionSchema, { name, action }) } } }) as const;
+
+const allow = decision("allow", RBAC_Action.ALLOW);
