@@ -122,6 +122,7 @@ const bundle = [
   "esbuild src/index.ts --bundle --outfile=dist/index.js --log-level=warning",
   "--platform=node --format=cjs --target=node22 --conditions=source --minify --keep-names",
   "--define:import.meta.resolve=resolveFile --inject:src/bundled/resolve.ts",
+  "--define:import.meta.url=undefined --inject:src/bundled/rules.ts",
 ].join(" ");
 
 const packages: readonly Package[] = [
@@ -259,10 +260,11 @@ const packages: readonly Package[] = [
         ...pick(
           "@bufbuild/cel",
           "@bufbuild/protobuf",
+          "@bufbuild/protovalidate",
           "@grpc/grpc-js",
+          "@kubernetes/client-node",
           "@peculiar/x509",
           "commander",
-          "hpagent",
           "js-yaml",
           "luaparse",
           "modern-tar",
@@ -270,7 +272,6 @@ const packages: readonly Package[] = [
           "prom-client",
           "re2js",
           "reflect-metadata",
-          "socks-proxy-agent",
           "ws",
           "yaml",
         ),

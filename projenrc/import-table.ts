@@ -41,8 +41,8 @@ const libraries = [
   "@bufbuild/cel",
   "@bufbuild/protobuf",
   "@grpc/grpc-js",
-  "hpagent",
-  "socks-proxy-agent",
+  "@bufbuild/protovalidate",
+  "@kubernetes/client-node",
   "@peculiar/x509",
   "commander",
   "pino",
@@ -66,7 +66,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
   ir: { folders: ["lib"], libraries: [] },
   store: { folders: ["lib"], libraries: ["@gatewright/crd-types"] },
   text: { folders: [], libraries: ["js-yaml"] },
-  kubernetes: { folders: ["lib", "text"], libraries: ["@gatewright/crd-types", "hpagent", "socks-proxy-agent"] },
+  kubernetes: { folders: ["lib", "text"], libraries: ["@gatewright/crd-types", "@kubernetes/client-node"] },
   source: {
     folders: ["kubernetes", "lib", "store", "text"],
     libraries: ["@gatewright/crd-types", "@bufbuild/cel", "yaml"],
@@ -82,7 +82,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
   gatewayapi: { folders: ["filters", "ir", "lib", "modules", "store"], libraries: ["@gatewright/crd-types"] },
   xds: {
     folders: ["filters", "ir", "lib", "proto"],
-    libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"],
+    libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "@bufbuild/protovalidate"],
   },
   // Its tests speak to it with the client of grpc-js.
   ads: { folders: ["lib"], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "@grpc/grpc-js"] },

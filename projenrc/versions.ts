@@ -4,7 +4,9 @@ const versions = {
   "@bufbuild/cel": "0.6.2", // CEL rules of CRDs
   "@bufbuild/protobuf": "2.17.0", // Envoy's messages
   "@bufbuild/protoc-gen-es": "2.17.0", // generates their types
+  "@bufbuild/protovalidate": "1.3.2", // Envoy's rules for what users write
   "@grpc/grpc-js": "1.14.7", // the agent's xDS client
+  "@kubernetes/client-node": "2.0.2", // kubeconfigs, their credentials and TLS settings
   "@peculiar/x509": "3.1.0", // issues certificates, which Node cannot
   "@types/luaparse": "0.2.13",
   "@types/mocha": "10.0.10",
@@ -19,7 +21,6 @@ const versions = {
   commander: "15.1.0", // command line
   constructs: "10.8.1", // peer of cdk8s
   esbuild: "0.28.2", // bundles the operator and the dashboard
-  hpagent: "1.2.0", // HTTP proxies of a kubeconfig
   "js-yaml": "5.6.1", // reads manifests fast
   luaparse: "0.3.1", // finds syntax errors before Envoy does
   mocha: "12.0.3", // test runner
@@ -33,8 +34,7 @@ const versions = {
   projen: "0.105.26", // writes package.json files and settings
   re2js: "2.10.0", // matches as Envoy's RE2 does
   "reflect-metadata": "0.2.2", // required by @peculiar/x509
-  "socks-proxy-agent": "10.1.0", // SOCKS proxies of a kubeconfig
-  "ts-morph": "28.0.0", // verifies generated code
+  "ts-morph": "28.0.0", // writes and verifies generated code
   typescript: "7.1.2", // compiler
   ws: "8.23.4", // port forwarding for the dashboard
   yaml: "2.9.1", // writes YAML, and locates syntax errors

@@ -108,7 +108,7 @@ describe("a kubeconfig", function () {
     interactiveMode: "Never",
     provideClusterInfo: true,
   };
-  const idToken = `x.${Buffer.from(JSON.stringify({ exp: 4_000_000_000 })).toString("base64url")}.y`;
+  const idToken = `e30.${Buffer.from(JSON.stringify({ exp: 4_000_000_000 })).toString("base64url")}.y`;
   const oidc = {
     name: "oidc",
     config: { "idp-issuer-url": "https://127.0.0.1:1", "client-id": "a", "id-token": idToken },

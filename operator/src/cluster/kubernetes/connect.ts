@@ -7,7 +7,6 @@ import { type ApiServer, ApiUnreachableError } from "./api-server.ts";
 import { ClusterError } from "./cluster-error.ts";
 import { createCredentials, type Credentials } from "./credentials.ts";
 import { createHttpApiServer } from "./http-api-server.ts";
-import { readKubeconfig } from "./kubeconfig.ts";
 import { inClusterServer, readNamespace, readServiceAccount, serviceAccountFolder } from "./service-account.ts";
 
 export type ConnectOptions = {
@@ -46,7 +45,10 @@ export async function connectToCluster(options: ConnectOptions): Promise<Cluster
     const api = createHttpApiServer({ server: inCluster, credentials, logger });
     return cluster(api, credentials, env["POD_NAMESPACE"] || (await readNamespace(folder)));
   }
-  const { server, namespace, access } = await readKubeconfig(files ?? defaultFiles(env), options.context, env);
+  const kubeconfigs = files ?? defaultFiles(env);
+  // A pod has no use for client-node.
+  const { readKubeconfig } = await import("./kubeconfig.ts");
+  const { server, namespace, access } = await readKubeconfig(kubeconfigs, options.context, env);
   const credentials = createCredentials(access);
   const api = createHttpApiServer({ server, credentials, logger });
   return cluster(api, credentials, env["POD_NAMESPACE"] || namespace);

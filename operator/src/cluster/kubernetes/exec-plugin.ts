@@ -1,120 +1,82 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import type { Readable } from "node:stream";
+import type { RequestOptions } from "node:https";
+import { Readable } from "node:stream";
 import { isatty } from "node:tty";
-import type { ExecPlugin } from "./kubeconfig-file.ts";
-import { Misfit, Section } from "./section.ts";
+import { ExecAuth } from "@kubernetes/client-node/dist/exec_auth.js";
+import { fieldsOf, messageOf } from "../../core/lib/index.ts";
+import type { ExecFields } from "./kubeconfig-file.ts";
 
-/** A token, a client certificate with its key, or both. */
-export type PluginCredential = { readonly token: string; readonly certificate: string; readonly key: string };
-
-/** The cluster in the form of the ExecCredential API. */
-export type PluginCluster = Readonly<Record<string, unknown>>;
+type Env = Readonly<Record<string, string | undefined>>;
 
 const apiVersions = ["client.authentication.k8s.io/v1", "client.authentication.k8s.io/v1beta1"];
-const maxOutputLength = 2 ** 24;
+const maxOutputBytes = 2 ** 24;
 /** The maximum length of a plugin's error output in messages. */
 const maxComplaint = 500;
 
 /**
- * Returns a function that runs an exec plugin for credentials, and again when they have expired.
+ * Returns a function that adds a plugin's credentials to a request. client-node runs the plugin, and again when they have expired.
+ * `cluster` has the form of the ExecCredential API.
  * https://kubernetes.io/docs/reference/access-authn-authz/authentication/#client-go-credential-plugins
  */
-export function createPlugin(
-  plugin: ExecPlugin,
-  describeCluster: () => Promise<PluginCluster>,
-  env: Readonly<Record<string, string | undefined>>,
-): () => Promise<PluginCredential> {
-  let last: PluginCredential | undefined;
-  let expiry = Number.POSITIVE_INFINITY;
-  return async () => {
-    if (last !== undefined && Date.now() < expiry) return last;
-    const cluster = plugin.providesClusterInfo ? await describeCluster() : undefined;
-    const { credential, expiresAt } = readCredential(plugin, await run(plugin, cluster, env));
-    last = credential;
-    expiry = expiresAt;
-    return credential;
+export function createPlugin(exec: ExecFields, env: Env): (request: RequestOptions, cluster: object) => Promise<void> {
+  const { command = "", apiVersion = "", interactiveMode, installHint = "" } = exec;
+  const auth = new ExecAuth();
+  return async (request, cluster) => {
+    if (!apiVersions.includes(apiVersion))
+      throw new Error(
+        `the plugin ${command} has the apiVersion ${JSON.stringify(apiVersion)}: ${apiVersions.join(" and ")} are supported`,
+      );
+    const interactive = interactiveMode !== "Never" && isatty(0) && isatty(2);
+    if (interactiveMode === "Always" && !interactive)
+      throw new Error(`the plugin ${command} needs a terminal, but there is none`);
+    let child: ChildProcess | undefined;
+    // client-node has no option for this. It would tell the plugin nothing, and hide its prompts and links for signing in.
+    auth["execFn"] = () => (child = start(exec, env, { interactive, ...(exec.provideClusterInfo && { cluster }) }));
+    const error: unknown = await auth.applyAuthentication({ name: "user", exec }, request).catch((why: unknown) => why);
+    const hasFailed = child !== undefined && child.exitCode !== 0;
+    const fault = hasFailed ? undefined : faultOf(auth["tokenCache"]["user"], apiVersion);
+    if (!hasFailed && fault === undefined) return;
+    // Forgets the output.
+    auth.setPolicy();
+    if (!hasFailed) throw new Error(`invalid output of the plugin ${command}: ${fault}`);
+    const words = [`the plugin ${command} ${failureOf(child, error)}`, installHint.trim()];
+    throw new Error(words.filter((text) => text !== "").join(": "));
   };
 }
 
-async function run(
-  { command, args, env: own, apiVersion, installHint, interactiveMode }: ExecPlugin,
-  cluster: PluginCluster | undefined,
-  env: Readonly<Record<string, string | undefined>>,
-): Promise<string> {
-  if (!apiVersions.includes(apiVersion))
-    throw new Error(
-      `the plugin ${command} has the apiVersion ${JSON.stringify(apiVersion)}: ${apiVersions.join(" and ")} are supported`,
-    );
-  const interactive = interactiveMode !== "Never" && isatty(0) && isatty(2);
-  if (interactiveMode === "Always" && !interactive)
-    throw new Error(`the plugin ${command} needs a terminal, but there is none`);
-  const spec = { interactive, ...(cluster && { cluster }) };
+function start(
+  { command = "", args = [], env: own = [], apiVersion }: ExecFields,
+  env: Env,
+  spec: { interactive: boolean },
+) {
   const info = JSON.stringify({ apiVersion, kind: "ExecCredential", spec });
-  // Plugins print links for signing in, and ask for passwords.
+  const variables = Object.fromEntries(own.map(({ name = "", value = "" }) => [name, value]));
   const child = spawn(command, args, {
-    env: { ...env, ...own, KUBERNETES_EXEC_INFO: info },
-    stdio: [interactive ? "inherit" : "ignore", "pipe", isatty(2) ? "inherit" : "pipe"],
+    env: { ...env, ...variables, KUBERNETES_EXEC_INFO: info },
+    stdio: [spec.interactive ? "inherit" : "ignore", "pipe", isatty(2) ? "inherit" : "pipe"],
   });
-  const [output, complaints, failure] = await Promise.all([
-    readAll(child.stdout),
-    readAll(child.stderr),
-    failureOf(child),
-  ]);
-  if (failure === undefined) return output;
-  const words = [complaints.trim().slice(0, maxComplaint), installHint.trim()].filter((text) => text !== "");
-  throw new Error([`the plugin ${command} ${failure}`, ...words].join(": "));
-}
-
-/** Node's own message would repeat the arguments, which may contain secrets. */
-const failureOf = (child: ChildProcess): Promise<string | undefined> =>
-  new Promise((done) => {
-    child.on("error", ({ code }: NodeJS.ErrnoException) =>
-      done(`${code === "ENOENT" ? "was not found" : "failed"} (${code})`),
-    );
-    child.on("close", (code, signal) => done(code === 0 ? undefined : `failed (${code ?? signal})`));
-  });
-
-/** Closes a pipe that does not end. */
-async function readAll(pipe: Readable | null): Promise<string> {
-  let text = "";
-  for await (const chunk of pipe?.setEncoding("utf8") ?? []) {
-    text += String(chunk);
-    if (text.length > maxOutputLength) break;
+  for (const pipe of [child.stdout, child.stderr]) {
+    let length = 0;
+    pipe?.on("data", (chunk: string) => (length += chunk.length) > maxOutputBytes && pipe.destroy());
   }
-  return text;
+  return Object.assign(child, { stderr: child.stderr ?? Readable.from([]) });
 }
 
-function readCredential(
-  { command, apiVersion }: ExecPlugin,
-  output: string,
-): { readonly credential: PluginCredential; readonly expiresAt: number } {
-  const refuse = (why: string) => new Error(`invalid output of the plugin ${command}: ${why}`);
-  const answer = readAnswer(output);
-  if (typeof answer === "string") throw refuse(answer);
-  if (answer.apiVersion !== apiVersion) throw refuse(`its apiVersion is not ${apiVersion}`);
-  const { token, certificate, key, expiry } = answer;
-  if ((certificate === "") !== (key === "")) throw refuse("it has a certificate or a key, not both");
-  if (token + key === "") throw refuse("it has neither a token nor a certificate");
-  const expiresAt = Date.parse(expiry);
-  return {
-    credential: { token, certificate, key },
-    expiresAt: Number.isNaN(expiresAt) ? Number.POSITIVE_INFINITY : expiresAt,
-  };
+/** The error of client-node is Node's if the plugin did not start, and else holds the plugin's error output. */
+function failureOf(child: ChildProcess | undefined, error: unknown): string {
+  const { code } = fieldsOf(error);
+  if (typeof code === "string") return `${code === "ENOENT" ? "was not found" : "failed"} (${code})`;
+  const complaint = messageOf(error).trim().slice(0, maxComplaint);
+  return `failed (${child?.exitCode ?? child?.signalCode})${complaint && `: ${complaint}`}`;
 }
 
-function readAnswer(output: string) {
-  try {
-    const answer = new Section(JSON.parse(output));
-    const status = new Section(answer.raw("status"), ["status"]);
-    return {
-      apiVersion: answer.text("apiVersion"),
-      token: status.text("token"),
-      certificate: status.text("clientCertificateData"),
-      key: status.text("clientKeyData"),
-      expiry: status.text("expirationTimestamp"),
-    };
-  } catch (error) {
-    // The error of `JSON.parse` would quote the output, which may contain secrets.
-    return error instanceof Misfit ? error.message : "it is not JSON";
-  }
+/** client-node takes any JSON, and its error for other output would quote secrets. */
+function faultOf(output: unknown, apiVersion: string): string | undefined {
+  if (output === undefined || output === null) return "it is not JSON";
+  if (fieldsOf(output)["apiVersion"] !== apiVersion) return `its apiVersion is not ${apiVersion}`;
+  const { token, clientCertificateData: certificate, clientKeyData: key } = fieldsOf(fieldsOf(output)["status"]);
+  if ([token, certificate, key].some((value) => typeof (value ?? "") !== "string"))
+    return "its credentials are not text";
+  if (!certificate !== !key) return "it has a certificate or a key, not both";
+  return token || key ? undefined : "it has neither a token nor a certificate";
 }

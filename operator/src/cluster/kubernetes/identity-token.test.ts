@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { createIdentityToken } from "./identity-token.ts";
 
 const tokenUntil = (seconds: number): string =>
-  `x.${Buffer.from(JSON.stringify({ exp: Date.now() / 1_000 + seconds })).toString("base64url")}.y`;
+  `e30.${Buffer.from(JSON.stringify({ exp: Date.now() / 1_000 + seconds })).toString("base64url")}.y`;
 
 describe("createIdentityToken()", () => {
   let issuer: Server;

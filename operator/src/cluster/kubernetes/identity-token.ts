@@ -1,52 +1,62 @@
 import { readFile } from "node:fs/promises";
 import http from "node:http";
 import https from "node:https";
+import { OpenIDConnectAuth } from "@kubernetes/client-node/dist/oidc_auth.js";
 import { fieldsOf, messageOf, textOf } from "../../core/lib/index.ts";
-import type { User } from "./kubeconfig-file.ts";
+import type { UserFields } from "./kubeconfig-file.ts";
 
-/** A token that expires within this time is refreshed now. */
-const marginMs = 10_000;
+type Config = Readonly<Record<string, string>>;
+
+/** A refreshed token is replaced this long before it expires. */
+const marginSeconds = 10;
 const timeoutMs = 30_000;
 
 /**
- * Implements kubectl's auth-provider `oidc`: uses the token of the kubeconfig, and refreshes it when it has expired.
+ * kubectl's auth-provider `oidc`, by client-node: it uses the token of the kubeconfig, and refreshes it when it has expired.
  * New tokens stay in memory; the kubeconfig is not changed.
  * https://kubernetes.io/docs/reference/access-authn-authz/authentication/#option-1-oidc-authenticator
  */
-export function createIdentityToken({ name, config }: NonNullable<User["authProvider"]>): () => Promise<string> {
-  let token = config["id-token"] ?? "";
-  let refreshToken = config["refresh-token"] ?? "";
-  return async () => {
-    if (name !== "oidc")
+export function createIdentityToken({ name, config = {} }: NonNullable<UserFields["auth-provider"]>) {
+  const auth = new OpenIDConnectAuth();
+  // client-node refreshes no token that is missing, and quotes one that is malformed.
+  const token = expiryOf(config["id-token"] ?? "") > 0 ? config["id-token"] : "expired";
+  const user = { name: "", authProvider: { name, config: { ...config, "id-token": token } } };
+  return async (): Promise<string> => {
+    if (!auth.isAuthProvider(user))
       throw new Error(`the auth-provider ${name} is no longer supported: kubectl uses a plugin (exec) instead`);
-    if (expiryOf(token) > Date.now() + marginMs) return token;
-    const issuer = config["idp-issuer-url"] ?? "";
-    if (refreshToken === "" || issuer === "") throw new Error("the id-token has expired, and cannot be refreshed");
-    const data = config["idp-certificate-authority-data"];
-    const file = config["idp-certificate-authority"];
-    const ca = data ? Buffer.from(data, "base64") : file ? await readFile(file) : undefined;
-    try {
-      const metadata = await ask(`${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`, ca);
-      const answer = await ask(textOf(metadata["token_endpoint"]), ca, {
-        grant_type: "refresh_token",
-        refresh_token: refreshToken,
-        client_id: config["client-id"] ?? "",
-        client_secret: config["client-secret"] ?? "",
-      });
-      token = textOf(answer["id_token"]);
-      refreshToken = textOf(answer["refresh_token"]) || refreshToken;
-    } catch (error) {
-      throw new Error(`the id-token could not be refreshed at ${issuer}: ${messageOf(error)}`, { cause: error });
-    }
-    if (token === "") throw new Error(`${issuer} returned no id_token`);
-    return token;
+    const headers: Record<string, string> = {};
+    await auth.applyAuthentication(user, { headers }, { refresh: (latest: string) => refresh(config, latest) });
+    if (headers["Authorization"] === undefined) throw new Error("the id-token has expired, and cannot be refreshed");
+    return headers["Authorization"].replace("Bearer ", "");
   };
+}
+
+/** Replaces the request of client-node, which sends no client secret, and takes the lifetime of a token for its end. */
+async function refresh(config: Config, refreshToken: string) {
+  const issuer = config["idp-issuer-url"] ?? "";
+  const data = config["idp-certificate-authority-data"];
+  const file = config["idp-certificate-authority"];
+  try {
+    const ca = data ? Buffer.from(data, "base64") : file ? await readFile(file) : undefined;
+    const metadata = await ask(`${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`, ca);
+    const answer = await ask(textOf(metadata["token_endpoint"]), ca, {
+      grant_type: "refresh_token",
+      refresh_token: refreshToken,
+      client_id: config["client-id"] ?? "",
+      client_secret: config["client-secret"] ?? "",
+    });
+    const token = textOf(answer["id_token"]);
+    if (token === "") throw new Error("it returned no id_token");
+    const next = textOf(answer["refresh_token"]) || refreshToken;
+    return { id_token: token, refresh_token: next, expires_at: expiryOf(token) - marginSeconds };
+  } catch (error) {
+    throw new Error(`the id-token could not be refreshed at ${issuer}: ${messageOf(error)}`, { cause: error });
+  }
 }
 
 function expiryOf(token: string): number {
   try {
-    const claims: unknown = JSON.parse(Buffer.from(token.split(".")[1] ?? "", "base64url").toString());
-    return Number(fieldsOf(claims)["exp"]) * 1_000;
+    return OpenIDConnectAuth.expirationFromToken(token) || 0;
   } catch {
     return 0;
   }

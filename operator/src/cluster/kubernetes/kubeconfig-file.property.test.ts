@@ -83,20 +83,20 @@ const text = textOf(
 );
 
 describe("a random kubeconfig", () => {
-  it("is read or rejected, without a secret in the error", async () => {
+  it("is read or rejected, without a secret in the error", () => {
     const inputs = fc.oneof(
       config,
       damaged(config),
       text.map((words) => Buffer.from(words)),
     );
-    const property = fc.asyncProperty(inputs, async (bytes) => {
+    const property = fc.property(inputs, (bytes) => {
       try {
-        await parseKubeconfig(bytes, "config");
+        parseKubeconfig(bytes, "config");
       } catch (error) {
         assert.ok(error instanceof ClusterError, String(error));
         assert.ok(!error.message.includes(secret), error.message);
       }
     });
-    await fc.assert(property, fuzzSettings(500));
+    fc.assert(property, fuzzSettings(500));
   });
 });

@@ -1,69 +1,86 @@
+// Parses and validates a kubeconfig before client-node sees it: its parser quotes secrets in errors, and takes a number for a token.
 import { readFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { decode } from "@gatewright/crd-types/text";
 import { messageOf } from "../../core/lib/index.ts";
+import { readYaml, type Spot } from "../../core/text/index.ts";
 import { ClusterError } from "./cluster-error.ts";
-import type { Spot } from "../../core/text/index.ts";
-import { readText } from "./read-text.ts";
-import { Misfit, Section } from "./section.ts";
+import { base64, file as filePath, flag, listOf, mapOf, Misfit, type Shape, struct, text as string } from "./shape.ts";
 
-/** The content of a kubeconfig, with absolute file paths; missing fields are empty. */
-export type Kubeconfig = {
-  readonly currentContext: string;
-  readonly contexts: ReadonlyMap<string, Context>;
-  readonly clusters: ReadonlyMap<string, ClusterEntry>;
-  readonly users: ReadonlyMap<string, User>;
-};
+const only =
+  (wanted: string): Shape<string> =>
+  (value, path, folder) => {
+    if (["", wanted].includes(string(value, path, folder))) return wanted;
+    throw new Misfit(path, `must be ${wanted}`);
+  };
 
-export type Context = { readonly cluster: string; readonly user: string; readonly namespace: string };
+const uniquelyNamed =
+  <T extends { readonly name?: string }>(entry: Shape<T>): Shape<readonly T[]> =>
+  (value, path, folder) => {
+    const entries = listOf(entry)(value, path, folder);
+    const names = new Set<string>();
+    for (const [index, { name = "" }] of entries.entries()) {
+      if (names.has(name)) throw new Misfit([...path, index, "name"], "is duplicated");
+      names.add(name);
+    }
+    return entries;
+  };
 
-/** Inline `data` wins over a `file`. */
-export type PemSource = { readonly file: string; readonly data: string };
+const cluster = struct({
+  server: string,
+  "tls-server-name": string,
+  "insecure-skip-tls-verify": flag,
+  "certificate-authority": filePath,
+  "certificate-authority-data": base64,
+  "proxy-url": string,
+  extensions: listOf(struct({ name: string, extension: (value) => value })),
+});
 
-export const isGiven = ({ file, data }: PemSource): boolean => file !== "" || data !== "";
+const exec = struct({
+  // A command without a slash is searched on the PATH.
+  command: (value, ...at) => (string(value, ...at).includes("/") ? filePath : string)(value, ...at),
+  args: listOf(string),
+  env: listOf(struct({ name: string, value: string })),
+  apiVersion: string,
+  installHint: string,
+  provideClusterInfo: flag,
+  interactiveMode: string,
+});
 
-/** Removes indentation, which OpenSSL does not accept. */
-export const readPem = async ({ file, data }: PemSource): Promise<string> =>
-  (data !== "" || file === "" ? data : await readText(file)).replaceAll(/^[ \t]+/gm, "");
+const user = struct({
+  "client-certificate": filePath,
+  "client-certificate-data": base64,
+  "client-key": filePath,
+  "client-key-data": base64,
+  token: string,
+  tokenFile: filePath,
+  username: string,
+  password: string,
+  as: string,
+  "as-uid": string,
+  "as-groups": listOf(string),
+  "as-user-extra": mapOf(() => listOf(string)),
+  "auth-provider": struct({ name: string, config: mapOf(() => string) }),
+  exec,
+});
 
-export type ClusterEntry = {
-  readonly server: string;
-  readonly serverName: string;
-  readonly skipsVerification: boolean;
-  readonly authority: PemSource;
-  readonly proxyUrl: string;
-  /** Extra settings of this cluster for exec plugins. */
-  readonly pluginConfig: unknown;
-};
+/** https://kubernetes.io/docs/reference/config-api/kubeconfig.v1/ */
+const kubeconfig = struct({
+  kind: only("Config"),
+  apiVersion: only("v1"),
+  "current-context": string,
+  contexts: uniquelyNamed(
+    struct({ name: string, context: struct({ cluster: string, user: string, namespace: string }) }),
+  ),
+  clusters: uniquelyNamed(struct({ name: string, cluster })),
+  users: uniquelyNamed(struct({ name: string, user })),
+});
 
-export type User = {
-  readonly certificate: PemSource;
-  readonly key: PemSource;
-  readonly token: string;
-  readonly tokenFile: string;
-  readonly username: string;
-  readonly password: string;
-  readonly impersonation: Impersonation;
-  readonly authProvider: { readonly name: string; readonly config: Readonly<Record<string, string>> } | undefined;
-  readonly exec: ExecPlugin | undefined;
-};
-
-export type Impersonation = {
-  readonly user: string;
-  readonly uid: string;
-  readonly groups: readonly string[];
-  readonly extra: Readonly<Record<string, readonly string[]>>;
-};
-
-export type ExecPlugin = {
-  readonly command: string;
-  readonly args: readonly string[];
-  readonly env: Readonly<Record<string, string>>;
-  readonly apiVersion: string;
-  readonly installHint: string;
-  readonly providesClusterInfo: boolean;
-  readonly interactiveMode: string;
-};
+/** The content of a kubeconfig, with absolute file paths. */
+export type Kubeconfig = ReturnType<typeof kubeconfig>;
+export type ClusterFields = ReturnType<typeof cluster>;
+export type UserFields = ReturnType<typeof user>;
+export type ExecFields = ReturnType<typeof exec>;
 
 /** Reads a kubeconfig; undefined if the file does not exist. */
 export async function readKubeconfigFile(file: string): Promise<Kubeconfig | undefined> {
@@ -74,13 +91,11 @@ export async function readKubeconfigFile(file: string): Promise<Kubeconfig | und
     if (error instanceof Error && "code" in error && error.code === "ENOENT") return undefined;
     throw new ClusterError(`kubeconfig ${file} cannot be read: ${messageOf(error)}`);
   }
-  return await parseKubeconfig(bytes, file);
+  return parseKubeconfig(bytes, file);
 }
 
 /** Parses a kubeconfig as kubectl does. Errors never quote its content, which may be secret. */
-export async function parseKubeconfig(bytes: Uint8Array, file: string): Promise<Kubeconfig> {
-  // Loaded lazily: the operator in a pod needs no kubeconfig.
-  const { readYaml } = await import("../../core/text/index.ts");
+export function parseKubeconfig(bytes: Uint8Array, file: string): Kubeconfig {
   const text = decode(bytes);
   const refuse = (message: string, line?: number) =>
     new ClusterError(`kubeconfig ${file} is not valid: ${line === undefined ? "" : `line ${line}: `}${message}`);
@@ -89,7 +104,7 @@ export async function parseKubeconfig(bytes: Uint8Array, file: string): Promise<
   const read = readYaml(text, { isTraced: true });
   if (read.kind === "problem") throw refuse(withoutQuotes(read.message), lineAt(read.offset));
   try {
-    return readConfig(read.value, dirname(resolve(file)));
+    return kubeconfig(read.value, [], dirname(resolve(file)));
   } catch (error) {
     throw error instanceof Misfit ? refuse(error.message, lineAt(offsetOf(read.spot, error.path))) : error;
   }
@@ -109,77 +124,3 @@ function offsetOf(root: Spot | undefined, path: Misfit["path"]): number {
   }
   return offset;
 }
-
-/** https://kubernetes.io/docs/reference/config-api/kubeconfig.v1/ */
-function readConfig(value: unknown, folder: string): Kubeconfig {
-  const config = new Section(value);
-  if (!["", "Config"].includes(config.text("kind"))) throw new Misfit(["kind"], "must be Config");
-  if (!["", "v1"].includes(config.text("apiVersion"))) throw new Misfit(["apiVersion"], "must be v1");
-  return {
-    currentContext: config.text("current-context"),
-    contexts: config.named("contexts", "context", readContext),
-    clusters: config.named("clusters", "cluster", (cluster) => readCluster(cluster, folder)),
-    users: config.named("users", "user", (user) => readUser(user, folder)),
-  };
-}
-
-const readContext = (context: Section): Context => ({
-  cluster: context.text("cluster"),
-  user: context.text("user"),
-  namespace: context.text("namespace"),
-});
-
-/** Like kubectl, takes `host:port` for plain HTTP, as `kubectl proxy` serves it. With settings for TLS it stays an error. */
-function readServer(cluster: Section): string {
-  const server = cluster.text("server");
-  const hasTls =
-    cluster.text("certificate-authority") + cluster.text("certificate-authority-data") !== "" ||
-    cluster.flag("insecure-skip-tls-verify");
-  return !hasTls && /^[\w.:[\]-]+\/?$/.test(server) ? `http://${server}` : server;
-}
-
-const readCluster = (cluster: Section, folder: string): ClusterEntry => ({
-  server: readServer(cluster),
-  serverName: cluster.text("tls-server-name"),
-  skipsVerification: cluster.flag("insecure-skip-tls-verify"),
-  authority: {
-    file: cluster.file("certificate-authority", folder),
-    data: cluster.base64("certificate-authority-data"),
-  },
-  proxyUrl: cluster.text("proxy-url"),
-  pluginConfig: cluster
-    .sections("extensions")
-    .find((extension) => extension.text("name") === "client.authentication.k8s.io/exec")
-    ?.raw("extension"),
-});
-
-const readUser = (user: Section, folder: string): User => ({
-  certificate: { file: user.file("client-certificate", folder), data: user.base64("client-certificate-data") },
-  key: { file: user.file("client-key", folder), data: user.base64("client-key-data") },
-  token: user.text("token"),
-  tokenFile: user.file("tokenFile", folder),
-  username: user.text("username"),
-  password: user.text("password"),
-  impersonation: {
-    user: user.text("as"),
-    uid: user.text("as-uid"),
-    groups: user.texts("as-groups"),
-    extra: user.section("as-user-extra", (extra) => extra.each((name) => extra.texts(name))) ?? {},
-  },
-  authProvider: user.section("auth-provider", (provider) => ({
-    name: provider.text("name"),
-    config: provider.section("config", (config) => config.each((name) => config.text(name))) ?? {},
-  })),
-  exec: user.section("exec", (exec) => readExec(exec, folder)),
-});
-
-const readExec = (exec: Section, folder: string): ExecPlugin => ({
-  // A command without a slash is searched on the PATH.
-  command: exec.text("command").includes("/") ? exec.file("command", folder) : exec.text("command"),
-  args: exec.texts("args"),
-  env: Object.fromEntries(exec.sections("env").map((variable) => [variable.text("name"), variable.text("value")])),
-  apiVersion: exec.text("apiVersion"),
-  installHint: exec.text("installHint"),
-  providesClusterInfo: exec.flag("provideClusterInfo"),
-  interactiveMode: exec.text("interactiveMode"),
-});

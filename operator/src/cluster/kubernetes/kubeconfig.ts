@@ -1,16 +1,9 @@
+import { KubeConfig } from "@kubernetes/client-node/dist/config.js";
+import type { Cluster, Context } from "@kubernetes/client-node/dist/config_types.js";
 import { ClusterError } from "./cluster-error.ts";
-import type { Access, TlsSettings } from "./credentials.ts";
-import {
-  type ClusterEntry,
-  type Impersonation,
-  isGiven,
-  readKubeconfigFile,
-  readPem,
-  type User,
-} from "./kubeconfig-file.ts";
-import { createIdentification, type Identity, nobody } from "./client-identity.ts";
-import { createProxyAgents } from "./proxy-agents.ts";
-import { proxyFor } from "./proxy.ts";
+import type { Access } from "./credentials.ts";
+import { type Chosen, createAccess } from "./kubeconfig-access.ts";
+import { type Kubeconfig, readKubeconfigFile } from "./kubeconfig-file.ts";
 
 export type KubeconfigSettings = {
   readonly server: string;
@@ -19,128 +12,93 @@ export type KubeconfigSettings = {
   readonly access: (renew: boolean) => Promise<Access>;
 };
 
-type Env = Readonly<Record<string, string | undefined>>;
-
-/** The settings that a context refers to. */
-type Chosen = { readonly namespace: string; readonly cluster: ClusterEntry; readonly user: User | undefined };
-
 /** Reads kubeconfigs and merges them as `kubectl` does: the first file wins. */
 export async function readKubeconfig(
   files: readonly string[],
   context: string | undefined,
-  env: Env,
+  env: Readonly<Record<string, string | undefined>>,
 ): Promise<KubeconfigSettings> {
   const first = await choose(files, context);
-  const agentFor = createProxyAgents();
-  let describe = createAccess(first, env);
+  let access = createAccess(first, env);
   return {
     // Messages show this address, so it must not contain a password.
     server: first.cluster.server.replace(/\/\/[^/@]*@/, "//"),
-    ...(first.namespace !== "" && { namespace: first.namespace }),
+    ...(first.namespace && { namespace: first.namespace }),
     access: async (renew) => {
-      if (renew) describe = createAccess(await choose(files, context), env);
-      const { proxy, ...access } = await describe();
-      if (proxy === undefined) return access;
-      return { ...access, agent: await agentFor(proxy, first.cluster.server, access.tls) };
+      if (renew) access = createAccess(await choose(files, context), env);
+      return await access();
     },
   };
 }
 
-async function choose(files: readonly string[], asked: string | undefined): Promise<Chosen> {
-  const all = (await Promise.all(files.map(readKubeconfigFile))).filter((config) => config !== undefined);
+async function choose(files: readonly string[], asked: string | undefined) {
+  const all = (await Promise.all(files.map(readKubeconfigFile))).filter((each) => each !== undefined);
   const from = files.join(", ");
   if (all.length === 0)
     throw new ClusterError(`no kubeconfig: ${from} ${files.length === 1 ? "does" : "do"} not exist`);
   const refuse = (message: string) => new ClusterError(`kubeconfig ${from}${message}`);
-  const contexts = firstOfEach(all.map((config) => config.contexts));
-  const known = contexts.size === 0 ? "it has none" : `it has ${[...contexts.keys()].join(", ")}`;
-  const name = asked ?? all.map(({ currentContext }) => currentContext).find((current) => current !== "");
-  if (!name) throw refuse(` has no current context, and none was requested: ${known}`);
-  const context = contexts.get(name);
-  if (context === undefined) throw refuse(` has no context "${name}": ${known}`);
-  const cluster = firstOfEach(all.map((config) => config.clusters)).get(context.cluster);
-  if (cluster === undefined) throw refuse(`: context "${name}" names a cluster "${context.cluster}", which is missing`);
-  if (!/^https?:\/\//.test(cluster.server) || !URL.canParse(cluster.server))
-    throw refuse(
-      `: the server of cluster "${context.cluster}" is not an http(s) address: ${withoutPassword(cluster.server)}`,
-    );
-  if (cluster.proxyUrl !== "" && !/^(https?|socks5h?):\/\//.test(cluster.proxyUrl))
-    throw refuse(`: the proxy-url of cluster "${context.cluster}" must begin with http://, https:// or socks5://`);
-  const user = firstOfEach(all.map((config) => config.users)).get(context.user);
-  if (context.user !== "" && user === undefined)
-    throw refuse(`: context "${name}" names a user "${context.user}", which is missing`);
-  const fault = user === undefined ? undefined : faultOf(user);
-  if (fault !== undefined) throw refuse(`: user "${context.user}" ${fault}`);
+  // client-node finds the first entry of a name; its own merge would reject a second one.
+  const merged = {
+    contexts: all.flatMap(({ contexts = [] }) => contexts),
+    clusters: all.flatMap(({ clusters = [] }) => clusters),
+    users: all.flatMap(({ users = [] }) => users),
+  };
+  const config = new KubeConfig();
+  // As for kubectl, an incomplete entry matters only if it is used.
+  config.loadFromString(JSON.stringify(merged), { onInvalidEntry: "filter" });
+
+  const name = asked ?? all.map((each) => each["current-context"]).find(Boolean);
+  const context = findContext(config, merged.contexts, name);
+  if (typeof context === "string") throw refuse(context);
+
+  const clusterFields = merged.clusters.find((each) => each.name === context.cluster)?.cluster;
+  if (clusterFields !== undefined && !clusterFields.server)
+    throw refuse(`: cluster "${context.cluster}" has no server`);
+  const found = config.getCluster(context.cluster);
+  if (found === null) throw refuse(`: context "${name}" names a cluster "${context.cluster}", which is missing`);
+  const cluster = { ...found, server: serverOf(found), extensions: clusterFields?.extensions ?? [] };
+  const clusterFault = faultOfCluster(cluster);
+  if (clusterFault !== undefined) throw refuse(`: ${clusterFault}`);
+
+  const account = context.user ? config.getUser(context.user) : { name: "" };
+  if (account === null) throw refuse(`: context "${name}" names a user "${context.user}", which is missing`);
+  const user = { ...account, ...merged.users.find((each) => each.name === account.name)?.user };
+  const userFault = faultOfUser(user);
+  if (userFault !== undefined) throw refuse(`: user "${context.user}" ${userFault}`);
   return { namespace: context.namespace, cluster, user };
 }
 
-/** Merges maps; the first one wins. */
-const firstOfEach = <T>(maps: readonly ReadonlyMap<string, T>[]): ReadonlyMap<string, T> =>
-  new Map(maps.toReversed().flatMap((map) => [...map]));
+/** The context, or why there is none. */
+function findContext(config: KubeConfig, written: Required<Kubeconfig>["contexts"], name = ""): Context | string {
+  const names = new Set(written.map((each) => each.name));
+  const known = names.size === 0 ? "it has none" : `it has ${[...names].join(", ")}`;
+  if (name === "") return ` has no current context, and none was requested: ${known}`;
+  if (!names.has(name)) return ` has no context "${name}": ${known}`;
+  const isComplete = written.find((each) => each.name === name)?.context?.cluster;
+  return (isComplete && config.getContextObject(name)) || `: context "${name}" names no cluster`;
+}
 
-const withoutPassword = (address: string): string => address.replace(/\/\/[^/@]*@/, "//…@");
+/** Like kubectl, takes `host:port` for plain HTTP, as `kubectl proxy` serves it. With settings for TLS it stays an error. */
+const serverOf = ({ server, caFile, caData, skipTLSVerify }: Cluster): string =>
+  !(caFile || caData || skipTLSVerify) && /^[\w.:[\]-]+$/.test(server) ? `http://${server}` : server;
 
-/** Contradictions that kubectl rejects, too. */
-function faultOf({
-  token,
-  username,
-  password,
-  certificate,
-  key,
-  authProvider,
-  exec,
-  impersonation,
-}: User): string | undefined {
-  const { user, uid, groups, extra } = impersonation;
-  if (token !== "" && username + password !== "") return "has a token and a password: only one is allowed";
-  if (isGiven(certificate) && !isGiven(key)) return "has a client certificate without its key";
-  if (exec !== undefined && authProvider !== undefined) return "has both exec and auth-provider";
-  if (exec?.command === "") return "has a plugin without a command";
-  if (user === "" && uid + groups.join("") + Object.keys(extra).join("") !== "")
-    return "impersonates (as-…) a uid, groups or extra fields, but has no user name (as)";
+function faultOfCluster({ name, server, proxyUrl }: Cluster): string | undefined {
+  if (!/^https?:\/\//.test(server) || !URL.canParse(server))
+    return `the server of cluster "${name}" is not an http(s) address: ${server.replace(/\/\/[^/@]*@/, "//…@")}`;
+  if (proxyUrl && !/^(https?|socks5h?):\/\//.test(proxyUrl))
+    return `the proxy-url of cluster "${name}" must begin with http://, https:// or socks5://`;
   return undefined;
 }
 
-type DescribeAccess = () => Promise<Access & { readonly proxy: string | undefined }>;
-
-/** Caches credentials of plugins until they expire. */
-function createAccess({ cluster, user }: Chosen, env: Env): DescribeAccess {
-  const server = new URL(cluster.server);
-  const proxy = cluster.proxyUrl || proxyFor(server, env);
-  const headers = user === undefined ? {} : impersonate(user.impersonation);
-  // Like kubectl, send no credentials without TLS, and run no plugin.
-  if (server.protocol === "http:") return async () => await Promise.resolve({ headers, tls: {}, proxy });
-  const identify = user === undefined ? () => nobody : createIdentification(user, cluster, env);
-  return async () => {
-    const [ca, identity] = await Promise.all([readPem(cluster.authority), identify()]);
-    const { authorization } = identity;
-    return {
-      headers: { ...headers, ...(authorization !== "" && { authorization }) },
-      tls: tlsOf(cluster, ca, identity),
-      proxy,
-    };
-  };
+/** Contradictions that kubectl rejects, too. */
+function faultOfUser(user: Chosen["user"]): string | undefined {
+  const { "as-uid": uid, "as-groups": groups = [], "as-user-extra": extra = {} } = user;
+  if (user.token && (user.username || user.password)) return "has a token and a password: only one is allowed";
+  if ((user.certFile || user.certData) && !(user.keyFile || user.keyData))
+    return "has a client certificate without its key";
+  if (user.exec && user.authProvider) return "has both exec and auth-provider";
+  if (user.exec && !user.exec.command) return "has a plugin without a command";
+  if (!user.as && [uid, ...groups, ...Object.keys(extra)].some(Boolean))
+    return "impersonates (as-…) a uid, groups or extra fields, but has no user name (as)";
+  return undefined;
 }
-
-const tlsOf = ({ serverName, skipsVerification }: ClusterEntry, ca: string, { cert, key }: Identity): TlsSettings => ({
-  ...(ca !== "" && { ca }),
-  ...(cert !== "" && { cert, key }),
-  ...(serverName !== "" && { servername: serverName }),
-  ...(skipsVerification && { rejectUnauthorized: false }),
-});
-
-function impersonate({ user, uid, groups, extra }: Impersonation): Access["headers"] {
-  const more = Object.entries(extra).map(([name, values]) => [
-    `impersonate-extra-${encodeURIComponent(name)}`,
-    values.map(onWire),
-  ]);
-  return {
-    ...(user !== "" && { "impersonate-user": onWire(user) }),
-    ...(uid !== "" && { "impersonate-uid": onWire(uid) }),
-    ...(groups.length > 0 && { "impersonate-group": groups.map(onWire) }),
-    ...Object.fromEntries(more),
-  };
-}
-
-/** Node writes one byte for each character of a header; API servers read UTF-8. */
-const onWire = (text: string): string => Buffer.from(text).toString("latin1");

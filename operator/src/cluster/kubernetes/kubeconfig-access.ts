@@ -1,0 +1,146 @@
+// client-node turns a cluster and a user into headers, TLS settings and an agent for the proxy. This corrects where it departs from kubectl.
+import { Agent } from "node:http";
+import type { RequestOptions } from "node:https";
+import { KubeConfig } from "@kubernetes/client-node/dist/config.js";
+import type { Cluster, User } from "@kubernetes/client-node/dist/config_types.js";
+import { deepEqual } from "../../core/lib/index.ts";
+import type { Access, TlsSettings } from "./credentials.ts";
+import { createPlugin } from "./exec-plugin.ts";
+import { createIdentityToken } from "./identity-token.ts";
+import type { ClusterFields, UserFields } from "./kubeconfig-file.ts";
+import { proxyFor } from "./proxy.ts";
+import { readText, textFrom } from "./read-text.ts";
+import { readToken } from "./service-account.ts";
+
+type Env = Readonly<Record<string, string | undefined>>;
+
+/** What a context refers to, as client-node reads it, and with the fields that it drops. */
+export type Chosen = {
+  readonly cluster: Cluster & Pick<ClusterFields, "extensions">;
+  readonly user: User & UserFields;
+};
+
+/** Shorter than the idle timeouts of proxies. */
+const idleMs = 30_000;
+
+/** Returns a function that reads the files again. Credentials of plugins last until they expire. */
+export function createAccess({ cluster, user }: Chosen, env: Env): () => Promise<Access> {
+  const server = new URL(cluster.server);
+  const isPlain = server.protocol === "http:";
+  const proxyUrl = cluster.proxyUrl || proxyFor(server, env);
+  const authenticate = createAuthentication(user, env);
+  let last: Access | undefined;
+  return async () => {
+    const config = new KubeConfig();
+    const { caFile, caData, ...rest } = cluster;
+    const current = { ...rest, caData: isPlain ? "" : await readPem(caFile, caData) };
+    // Like kubectl, send no credentials without TLS, and run no plugin. client-node allows HTTP only with `skipTLSVerify`.
+    const own = isPlain ? { name: user.name } : await readOwn(user);
+    config.loadFromClusterAndUser(
+      { ...current, skipTLSVerify: isPlain || cluster.skipTLSVerify, ...(proxyUrl && { proxyUrl }) },
+      own,
+    );
+    config.addAuthenticator({
+      // A user's own credentials win over those of plugins.
+      isAuthProvider: () => !isPlain && !(own.token || own.username || own.certData),
+      applyAuthentication: (_, request: RequestOptions) => authenticate(request, current),
+    });
+    const request: RequestOptions = { timeout: idleMs };
+    await config.applyToHTTPSOptions(request);
+    const tls = isPlain ? {} : tlsOf(request);
+    // Connections through a proxy are kept while the TLS settings stay the same.
+    const agent = last !== undefined && deepEqual(last.tls, tls) ? last.agent : request.agent;
+    last = {
+      headers: { ...impersonation(user), ...authorizationOf(request) },
+      tls,
+      ...(proxyUrl && agent instanceof Agent && { agent: Object.assign(agent, { keepAlive: true }) }),
+    };
+    return last;
+  };
+}
+
+/** The user without plugins, and with the content of its files. */
+async function readOwn({
+  name,
+  certFile,
+  certData,
+  keyFile,
+  keyData,
+  username,
+  password,
+  ...user
+}: Chosen["user"]): Promise<User> {
+  return {
+    name,
+    certData: await readPem(certFile, certData),
+    keyData: await readPem(keyFile, keyData),
+    token: await newestToken(user),
+    ...(username && { username, password: password ?? "" }),
+  };
+}
+
+/** Inline data wins over a file. The result is in base64, in UTF-8, and without indentation, which OpenSSL does not accept. */
+async function readPem(file: string | undefined, data: string | undefined): Promise<string> {
+  const text = data || !file ? textFrom(Buffer.from(data ?? "", "base64")) : await readText(file);
+  return Buffer.from(text.replaceAll(/^[ \t]+/gm, "")).toString("base64");
+}
+
+/** The token file is rotated while we run, so it wins; the inline token is used if the file cannot be read. */
+async function newestToken({ token = "", tokenFile }: UserFields): Promise<string> {
+  try {
+    return tokenFile ? await readToken(tokenFile) : token;
+  } catch (error) {
+    if (token === "") throw error;
+    return token;
+  }
+}
+
+function createAuthentication({ exec, "auth-provider": provider }: UserFields, env: Env) {
+  const askPlugin = exec && createPlugin(exec, env);
+  const askProvider = provider && createIdentityToken(provider);
+  return async (request: RequestOptions, cluster: Chosen["cluster"]): Promise<void> => {
+    await askPlugin?.(request, describe(cluster));
+    if (askProvider) request.headers = { Authorization: `Bearer ${await askProvider()}` };
+  };
+}
+
+/** The cluster in the form that exec plugins expect. */
+const describe = ({ server, tlsServerName, skipTLSVerify, caData, proxyUrl, extensions }: Chosen["cluster"]) => ({
+  server,
+  "tls-server-name": tlsServerName || undefined,
+  "insecure-skip-tls-verify": skipTLSVerify || undefined,
+  "certificate-authority-data": caData || undefined,
+  "proxy-url": proxyUrl || undefined,
+  config: extensions?.find(({ name }) => name === "client.authentication.k8s.io/exec")?.extension,
+});
+
+const tlsOf = ({ ca, cert, key, servername, rejectUnauthorized }: RequestOptions): TlsSettings => ({
+  ...(isPem(ca) && { ca: ca.toString() }),
+  ...(isPem(cert) && isPem(key) && { cert: cert.toString(), key: key.toString() }),
+  ...(servername && { servername }),
+  ...(rejectUnauthorized === false && { rejectUnauthorized }),
+});
+
+const isPem = (value: unknown): value is string | Buffer => typeof value === "string" || Buffer.isBuffer(value);
+
+function authorizationOf({ headers = {}, auth }: RequestOptions): Access["headers"] {
+  const bearer: unknown = Reflect.get(headers, "Authorization");
+  if (typeof bearer === "string") return { authorization: bearer };
+  return auth ? { authorization: `Basic ${Buffer.from(auth).toString("base64")}` } : {};
+}
+
+/** client-node knows only the user's name. */
+function impersonation({ as, "as-uid": uid, "as-groups": groups = [], "as-user-extra": extra = {} }: UserFields) {
+  const more = Object.entries(extra).map(
+    ([name, values]) => [`impersonate-extra-${encodeURIComponent(name)}`, values.map(onWire)] as const,
+  );
+  return {
+    ...(as && { "impersonate-user": onWire(as) }),
+    ...(uid && { "impersonate-uid": onWire(uid) }),
+    ...(groups.length > 0 && { "impersonate-group": groups.map(onWire) }),
+    ...Object.fromEntries(more),
+  };
+}
+
+/** Node writes one byte for each character of a header; API servers read UTF-8. */
+const onWire = (text: string): string => Buffer.from(text).toString("latin1");
