@@ -1,4 +1,4 @@
-// Replaces dist/run.js with a bundle: Node takes longer to find and link 1,500 modules than to run them. The other files of dist stay as
+// Replaces dist/run.js with a bundle: Node takes longer to find and link 1,500 modules than to run them. Other files of dist stay as
 // the compiler wrote them, for programs that import the package.
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
@@ -45,9 +45,26 @@ const lazyHttp: Plugin = {
   },
 };
 
+/**
+ * We take only kubeconfigs from client-node, but their module also imports a model of every kind and an HTTP client for it: 25 MB
+ * of code. If a new version imports other names from them, the build fails.
+ */
+const kubeconfigsOnly: Plugin = {
+  name: "kubeconfigs only",
+  setup: (bundler) => {
+    bundler.onResolve({ filter: /^(\.\/gen\/index\.js|undici)$/ }, ({ importer }) =>
+      importer.endsWith("@kubernetes/client-node/dist/config.js") ? { path: "client", namespace: "unused" } : undefined,
+    );
+    bundler.onLoad({ filter: /^client$/, namespace: "unused" }, () => ({
+      contents: "export let createConfiguration, ServerConfiguration, Agent, ProxyAgent;",
+    }));
+  },
+};
+
 await build({
   absWorkingDir: import.meta.dirname,
-  entryPoints: ["./src/run.ts"],
+  // The second is loaded by its path, for the first HTTPFilter.
+  entryPoints: ["./src/run.ts", "./src/xds/validate/rules.ts"],
   outdir: "dist",
   chunkNames: "bundled/[name]-[hash]",
   bundle: true,
@@ -62,7 +79,7 @@ await build({
   minifyWhitespace: true,
   lineLimit: 200,
   banner: { js: 'const require = process.getBuiltinModule("node:module").createRequire(import.meta.url);' },
-  plugins: [ownPlaces, lazyPackages, lazyHttp],
+  plugins: [ownPlaces, lazyPackages, lazyHttp, kubeconfigsOnly],
   logLevel: "warning",
 });
 

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { type Ir, nodesConfiguration, parseListenerKey, type RouteAction } from "../../operator/src/core/ir/index.ts";
 import { createXdsTables, staticConfig } from "../../operator/src/xds/index.ts";
+import { brokenRules } from "../support/envoy-rules.ts";
 import { refusedByEnvoy, type StaticConfig } from "../support/envoy-validate.ts";
 import { checkGolden, checkOrphans, goldenCases } from "../support/golden.ts";
 import { openCase } from "../support/translation-case.ts";
@@ -25,7 +26,7 @@ describe("golden: gatewayapi", function () {
       if (hasExtensions(ir)) continue;
       const tables = createXdsTables(graph, ir);
       graph.settle();
-      assert.deepEqual([...tables.problems.keys()], [], name);
+      assert.deepEqual([...tables.problems.keys(), ...brokenRules(tables)], [], name);
       const captured = [...ir.listeners.keys()].some((key) => parseListenerKey(key).proxy === nodesConfiguration);
       for (const proxy of [...ir.proxies.keys(), ...(captured ? [nodesConfiguration] : [])])
         configs.set(`${name} ${proxy}`, staticConfig(tables, proxy));

@@ -12,6 +12,7 @@ import {
   type XdsTables,
 } from "../../operator/src/xds/index.ts";
 import { makeCertificate } from "../support/certificates.ts";
+import { brokenRules } from "../support/envoy-rules.ts";
 import { refusedByEnvoy } from "../support/envoy-validate.ts";
 import { checkGolden, checkOrphans, goldenCases } from "../support/golden.ts";
 import { createIrSources, type IrFragment, parseIrFragment } from "../support/ir-fragment.ts";
@@ -54,7 +55,9 @@ describe("golden: xds", function () {
   for (const { name, input } of cases) {
     it(name, () => {
       const { show = resourceTypes, ir } = input;
-      checkGolden("xds", name, outputOf(build(ir), show));
+      const tables = build(ir);
+      checkGolden("xds", name, outputOf(tables, show));
+      assert.deepEqual(brokenRules(tables), []);
     });
   }
 

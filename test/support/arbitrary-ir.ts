@@ -19,9 +19,10 @@ import type {
   ValueMatch,
   VirtualHost,
 } from "../../operator/src/core/ir/index.ts";
+import { isHeaderValue, isToken } from "../../operator/src/core/lib/index.ts";
 import type { IrFragment } from "./ir-fragment.ts";
 
-// Random IRs, valid and invalid, with unsanitized user strings.
+// Random IRs, valid and invalid, with any user strings that have the syntax that translation ensures.
 
 const proxy = "infra/gw";
 const clusterNames = ["team-a/one|80", "team-a/two|80", "team-b/one|http", "team-b/gone|80"];
@@ -61,19 +62,21 @@ const text = fc.oneof(
     ),
   },
 );
+const token = text.filter(isToken);
+const headerValue = text.filter(isHeaderValue);
+const word = headerValue.filter((value) => value !== "");
 const path = fc.oneof(
   { weight: 4, arbitrary: fc.constantFrom("/", "/a", "/a/b", "/a.b", "/strip", "/ü", "/a%20b", "/(x)") },
-  { weight: 1, arbitrary: text.map((value) => `/${value}`) },
-  { weight: 1, arbitrary: text },
+  { weight: 1, arbitrary: word.filter((value) => !/[?#]|\/$/.test(value)).map((value) => `/${value}`) },
 );
 const regex = fc.oneof(
-  fc.constantFrom("/v[0-9]+/.*", ".*", "(?i)a|b", "a{1,900}{1,900}", "(a", "[^/]+", "\\pL+", ""),
-  text,
+  fc.constantFrom("/v[0-9]+/.*", ".*", "(?i)a|b", "a{1,900}{1,900}", "(a", "[^/]+", "\\pL+"),
+  word,
 );
 
 const valueMatch: fc.Arbitrary<ValueMatch> = fc.oneof(
-  fc.record({ name: text, kind: fc.constant("exact" as const), value: text }),
-  fc.record({ name: text, kind: fc.constant("regex" as const), value: regex }),
+  fc.record({ name: token, kind: fc.constant("exact" as const), value: text }),
+  fc.record({ name: token, kind: fc.constant("regex" as const), value: regex }),
 );
 const pathMatch: fc.Arbitrary<PathMatch> = fc.oneof(
   fc.record({ kind: fc.constant("exact" as const), value: path }),
@@ -89,11 +92,11 @@ const match: fc.Arbitrary<RouteMatch> = record(
   },
   ["path", "headers", "queryParams"],
 );
-const header = fc.record({ name: text, value: text });
+const header = fc.record({ name: token, value: headerValue });
 const headerChange: fc.Arbitrary<HeaderChange> = fc.record({
   set: fc.array(header, { maxLength: 2 }),
   add: fc.array(header, { maxLength: 2 }),
-  remove: fc.array(text, { maxLength: 2 }),
+  remove: fc.array(token, { maxLength: 2 }),
 });
 const pathChange: fc.Arbitrary<PathChange> = fc.record({
   kind: fc.constantFrom("fullPath" as const, "prefix" as const),
@@ -112,14 +115,14 @@ const forward: fc.Arbitrary<ForwardAction> = record(
           weight: fc.constantFrom(1, 7, 1_000_000),
           requestHeaders: headerChange,
           responseHeaders: headerChange,
-          hostRewrite: text,
+          hostRewrite: word,
         },
         ["cluster", "weight"],
       ),
       { minLength: 1, maxLength: 3 },
     ),
     failing: fc.constantFrom({ weight: 1, total: 8 }, { weight: 1_000_000, total: 1_000_001 }),
-    rewrite: record({ host: text, path: pathChange }, []),
+    rewrite: record({ host: word, path: pathChange }, []),
     mirrors: fc.array(
       fc.record({
         cluster: clusterName,
@@ -134,7 +137,11 @@ const forward: fc.Arbitrary<ForwardAction> = record(
     requestTimeoutMs: duration,
     backendTimeoutMs: duration,
     retry: record(
-      { attempts: fc.nat(4), statusCodes: fc.uniqueArray(fc.constantFrom(500, 503, 429)), backoffMs: duration },
+      {
+        attempts: fc.nat(4),
+        statusCodes: fc.uniqueArray(fc.constantFrom(500, 503, 429)),
+        backoffMs: duration.filter((ms) => ms > 0),
+      },
       ["attempts", "statusCodes"],
     ),
   },
@@ -148,7 +155,7 @@ const action: fc.Arbitrary<RouteAction> = fc.oneof(
       {
         kind: fc.constant("redirect" as const),
         scheme: fc.constantFrom("http" as const, "https" as const),
-        host: text,
+        host: word,
         port: fc.constantFrom(0, 80, 443, 65_535),
         path: pathChange,
         status: fc.constantFrom(301 as const, 302 as const, 303 as const, 307 as const, 308 as const),
@@ -158,7 +165,7 @@ const action: fc.Arbitrary<RouteAction> = fc.oneof(
   },
   {
     weight: 1,
-    arbitrary: fc.record({ kind: fc.constant("respond" as const), status: fc.constantFrom(404, 500, 99, 700) }),
+    arbitrary: fc.record({ kind: fc.constant("respond" as const), status: fc.constantFrom(404, 500) }),
   },
 );
 const cors: fc.Arbitrary<CorsPolicy> = fc.record({
@@ -166,8 +173,8 @@ const cors: fc.Arbitrary<CorsPolicy> = fc.record({
     maxLength: 3,
   }),
   allowMethods: fc.array(fc.constantFrom("*", "GET", "PUT"), { maxLength: 2 }),
-  allowHeaders: fc.array(text, { maxLength: 2 }),
-  exposeHeaders: fc.array(text, { maxLength: 2 }),
+  allowHeaders: fc.array(token, { maxLength: 2 }),
+  exposeHeaders: fc.array(token, { maxLength: 2 }),
   allowCredentials: fc.boolean(),
   maxAgeSeconds: fc.constantFrom(1, 5, 86_400),
 });
@@ -196,8 +203,8 @@ const externalAuth: fc.Arbitrary<RequestFilter> = record(
     cluster: fc.constantFrom(...clusterNames),
     authority: fc.constant("who.team-a.svc"),
     pathPrefix: fc.constantFrom("/", "/ask", "/%20"),
-    requestHeaders: fc.array(text, { maxLength: 3 }),
-    responseHeaders: fc.array(text, { maxLength: 3 }),
+    requestHeaders: fc.array(token, { maxLength: 3 }),
+    responseHeaders: fc.array(token, { maxLength: 3 }),
     maxBodyBytes: fc.constantFrom(1, 2 ** 31 - 1),
   },
   ["kind", "protocol", "cluster", "authority", "requestHeaders", "responseHeaders"],
@@ -249,13 +256,13 @@ const virtualHosts: fc.Arbitrary<readonly VirtualHost[]> = fc.uniqueArray(
 const upstreamTls = ({ certificateChain, name }: TlsCertificate): fc.Arbitrary<UpstreamTls> =>
   record(
     {
-      serverName: fc.oneof(fc.constant("app.example.com"), text),
+      serverName: fc.oneof(fc.constant("app.example.com"), token),
       authorities: fc.constant({ kind: "bundle", pem: certificateChain }),
       clientCertificate: fc.constantFrom(name, "team-a/missing"),
       subjectAltNames: fc.array(
         fc.record({
           kind: fc.constantFrom("dns" as const, "uri" as const),
-          value: fc.oneof(fc.constantFrom("app.example.com", "*.example.com", "*.", "*.(", "spiffe://a/b"), text),
+          value: fc.oneof(fc.constantFrom("app.example.com", "*.example.com", "*.", "*.(", "spiffe://a/b"), word),
         }),
         { maxLength: 2 },
       ),
@@ -273,12 +280,12 @@ const cluster = (name: string, certificate: TlsCertificate): fc.Arbitrary<Cluste
         fc.constant({ kind: "none" as const }),
         fc.record({
           kind: fc.constant("dns" as const),
-          hostname: fc.oneof(fc.constant("db.example.org"), text),
+          hostname: fc.oneof(fc.constant("db.example.org"), word),
           port: fc.constantFrom(0, 443),
         }),
       ),
       protocol: fc.constantFrom("http1" as const, "http2" as const, "websocket" as const),
-      connectTimeoutMs: fc.constantFrom(0, 500, 10_000),
+      connectTimeoutMs: fc.constantFrom(1, 500, 10_000),
       tls: upstreamTls(certificate),
     },
     ["name", "origin", "endpoints", "protocol", "connectTimeoutMs"],

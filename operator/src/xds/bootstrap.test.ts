@@ -8,7 +8,7 @@ import { FixedHeapConfigSchema } from "@gatewright/crd-types/proto/envoy/extensi
 import { maxRegexProgramSize } from "../core/ir/index.ts";
 import { type BootstrapOptions, buildBootstrap } from "./bootstrap.ts";
 import { protoRegistry } from "./proto/index.ts";
-import { violationsOf } from "./resource.ts";
+import { validateMessage } from "./validate/index.ts";
 
 const bootstrap = (more: Partial<BootstrapOptions> = {}): Bootstrap =>
   fromJson(
@@ -34,7 +34,7 @@ describe("buildBootstrap()", () => {
       { maxHeapBytes: 2 ** 30, maxConnections: 10, ads: { address: "gatewright", port: 18_000 } },
       { probePort: 19_001, identity: { secretFolder: "/s", configFolder: "/c", serverName: "gatewright.test" } },
     ]) {
-      assert.deepEqual(violationsOf(BootstrapSchema, bootstrap(more)), []);
+      assert.deepEqual(validateMessage(BootstrapSchema, bootstrap(more)), { kind: "valid" });
     }
   });
 

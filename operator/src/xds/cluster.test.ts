@@ -4,7 +4,7 @@ import { Cluster_DiscoveryType, ClusterSchema } from "@gatewright/crd-types/prot
 import { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
 import type { Cluster } from "../core/ir/index.ts";
 import { buildCluster, withIdleTimeout } from "./cluster.ts";
-import { violationsOf } from "./resource.ts";
+import { validateMessage } from "./validate/index.ts";
 
 const cluster = (more: Partial<Cluster>): Cluster => ({
   name: "team-a/app|80",
@@ -27,7 +27,7 @@ describe("buildCluster()", () => {
         const { encoded, problems } = buildCluster(cluster({ endpoints, protocol }), context);
         assert.ok(encoded !== undefined);
         const message = fromBinary(ClusterSchema, encoded.body);
-        assert.deepEqual([problems, violationsOf(ClusterSchema, message)], [[], []]);
+        assert.deepEqual([problems, validateMessage(ClusterSchema, message)], [[], { kind: "valid" }]);
         assert.equal(message.name, "team-a/app|80");
         assert.equal(message.ignoreHealthOnHostRemoval, true);
         const { clusterDiscoveryType: type } = message;
@@ -56,14 +56,13 @@ describe("buildCluster()", () => {
 
   it("omits a cluster that Envoy would reject, and reports its origin", () => {
     const { encoded, problems } = buildCluster(
-      cluster({ connectTimeoutMs: 0, endpoints: { ...dns, hostname: "" } }),
+      cluster({ tls: { serverName: "a\0", authorities: { kind: "system" }, subjectAltNames: [] } }),
       context,
     );
     assert.equal(encoded, undefined);
     const [problem] = problems;
     assert.deepEqual(problem?.origin, { kind: "Service", namespace: "team-a", name: "app" });
     const paths = problem?.violations.map(({ path }) => path).sort();
-    const address = "load_assignment.endpoints[0].lb_endpoints[0].endpoint.address.socket_address.address";
-    assert.deepEqual(paths, ["connect_timeout", address]);
+    assert.deepEqual(paths, ["transport_socket"]);
   });
 });

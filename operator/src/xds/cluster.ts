@@ -11,7 +11,7 @@ import { loadAssignment } from "./endpoints.ts";
 import { hashPolicies, trafficSettings } from "./traffic-policy.ts";
 import { upstreamSocket } from "./upstream-socket.ts";
 import { encode, packAny, typeUrl } from "./proto/index.ts";
-import { type Build, type Encoded, encodedBody, type ProblemDetail, violationsOf } from "./resource.ts";
+import { type Build, type Encoded, encodedBody, type ProblemDetail } from "./resource.ts";
 import type { Init } from "./init.ts";
 import { defaultRetryPolicy, upgradeRetryPolicy } from "./retry-policy.ts";
 
@@ -29,7 +29,7 @@ export function buildCluster(cluster: Cluster, context: ClusterContext): Build {
     ...discovery(cluster),
     ...(transportSocket && { transportSocket }),
   });
-  const violations = [...tlsViolations(cluster, context), ...violationsOf(ClusterSchema, own)];
+  const violations = tlsViolations(cluster, context);
   if (violations.length > 0) {
     const { name, origin } = cluster;
     return {

@@ -7,21 +7,20 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/endpoint/v3/endpoint_pb";
 import type { LbEndpointSchema } from "@gatewright/crd-types/proto/envoy/config/endpoint/v3/endpoint_components_pb";
 import type { EndpointAddress, Endpoints } from "../core/ir/index.ts";
-import { type Build, encodeChecked } from "./resource.ts";
+import { type Build, buildOf } from "./resource.ts";
 import type { Init } from "./init.ts";
 
 /** The endpoints of a cluster. Omits invalid IP addresses, for which Envoy would reject the whole cluster. */
 export function buildEndpoints({ cluster, addresses }: Endpoints): Build {
-  const about = { type: "endpoint", resource: cluster } as const;
   const usable = addresses.filter(isUsable);
-  const build = encodeChecked(ClusterLoadAssignmentSchema, loadAssignment(cluster, usable), about);
+  const build = buildOf(ClusterLoadAssignmentSchema, loadAssignment(cluster, usable));
   const unusable = addresses.filter((address) => !isUsable(address));
   if (unusable.length === 0) return build;
   const violations = unusable.map(({ address, port }) => ({
     path: "",
     message: `${address}:${port} is no IP address and port`,
   }));
-  return { ...build, problems: [...build.problems, { ...about, effect: "left-out", violations }] };
+  return { ...build, problems: [{ type: "endpoint", resource: cluster, effect: "left-out", violations }] };
 }
 
 const isUsable = ({ address, port }: EndpointAddress) => isIP(address) !== 0 && port > 0 && port < 65_536;

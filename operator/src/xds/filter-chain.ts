@@ -9,7 +9,7 @@ import { cidrOf } from "./forwarding.ts";
 import type { Init } from "./init.ts";
 import { type ListenerChain, trustedRanges } from "./listener-chains.ts";
 import { packAny } from "./proto/index.ts";
-import { type Encoded, encodeResource, type ProblemDetail, violationsOf } from "./resource.ts";
+import { type Encoded, encodeResource, type ProblemDetail } from "./resource.ts";
 import { buildTcpProxy } from "./tcp-proxy.ts";
 import { buildNetworkEntries, type NetworkUse } from "./traffic-extension/index.ts";
 
@@ -37,11 +37,9 @@ export type ChainBuild = {
 };
 
 export function buildFilterChain(placed: PlacedChain, context: ChainContext): ChainBuild {
-  const { chain } = placed;
-  const message = create(FilterChainSchema, initOf(placed, context));
-  const violations = [...chainViolations(chain, context), ...violationsOf(FilterChainSchema, message)];
+  const violations = chainViolations(placed.chain, context);
   if (violations.length > 0) return { encoded: undefined, violations };
-  return { encoded: encodeResource(FilterChainSchema, message), violations };
+  return { encoded: encodeResource(FilterChainSchema, create(FilterChainSchema, initOf(placed, context))), violations };
 }
 
 /** Finds what Envoy rejects beyond its field rules, and references that would never resolve. */

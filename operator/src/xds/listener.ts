@@ -14,7 +14,8 @@ import { packAny, typeUrl } from "./proto/index.ts";
 import {
   type Build,
   type Encoded,
-  encodeChecked,
+  buildOf,
+  encodeResource,
   encodedBody,
   type ProblemDetail,
   type XdsProblem,
@@ -26,8 +27,7 @@ import { buildUdpListener } from "./udp-listener.ts";
  * replaces only the changed chains and drains only their connections.
  */
 export function buildListener(listener: Listener, chainOf: (name: string) => ChainBuild | undefined): Build {
-  const about = aboutListener(listener);
-  if (listener.udp !== undefined) return encodeChecked(ListenerSchema, buildUdpListener(listener, listener.udp), about);
+  if (listener.udp !== undefined) return buildOf(ListenerSchema, buildUdpListener(listener, listener.udp));
   const { chains, problems } = fittingChains(listener, chainOf);
   if (chains.length === 0) return { encoded: undefined, problems };
   const head = create(ListenerSchema, {
@@ -42,8 +42,7 @@ export function buildListener(listener: Listener, chainOf: (name: string) => Cha
     perConnectionBufferLimitBytes: 32_768,
     ...capturing(listener),
   });
-  const build = encodeChecked(ListenerSchema, head, about);
-  return { encoded: build.encoded && withChains(build.encoded, chains), problems: [...problems, ...build.problems] };
+  return { encoded: withChains(encodeResource(ListenerSchema, head), chains), problems };
 }
 
 /** The number of `filter_chains` in Listener. */

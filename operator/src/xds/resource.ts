@@ -2,7 +2,6 @@ import type { DescMessage, MessageShape } from "@bufbuild/protobuf";
 import type { ConfigurationKey, Origin } from "../core/ir/index.ts";
 import { deepEqual, type ResourceType } from "../core/lib/index.ts";
 import { encode, typeUrl } from "./proto/index.ts";
-import { validateMessage } from "./validate/index.ts";
 import { contentVersion } from "./version.ts";
 
 export type { ResourceType };
@@ -67,19 +66,6 @@ export const equalBuilds = (left: Build, right: Build): boolean =>
 
 export const equalResources = (left: ProxyResource, right: ProxyResource): boolean => left.version === right.version;
 
-/** The violations of Envoy's rules; empty for a valid message. */
-export function violationsOf<Desc extends DescMessage>(
-  schema: Desc,
-  message: MessageShape<Desc>,
-): readonly ProblemDetail[] {
-  const validation = validateMessage(schema, message);
-  if (validation.kind === "valid") return [];
-  return validation.violations.slice(0, maxViolations).map(({ path, message: text }) => ({ path, message: text }));
-}
-
-/** The first few violations are enough to explain a message that has hundreds. */
-const maxViolations = 8;
-
 export function encodeResource<Desc extends DescMessage>(schema: Desc, message: MessageShape<Desc>): Encoded {
   return encodedBody(typeUrl(schema), encode(schema, message));
 }
@@ -90,13 +76,8 @@ export const encodedBody = (url: string, body: Uint8Array): Encoded => ({
   body,
 });
 
-/** Encodes a valid message and omits an invalid one. `about` supplies the other fields of the problem. */
-export function encodeChecked<Desc extends DescMessage>(
-  schema: Desc,
-  message: MessageShape<Desc>,
-  about: Pick<XdsProblem, "type" | "resource" | "proxy" | "origin">,
-): Build {
-  const violations = violationsOf(schema, message);
-  if (violations.length > 0) return { encoded: undefined, problems: [{ ...about, effect: "left-out", violations }] };
-  return { encoded: encodeResource(schema, message), problems: [] };
-}
+/** A resource without problems. */
+export const buildOf = <Desc extends DescMessage>(schema: Desc, message: MessageShape<Desc>): Build => ({
+  encoded: encodeResource(schema, message),
+  problems: [],
+});

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { SecretSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/secret_pb";
 import type { TlsCertificate } from "../core/ir/index.ts";
-import { type Build, encodeChecked } from "./resource.ts";
+import { type Build, buildOf } from "./resource.ts";
 
 /** One resource per Secret, so that an invalid one does not affect others. */
 export function buildSecret({ name, certificateChain, privateKey }: TlsCertificate): Build {
@@ -15,5 +15,5 @@ export function buildSecret({ name, certificateChain, privateKey }: TlsCertifica
       },
     },
   });
-  return encodeChecked(SecretSchema, message, { type: "secret", resource: name });
+  return buildOf(SecretSchema, message);
 }

@@ -5,7 +5,7 @@ import { SecretSchema } from "@gatewright/crd-types/proto/envoy/extensions/trans
 import type { CommonTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
 import { adsConfigSource } from "./config-source.ts";
 import type { Init } from "./init.ts";
-import { type Build, encodeChecked } from "./resource.ts";
+import { type Build, buildOf } from "./resource.ts";
 
 const mark = "trust|";
 const names = new Map<string, string>();
@@ -33,7 +33,7 @@ export function buildTrustBundle(name: string, pem: string): Build {
       value: { trustedCa: { specifier: { case: "inlineString", value: pem } } },
     },
   });
-  return encodeChecked(SecretSchema, message, { type: "secret", resource: name });
+  return buildOf(SecretSchema, message);
 }
 
 /** The peer's certificate must be issued by these CAs and satisfy `rules`. */

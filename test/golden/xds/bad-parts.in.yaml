@@ -9,7 +9,6 @@ ir:
       filterChains: [{ name: http-80, serverNames: [], http: { routeTable: infra/gw|80 } }]
   routeTables: [{ proxy: infra/gw, discovery: inline, name: infra/gw|80 }]
   clusters:
-    - { name: "", origin: { kind: Service, namespace: team-a, name: nameless }, endpoints: { kind: eds }, protocol: http1, connectTimeoutMs: 10000 }
     - { name: team-a/app|80, origin: { kind: Service, namespace: team-a, name: app }, endpoints: { kind: eds }, protocol: http1, connectTimeoutMs: 10000 }
   virtualHosts:
     - proxy: infra/gw
@@ -28,20 +27,9 @@ ir:
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [] }
           extensions: []
           responseHeaders: { set: [], add: [], remove: [":status"] }
-        - name: team-a/app/3/0
-          origin: { kind: HTTPRoute, namespace: team-a, name: app }
-          match: { path: { kind: prefix, value: /newline }, headers: [], queryParams: [] }
-          action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [] }
-          extensions: []
-          responseHeaders: { set: [{ name: x-a, value: "a\nb" }], add: [], remove: [] }
-        - name: team-a/app/4/0
-          origin: { kind: HTTPRoute, namespace: team-a, name: app }
-          match: { path: { kind: prefix, value: /status }, headers: [], queryParams: [] }
-          action: { kind: respond, status: 99 }
-          extensions: []
         - name: team-a/app/5/0
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
-          match: { path: { kind: prefix, value: "/query?" }, headers: [], queryParams: [] }
+          match: { path: { kind: regex, value: "/query(" }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [] }
           extensions: []
         - name: team-a/app/6/0

@@ -17,16 +17,6 @@ route:
               status: 500
             name: team-a/app/2/0
           - match:
-              path_separated_prefix: /newline
-            direct_response:
-              status: 500
-            name: team-a/app/3/0
-          - match:
-              path_separated_prefix: /status
-            direct_response:
-              status: 500
-            name: team-a/app/4/0
-          - match:
               path_separated_prefix: /good
             route:
               cluster: team-a/app|80
@@ -80,16 +70,6 @@ cluster:
             base_interval: 0.001s
             max_interval: 0.010s
 problems:
-  - type: cluster
-    resource: ""
-    origin:
-      kind: Service
-      namespace: team-a
-      name: nameless
-    effect: left-out
-    violations:
-      - path: name
-        message: must be at least 1 characters
   - type: virtualHost
     resource: infra/gw|80/a.example.com
     proxy: infra/gw
@@ -119,29 +99,7 @@ problems:
       kind: HTTPRoute
       namespace: team-a
       name: app
-    effect: answers-500
-    violations:
-      - path: response_headers_to_add[0].header.value
-        message: must be a valid HTTP header value
-  - type: virtualHost
-    resource: infra/gw|80/a.example.com
-    proxy: infra/gw
-    origin:
-      kind: HTTPRoute
-      namespace: team-a
-      name: app
-    effect: answers-500
-    violations:
-      - path: direct_response.status
-        message: must be greater than or equal to 200 and less than 600
-  - type: virtualHost
-    resource: infra/gw|80/a.example.com
-    proxy: infra/gw
-    origin:
-      kind: HTTPRoute
-      namespace: team-a
-      name: app
     effect: left-out
     violations:
-      - path: match.path_separated_prefix
-        message: does not match regex pattern `^[^?#]+[^?#/]$`
+      - path: match
+        message: "RE2 rejects it: error parsing regexp: missing closing ): `/query(`"

@@ -34,7 +34,9 @@ describe("what a command loads", function () {
     const needless = stderr
       .split("\n")
       .filter((url) =>
-        /operator\/src\/\w+\/(standalone|ads|reconcile|writer|operator)\/|@grpc\/grpc-js|hpagent/.test(url),
+        /operator\/src\/\w+\/(standalone|ads|reconcile|writer|operator)\/|@grpc\/grpc-js|client-node|protovalidate/.test(
+          url,
+        ),
       );
     assert.deepEqual(needless, []);
   });

@@ -30,8 +30,8 @@ describe("what an operator loads", function () {
     assert.ok(loaded.some((url) => url.includes("/@bufbuild/protobuf/")));
   });
 
-  for (const name of ["yaml", "js-yaml", "hpagent", "commander"])
-    it(`has no ${name} in it, which a pod has no use for`, () => {
+  for (const name of ["yaml", "js-yaml", "@kubernetes/client-node", "@bufbuild/protovalidate", "commander"])
+    it(`has no ${name} in it, which a pod does not need to start`, () => {
       assert.deepEqual(
         // Not those that another library brings for itself.
         loaded.filter((url) => url.split("/node_modules/")[1]?.startsWith(`${name}/`)),

@@ -5,8 +5,9 @@
 export const isToken = (text: string): boolean => /^[A-Za-z0-9!#$%&'*+\-.^_`|~]{1,256}$/.test(text);
 
 /** Allows tabs but no other control characters, which Envoy rejects. */
-// oxlint-disable-next-line no-control-regex -- control characters are the point
-export const isHeaderValue = (text: string): boolean => text.length <= 16_384 && !/[\x00-\x08\x0a-\x1f\x7f]/.test(text);
+export const isHeaderValue = (text: string): boolean =>
+  // oxlint-disable-next-line no-control-regex -- control characters are the point
+  Buffer.byteLength(text) <= 16_384 && !/[\x00-\x08\x0a-\x1f\x7f]/.test(text);
 
 /** The headers for which `isFraming` is true, in lower case. */
 export const framingHeaders: readonly string[] = [

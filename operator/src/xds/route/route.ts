@@ -1,10 +1,9 @@
 import { create } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
-import { RouteSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { HeaderChange, Route } from "../../core/ir/index.ts";
 import { knownFilters } from "../extension/index.ts";
 import { corsFilter, type FilterConfigs, filtersOfRoute, filtersOfRule, ruleFilters } from "../filters/index.ts";
-import { type ProblemDetail, violationsOf } from "../resource.ts";
+import type { ProblemDetail } from "../resource.ts";
 import { buildOverrides } from "../traffic-extension/index.ts";
 import {
   corsConfig,
@@ -73,12 +72,8 @@ export function buildFailing({ name, match }: Route): RouteInit | undefined {
     match: buildMatch(match),
     action: { case: "directResponse", value: { status: 500 } },
   };
-  const isSayable = matchViolations(match).length === 0 && routeViolations(route).length === 0;
-  return isSayable ? route : undefined;
+  return matchViolations(match).length === 0 ? route : undefined;
 }
-
-export const routeViolations = (route: RouteInit): readonly ProblemDetail[] =>
-  violationsOf(RouteSchema, create(RouteSchema, route));
 
 /** Finds what Envoy's code rejects beyond its field rules, and what it would silently ignore. */
 export function codeViolations(route: Route): readonly ProblemDetail[] {

@@ -1,14 +1,14 @@
 import { create } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { type Route, type VirtualHost, virtualHostName } from "../../core/ir/index.ts";
-import { type Build, encodeResource, type ProblemDetail, violationsOf, type XdsProblem } from "../resource.ts";
 import { credentialsHeader, forbidsCredentials, variesByOrigin, varyByOrigin } from "./cors.ts";
+import { type Build, encodeResource, type ProblemDetail, type XdsProblem } from "../resource.ts";
 import { withRoomForPages } from "./error-pages.ts";
 import { reroutingMetadata } from "../traffic-extension/index.ts";
 import { filterHost } from "./listener-filters.ts";
 import { createParameterRoutes } from "./parameter-routes.ts";
 import { pinnedFirst } from "./pin.ts";
-import { buildFailing, buildRoute, codeViolations, routeViolations } from "./route.ts";
+import { buildFailing, buildRoute, codeViolations } from "./route.ts";
 import type { RouteInit } from "./route-init.ts";
 
 /** One host with all its routes. `tableName` is the name in Envoy of its route table. */
@@ -16,23 +16,11 @@ export function buildVirtualHost(host: VirtualHost, tableName: string): Build {
   // VHDS identifies and removes hosts by their resource names.
   const name = virtualHostName(tableName, host.host);
   const about = { type: "virtualHost", resource: name, proxy: host.proxy } as const;
-  const meant = buildRoutes(host.routes, about, (route) => ({
+  const { routes, problems } = buildRoutes(host.routes, about, (route) => ({
     routes: buildChecked(host, name, route),
     details: codeViolations(route),
   }));
-  const message = assemble(name, host, meant.routes);
-  // Validation is expensive: check all routes at once, and one by one only if that fails.
-  if (violationsOf(VirtualHostSchema, message).length === 0) {
-    return { encoded: encodeResource(VirtualHostSchema, message), problems: meant.problems };
-  }
-  const fitting = buildRoutes(host.routes, about, (route) => {
-    const routes = buildChecked(host, name, route);
-    return { routes, details: [...codeViolations(route), ...routes.flatMap(routeViolations)] };
-  });
-  const rest = assemble(name, host, fitting.routes);
-  const violations = violationsOf(VirtualHostSchema, rest);
-  if (violations.length === 0) return { encoded: encodeResource(VirtualHostSchema, rest), problems: fitting.problems };
-  return { encoded: undefined, problems: [...fitting.problems, { ...about, effect: "left-out", violations }] };
+  return { encoded: encodeResource(VirtualHostSchema, assemble(name, host, routes)), problems };
 }
 
 function buildChecked(host: VirtualHost, name: string, route: Route): readonly RouteInit[] {

@@ -52,6 +52,13 @@ describe("validateMessage()", () => {
     assert.deepEqual(problems(HeaderValueSchema, { key: "" }), ["key string.min_len"]);
   });
 
+  it("allows a comma in a strict header name, as Envoy does", () => {
+    const named = (overrideAutoSniHeader: string) =>
+      problemsOfJson("envoy.config.core.v3.UpstreamHttpProtocolOptions", { overrideAutoSniHeader });
+    assert.deepEqual(named("a,b"), []);
+    assert.deepEqual(named("a b"), ["override_auto_sni_header string.well_known_regex.header_name"]);
+  });
+
   it("does not require every member of a oneof that is marked as required", () => {
     assert.deepEqual(problems(PermissionSchema, { rule: { case: "any", value: true } }), []);
   });

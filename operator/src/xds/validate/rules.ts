@@ -1,0 +1,40 @@
+// Loaded on first use by validate.ts. It imports no module with state, since a bundle may hold a second copy of that.
+import type { DescMessage, Message } from "@bufbuild/protobuf";
+import { createValidator, type Violation as LibraryViolation } from "@bufbuild/protovalidate";
+import { annotate, headerNames } from "./annotate.ts";
+import { createViolation, type Segment, type Violation } from "./violation.ts";
+
+export { isEntered } from "./annotate.ts";
+
+const validator = createValidator();
+
+/** The rules that a message at `place` breaks, without those of packed messages. */
+export function brokenRules(desc: DescMessage, message: Message, place: readonly Segment[]): readonly Violation[] {
+  annotate(desc);
+  const result = validator.validate(desc, message);
+  if (result.kind === "error") throw result.error;
+  return (result.violations ?? []).map((violation) => describe(violation, place));
+}
+
+function describe({ field: path, ruleId, message }: LibraryViolation, place: readonly Segment[]): Violation {
+  const segments = [...place, ...path.flatMap(segmentOf)];
+  const last = path.at(-1);
+  // Nobody writes the name of a oneof, so the violation points at the message that lacks one of its members.
+  if (last?.kind === "oneof")
+    return createViolation(
+      segments,
+      "oneof.required",
+      `needs one of: ${last.fields.map(({ name }) => name).join(", ")}`,
+    );
+  const name = ruleId === "message.oneof" ? /^one of (\w+) must be set$/.exec(message)?.[1] : undefined;
+  if (name !== undefined)
+    return createViolation([...segments, { kind: "field", name }], "required", "value is required");
+  const header = Object.values(headerNames).find(({ pattern }) => message.includes(pattern));
+  return createViolation(segments, header?.rule ?? ruleId, header?.message ?? message);
+}
+
+function segmentOf(step: LibraryViolation["field"][number]): readonly Segment[] {
+  if (step.kind === "field") return [{ kind: "field", name: step.name }];
+  if (step.kind === "list_sub") return [{ kind: "index", index: step.index }];
+  return step.kind === "map_sub" ? [{ kind: "key", key: String(step.key) }] : [];
+}
