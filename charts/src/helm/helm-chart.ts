@@ -14,6 +14,7 @@ import { channelCheck } from "./channel-check.ts";
 import { crdGuard, crdGuardRemoval, guarded, type Manifest } from "./crd-guard.ts";
 import { markedOptions, templateOf } from "./template.ts";
 import { parentValues, requiredValues, valuesOf } from "./values.ts";
+import { meshGuard } from "./mesh-guard.ts";
 
 export type HelmChartOptions = { readonly version: string; readonly image: string };
 
@@ -106,6 +107,7 @@ function commonFiles(app: App, image: string): readonly File[] {
     ["values.yaml", valuesFile(image)],
     ["values.schema.json", `${JSON.stringify(valuesSchema(image), undefined, 2)}\n`],
     ...Object.entries(templates).map(([name, text]) => [`templates/${name}.yaml`, text] as const),
+    ["templates/mesh-guard.yaml", meshGuard],
     ["templates/NOTES.txt", notes],
   ];
 }

@@ -1,0 +1,26 @@
+const message = [
+  "This upgrade would remove the DaemonSet of the mesh, which %s enables. Pods would bypass the routes and filters of Services, or with failureMode Closed could not reach them.",
+  "To keep the mesh, add --set mesh=true or --reset-then-reuse-values. To remove it, first set spec.mesh.enabled to false and delete the XMesh.",
+].join("\n");
+
+const each = (apiVersion: string, kind: string, namespace: string, condition: string) =>
+  `{{- if .Capabilities.APIVersions.Has "${apiVersion}/${kind}" }}
+{{- range (lookup "${apiVersion}" "${kind}" ${namespace} "").items }}
+{{- if ${condition} }}
+{{- fail (printf ${JSON.stringify(message)} (print "${kind} " .metadata.name)) }}
+{{- end }}
+{{- end }}
+{{- end }}`;
+
+/**
+ * Stops an upgrade that would remove a mesh in use: `helm upgrade --set` forgets all earlier values. The operator's
+ * arguments say what the release has now, even if this upgrade also forgets its controller name.
+ */
+export const meshGuard = `{{- if and .Release.IsUpgrade (not .Values.mesh) }}
+{{- $operator := toJson (lookup "apps/v1" "Deployment" .Release.Namespace "gatewright").spec }}
+{{- if contains "--mesh-namespace=" $operator }}
+${each("config.aether.io/v1", "MeshConfig", ".Release.Namespace", 'dig "spec" "mesh" "enabled" false .')}
+${each("gateway.networking.x-k8s.io/v1alpha1", "XMesh", '""', 'contains (quote (print "--controller-name=" .spec.controllerName)) $operator')}
+{{- end }}
+{{- end }}
+`;
