@@ -30,7 +30,9 @@ export const readKinds: readonly KindName[] = [
   "TLSRoute",
   "TrafficExtension",
   "UDPRoute",
+  "XBackendTrafficPolicy",
   "XMesh",
+  "XTelemetryPolicy",
 ];
 
 /** The kinds whose status it writes. */
@@ -49,7 +51,9 @@ export const reportedKinds: readonly KindName[] = [
   "TLSRoute",
   "TrafficExtension",
   "UDPRoute",
+  "XBackendTrafficPolicy",
   "XMesh",
+  "XTelemetryPolicy",
 ];
 
 /** The kinds that it creates in a Gateway's namespace. `OperatorGuard` limits which objects it may change. */

@@ -95,6 +95,8 @@ describe("the installer", () => {
       TrafficExtension: true,
       EnvoyFilter: true,
       XMesh: true,
+      XBackendTrafficPolicy: true,
+      XTelemetryPolicy: true,
     };
     assert.deepEqual(reportedKinds.toSorted(), Object.keys(reported).toSorted());
   });

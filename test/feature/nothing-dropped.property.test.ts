@@ -7,9 +7,12 @@ import { happeningsIn } from "../../operator/src/cluster/writer/kubernetes/event
 import { isFields } from "../../operator/src/core/lib/index.ts";
 import { isStoredKind } from "../../operator/src/core/store/index.ts";
 import { fuzzSettings } from "../support/fuzz.ts";
-import { healthy, nameOf, openHealthyCluster } from "../support/healthy-cluster.ts";
-import { dumpTable } from "../support/translation-dump.ts";
-import { controllerName } from "../support/translation.ts";
+import { healthy, healthyObjects, nameOf, openHealthyCluster } from "../support/healthy-cluster.ts";
+import { dumpTable, dumpTranslation } from "../support/translation-dump.ts";
+import { controllerName, type Manifest, rootNamespace } from "../support/translation.ts";
+import { kinds } from "@gatewright/crd-types";
+import { readObjects } from "../../operator/src/cluster/source/index.ts";
+import { check } from "../../operator/src/inspect/check/index.ts";
 
 const valueAt = (value: unknown, path: Path): unknown =>
   path.reduce((inner: unknown, step) => Reflect.get(Object(inner), step), value);
@@ -138,5 +141,210 @@ describe("An object from a CRD of another release", () => {
     assert.match(JSON.stringify(dumpTable(cluster.ir.clusters)), /"serverName":"pay.test"/);
     for (const url of ["http://a.test/admin", "http://a.test/pay", "tls://other.test:8443"])
       assert.ok(cluster.reaches(url), url);
+  });
+});
+
+const texts = [
+  "a",
+  "b",
+  "x-name",
+  "/path",
+  "b.example.com",
+  "10s",
+  "2m",
+  "10.0.0.0/8",
+  "https://b.example.com",
+  "Service",
+  "64Ki",
+  "HTTP",
+  "example.com/a",
+  "a".repeat(64),
+];
+const numbers = [0, 1, 2, 30, 80, 404, 503, 2048, 100_000];
+
+/** Valid values of a schema. Lists have one item, and objects their required fields. */
+function valuesOf(schema: Schema): readonly unknown[] {
+  const { type, items = {}, properties = {}, required = [], additionalProperties } = schema;
+  if (type === "array") return valuesOf(items).map((item) => [item]);
+  if (typeof additionalProperties === "object") return valuesOf(additionalProperties).map((a) => ({ a }));
+  if (type === "object")
+    return [Object.fromEntries(required.map((name) => [name, valuesOf(properties[name] ?? {})[0]]))];
+  return schema.enum ?? [...texts, ...numbers, true, false].filter((value) => validate(schema, value).length === 0);
+}
+
+/** The paths of the fields that have no fields, by the first item of each list. */
+function leavesOf({ items, properties }: Schema, path: Path): readonly Path[] {
+  if (items?.properties !== undefined) return leavesOf(items, [...path, 0]);
+  if (properties === undefined) return [path];
+  return Object.entries(properties).flatMap(([name, inner]) => leavesOf(inner, [...path, name]));
+}
+
+/** Creates the parents of a field. */
+const withParents = (object: Manifest, path: Path): Manifest =>
+  path.slice(0, -1).reduce<Manifest>((grown, _, index) => {
+    const parent = path.slice(0, index + 1);
+    if (valueAt(grown, parent) !== undefined) return grown;
+    return withValue(grown, parent, valuesOf(schemaAt(object.kind, parent))[0]);
+  }, object);
+
+const findingsFor = (objects: readonly Manifest[]) =>
+  check([{ name: "cluster", values: objects }], {
+    channel: "experimental",
+    isComplete: true,
+    controllerName,
+    gatewayClass: "gatewright",
+    rootNamespace,
+    nowMs: Date.now(),
+  }).findings;
+
+describe("Each field of the API", () => {
+  /** Fields that are not meant to change anything, at least not in this cluster. */
+  const inert: readonly RegExp[] = [
+    /^GatewayClass .* spec\.description$/,
+    // The API says to ignore it unless `from` is Selector.
+    /namespaces\.selector\./,
+    // Their other values are other spellings, or need another field.
+    /(^HTTPFilter .* spec\.scope|\.tls\.mode|\.lifetimeType)$/,
+    /^ServicePolicy .*targetRefs\[0\]\.kind$/,
+    // No listener has the port, which the status says.
+    /perPort\[0\]\.tls\./,
+    // Settings for what this cluster lacks: the mesh, modules, code of tenants, and special backends.
+    /^MeshConfig .* spec\.(mesh\.(?!enabled)|modules\.|trafficExtensions\.|backends\.(externalNames|unverifiedTLS))/,
+    // The only rule or extension has no use for a name or a rank.
+    /^(TLS|TCP|UDP)Route .*rules\[0\]\.name$|^TrafficExtension .* spec\.priority$/,
+  ];
+
+  const subjects = healthyObjects.filter(
+    (object) =>
+      object.apiVersion.includes(".") &&
+      object.kind !== "EndpointSlice" &&
+      !/\/(all|scripted|default)$/.test(nameOf(object)),
+  );
+
+  for (const subject of subjects)
+    it(`changes what is served or reported: ${nameOf(subject)}`, function () {
+      this.timeout(120_000);
+      const cluster = openHealthyCluster();
+      const healthyStatuses = new Map(
+        [...cluster.statuses.keys()].map((key) => [key, cluster.statuses.get(key)?.status]),
+      );
+      /** Undefined if an API server would reject the object. */
+      function outcomeOf(object: Manifest): string | undefined {
+        if (readObjects(object).problems.length > 0) return undefined;
+        cluster.write(object);
+        return JSON.stringify([dumpTranslation(cluster), dumpTable(cluster.mesh), dumpTable(cluster.classFilters)]);
+      }
+
+      function reportsProblem(): boolean {
+        const statuses = [...cluster.statuses.keys()].flatMap((key) => cluster.statuses.get(key) ?? []);
+        return statuses.some(({ kind, key, status }) =>
+          happeningsIn(healthyStatuses.get(`${kind} ${key}`), status, controllerName).some(
+            ({ type }) => type === "Warning",
+          ),
+        );
+      }
+
+      // A field is ignored if several values have the same outcome, and no status reports a problem.
+      const ignored = leavesOf(schemaAt(subject.kind, ["spec"]), ["spec"]).filter((path) => {
+        const object = withParents(subject, path);
+        const all = [...new Set([undefined, valueAt(object, path), ...valuesOf(schemaAt(subject.kind, path))])];
+        const [values = []] = fc.sample(fc.shuffledSubarray(all, { minLength: all.length }), fuzzSettings(1));
+        const outcomes: string[] = [];
+        for (const value of values) {
+          const outcome = outcomeOf(withValue(object, path, value));
+          if (outcome === undefined) continue;
+          outcomes.push(outcome);
+          if (outcome !== outcomes[0] || reportsProblem()) return false;
+        }
+        return outcomes.length > 1;
+      });
+      const names = ignored.map((path) => `${nameOf(subject)} ${formatPath(path)}`);
+      assert.deepEqual(
+        names.filter((name) => !inert.some((pattern) => pattern.test(name))),
+        [],
+      );
+    });
+});
+
+describe("Each kind of the Gateway API's groups", () => {
+  const targets = [
+    { group: "", kind: "Service", name: "app" },
+    { group: "gateway.networking.k8s.io", kind: "Gateway", name: "web" },
+  ];
+  /** An object of each kind that we do not serve, and the object that uses it. */
+  const unserved: Readonly<Record<string, { readonly spec: object; readonly user?: Manifest }>> = {
+    XBackendTrafficPolicy: { spec: { targetRefs: [targets[0]], retryConstraint: {} } },
+    XTelemetryPolicy: { spec: { targetRefs: [targets[1]] } },
+    XBackend: {
+      spec: {},
+      user: withValue(healthy("HTTPRoute shop/app"), ["spec", "rules", 0, "backendRefs", 0], {
+        group: "gateway.networking.x-k8s.io",
+        kind: "XBackend",
+        name: "x",
+        port: 80,
+      }),
+    },
+  };
+  const served = new Set([...healthyObjects.map(({ kind }) => kind), "XMesh"]);
+
+  for (const { kind, apiVersion } of Object.values(kinds).filter(
+    (each) => each.group.startsWith("gateway.networking.") && !served.has(each.kind),
+  ))
+    it(`is served, or says that it has no effect: ${kind}`, () => {
+      const { spec, user } = unserved[kind] ?? assert.fail(`${kind} is neither in the healthy cluster nor listed here`);
+      const object = { apiVersion, kind, metadata: { name: "x", namespace: "shop" }, spec };
+      const words = new RegExp(`${kind}.* is not supported`);
+      const cluster = openHealthyCluster();
+      cluster.write(user ?? object);
+      const [event] = happeningsIn(undefined, cluster.statuses.get(nameOf(user ?? object))?.status, controllerName);
+      assert.match(event?.note ?? "", words, "in a cluster");
+      assert.match(readObjects(object).problems[0]?.message ?? "", words, "in standalone");
+      assert.ok(
+        findingsFor([object]).some(({ message }) => words.test(message)),
+        "in check",
+      );
+    });
+});
+
+describe("A default Gateway", () => {
+  const route = withValue(
+    withValue(healthy("HTTPRoute shop/all"), ["spec", "parentRefs"]),
+    ["spec", "useDefaultGateways"],
+    "All",
+  );
+
+  it("serves the routes that ask for one and that its listeners allow", () => {
+    const cluster = openHealthyCluster();
+    cluster.write(withValue(route, ["metadata", "namespace"], rootNamespace));
+    assert.ok(!cluster.reaches("http://a.test:8080/"));
+    cluster.write(route);
+    assert.ok(cluster.reaches("http://a.test:8080/"));
+    assert.partialDeepStrictEqual(cluster.statuses.get(nameOf(route))?.status, {
+      parents: [
+        { parentRef: { namespace: "shop", name: "default" }, conditions: [{ type: "Accepted", status: "True" }] },
+      ],
+    });
+    assert.partialDeepStrictEqual(cluster.statuses.get("Gateway shop/default")?.status, {
+      conditions: [{ type: "DefaultGateway", status: "True" }],
+    });
+    assert.match(JSON.stringify(findingsFor([route])), /no Gateway has defaultScope: All/);
+  });
+
+  it("does not open a Service of another namespace that the route may use only in the mesh", () => {
+    const cluster = openHealthyCluster();
+    const far = { group: "", kind: "Service", namespace: "other", name: "far", port: 80 };
+    cluster.remove("ReferenceGrant other/far");
+    cluster.write(
+      withValue(healthy("MeshConfig gatewright-system/class"), ["spec", "mesh"], {
+        enabled: true,
+        consumerRoutes: "Allow",
+      }),
+      {
+        ...route,
+        spec: { useDefaultGateways: "All", parentRefs: [far], rules: [{ backendRefs: [far] }] },
+      },
+    );
+    assert.match(JSON.stringify(cluster.statuses.get(nameOf(route))?.status), /RefNotPermitted/);
+    assert.ok(!cluster.reaches("http://a.test:8080/"));
   });
 });

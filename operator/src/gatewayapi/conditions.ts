@@ -19,6 +19,13 @@ export const isFalse = (type: string, problem: Problem): DesiredCondition => ({
   problem,
 });
 
+/** Adds warnings to a condition that is true. */
+export function withWarnings(condition: DesiredCondition, warnings: readonly Problem[]): DesiredCondition {
+  if (warnings.length === 0 || condition.status !== "True") return condition;
+  const message = cutMessage([condition.message || [], describeProblems(warnings)].flat().join("; "));
+  return { ...condition, message, warnings: [...(condition.warnings ?? []), ...warnings] };
+}
+
 /** A condition that summarizes other conditions. */
 export const repeats = (type: string, reason: string, message: string): DesiredCondition => ({
   type,

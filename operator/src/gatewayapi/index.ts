@@ -13,6 +13,7 @@ export {
   type ExtensionCheck,
   type InEffect,
   type Inputs,
+  type MeshNodes,
   ownerOf,
   parseQuarantineKey,
   type PlacedAddress,
@@ -36,7 +37,7 @@ export { describeProblem, type Problem, type Subject } from "./problem.ts";
 export { parentKey, parseParentKey } from "./listener-parents.ts";
 export { comparePrecedence, decidingCriterion, disallowancesOf, type Standing, misdirected } from "./routes/index.ts";
 export { parseRouteKey, routeKey, type RouteKindName } from "./route-objects.ts";
-export { statusKey, withInvalidObjects } from "./status/index.ts";
+export { allowedAnywhere, notAllowedWords, statusKey, withInvalidObjects } from "./status/index.ts";
 export { createTranslation, type Translation } from "./translate.ts";
 export type {
   AttachmentView,

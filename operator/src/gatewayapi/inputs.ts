@@ -31,12 +31,14 @@ export type Inputs = {
   /** Validates an HTTPFilter's configuration. `xds` provides it, because it has Envoy's rules. */
   readonly checkExtension: ExtensionCheck;
   readonly settings: Settings;
-  /** The time in milliseconds at key `now`, updated periodically, for warnings about certificates. Without it there are none. */
+  /** The time in milliseconds at key `now`, for warnings about certificates. Without it there are none. */
   readonly clock?: Table<number>;
   /** Kinds that could not be read and `OptionalField`s that the cluster lacks, by name. Undefined: all are available, as with files. */
   readonly unavailable?: Table<Unavailability>;
   /** Invalid objects in files, as `HTTPFilter team-a/x`. The store has their last valid version, if any. */
   readonly invalidObjects?: Table<true>;
+  /** Where the mesh runs, at `nodesConfiguration`. Without an entry it is assumed to run. */
+  readonly meshNodes?: Table<MeshNodes>;
   /** Undefined: invalid parameters have no fallback. */
   readonly inEffect?: InEffect;
   /** The code of each TrafficExtension, by its key and then by class. None: nothing is fetched, and fail strategies apply. */
@@ -58,6 +60,8 @@ export type InEffect = {
   readonly meshes?: Table<MeshConfig>;
   /** The deployment settings of served Gateways. */
   readonly deployments: Table<ProxyDeployment, GatewayKey>;
+  /** The class of each of our Gateways. */
+  readonly gatewayClasses?: Table<{ readonly uid: string; readonly className: string }, GatewayKey>;
   /** Their client settings. */
   readonly clients: Table<ClientSettings, GatewayKey>;
   /** What each listener ran after the last round, by its key. */
@@ -112,6 +116,11 @@ export type ProxyState =
   | { readonly kind: "ready" }
   /** `message` says what it waits for. */
   | { readonly kind: "pending"; readonly message: string };
+
+export type MeshNodes =
+  /** `message` says what is missing. */
+  | { readonly kind: "none"; readonly message: string }
+  | { readonly kind: "some"; readonly ready: number; readonly total: number };
 
 export type Refusal = {
   /** Envoy's error, truncated. */

@@ -12,15 +12,24 @@ import { unreadProblem } from "./unread.ts";
  * Gateways that name it are deployed and who their clients are, and nothing that reaches others.
  */
 export function meshConfigProblem(mesh: MeshConfig, rootNamespace: string): Problem | undefined {
-  const { metadata, spec = {} } = mesh;
   const unread = unreadProblem(mesh, MeshConfigReasonInvalid);
-  if (unread !== undefined || metadata.namespace === rootNamespace) return unread;
-  const beyond = Object.keys(spec).filter((field) => field !== "proxy" && field !== "clients");
+  if (unread !== undefined || mesh.metadata.namespace === rootNamespace) return unread;
+  const beyond = classFieldsOf(mesh);
   if (beyond.length === 0) return undefined;
-  const names = listed(beyond.map((field) => `spec.${field}`));
+  const names = listed(beyond);
   const message = `a MeshConfig outside of namespace ${rootNamespace} can only have spec.proxy and spec.clients, not ${names}`;
   return { reason: MeshConfigReasonInvalid, message };
 }
+
+/** The fields of a MeshConfig that a Gateway's parameters cannot set. */
+export const classFieldsOf = ({ spec = {} }: MeshConfig): readonly string[] =>
+  Object.keys(spec).flatMap((field) => (field === "proxy" || field === "clients" ? [] : [`spec.${field}`]));
+
+/** Warns of settings that another one of the same MeshConfig replaces. */
+export const overriddenFields = ({ spec }: MeshConfig): readonly Problem[] =>
+  spec?.proxy?.replicas === undefined || spec.proxy.autoscaling === undefined
+    ? []
+    : [{ reason: "no-effect", field: "spec.proxy.replicas", message: "has no effect beside autoscaling" }];
 
 /**
  * What is wrong with the format of the access log. Envoy refuses a listener for one bad command, and all listeners of the
@@ -53,7 +62,7 @@ export function judgeMeshConfig(
   const misplaced = meshConfigProblem(mesh, rootNamespace);
   return {
     problems: [accessLogProblem(mesh) ?? []].flat(),
-    warnings: misplaced === undefined ? strangeFilters(mesh) : [misplaced],
+    warnings: misplaced === undefined ? [...strangeFilters(mesh), ...overriddenFields(mesh)] : [misplaced],
   };
 }
 

@@ -17,6 +17,7 @@ import {
   createListenerHosts,
   createNamespaceLabels,
   createServedHosts,
+  indexDefaultGateways,
 } from "./attach/index.ts";
 import { type BackendReader, createBackendReader, createBackends, createClusters } from "./backends/index.ts";
 import { createClasses } from "./classes.ts";
@@ -137,6 +138,8 @@ export type Translation = {
   readonly mesh: Table<MeshView>;
   /** By name; only ours. */
   readonly xmeshes: Table<XMeshView>;
+  /** The times at which statuses change without an edit, in milliseconds. */
+  readonly deadlines: Table<number>;
 };
 
 /**
@@ -171,7 +174,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
       ),
     },
     // Statuses report what all steps have found.
-    statuses: createStatuses(graph, inputs, { ...routes, ...side, rules, filters }),
+    statuses: createStatuses(graph, inputs, { ...routes, ...side, rules, filters, listeners: allListeners }),
     classes: side.classes,
     listenerGroups: side.listenerGroups,
     extensionPlans: routes.extensions.plans,
@@ -186,6 +189,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     tlsPolicies: routes.tlsPolicies,
     mesh: side.mesh,
     xmeshes: side.xmeshes,
+    deadlines: side.deadlines,
   };
 }
 
@@ -194,7 +198,7 @@ export function createGatewaySide(
   graph: Graph,
   inputs: Inputs,
 ): GatewaySide &
-  CertificateTables &
+  Required<CertificateTables> &
   RouteSources & {
     readonly clientSettings: Table<ClientSettings, GatewayKey>;
     readonly backendLimits: Table<BackendLimits, GatewayKey>;
@@ -275,7 +279,14 @@ export function createGatewaySide(
     gateways,
     listenerSets,
     listenerGroups,
-    attachments: createAttachments(graph, routeObjects, attachPoints, labels, services),
+    attachments: createAttachments(
+      graph,
+      routeObjects,
+      attachPoints,
+      labels,
+      services,
+      indexDefaultGateways(graph, own),
+    ),
     ...createListenerHosts(graph, listenerGroups, served),
     overlapsOf: createOverlaps(listenerGroups, served),
     ...certificates,

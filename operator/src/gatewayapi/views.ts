@@ -21,6 +21,7 @@ import type {
 import type { Table } from "../core/lib/index.ts";
 import type { Problem } from "./problem.ts";
 import type { RouteKindName } from "./route-objects.ts";
+import type { UnsupportedKind } from "../core/store/index.ts";
 
 /** A condition before its writer has put `lastTransitionTime` on it. */
 export type DesiredCondition = Omit<Condition, "lastTransitionTime"> & {
@@ -308,7 +309,8 @@ export type DesiredStatus = {
     | "HTTPFilter"
     | "TrafficExtension"
     | "EnvoyFilter"
-    | "MeshConfig";
+    | "MeshConfig"
+    | UnsupportedKind;
   readonly key: string;
   readonly generation: number;
   /** The `status` as the API spells it, without times. For routes only our own `parents` entries: the writer keeps those of others. */

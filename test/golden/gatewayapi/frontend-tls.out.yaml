@@ -487,7 +487,7 @@ statuses:
         value: 192.0.2.1
         routability: ""
     conditions:
-      - Accepted=True Accepted
+      - "Accepted=True Accepted: spec.tls.frontend.perPort[0].port: has no effect: no listener has port 5443"
       - ResolvedRefs=True ResolvedRefs
       - Programmed=True Programmed
       - AddressesAssigned=True AddressesAssigned

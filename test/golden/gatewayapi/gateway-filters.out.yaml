@@ -265,7 +265,8 @@ statuses:
   HTTPFilter edge/not-allowed:
     filter: envoy.filters.http.csrf
     conditions:
-      - "Accepted=False NotAllowed: spec.filter: no GatewayClass allows envoy.filters.http.csrf"
+      - "Accepted=False NotAllowed: spec.filter: no GatewayClass allows envoy.filters.http.csrf; add it to spec.extensionFilters.allowed in
+        the MeshConfig of a class"
     ancestors:
       - ancestorRef:
           group: gateway.networking.k8s.io
@@ -274,7 +275,8 @@ statuses:
           name: web
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - "Accepted=False NotAllowed: spec.filter: no GatewayClass allows envoy.filters.http.csrf"
+          - "Accepted=False NotAllowed: spec.filter: no GatewayClass allows envoy.filters.http.csrf; add it to spec.extensionFilters.allowed
+            in the MeshConfig of a class"
   MeshConfig gatewright-system/mesh:
     conditions:
       - Accepted=True Accepted

@@ -655,7 +655,8 @@ statuses:
   HTTPFilter team-a/rare:
     filter: envoy.filters.http.buffer
     conditions:
-      - "Accepted=False NotAllowed: spec.filter: no GatewayClass allows envoy.filters.http.buffer"
+      - "Accepted=False NotAllowed: spec.filter: no GatewayClass allows envoy.filters.http.buffer; add it to spec.extensionFilters.allowed
+        in the MeshConfig of a class"
   HTTPFilter team-a/stamp:
     filter: envoy.filters.http.header_mutation
     conditions:

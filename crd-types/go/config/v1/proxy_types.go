@@ -24,7 +24,8 @@ type Proxy struct {
 	// +kubebuilder:validation:MaxItems=8
 	ImagePullSecrets []ObjectName `json:"imagePullSecrets,omitempty"`
 
-	// Replicas is the number of Envoys of each Gateway. It is ignored with `autoscaling`. Default: 1.
+	// Replicas is the number of Envoys of each Gateway. It is ignored beside `autoscaling`, but a Gateway's own
+	// `replicas` replaces the `autoscaling` of its class. Default: 1.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=0

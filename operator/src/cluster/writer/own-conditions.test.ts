@@ -9,8 +9,11 @@ describe("ownConditions", () => {
       /Condition(Status)?[A-Z]/.test(name) && typeof value === "string" ? [value] : [],
     );
     assert.ok(defined.includes("AddressesAssigned"));
-    // TrafficExtension has no constants for its conditions.
-    assert.deepEqual([...new Set(defined), "ModuleCompatible"].toSorted(), [...ownConditions].toSorted());
+    // The API has no constants for these.
+    assert.deepEqual(
+      [...new Set(defined), "DefaultGateway", "ModuleCompatible"].toSorted(),
+      [...ownConditions].toSorted(),
+    );
     assert.ok(faultConditions.isSubsetOf(ownConditions));
   });
 });

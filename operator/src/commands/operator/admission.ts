@@ -15,6 +15,8 @@ import type { Change } from "../../core/store/index.ts";
 import type { Metrics } from "../../core/telemetry/index.ts";
 import type { EventRecorder } from "../../cluster/writer/kubernetes/index.ts";
 import { type OperatorOptions, StartError } from "./options.ts";
+import { allowedAnywhere } from "../../gatewayapi/index.ts";
+import type { Reconciler } from "../../serve/reconcile/index.ts";
 
 export type AdmissionOptions = {
   readonly api: ApiServer;
@@ -23,6 +25,7 @@ export type AdmissionOptions = {
   readonly election: Pick<LeaderElection, "isLeader">;
   readonly others?: OtherOperators;
   readonly events: Pick<EventRecorder, "tell">;
+  readonly reconciler: Pick<Reconciler, "translation" | "onRound">;
   readonly metrics: Metrics;
   readonly logger: Logger;
 } & Pick<OperatorOptions, "webhookPort">;
@@ -47,6 +50,7 @@ export function createAdmission(options: AdmissionOptions): Admission {
   const presented = createTrustedCredentials({ ...common, issued: identity.credentials });
   const chainFilters = createChainFilters();
   const extensionRoots = createExtensionRoots();
+  let allowedFilters: readonly string[] | undefined;
   const reviewer = createReviewer({
     ...common,
     surroundings: () => ({
@@ -54,6 +58,7 @@ export function createAdmission(options: AdmissionOptions): Admission {
       otherRoots: others?.homes() ?? [],
       extensionRoots: extensionRoots.list([namespace, ...(others?.homes() ?? [])]),
       chainFilters: chainFilters.list(),
+      allowedFilters,
     }),
   });
   const server = createAdmissionServer({
@@ -94,7 +99,12 @@ export function createAdmission(options: AdmissionOptions): Admission {
     kind: "gauge",
     read: () => [{ value: registration.isRegistered() ? 1 : 0 }],
   });
-  const stops = [identity.onChange(registration.update)];
+  const { translation, onRound } = options.reconciler;
+  const stops = [
+    identity.onChange(registration.update),
+    // Tables must not be read during a round.
+    onRound(() => void (allowedFilters = allowedAnywhere(translation.classes, translation.mesh))),
+  ];
   others?.onChange(registration.update);
 
   return {

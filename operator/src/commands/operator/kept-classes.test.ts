@@ -52,7 +52,9 @@ describe("createKeptClasses()", () => {
     const first = gatewayIs("g");
     assert.deepEqual(keep([first]), [first]);
     const second = gatewayIs("h", "b");
-    assert.deepEqual(keep([second]), [second, gone]);
+    assert.deepEqual(keep([second]), [second], "its new class does not exist yet");
+    const created = classIs("b", ours);
+    assert.deepEqual(keep([created]), [created, gone]);
     assert.deepEqual(keep([second]), [second], "once");
   });
 

@@ -14,16 +14,23 @@ export function createKeptClasses({
   controllerName,
   logger,
 }: KeptClassesOptions): (changes: readonly Change[]) => Change[] {
-  /** The class of each Gateway. */
-  const named = new Map<string, string>();
+  /** The class that each Gateway names, and the one that it had before, which serves it while the former is missing. */
+  const named = new Map<string, readonly [stated: string, before: string | undefined]>();
+  const existing = new Set<string>();
   const own = new Set<string>();
   const kept = new Set<string>();
-  const isNamed = (name: string): boolean => [...named.values()].includes(name);
+  const isNamed = (name: string): boolean => named.keys().some((gateway) => classOf(gateway) === name);
+
+  function classOf(gateway: string): string | undefined {
+    const [stated, before] = named.get(gateway) ?? [];
+    return stated !== undefined && existing.has(stated) ? stated : (before ?? stated);
+  }
 
   function passes(change: Change): boolean {
     if (change.kind !== "GatewayClass") return true;
     const { key: name, object } = change;
     if (object !== undefined) {
+      existing.add(name);
       if (kept.delete(name)) logger.info({ gatewayClass: name }, "the GatewayClass exists again");
       if (object.spec.controllerName === controllerName) own.add(name);
       else own.delete(name);
@@ -35,6 +42,7 @@ export function createKeptClasses({
       return false;
     }
     own.delete(name);
+    existing.delete(name);
     return true;
   }
 
@@ -42,13 +50,14 @@ export function createKeptClasses({
     for (const change of changes) {
       if (change.kind !== "Gateway") continue;
       if (change.object === undefined) named.delete(change.key);
-      else named.set(change.key, change.object.spec.gatewayClassName);
+      else named.set(change.key, [change.object.spec.gatewayClassName, classOf(change.key)]);
     }
     const passed = changes.filter(passes);
     const released = [...kept].filter((name) => !isNamed(name));
     for (const name of released) {
       kept.delete(name);
       own.delete(name);
+      existing.delete(name);
     }
     return [...passed, ...released.map((key): Change => ({ kind: "GatewayClass", key, object: undefined }))];
   };

@@ -9,13 +9,14 @@ import { withPods } from "../../xds/index.ts";
 import type { Candidacy } from "./election.ts";
 import { applyNodeSecret, nodeSecretName, type NodeSecretOptions } from "./node-secret.ts";
 import { createPodAddresses } from "./pod-addresses.ts";
+import { createNodeCount, meshPodSelector, notInstalled } from "./mesh-pods.ts";
 
 export type NodesOptions = NodeSecretOptions & {
   /** Where the DaemonSet runs. Undefined: it is not installed. */
   readonly meshNamespace?: string;
   readonly identity: Pick<Identity, "onChange">;
   readonly election: Candidacy["election"];
-  readonly reconciler: Pick<Reconciler, "onRound" | "needsPods">;
+  readonly reconciler: Pick<Reconciler, "onRound" | "needsPods" | "countMeshNodes">;
   readonly ads: Pick<AdsServer, "publish" | "tailor">;
   readonly logger: Logger;
 };
@@ -32,17 +33,22 @@ const retryMs = 5_000;
 const renewalMs = 3_600_000;
 
 export function createNodes(options: NodesOptions): Nodes | undefined {
-  if (options.meshNamespace === undefined) return undefined;
+  if (options.meshNamespace === undefined) {
+    options.reconciler.countMeshNodes(notInstalled);
+    return undefined;
+  }
+  const count = countNodes(options, options.meshNamespace);
   const secret = keepSecret(options, options.meshNamespace);
   const pods = watchPods(options);
   // While the mesh is disabled, nodes must still get a response: it makes them ready, and removes the listeners that they have.
   options.ads.publish(nodesConfiguration, []);
   return {
     observe: secret.observe,
-    synced: pods.synced,
+    synced: () => pods.synced().then(count.synced),
     close: () => {
       secret.close();
       pods.close();
+      count.close();
     },
   };
 }
@@ -90,6 +96,26 @@ function keepSecret(options: NodesOptions, namespace: string): Omit<Nodes, "sync
       cancel?.();
     },
   };
+}
+
+function countNodes({ api, logger, reconciler }: NodesOptions, namespace: string): Omit<Nodes, "observe"> {
+  const onEvents = createNodeCount(namespace, systemClock, reconciler.countMeshNodes);
+  const listed = Promise.withResolvers<void>();
+  const watch = createListWatch({
+    api,
+    logger,
+    path: `/api/v1/namespaces/${namespace}/pods`,
+    name: "Pod of the mesh",
+    selectors: { labelSelector: meshPodSelector },
+    onEvents,
+    onState: () => {
+      if (!watch.state().isListed) return;
+      // An empty list has no events.
+      onEvents([]);
+      listed.resolve();
+    },
+  });
+  return { synced: () => listed.promise, close: watch.close };
 }
 
 /** Only consumer routes need pods, so the watch runs only while they are allowed. */

@@ -129,6 +129,7 @@ export async function startOperator(
     election,
     ...(others && { others }),
     events: writers.events,
+    reconciler,
     metrics,
   });
   const availability = createAvailability({

@@ -1,4 +1,12 @@
-export { isStoredKind, type StoredKind, type StoredKinds, storedKindOf, storedKinds } from "./kinds.ts";
+export {
+  isStoredKind,
+  type StoredKind,
+  type StoredKinds,
+  storedKindOf,
+  storedKinds,
+  type UnsupportedKind,
+  unsupportedKinds,
+} from "./kinds.ts";
 export { type OptionalField, optionalFields } from "./optional-fields.ts";
 export { type Change, createStore, keyOf, objectKey, type Store, watchChanges } from "./store.ts";
 export { type MaybeUnread, type UnreadField, unreadFieldsOf } from "./unread.ts";

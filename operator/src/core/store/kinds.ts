@@ -16,7 +16,7 @@ import type {
 } from "@gatewright/crd-types/gateway/v1";
 import type { ReferenceGrant } from "@gatewright/crd-types/gateway/v1beta1";
 import type { EnvoyFilter } from "@gatewright/crd-types/networking/v1alpha3";
-import type { XMesh } from "@gatewright/crd-types/gateway-x/v1alpha1";
+import type { XBackendTrafficPolicy, XMesh, XTelemetryPolicy } from "@gatewright/crd-types/gateway-x/v1alpha1";
 
 /** The kinds that translation reads. */
 export type StoredKinds = {
@@ -41,7 +41,9 @@ export type StoredKinds = {
   readonly TLSRoute: TLSRoute;
   readonly TrafficExtension: TrafficExtension;
   readonly UDPRoute: UDPRoute;
+  readonly XBackendTrafficPolicy: XBackendTrafficPolicy;
   readonly XMesh: XMesh;
+  readonly XTelemetryPolicy: XTelemetryPolicy;
 };
 
 export type StoredKind = keyof StoredKinds;
@@ -69,8 +71,15 @@ export const storedKinds: Readonly<Record<StoredKind, { readonly group: string; 
   TLSRoute: { group: "gateway.networking.k8s.io", namespaced: true },
   TrafficExtension: { group: "extensions.istio.io", namespaced: true },
   UDPRoute: { group: "gateway.networking.k8s.io", namespaced: true },
+  XBackendTrafficPolicy: { group: "gateway.networking.x-k8s.io", namespaced: true },
   XMesh: { group: "gateway.networking.x-k8s.io", namespaced: false },
+  XTelemetryPolicy: { group: "gateway.networking.x-k8s.io", namespaced: true },
 };
+
+/** Kinds that we read only to say that they have no effect. */
+export const unsupportedKinds = ["XBackendTrafficPolicy", "XTelemetryPolicy"] as const;
+
+export type UnsupportedKind = (typeof unsupportedKinds)[number];
 
 export const isStoredKind = (kind: string): kind is StoredKind => Object.hasOwn(storedKinds, kind);
 

@@ -1,3 +1,4 @@
+import type { Gateway, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { ServiceParents } from "./service-parents.ts";
 import type { AttachmentView } from "../views.ts";
@@ -14,6 +15,7 @@ export const createAttachments = (
   attachPoints: Table<AttachPoints>,
   labels: (namespace: string) => Labels,
   service?: ServiceParents,
+  defaultGateways?: Table<ReadonlySet<string>>,
 ): Table<AttachmentView> =>
   graph.derive<AttachmentView>("attachments", {
     sharesParts: true,
@@ -22,7 +24,8 @@ export const createAttachments = (
       const route = routes.get(key);
       if (route === undefined) return undefined;
       const { spec } = route.object;
-      const { parentRefs = [] } = spec;
+      const defaults = [...((spec.useDefaultGateways && defaultGateways?.get(spec.useDefaultGateways)) ?? [])];
+      const parentRefs = [...(spec.parentRefs ?? []), ...defaults.toSorted().map(refTo)];
       const hostnames = "hostnames" in spec ? (spec.hostnames ?? []) : [];
       const { namespace = "", name = "" } = route.object.metadata;
       const parents = attachRoute(
@@ -33,3 +36,12 @@ export const createAttachments = (
     },
     equal: deepEqual,
   });
+
+/** The keys of our default Gateways, by scope. https://gateway-api.sigs.k8s.io/geps/gep-3793/ */
+export const indexDefaultGateways = (graph: Graph, gateways: Table<Gateway>): Table<ReadonlySet<string>> =>
+  graph.index("defaultGateways", gateways, ({ spec }) => (spec.defaultScope === "All" ? [spec.defaultScope] : []));
+
+function refTo(gateway: string): ParentReference {
+  const [namespace = "", name = ""] = gateway.split("/");
+  return { namespace, name };
+}

@@ -9,14 +9,18 @@ import type { DesiredCondition } from "../views.ts";
 import { specWarnings } from "./judge.ts";
 import type { ExtensionPlan } from "./plans.ts";
 import { fallbackOf, rejectionOf, servingModule } from "./running.ts";
+import { nodesConfiguration } from "../../core/ir/index.ts";
+import { absentEnvoys, programmedOnNodes } from "../envoys.ts";
 
 const effects = { allow: "traffic passes without it", deny: "traffic is denied", error: "requests are answered 500" };
 
-/** `sites` are the keys of those where it matches a port; `missed` are its other targets. */
+type MatchedSite = { readonly name: string; readonly gateway: string; readonly hasListener: boolean };
+
+/** `sites` are those where it matches a port; `missed` are its other targets. */
 export function extensionConditions(
   object: TrafficExtension,
   plans: readonly ExtensionPlan[],
-  { sites, missed }: { readonly sites: readonly string[]; readonly missed: readonly Problem[] },
+  { sites, missed }: { readonly sites: readonly MatchedSite[]; readonly missed: readonly Problem[] },
   inputs: Inputs,
 ): readonly DesiredCondition[] {
   const { spec } = object;
@@ -33,15 +37,32 @@ export function extensionConditions(
   if (obstacle === undefined && spec.lua === undefined && states.length === 0) return [accepted];
   return [
     accepted,
-    obstacle ? isFalse("Programmed", obstacle) : isTrue("Programmed", "Programmed", `runs at ${listed(sites)}`),
+    obstacle ? isFalse("Programmed", obstacle) : programmedAt(sites, inputs),
     ...(spec.dynamicModule && states.length > 0 ? [compatibility(states)] : []),
   ];
+}
+
+function programmedAt(sites: readonly MatchedSite[], inputs: Inputs): DesiredCondition {
+  const gapAt = ({ name, gateway, hasListener }: MatchedSite) =>
+    absentEnvoys(inputs, gateway) ?? (hasListener ? undefined : `${name} serves nothing that it can act on`);
+  const running = sites.filter((site) => gapAt(site) === undefined).map(({ name }) => name);
+  const gaps = sites.flatMap((site) => gapAt(site) ?? []);
+  const nodes = sites.some(({ gateway }) => gateway === nodesConfiguration) ? programmedOnNodes(inputs) : undefined;
+  if (running.length > 0)
+    return isTrue(
+      "Programmed",
+      "Programmed",
+      listed([...new Set([`runs at ${listed(running)}`, ...gaps, nodes?.message ?? []].flat())], "; "),
+    );
+  const isWaiting = sites.some(({ gateway }) => absentEnvoys(inputs, gateway) !== undefined);
+  const reason = nodes?.status === "False" ? nodes.reason : isWaiting ? "Pending" : "NoMatchingListener";
+  return isFalse("Programmed", { reason, message: listed([...new Set(gaps)], "; ") });
 }
 
 function obstacleOf(
   object: TrafficExtension,
   states: readonly ModuleState[],
-  sites: readonly string[],
+  sites: readonly MatchedSite[],
   inputs: Inputs,
 ): Problem | undefined {
   if (sites.length === 0)

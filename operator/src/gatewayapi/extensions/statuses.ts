@@ -1,4 +1,4 @@
-import type { VirtualHost } from "../../core/ir/index.ts";
+import { gatewayOf, type Listener, type VirtualHost } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
 import { isFalse, isTrue, observedAt, problemsIn } from "../conditions.ts";
@@ -9,12 +9,14 @@ import { extensionConditions } from "./conditions.ts";
 import type { Extensions } from "./extensions.ts";
 import { missedTargets, noTarget } from "./missed-targets.ts";
 import { matchedPorts, type Selecting } from "./selection.ts";
+import { siteOf } from "./sites.ts";
 
 type Kind = "TrafficExtension" | "EnvoyFilter";
 
 type Sources = {
   readonly extensions: Extensions;
   readonly classes: Table<ClassView>;
+  readonly listeners: Table<Listener>;
   readonly virtualHosts: Table<VirtualHost>;
 };
 
@@ -30,7 +32,7 @@ const noRoute: Problem = {
 export function createExtensionStatuses(
   graph: Graph,
   inputs: Inputs,
-  { extensions: { sites, sitesOf, selectedBy, plans, envoyFilters }, classes, virtualHosts }: Sources,
+  { extensions: { sites, sitesOf, selectedBy, plans, envoyFilters }, classes, listeners, virtualHosts }: Sources,
 ): Readonly<Record<Kind, Table<DesiredStatus>>> {
   const { store, settings } = inputs;
   const signature = `(${settings.controllerName})`;
@@ -48,6 +50,12 @@ export function createExtensionStatuses(
     (rerouting === undefined ? [] : routes)
       .flatMap(({ overrides = [] }) => overrides)
       .flatMap(({ origin }) => (origin.kind === "EnvoyFilter" ? [objectKey(origin.namespace, origin.name)] : [])),
+  );
+  // Code for requests does not see connections that are forwarded as they are.
+  const acting = graph.index("listeners by extension and site", listeners, ({ extensions = [], filterChains }, key) =>
+    extensions
+      .filter(({ stage }) => stage === "network" || filterChains.some(({ tcp }) => tcp === undefined))
+      .map(({ origin }) => `${objectKey(origin.namespace, origin.name)} ${siteOf(key).site}`),
   );
 
   /** Istio has the same kinds. An object that selects nothing is ours if we signed its status, or a MeshConfig names its namespace. */
@@ -88,11 +96,13 @@ export function createExtensionStatuses(
       const object = store.objects.TrafficExtension.get(key);
       const byClass = plans.get(key);
       if (object === undefined || byClass === undefined) return undefined;
-      const matched = [...(sitesOf.get(key) ?? [])].filter((each) => {
-        const site = sites.get(each);
-        return site !== undefined && matchedPorts(object, site).length > 0;
+      const matched = [...(sitesOf.get(key) ?? [])].toSorted().flatMap((name) => {
+        const site = sites.get(name);
+        return site !== undefined && matchedPorts(object, site).length > 0
+          ? [{ name, gateway: gatewayOf(site.proxy), hasListener: acting.get(`${key} ${name}`) !== undefined }]
+          : [];
       });
-      return extensionConditions(object, [...byClass.values()], { sites: matched.toSorted(), missed }, inputs);
+      return extensionConditions(object, [...byClass.values()], { sites: matched, missed }, inputs);
     }),
     EnvoyFilter: statuses("EnvoyFilter", (key, missed) => {
       const view = envoyFilters.get(key);

@@ -10,6 +10,8 @@ export type CertificateTables = {
   readonly certificates: Table<CertificateView>;
   /** Warnings about a certificate's validity period, by Secret key. */
   readonly ages: Table<string>;
+  /** When each of these warnings next begins or ends, in milliseconds. */
+  readonly deadlines?: Table<number>;
 };
 
 export function createCertificates(
@@ -17,7 +19,7 @@ export function createCertificates(
   { store, clock }: Inputs,
   gateways: Table<Gateway>,
   admissions: Table<Admission>,
-): CertificateTables {
+): Required<CertificateTables> {
   const { Secret, ListenerSet } = store.objects;
   const named = graph.index("certificateRefs", gateways, ({ metadata, spec }) =>
     secretsOf(metadata.namespace ?? "", [
@@ -52,7 +54,15 @@ export function createCertificates(
       return view?.kind === "usable" && nowMs !== undefined ? ageOf(view, nowMs) : undefined;
     },
   });
-  return { certificates, ages };
+  const deadlines = graph.derive<number>("certificateDeadlines", {
+    keysOf: [certificates],
+    compute: (key) => {
+      const view = certificates.get(key);
+      const nowMs = clock?.get("now") ?? Infinity;
+      return view?.kind === "usable" ? [view.notBeforeMs, view.notAfterMs + 1].find((ms) => ms > nowMs) : undefined;
+    },
+  });
+  return { certificates, ages, deadlines };
 }
 
 type Dates = { readonly notBeforeMs: number; readonly notAfterMs: number };

@@ -7,6 +7,7 @@ import type { DesiredCondition } from "../views.ts";
 import type { CertificateTables } from "./certificates.ts";
 import { resolveClientCertificate } from "./client-certificate.ts";
 import { type Frontend, insecureFrontendCondition, resolveFrontend } from "./frontend.ts";
+import { type UnreadField, unreadFieldsOf } from "../../core/store/index.ts";
 
 /** The translation of a Gateway's `spec.tls`, for all its listeners and backends. By Gateway key. */
 export type GatewayTlsView = {
@@ -15,6 +16,8 @@ export type GatewayTlsView = {
   readonly clientCertificate?: string;
   /** Why the reference to the client certificate is not resolved. */
   readonly problem?: Problem;
+  /** The unread fields outside of its listeners, which may be TLS settings of another release. They close its ListenerSets too. */
+  readonly unread?: readonly UnreadField[];
   /** Additional conditions for the Gateway's status. */
   readonly conditions: readonly DesiredCondition[];
 };
@@ -40,12 +43,18 @@ export function createGatewayTls(
     keysOf: [own],
     compute: (key) => {
       const gateway = own.get(key);
-      if (gateway?.spec.tls === undefined) return undefined;
+      if (gateway === undefined) return undefined;
+      const unread = unreadFieldsOf(gateway, ["listeners", -1]).map((each) => ({
+        ...each,
+        field: `Gateway ${key}: ${each.field}`,
+      }));
+      if (gateway.spec.tls === undefined && unread.length === 0) return undefined;
       const { name, problem } = resolveClientCertificate(gateway, grants, certificates);
       return {
         frontend: resolveFrontend(gateway, grants, authorities),
         ...(name !== undefined && { clientCertificate: name }),
         ...(problem !== undefined && { problem }),
+        ...(unread.length > 0 && { unread }),
         conditions: insecureFrontendCondition(gateway),
       };
     },

@@ -24,16 +24,25 @@ import type { GatewayTlsView } from "./gateway-tls.ts";
 import type { CheckedListener } from "./listener.ts";
 import { portsOf } from "./listener-ports.ts";
 import { isServing, viewListener } from "./listener-view.ts";
-import type { GatewayParameters } from "./parameters.ts";
+import { type GatewayParameters, ignoredParameters } from "./parameters.ts";
 import type { StatedListeners } from "./stated-listeners.ts";
 
-/** The Gateways whose class is ours, by Gateway key. */
-export const createOwnGateways = (graph: Graph, { store }: Inputs, classes: Table<ClassView>): Table<Gateway> =>
+/** The Gateways whose class is ours, by Gateway key. A served Gateway keeps its class until the one that it names exists. */
+export const createOwnGateways = (
+  graph: Graph,
+  { store, inEffect }: Inputs,
+  classes: Table<ClassView>,
+): Table<Gateway> =>
   graph.derive<Gateway>("ownGateways", {
     keysOf: [store.objects.Gateway],
     compute: (key) => {
       const gateway = store.objects.Gateway.get(key);
-      return gateway && classes.get(gateway.spec.gatewayClassName) ? gateway : undefined;
+      if (gateway === undefined || classes.get(gateway.spec.gatewayClassName)) return gateway;
+      if (store.objects.GatewayClass.get(gateway.spec.gatewayClassName) !== undefined) return undefined;
+      const before = inEffect?.gatewayClasses?.get(key);
+      return before?.uid === (gateway.metadata.uid ?? "") && classes.get(before.className)
+        ? { ...gateway, spec: { ...gateway.spec, gatewayClassName: before.className } }
+        : undefined;
     },
   });
 
@@ -77,6 +86,7 @@ export function createGateways(graph: Graph, inputs: Inputs, sources: GatewaySou
           gatewayClass,
           parameters: parameters.get(key),
           before: inputs.inEffect?.deployments.get(key),
+          statedClass: inputs.store.objects.Gateway.get(key)?.spec.gatewayClassName,
         }),
         placement: inputs.placements.get(key),
       });
@@ -122,9 +132,13 @@ function viewGateway(
       acceptedCondition(problem, views, note),
       resolvedRefsCondition(views, tls?.problem),
       ...(tls?.conditions ?? []),
+      ...(gateway.spec.defaultScope === "All" ? [defaultGateway] : []),
     ],
   };
 }
+
+/** https://gateway-api.sigs.k8s.io/geps/gep-3793/ */
+const defaultGateway = isTrue("DefaultGateway", "Accepted", "routes with useDefaultGateways attach to it");
 
 type GatewayVerdict = {
   /** Whether anything of it is served. */
@@ -134,7 +148,7 @@ type GatewayVerdict = {
   /** A problem with the whole Gateway. */
   readonly problem?: Problem;
   /** Further remarks about it. */
-  readonly note?: string;
+  readonly note?: string | readonly Problem[];
 };
 
 type GatewaySettings = {
@@ -142,10 +156,15 @@ type GatewaySettings = {
   readonly parameters: GatewayParameters | undefined;
   /** The last deployment settings, if the Gateway has been served. */
   readonly before: ProxyDeployment | undefined;
+  /** Differs from the Gateway's class in effect if it does not exist. */
+  readonly statedClass: string | undefined;
 };
 
 /** A served Gateway keeps its last valid parameters if they become invalid. */
-function judgeGateway({ spec }: Gateway, { gatewayClass, parameters, before }: GatewaySettings): GatewayVerdict {
+function judgeGateway(
+  { spec }: Gateway,
+  { gatewayClass, parameters, before, statedClass }: GatewaySettings,
+): GatewayVerdict {
   const words = `GatewayClass ${spec.gatewayClassName} is not accepted: ${reasonsOf(gatewayClass.conditions)}`;
   if (!gatewayClass.accepted && (!gatewayClass.isInEffect || before === undefined))
     return {
@@ -164,8 +183,18 @@ function judgeGateway({ spec }: Gateway, { gatewayClass, parameters, before }: G
     return { serves, ...(!serves && { waits: true }), problem: { ...problem, message } };
   }
   if (own !== undefined) return { serves: false, problem: own };
-  return { serves: true, ...(!gatewayClass.accepted && { note: words }) };
+  if (statedClass !== spec.gatewayClassName)
+    return { serves: true, problem: missingClass(statedClass ?? "", spec.gatewayClassName) };
+  const note = gatewayClass.accepted ? ignoredParameters(parameters, gatewayClass) : words;
+  return { serves: true, ...(note !== undefined && { note }) };
 }
+
+const missingClass = (stated: string, former: string): Problem => ({
+  reason: "GatewayClassNotFound",
+  field: "spec.gatewayClassName",
+  subject: { kind: "GatewayClass", key: stated, trouble: "missing" },
+  message: `GatewayClass ${stated} does not exist; the Gateway is still served by GatewayClass ${former}`,
+});
 
 /** Reports a duplicate listener name, which would make the status ambiguous. */
 export function doubledName(listeners: readonly { readonly name: string }[]): string | undefined {
@@ -177,7 +206,7 @@ export function doubledName(listeners: readonly { readonly name: string }[]): st
 function acceptedCondition(
   problem: Problem | undefined,
   listeners: readonly ListenerView[],
-  note: string | undefined,
+  note: GatewayVerdict["note"],
 ): DesiredCondition {
   if (problem !== undefined) return isFalse(GatewayConditionAccepted, problem);
   const idle = listeners.filter((listener) => !isServing(listener));

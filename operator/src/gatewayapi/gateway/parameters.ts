@@ -2,16 +2,25 @@ import type { ClientPolicy, MeshConfig } from "@gatewright/crd-types/config/v1";
 import { type Gateway, GatewayReasonInvalidParameters } from "@gatewright/crd-types/gateway/v1";
 import type { ProxyDeployment } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
-import { objectKey, storedKinds } from "../../core/store/index.ts";
+import { keyOf, objectKey, storedKinds } from "../../core/store/index.ts";
 import type { Inputs } from "../inputs.ts";
-import { meshConfigProblem } from "../mesh-config.ts";
-import { formatKind } from "../messages.ts";
+import { classFieldsOf, meshConfigProblem } from "../mesh-config.ts";
+import { formatKind, listed } from "../messages.ts";
 import { describeProblem, type Problem, type Subject } from "../problem.ts";
+import type { ClassView } from "../views.ts";
 
 /** The resolved `spec.infrastructure.parametersRef` of a Gateway. */
 export type GatewayParameters =
-  | { readonly kind: "valid"; readonly deployment: ProxyDeployment; readonly clients?: ClientPolicy }
+  | {
+      readonly kind: "valid";
+      readonly deployment: ProxyDeployment;
+      readonly clients?: ClientPolicy;
+      readonly surplus?: Surplus;
+    }
   | { readonly kind: "invalid"; readonly problem: Problem };
+
+/** The fields of a MeshConfig that only a class can use. */
+type Surplus = { readonly key: string; readonly fields: readonly string[] };
 
 /** The parameters of each Gateway that names some, by Gateway key. */
 export function createParameters(
@@ -58,7 +67,30 @@ function resolveParameters(
   if (problem !== undefined)
     return invalid(`MeshConfig ${key}: ${describeProblem(problem)}`, { kind: "MeshConfig", key, trouble: "invalid" });
   const clients = mesh.spec?.clients;
-  return { kind: "valid", deployment: deploymentOf(mesh), ...(clients && { clients }) };
+  const fields = classFieldsOf(mesh);
+  return {
+    kind: "valid",
+    deployment: deploymentOf(mesh),
+    ...(clients && { clients }),
+    ...(fields.length > 0 && { surplus: { key, fields } }),
+  };
+}
+
+/** A warning about the fields of a Gateway's MeshConfig that only a class can use, unless its class has the same MeshConfig. */
+export function ignoredParameters(
+  parameters: GatewayParameters | undefined,
+  { mesh }: ClassView,
+): readonly Problem[] | undefined {
+  const surplus = parameters?.kind === "valid" ? parameters.surplus : undefined;
+  if (surplus === undefined || (mesh !== undefined && keyOf(mesh) === surplus.key)) return undefined;
+  const message = `ignores ${listed(surplus.fields)} of MeshConfig ${surplus.key}: only a GatewayClass can set that`;
+  return [{ reason: "no-effect", field: "spec.infrastructure.parametersRef", message }];
+}
+
+/** A Gateway's settings replace those of its class. `replicas` and `autoscaling` are one setting. */
+export function mergeDeployments(ofClass: ProxyDeployment, own: ProxyDeployment = {}): ProxyDeployment {
+  const { autoscaling: _, ...fixed } = ofClass;
+  return { ...(own.replicas === undefined ? ofClass : fixed), ...own };
 }
 
 /** A MeshConfig's settings for the deployment of proxies. */

@@ -15,7 +15,7 @@ import { deliveryOf } from "../module-policy.ts";
 import type { ClassView, GatewayView } from "../views.ts";
 import { requestedAddresses } from "./address-requests.ts";
 import type { CertificateView } from "./certificate.ts";
-import { deploymentOf, type GatewayParameters } from "./parameters.ts";
+import { deploymentOf, type GatewayParameters, mergeDeployments } from "./parameters.ts";
 
 export type ProxySources = {
   readonly own: Table<Gateway>;
@@ -53,10 +53,9 @@ export function createProxies(
         labels: infrastructure?.labels ?? {},
         annotations: infrastructure?.annotations ?? {},
         ...(addresses && { addresses }),
-        deployment: (stated?.kind === "invalid" ? inEffect?.deployments.get(key) : undefined) ?? {
-          ...deploymentOf(mesh),
-          ...(stated?.kind === "valid" && stated.deployment),
-        },
+        deployment:
+          (stated?.kind === "invalid" ? inEffect?.deployments.get(key) : undefined) ??
+          mergeDeployments(deploymentOf(mesh), stated?.kind === "valid" ? stated.deployment : undefined),
         ...(deliveryOf(mesh) === "Agent" && { hasAgent: true }),
         ...(clients && { clients }),
         ...backendIdleTimeout(mesh),

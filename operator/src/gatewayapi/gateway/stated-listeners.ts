@@ -11,7 +11,7 @@ import { type BackendLimits, backendsWithin } from "./backend-limits.ts";
 import type { GatewayTlsView } from "./gateway-tls.ts";
 import { type CheckedListener, checkListener } from "./listener.ts";
 import type { FilterTables } from "./listener-filters.ts";
-import { type UnreadField, unreadFieldsOf } from "../../core/store/index.ts";
+import { unreadFieldsOf } from "../../core/store/index.ts";
 
 /** The listeners that one object states, each checked by itself. By `parentKey`. */
 export type StatedListeners = {
@@ -51,16 +51,6 @@ export function createStatedListeners(
   const admitted = graph.index("admittedListenerSets", admissions, ({ refusal }, key) =>
     refusal === undefined ? [parentKey("ListenerSet", key)] : [],
   );
-  // The unread fields of a Gateway that are outside of its listeners close its ListenerSets too.
-  const inherited = graph.derive<readonly UnreadField[]>("unreadOfGateways", {
-    keysOf: [own],
-    compute: (key) => {
-      const gateway = own.get(key);
-      const unread = gateway && unreadFieldsOf(gateway, ["listeners", -1]);
-      return unread?.map((each) => ({ ...each, field: `Gateway ${key}: ${each.field}` }));
-    },
-    equal: deepEqual,
-  });
 
   function ofGateway(key: string): StatedListeners | undefined {
     const gateway = own.get(key);
@@ -95,7 +85,7 @@ export function createStatedListeners(
       listeners: set.spec.listeners.map((listener, index) =>
         checkListener(listener, owner, grants, tables, [
           ...unreadFieldsOf(set, ["listeners", index]),
-          ...(inherited.get(gateway) ?? []),
+          ...(owner.gatewayTls?.unread ?? []),
         ]),
       ),
     };

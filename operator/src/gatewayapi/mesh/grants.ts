@@ -16,8 +16,8 @@ export const createNodesGrants =
   ({ object: { metadata, spec } }: RouteObject): Grants => {
     const { namespace = "" } = metadata;
     const { parentRefs = [] } = spec;
-    if (!parentRefs.every(isServiceParent) || mesh.get(nodesConfiguration)?.allowsConsumerRoutes !== true)
-      return grants;
+    const isOnlyInMesh = parentRefs.every(isServiceParent) && spec.useDefaultGateways !== "All";
+    if (!isOnlyInMesh || mesh.get(nodesConfiguration)?.allowsConsumerRoutes !== true) return grants;
     const called = new Set(parentRefs.map((ref) => serviceOf(ref, namespace)));
     return {
       permits: (from, to) =>

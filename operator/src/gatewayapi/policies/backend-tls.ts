@@ -21,6 +21,7 @@ import { authorityKey, bundleRefOf } from "../trust/index.ts";
 import type { DesiredCondition } from "../views.ts";
 import { createPrecedence, serviceOf, type StatedTarget, statedTargets, targetProblem } from "./targets.ts";
 import { unreadProblem } from "../unread.ts";
+import { listed } from "../messages.ts";
 
 /** A translated BackendTLSPolicy, by its key. */
 export type BackendTlsView = {
@@ -123,11 +124,18 @@ function translatePolicy(
     },
     conditions: [
       problem === undefined
-        ? isTrue(PolicyConditionAccepted, PolicyReasonAccepted, describeProblems(missing))
+        ? isTrue(PolicyConditionAccepted, PolicyReasonAccepted, [...missing, ...ignoredOptions(policy)])
         : isFalse(PolicyConditionAccepted, problem),
       resolvedRefs(trust),
     ],
   };
+}
+
+function ignoredOptions({ spec: { options = {} } }: BackendTLSPolicy): readonly Problem[] {
+  const names = Object.keys(options).toSorted();
+  return names.length === 0
+    ? []
+    : [{ reason: "no-effect", field: "spec.options", message: `ignored options: ${listed(names)}` }];
 }
 
 function authoritiesOf(

@@ -26,6 +26,8 @@ export type Ancestors = {
   readonly reaching: (services: readonly string[]) => readonly string[];
   /** The Gateways that send requests there. */
   readonly requesting: (services: readonly string[]) => readonly string[];
+  /** Those of them whose routes to one of these ports are served. */
+  readonly sending: (service: string, ports: readonly number[]) => readonly string[];
 };
 
 /** Finds the ancestors for the statuses of objects that target Services. */
@@ -69,7 +71,23 @@ export function createAncestors(
       [...(askersOf.get(service) ?? [])].flatMap((parent) => listenerGroups.get(parent)?.gateway ?? []),
     );
 
+  function sending(service: string, ports: readonly number[]): readonly string[] {
+    const isTarget = (at: { readonly service: string; readonly port: number } | undefined) =>
+      at?.service === service && ports.includes(at.port);
+    const isCaptured = [...(routesAt.get(service) ?? [])].some((route) =>
+      attachments
+        .get(route)
+        ?.parents.some(({ listeners }) => listeners.some(({ routeTable }) => isTarget(producerPortOf(routeTable)))),
+    );
+    const sends = (route: string, parent: ParentView) =>
+      isServed(parent) &&
+      hasRequests(parseRouteKey(route).kind) &&
+      (backendsOfRoute.get(route) ?? []).map(parseBackendKey).some(({ key, port }) => isTarget({ service: key, port }));
+    return sorted([...byRoutes([service], sends), ...(isCaptured ? [nodesConfiguration] : [])]);
+  }
+
   return {
+    sending,
     connecting: (services) => sorted([...byListeners(services), ...byRoutes(services, isSecured)]),
     reaching: (services) =>
       sorted([...byListeners(services), ...byRoutes(services, (_, { listeners }) => listeners.length > 0)]),
@@ -80,6 +98,9 @@ export function createAncestors(
       ]),
   };
 }
+
+/** A route also attaches to listeners that serve nothing. */
+export const isServed = ({ listeners }: ParentView): boolean => listeners.some(({ hosts }) => hosts.length > 0);
 
 const sorted = (keys: readonly string[]): readonly string[] => [...new Set(keys)].toSorted();
 

@@ -7,15 +7,19 @@ import {
   GatewayReasonPending,
   GatewayReasonProgrammed,
 } from "@gatewright/crd-types/gateway/v1";
-import { isTrue, observedAt, problemsIn, repeats } from "../conditions.ts";
+import { isTrue, observedAt, problemsIn, repeats, withWarnings } from "../conditions.ts";
 import { type AddressOutcome, addressOutcome, isServing } from "../gateway/index.ts";
 import type { DesiredCondition, DesiredStatus, GatewayView } from "../views.ts";
 import { type ListenerSurroundings, noAddress, pendingWords, refusedPorts, reportListeners } from "./listener.ts";
+import type { ProxyPort } from "../../core/ir/index.ts";
+import type { Problem } from "../problem.ts";
 
 /** The inputs of a Gateway's status from outside the Gateway. */
 export type GatewaySurroundings = ListenerSurroundings & {
   /** How many ListenerSets are accepted. */
   readonly attachedListenerSets: number;
+  /** The ports of its listeners and those of its ListenerSets. */
+  readonly ports: () => readonly ProxyPort[];
   /** Whether the API has `routability` of addresses. */
   readonly hasRoutability: boolean;
 };
@@ -31,7 +35,9 @@ export function gatewayStatus(
   const hasPlace = view.served || view.waits === true;
   const outcome: AddressOutcome = hasPlace ? addressOutcome(spec, around.placement) : { addresses: [] };
   const conditions = [
-    ...view.conditions,
+    ...view.conditions.map((each) =>
+      each.type === GatewayConditionAccepted ? withWarnings(each, unusedPorts(spec, around)) : each,
+    ),
     programmedCondition(view, around, outcome),
     ...(outcome.condition === undefined ? [] : [outcome.condition]),
   ];
@@ -46,6 +52,20 @@ export function gatewayStatus(
   };
   return { status, problems: [...problemsIn(conditions), ...listeners.problems] };
 }
+
+/** With a mistyped port, the intended listener would accept clients without a certificate. */
+const unusedPorts = ({ tls, listeners }: Gateway["spec"], { ports }: GatewaySurroundings): readonly Problem[] =>
+  (tls?.frontend?.perPort ?? []).flatMap(({ port }, index) =>
+    listeners.some((each) => each.port === port) || ports().some((each) => each.port === port)
+      ? []
+      : [
+          {
+            reason: "no-effect",
+            field: `spec.tls.frontend.perPort[${index}].port`,
+            message: `has no effect: no listener has port ${port}`,
+          },
+        ],
+  );
 
 /** Covers only the Gateway's own listeners; ListenerSets have their own status. */
 function programmedCondition(

@@ -23,11 +23,15 @@ import {
   strangeTargets,
   targetsOf,
 } from "../filters/index.ts";
-import { listed } from "../messages.ts";
+import { cutMessage, listed } from "../messages.ts";
 import { describeProblems, joinProblems, type Problem } from "../problem.ts";
 import type { ClassView, DesiredCondition, DesiredStatus, FilterView } from "../views.ts";
 import { ancestorsStatus, inMesh } from "./ancestors.ts";
 import type { Reach } from "./parent-targets.ts";
+import type { Inputs } from "../inputs.ts";
+import { onNodes } from "../envoys.ts";
+import type { MeshView } from "../mesh/index.ts";
+import type { GapsOf } from "./guard-gaps.ts";
 
 export type FilterSources = {
   readonly classes: Table<ClassView>;
@@ -44,6 +48,8 @@ type Surroundings = {
   /** The Gateways that send requests to any of these Services. */
   readonly gatewaysOf: (services: readonly string[]) => readonly string[];
   readonly reachOf: (filter: string, target: ParentTarget) => Reach;
+  readonly gapsOf: GapsOf;
+  readonly inputs: Pick<Inputs, "meshNodes">;
 };
 
 type FilterStatus = (key: string, filter: HTTPFilter) => Omit<DesiredStatus, "kind" | "key"> | undefined;
@@ -52,7 +58,7 @@ type FilterStatus = (key: string, filter: HTTPFilter) => Omit<DesiredStatus, "ki
 export function createFilterStatus(
   graph: Graph,
   { classes, classFilters, filters, serviceFilters }: FilterSources,
-  { controllerName, service, gatewaysOf, reachOf }: Surroundings,
+  { controllerName, service, gatewaysOf, reachOf, gapsOf, inputs }: Surroundings,
 ): FilterStatus {
   const allowingClasses = graph.index("classesAllowingFilter", classes, ({ isInEffect, mesh }) =>
     isInEffect ? [anyFilter, ...allowedBy(mesh)] : [],
@@ -102,6 +108,13 @@ export function createFilterStatus(
       ? disallowance({ filter: view.filter, key }, classFilters.get(gateway))
       : undefined;
 
+  function withGaps(condition: DesiredCondition, filter: HTTPFilter, gateway?: string): DesiredCondition {
+    const gaps = condition.status === "True" && isMeantToGuard(filter.spec) ? gapsOf(filter, gateway) : [];
+    if (gaps.length === 0) return condition;
+    const message = [condition.message || [], `not in effect: ${listed(gaps, "; ")}`].flat().join("; ");
+    return { ...condition, message: cutMessage(message) };
+  }
+
   return (key, filter) => {
     const view = filters.get(key);
     if (view === undefined) return undefined;
@@ -113,10 +126,11 @@ export function createFilterStatus(
     ]);
     const ancestors = [...problems.keys()].toSorted().map((gateway) => {
       const refusal = own.status === "True" ? problems.get(gateway) : undefined;
-      return { gateway, conditions: [refusal === undefined ? own : isFalse(HTTPFilterConditionAccepted, refusal)] };
+      const conditions = [refusal === undefined ? own : isFalse(HTTPFilterConditionAccepted, refusal)];
+      return { gateway, conditions: gateway === nodesConfiguration ? onNodes(conditions, inputs) : conditions };
     });
     const atGateways = ancestors.flatMap(({ conditions }) => conditions);
-    // A filter that no Gateway allows is not accepted.
+    // A filter that no Gateway or node applies is not accepted.
     const [refused] = atGateways.includes(own) ? [] : atGateways;
     const generation = filter.metadata.generation ?? 0;
     const name = filterNameOf(filter.spec);
@@ -124,13 +138,19 @@ export function createFilterStatus(
       generation,
       status: {
         ...(name !== undefined && { filter: name }),
-        conditions: observedAt(generation, [refused ?? own]),
-        ...ancestorsStatus(ancestors, {
-          generation,
-          controllerName,
-          services: inMesh(servicesOf(filter), gatewaysOf),
-          present: filter.status?.ancestors,
-        }),
+        conditions: observedAt(generation, [refused ?? withGaps(own, filter)]),
+        ...ancestorsStatus(
+          ancestors.map(({ gateway, conditions }) => ({
+            gateway,
+            conditions: conditions.map((each) => (each === own ? withGaps(each, filter, gateway) : each)),
+          })),
+          {
+            generation,
+            controllerName,
+            services: inMesh(servicesOf(filter), gatewaysOf),
+            present: filter.status?.ancestors,
+          },
+        ),
       },
       problems: problemsIn([...new Set([own, ...atGateways])]),
     };
@@ -144,14 +164,24 @@ const servicesOf = (filter: HTTPFilter): readonly string[] => [
 /** An index key that cannot be a filter name. */
 const anyFilter = "*";
 
+/** The filters that some class or the mesh allows. Undefined while there is no class. */
+export function allowedAnywhere(classes: Table<ClassView>, mesh: Table<MeshView>): readonly string[] | undefined {
+  const views = [...classes.keys()].flatMap((name) => classes.get(name) ?? []).filter(({ isInEffect }) => isInEffect);
+  const ofMesh = mesh.get(nodesConfiguration)?.filters.allowed ?? [];
+  return views.length === 0 ? undefined : [...new Set([...views.flatMap((view) => allowedBy(view.mesh)), ...ofMesh])];
+}
+
 const allowedBy = (mesh: ClassView["mesh"]): readonly string[] =>
   mesh?.spec?.extensionFilters?.allowed ?? defaultExtensionFilters;
+
+export const notAllowedWords = (filter: string): string =>
+  `no GatewayClass allows ${filter}; add it to spec.extensionFilters.allowed in the MeshConfig of a class`;
 
 const notAllowedAnywhere = (key: string, filter: string): Problem => ({
   reason: HTTPFilterReasonNotAllowed,
   field: "spec.filter",
   subject: { kind: "HTTPFilter", key, trouble: "not-allowed" },
-  message: `no GatewayClass allows ${filter}`,
+  message: notAllowedWords(filter),
 });
 
 /** The consequence for requests to the targets. */

@@ -1,2 +1,3 @@
 export { withInvalidObjects } from "./invalid-objects.ts";
 export { createStatuses, statusKey } from "./statuses.ts";
+export { allowedAnywhere, notAllowedWords } from "./http-filter.ts";

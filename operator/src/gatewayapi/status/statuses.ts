@@ -1,14 +1,20 @@
 import { MeshConfigConditionAccepted, MeshConfigReasonAccepted } from "@gatewright/crd-types/config/v1";
-import { configurationOf, type VirtualHost } from "../../core/ir/index.ts";
+import {
+  configurationOf,
+  type Listener,
+  nodesConfiguration,
+  type Proxy,
+  type VirtualHost,
+} from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { isFalse, isTrue, observedAt, problemsIn } from "../conditions.ts";
 import { type BackendLimits, listenerKeyOf, type OverlapsOf, rulesWithin } from "../gateway/index.ts";
-import type { OptionalField, StoredKind } from "../../core/store/index.ts";
+import { keyOf, type OptionalField, type StoredKind, type UnsupportedKind } from "../../core/store/index.ts";
 import { contentOf, type Inputs } from "../inputs.ts";
-import type { XMeshView } from "../mesh/index.ts";
+import type { MeshView, XMeshView } from "../mesh/index.ts";
 import type { ServicePolicies } from "../policies/index.ts";
 import { rulesWhere } from "../routes/index.ts";
-import { meshConfigProblem, neglectedPart } from "../mesh-config.ts";
+import { meshConfigProblem, neglectedPart, overriddenFields } from "../mesh-config.ts";
 import type {
   AttachmentView,
   ClassView,
@@ -32,11 +38,17 @@ import { createReach } from "./parent-targets.ts";
 import { servicePolicyStatus } from "./service-policy.ts";
 import { featuresWhere } from "./supported-features.ts";
 import { createXMeshStatuses } from "./xmesh.ts";
+import { onNodes } from "../envoys.ts";
+import { createGuardGaps } from "./guard-gaps.ts";
+import { unsupportedStatus } from "./unsupported-policies.ts";
 
 export type StatusSources = PolicySources &
   FilterSources & {
     readonly gateways: Table<GatewayView>;
     readonly listenerSets: Table<ListenerSetView>;
+    readonly proxies: Table<Proxy>;
+    readonly listeners: Table<Listener>;
+    readonly mesh: Table<MeshView>;
     readonly xmeshes: Table<XMeshView>;
     readonly overlapsOf: OverlapsOf;
     readonly extensions: Extensions;
@@ -56,9 +68,18 @@ export function createStatuses(graph: Graph, inputs: Inputs, sources: StatusSour
   const routes = createRouteConditions(graph, inputs, sources);
   const surround = createListenerSurroundings(graph, inputs, sources, routes);
   const ancestors = createAncestors(graph, sources);
+  const around = { ...inputs.settings, gateways: sources.gateways, reaching: ancestors.reaching };
+  const unsupported = (kind: UnsupportedKind) =>
+    deriveStatuses(graph, kind, {
+      keysOf: [inputs.store.objects[kind]],
+      compute: (key) => {
+        const policy = inputs.store.objects[kind].get(key);
+        return policy && unsupportedStatus(policy, around);
+      },
+    });
   const tables: StatusTables = {
     GatewayClass: createClassStatuses(graph, inputs, sources.classes),
-    XMesh: createXMeshStatuses(graph, inputs.store.objects.XMesh, sources.xmeshes),
+    XMesh: createXMeshStatuses(graph, inputs, sources.xmeshes),
     Gateway: createGatewayStatuses(graph, inputs, sources, surround),
     ListenerSet: createListenerSetStatuses(graph, sources.listenerSets, surround),
     HTTPRoute: createRouteStatuses(graph, "HTTPRoute", inputs, routes),
@@ -70,7 +91,9 @@ export function createStatuses(graph: Graph, inputs: Inputs, sources: StatusSour
     ServicePolicy: createServicePolicyStatuses(graph, inputs, sources, ancestors),
     HTTPFilter: createFilterStatuses(graph, inputs, sources, ancestors),
     ...createExtensionStatuses(graph, inputs, sources),
-    MeshConfig: createMeshConfigStatuses(graph, inputs),
+    MeshConfig: createMeshConfigStatuses(graph, inputs, sources.mesh),
+    XBackendTrafficPolicy: unsupported("XBackendTrafficPolicy"),
+    XTelemetryPolicy: unsupported("XTelemetryPolicy"),
   };
   return mergeStatuses(graph, tables, inputs);
 }
@@ -110,7 +133,10 @@ function deriveStatuses(graph: Graph, kind: DesiredStatus["kind"], { keysOf, com
 }
 
 /** A status that has only conditions. */
-function statusOf(object: { readonly metadata: { readonly generation?: number } }, conditions: DesiredCondition[]) {
+function statusOf(
+  object: { readonly metadata: { readonly generation?: number } },
+  conditions: readonly DesiredCondition[],
+) {
   const generation = object.metadata.generation ?? 0;
   return { generation, status: { conditions: observedAt(generation, conditions) }, problems: problemsIn(conditions) };
 }
@@ -167,11 +193,11 @@ function createRouteConditions(
 function createRouteStatuses(
   graph: Graph,
   kind: RouteKindName,
-  { store, settings }: Inputs,
+  inputs: Inputs,
   routes: Table<readonly ParentConditions[]>,
 ): Table<DesiredStatus> {
-  const { controllerName } = settings;
-  const objects = store.objects[kind];
+  const { controllerName } = inputs.settings;
+  const objects = inputs.store.objects[kind];
   return deriveStatuses(graph, kind, {
     keysOf: [objects],
     compute: (key) => {
@@ -181,10 +207,10 @@ function createRouteStatuses(
       // Remove our entries from a route that is no longer ours. Write nothing for a route that never was.
       if (entries.length === 0 && !hasEntriesOf(controllerName, route)) return undefined;
       const generation = route.metadata.generation ?? 0;
-      const parents = entries.map(({ parentRef, conditions }) => ({
+      const parents = entries.map(({ parentRef, gateway, conditions }) => ({
         parentRef,
         controllerName,
-        conditions: observedAt(generation, conditions),
+        conditions: observedAt(generation, gateway === nodesConfiguration ? onNodes(conditions, inputs) : conditions),
       }));
       return { generation, status: { parents } };
     },
@@ -227,7 +253,7 @@ type Surround = ReturnType<typeof createListenerSurroundings>;
 function createGatewayStatuses(
   graph: Graph,
   { store, unavailable }: Inputs,
-  { gateways, listenerSets }: Pick<StatusSources, "gateways" | "listenerSets">,
+  { gateways, listenerSets, proxies }: StatusSources,
   surround: Surround,
 ): Table<DesiredStatus> {
   const { Gateway } = store.objects;
@@ -242,7 +268,12 @@ function createGatewayStatuses(
       if (view === undefined || gateway === undefined) return undefined;
       const attachedListenerSets = sets.get(key)?.size ?? 0;
       const hasRoutability = unavailable?.get("Gateway.status.addresses.routability")?.kind !== "absent";
-      const around = { ...surround(key, parentKey("Gateway", key)), attachedListenerSets, hasRoutability };
+      const around = {
+        ...surround(key, parentKey("Gateway", key)),
+        attachedListenerSets,
+        hasRoutability,
+        ports: () => proxies.get(key)?.ports ?? [],
+      };
       return { generation: view.generation, ...gatewayStatus(view, gateway, around) };
     },
   });
@@ -302,13 +333,15 @@ function createFilterStatuses(
   graph: Graph,
   inputs: Inputs,
   sources: StatusSources,
-  { requesting }: Ancestors,
+  ancestors: Ancestors,
 ): Table<DesiredStatus> {
   const { HTTPFilter, Service } = inputs.store.objects;
   const statusAt = createFilterStatus(graph, sources, {
     controllerName: inputs.settings.controllerName,
     service: (key) => Service.get(key),
-    gatewaysOf: requesting,
+    gatewaysOf: ancestors.requesting,
+    gapsOf: createGuardGaps(graph, inputs, sources, ancestors),
+    inputs,
     reachOf: createReach(graph, inputs, sources.listenerGroups),
   });
   return deriveStatuses(graph, "HTTPFilter", {
@@ -320,7 +353,8 @@ function createFilterStatuses(
   });
 }
 
-function createMeshConfigStatuses(graph: Graph, { store, settings, quarantine }: Inputs): Table<DesiredStatus> {
+function createMeshConfigStatuses(graph: Graph, inputs: Inputs, mesh: Table<MeshView>): Table<DesiredStatus> {
+  const { store, settings, quarantine } = inputs;
   const { MeshConfig } = store.objects;
   return deriveStatuses(graph, "MeshConfig", {
     keysOf: [MeshConfig],
@@ -328,11 +362,10 @@ function createMeshConfigStatuses(graph: Graph, { store, settings, quarantine }:
       const object = MeshConfig.get(key);
       if (object === undefined) return undefined;
       const problem = meshConfigProblem(object, settings.rootNamespace) ?? neglectedPart(object, quarantine);
-      return statusOf(object, [
-        problem === undefined
-          ? isTrue(MeshConfigConditionAccepted, MeshConfigReasonAccepted)
-          : isFalse(MeshConfigConditionAccepted, problem),
-      ]);
+      if (problem !== undefined) return statusOf(object, [isFalse(MeshConfigConditionAccepted, problem)]);
+      const conditions = [isTrue(MeshConfigConditionAccepted, MeshConfigReasonAccepted, overriddenFields(object))];
+      const inEffect = mesh.get(nodesConfiguration)?.config;
+      return statusOf(object, inEffect && keyOf(inEffect) === key ? onNodes(conditions, inputs) : conditions);
     },
   });
 }

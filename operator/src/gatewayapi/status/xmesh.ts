@@ -1,26 +1,24 @@
-import type { XMesh } from "@gatewright/crd-types/gateway-x/v1alpha1";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { observedAt, problemsIn } from "../conditions.ts";
 import type { XMeshView } from "../mesh/index.ts";
 import type { DesiredStatus } from "../views.ts";
 import { meshFeatures } from "./supported-features.ts";
+import type { Inputs } from "../inputs.ts";
+import { onNodes } from "../envoys.ts";
 
-export const createXMeshStatuses = (
-  graph: Graph,
-  objects: Table<XMesh>,
-  views: Table<XMeshView>,
-): Table<DesiredStatus> =>
+export const createXMeshStatuses = (graph: Graph, inputs: Inputs, views: Table<XMeshView>): Table<DesiredStatus> =>
   graph.derive<DesiredStatus>("statusOfXMesh", {
     keysOf: [views],
     compute: (key) => {
       const view = views.get(key);
       if (view === undefined) return undefined;
-      const generation = objects.get(key)?.metadata.generation ?? 0;
+      const generation = inputs.store.objects.XMesh.get(key)?.metadata.generation ?? 0;
+      const conditions = onNodes([view.accepted], inputs);
       const status = {
-        conditions: observedAt(generation, [view.accepted]),
+        conditions: observedAt(generation, conditions),
         supportedFeatures: meshFeatures.map((name) => ({ name })),
       };
-      return { kind: "XMesh", key, generation, status, problems: problemsIn([view.accepted]) };
+      return { kind: "XMesh", key, generation, status, problems: problemsIn(conditions) };
     },
     equal: deepEqual,
   });

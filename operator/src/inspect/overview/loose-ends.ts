@@ -61,6 +61,9 @@ export function createLooseEnds(
     const service = metadata.labels?.[serviceLabel];
     return service === undefined ? [] : [`${namespaceOf(key)}/${service}`];
   });
+  const defaultGateways = graph.index("default Gateways", objects.Gateway, ({ spec }) =>
+    [spec.defaultScope ?? []].flat(),
+  );
   const enablers = hasNodes
     ? [
         graph.index("own XMeshes", objects.XMesh, ({ spec }) =>
@@ -125,6 +128,10 @@ export function createLooseEnds(
     const route = objects[kind].get(key);
     if (route === undefined) return [];
     const { parentRefs = [] } = route.spec;
+    if (parentRefs.length === 0 && route.spec.useDefaultGateways === "All")
+      return defaultGateways.get("All")
+        ? []
+        : [{ field: "spec.useDefaultGateways", message: "no Gateway has defaultScope: All, so it has no effect" }];
     if (parentRefs.length === 0)
       return [{ field: "spec.parentRefs", message: "it has no parent Gateway and no effect" }];
     return parentRefs.flatMap((ref, index) => parentEnds(ref, `spec.parentRefs[${index}]`, namespaceOf(key)));

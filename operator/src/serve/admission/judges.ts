@@ -1,5 +1,5 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
-import { judgeExtension, judgeFilter, judgeMeshConfig } from "../../gatewayapi/index.ts";
+import { judgeExtension, judgeFilter, judgeMeshConfig, notAllowedWords } from "../../gatewayapi/index.ts";
 import { type Change, isStoredKind, type StoredKind, type StoredKinds, storedKinds } from "../../core/store/index.ts";
 import { checkExtension, deprecatedFields } from "../../xds/index.ts";
 
@@ -22,6 +22,8 @@ export type Surroundings = {
   readonly extensionRoots?: readonly string[];
   /** Stored HTTPFilters of scope `chain`, of which a Service can have one. */
   readonly chainFilters: readonly HTTPFilter[];
+  /** The filters that some GatewayClass or the mesh allows. Undefined while there is no class. */
+  readonly allowedFilters?: readonly string[] | undefined;
 };
 
 const nothing: Judgement = { problems: [], warnings: [] };
@@ -62,14 +64,20 @@ export const judgedKinds: readonly JudgedKind[] = Object.keys(storedKinds).filte
 export const judge = (change: Change, surroundings: Surroundings): Judgement =>
   isJudged(change.kind) ? judges[change.kind](change, surroundings) : nothing;
 
-function judgeHttpFilter(filter: HTTPFilter, { chainFilters }: Surroundings): Judgement {
+function judgeHttpFilter(filter: HTTPFilter, { chainFilters, allowedFilters }: Surroundings): Judgement {
   const older = chainFilters.filter((other) => isOlder(other, filter));
   const { problems, warnings, config } = judgeFilter(filter, checkExtension, older);
   const { typedConfig } = filter.spec;
   // The author of a typed form has not chosen Envoy's fields.
   const deprecated = config === undefined || typedConfig === undefined ? [] : deprecatedFields(config, typedConfig);
   const message = "is deprecated in Envoy's API: a later version of Envoy may refuse it";
-  return { problems, warnings: [...warnings, ...deprecated.map((path) => ({ field: `spec.${path}`, message }))] };
+  const { filter: name } = filter.spec;
+  const isNotAllowed = config !== undefined && name !== undefined && allowedFilters?.includes(name) === false;
+  const notAllowed = isNotAllowed ? [{ field: "spec.filter", message: notAllowedWords(name) }] : [];
+  return {
+    problems,
+    warnings: [...warnings, ...notAllowed, ...deprecated.map((path) => ({ field: `spec.${path}`, message }))],
+  };
 }
 
 /** A new object has no creation time yet and sorts last. */

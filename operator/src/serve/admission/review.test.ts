@@ -31,6 +31,40 @@ const meshConfig = (spec: object, namespace = "gatewright-system") => ({
 });
 
 describe("review()", () => {
+  const fault = {
+    filter: "envoy.filters.http.fault",
+    typedConfig: { "@type": "type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault" },
+  };
+
+  it("stores a filter that no class allows, with a warning that names the setting", () => {
+    const answerWith = (allowedFilters: readonly string[] | undefined, spec: object = fault) =>
+      review(JSON.stringify(reviewOf(filterWith(spec))), { ...surroundings, allowedFilters })?.answer;
+    const warning =
+      "spec.filter: no GatewayClass allows envoy.filters.http.fault; add it to spec.extensionFilters.allowed in the MeshConfig of a class";
+    assert.deepEqual(answerWith([]), allowed({ warnings: [warning] }));
+    assert.deepEqual(answerWith([fault.filter]), allowed());
+    assert.deepEqual(answerWith(undefined), allowed());
+    assert.deepEqual(answerWith([], { bodyLimit: { maxSize: "1Mi" } }), allowed(), "a typed form needs no entry");
+  });
+
+  for (const [filter, hint] of [
+    ["envoy.filters.http.falut", "did you mean envoy.filters.http.fault?"],
+    ["envoy.filter.http.rbac", "did you mean envoy.filters.http.rbac?"],
+    ["local_rate_limit", "did you mean envoy.filters.http.local_ratelimit?"],
+    ["envoy.filters.http.nothing_like_it", "docs/filters lists those that can"],
+  ])
+    it(`rejects the unknown filter ${filter} in one line`, () => {
+      const message = `spec.filter: "${filter}" cannot be used by an HTTPFilter; ${hint}`;
+      assert.partialDeepStrictEqual(ask(reviewOf(filterWith({ ...fault, filter })))?.answer, {
+        response: { allowed: false, status: { message } },
+      });
+    });
+
+  it("warns of a field from a newer CRD", () => {
+    const answer = ask(reviewOf(filterWith({ ...mutation(["a"]), newer: true })))?.answer;
+    assert.match(JSON.stringify(answer), /"allowed":true,"warnings":\["spec.newer: Gatewright does not know/);
+  });
+
   it("allows a dynamic module only in a configured root namespace", () => {
     const roots = createExtensionRoots();
     const spec = { dynamicModule: { url: "example.com/a", sha256: "a".repeat(64), filterName: "f" } };

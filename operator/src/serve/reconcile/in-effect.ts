@@ -17,7 +17,9 @@ export function createInEffect(graph: Graph): InEffectMemory {
   const deployments = graph.source<Of<"deployments">>("deployments in effect", deepEqual);
   const clients = graph.source<Of<"clients">>("client settings in effect", deepEqual);
   const extensions = graph.source<Of<"extensions">>("extensions in effect", deepEqual);
+  const gatewayClasses = graph.source<Of<"gatewayClasses">>("classes of Gateways in effect", deepEqual);
   return {
+    gatewayClasses,
     extensions,
     classes,
     meshes,
@@ -42,6 +44,7 @@ export function createInEffect(graph: Graph): InEffectMemory {
           if (translation.gateways.get(key) === undefined) {
             deployments.set(key, undefined);
             clients.set(key, undefined);
+            gatewayClasses.set(key, undefined);
           }
         for (const key of changed.listeners.take()) {
           const listener = translation.ir.listeners.get(key);
@@ -52,6 +55,7 @@ export function createInEffect(graph: Graph): InEffectMemory {
           if (proxy === undefined) continue;
           deployments.set(key, proxy.deployment);
           clients.set(key, proxy.clients);
+          gatewayClasses.set(key, { uid: proxy.uid, className: proxy.className });
         }
       };
     },

@@ -4,6 +4,7 @@ import {
   type DesiredStatus,
   type ExtensionCheck,
   extensionContent,
+  type MeshNodes,
   parseQuarantineKey,
   type Placement,
   type ProxyState,
@@ -57,6 +58,7 @@ import { createQuarantine } from "./quarantine.ts";
 import { createRefusals, type SharedRefusal } from "./refusals.ts";
 import { createRemovedTables } from "./removed-tables.ts";
 import { createServedListeners, createTransitions } from "./transitions.ts";
+import { createTime } from "./time.ts";
 
 export type ReconcilerOptions = {
   readonly logger: Logger;
@@ -100,6 +102,8 @@ export type Reconciler = {
   readonly place: (gateway: GatewayKey, placement: Placement | undefined) => void;
   /** Sets the state of a Gateway's Envoys. */
   readonly report: (gateway: GatewayKey, state: ProxyState | undefined) => void;
+  /** Sets where the mesh runs, which statuses report. Default: it is assumed to run. */
+  readonly countMeshNodes: (nodes: MeshNodes) => void;
   /** Whether the mesh allows consumer routes, which need the addresses of pods. */
   readonly needsPods: () => boolean;
   /** Sets whether an Envoy with this configuration is connected. Default: true. */
@@ -142,9 +146,6 @@ export type Round = {
 /** How long a round may block the event loop before streams and watches get a turn. */
 const sliceMs = 8;
 
-/** How often statuses are updated for certificates that have expired meanwhile. */
-const tickMs = 3_600_000;
-
 /** The central loop: collects changes, translates them, builds xDS resources, and publishes those that have changed. */
 export function createReconciler(options: ReconcilerOptions): Reconciler {
   const { logger, publisher } = options;
@@ -164,9 +165,8 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
   const { own: refused, all: refusedAnywhere, ...shared } = createRefusals(graph, contentOfSuspect);
   const unavailable = graph.source<Unavailability>("unavailable", deepEqual);
   const invalidObjects = graph.source<true>("invalidObjects");
-  const time = graph.source<number>("clock");
-  const tellTime = () => time.set("now", Date.now());
-  tellTime();
+  const meshNodes = graph.source<MeshNodes>("meshNodes", deepEqual);
+  const time = createTime(graph, options.clock ?? systemClock, () => loop.wake());
   const inEffect = createInEffect(graph);
   const translation = createTranslation(graph, {
     store,
@@ -177,7 +177,8 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     quarantine: refusedAnywhere.objects,
     checkExtension: options.checkExtension,
     settings: options.settings,
-    clock: time,
+    clock: time.table,
+    meshNodes,
     unavailable,
     invalidObjects,
     inEffect,
@@ -187,6 +188,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
   });
   const { ir, statuses, unclaimed, waiting } = translation;
   const noteInEffect = inEffect.follow(translation);
+  const moveTime = time.follow(translation.deadlines);
   const { served, overlapping } = createServedListeners(graph, ir.listeners);
   const xds = createXdsTables(graph, { ...ir, listeners: served }, options.needsHost);
   const transitions = createTransitions(
@@ -295,6 +297,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     }
     if (transitions.sync()) await graph.settleInSlices(sliceMs);
     if (removedTables.sync()) await graph.settleInSlices(sliceMs);
+    while (moveTime()) await graph.settleInSlices(sliceMs);
     noteInEffect();
     const wanted = new Set([...changedProxies.take(), ...changedClaims.flatMap((changed) => [...changed.take()])]);
     const proxies = publishChanges(wanted);
@@ -381,8 +384,6 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
   }
 
   const stopVerdicts = publisher?.onVerdict(onVerdict);
-  const ticking = setInterval(() => enqueue(tellTime), tickMs);
-  ticking.unref();
 
   return {
     store,
@@ -426,6 +427,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     // Store nothing for a deleted Gateway, whose Envoys disconnect later.
     attend: (proxy, isHere) =>
       enqueue(() => shared.attend(proxy, isHere || placements.get(gatewayOf(proxy)) === undefined)),
+    countMeshNodes: (nodes) => enqueue(() => meshNodes.set(nodesConfiguration, nodes)),
     needsPods: () => translation.mesh.get(nodesConfiguration)?.allowsConsumerRoutes === true,
     report: (gateway, state) => enqueue(() => proxyStates.set(gateway, state)),
     refusals: () =>
@@ -446,7 +448,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
       moduleFeed?.close();
       transitions.close();
       listenerVerdicts.close();
-      clearInterval(ticking);
+      time.close();
       await loop.stop();
       removedTables.close();
     },

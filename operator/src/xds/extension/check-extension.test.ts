@@ -86,12 +86,12 @@ describe("checkExtension()", () => {
       });
     }
 
-    it("says what is allowed", () => {
+    it("says why a filter is not available", () => {
       const result = checkExtension({ filter: "envoy.filters.http.lua", typedConfig: {} }, [rbac, h2m]);
       assert.ok(result.kind === "invalid");
       assert.deepEqual(
         result.problems[0]?.message,
-        `"envoy.filters.http.lua" cannot be used by an HTTPFilter: it runs code in the proxy; use a TrafficExtension; allowed are ${h2m}, ${rbac}`,
+        `"envoy.filters.http.lua" cannot be used by an HTTPFilter: it runs code in the proxy; use a TrafficExtension`,
       );
     });
   });

@@ -5,7 +5,7 @@ import {
   type ExtensionSpec,
   type ExtensionVerdict,
 } from "../../core/ir/index.ts";
-import { more } from "../../core/lib/index.ts";
+import { more, nearestName } from "../../core/lib/index.ts";
 import { type KnownFilter, knownFilters } from "../../filters/index.ts";
 import { encode, typeUrl } from "../proto/index.ts";
 import { validateMessage } from "../validate/index.ts";
@@ -115,13 +115,19 @@ function refuse(findings: readonly Finding[], typedConfig: unknown): ExtensionVe
 }
 
 function notAllowed(filter: string, known: KnownFilter | undefined, allowed: readonly string[]): ExtensionProblem {
-  const choice = allowed.filter((name) => knownFilters.has(name)).toSorted();
-  const options = choice.length > 0 ? `allowed are ${choice.join(", ")}` : "it allows none";
   const name = JSON.stringify(filter);
-  const why = unavailableFilters.get(filter);
+  const choice = allowed.filter((each) => knownFilters.has(each)).toSorted();
+  const options = choice.length > 0 ? `allowed are ${choice.join(", ")}` : "it allows none";
   const message =
     known === undefined
-      ? `${name} cannot be used by an HTTPFilter${why === undefined ? "" : `: it ${why}`}; ${options}`
+      ? `${name} cannot be used by an HTTPFilter${hintFor(filter)}`
       : `${name} is not allowed; ${options}`;
   return { reason: "NotAllowed", path: "filter", message };
+}
+
+function hintFor(filter: string): string {
+  const why = unavailableFilters.get(filter);
+  if (why !== undefined) return `: it ${why}`;
+  const meant = nearestName(filter, knownFilters.keys());
+  return meant === undefined ? "; docs/filters lists those that can" : `; did you mean ${meant}?`;
 }

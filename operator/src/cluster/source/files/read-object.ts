@@ -17,6 +17,7 @@ import {
   type StoredKind,
   storedKindOf,
   storedKinds,
+  unsupportedKinds,
 } from "../../../core/store/index.ts";
 import { completeBuiltin, type Fault, metadataFaultsOf, objectFaults, schemaOf } from "../checks/index.ts";
 import { ruleFaults } from "../rules/index.ts";
@@ -97,7 +98,8 @@ export function readObjects(value: unknown, path: Path = [], served: ServedKinds
   const items = itemsOfList(value);
   if (items !== undefined) return readList(items, path, served);
   const stored = storedKindOf(apiVersion, kind);
-  if (stored === undefined) return { objects: [], problems: notServed(apiVersion, kind, value, path) };
+  if (stored === undefined || unsupportedKinds.some((each) => each === stored))
+    return { objects: [], problems: notServed(apiVersion, kind, value, path) };
   return wrongVersion(stored, apiVersion, value, path, served) ?? readStored(stored, value, path, served);
 }
 

@@ -10,7 +10,14 @@ import {
   type ServedKinds,
 } from "../../kubernetes/index.ts";
 import { type Clock, createSharing, type Logger } from "../../../core/lib/index.ts";
-import { type Change, isStoredKind, type StoredKind, storedKinds, unreadFieldsOf } from "../../../core/store/index.ts";
+import {
+  type Change,
+  isStoredKind,
+  type StoredKind,
+  storedKinds,
+  unreadFieldsOf,
+  unsupportedKinds,
+} from "../../../core/store/index.ts";
 import { readClusterObject } from "./read-object.ts";
 import { createReferencedData, type DataRef } from "./referenced-data.ts";
 import { selectorsOf } from "./selectors.ts";
@@ -184,7 +191,7 @@ const maxTold = 20;
 const allKinds = Object.keys(storedKinds).filter(isStoredKind);
 
 /** Kinds that the operator may lack permission to read: objects that refer to them say so in their status. */
-const dispensable: ReadonlySet<StoredKind> = new Set(["XMesh", "ClusterTrustBundle"]);
+const dispensable: ReadonlySet<StoredKind> = new Set(["XMesh", "ClusterTrustBundle", ...unsupportedKinds]);
 
 /**
  * A kind that may not be read keeps the source from being synced; otherwise Envoy would lose everything that depends on

@@ -26,16 +26,36 @@ export type PlanOptions = {
   readonly controllerName: string;
   /** RFC 3339. */
   readonly now: string;
+  /** For a Gateway or ListenerSet that is no longer ours: the last status that we wanted. */
+  readonly former?: DesiredStatus | undefined;
 };
 
-export function planStatus(desired: DesiredStatus | undefined, { seen, base, controllerName, now }: PlanOptions): Plan {
+export function planStatus(desired: DesiredStatus | undefined, options: PlanOptions): Plan {
+  const { seen, base, controllerName, now } = options;
   if (desired !== undefined && isOutdated(desired, seen, base, controllerName)) return { kind: "outdated" };
   const status =
-    desired === undefined
-      ? withoutEntriesOf(controllerName, base.status ?? {})
-      : mergeStatus(base.status, desired.status, controllerName, now);
+    desired === undefined ? released(options) : mergeStatus(base.status, desired.status, controllerName, now);
   const patch = statusPatch(base.status, status);
   return patch === undefined ? { kind: "stands", status } : { kind: "write", base, status, patch };
+}
+
+/** Conditions do not name their controller, so they are reset only while no other controller can have written them. */
+function released({ base, former, controllerName, now }: PlanOptions): Status {
+  const { status = {}, generation } = base;
+  if (former === undefined) return withoutEntriesOf(controllerName, status);
+  const isOurs =
+    observedGenerationOf(status, controllerName) <= former.generation &&
+    (former.generation < generation ||
+      statusPatch(status, mergeStatus(status, former.status, controllerName, now)) === undefined);
+  if (!isOurs) return status;
+  // The default of the CRDs.
+  const waiting = { status: "Unknown", reason: "Pending", message: "Waiting for controller" };
+  const conditions = ["Accepted", "Programmed"].map((type) => ({ type, ...waiting }));
+  const { conditions: merged } = mergeStatus(status, { conditions }, controllerName, now);
+  return {
+    ...Object.fromEntries(Object.entries(status).filter(([field]) => !(field in former.status))),
+    conditions: merged,
+  };
 }
 
 function isOutdated({ generation }: DesiredStatus, seen: Observed, base: Observed, controllerName: string): boolean {

@@ -46,6 +46,43 @@ describe("createStatusWriter()", () => {
     return names;
   }
 
+  describe("a Gateway that is no longer ours", () => {
+    const served = ({ metadata: { generation } }: FakeObject) => ({
+      addresses: [{ value: "192.0.2.1" }],
+      listeners: [{ name: "http", conditions: [condition("Programmed", "True", generation)] }],
+      conditions: ["Accepted", "Programmed", "ResolvedRefs"].map((type) => condition(type, "True", generation)),
+    });
+    const statusNow = () => timeless(world.get("Gateway", "a/gw")?.["status"]);
+    const waiting = { status: "Unknown", reason: "Pending", message: "Waiting for controller" };
+
+    async function serve(): Promise<void> {
+      begin().put("Gateway", "a/gw");
+      world.want("Gateway", "a/gw", served);
+      await world.rest();
+      world.want("Gateway", "a/gw", undefined);
+    }
+
+    for (const [cause, spec] of Object.entries({
+      "an edit": { gatewayClassName: "other" },
+      "a change of its class": {},
+    }))
+      it(`keeps no status of ours after ${cause}`, async () => {
+        await serve();
+        world.put("Gateway", "a/gw", { spec, status: world.get("Gateway", "a/gw")?.["status"] });
+        world.round();
+        await world.rest();
+        assert.deepEqual(statusNow(), { conditions: ["Accepted", "Programmed"].map((type) => ({ type, ...waiting })) });
+      });
+
+    it("keeps the status that its new controller has written", async () => {
+      await serve();
+      const status = { addresses: [{ value: "192.0.2.9" }], conditions: [stored("Programmed", "True", 2)] };
+      world.put("Gateway", "a/gw", { spec: { gatewayClassName: "other" }, status });
+      await world.rest();
+      assert.deepEqual(statusNow(), timeless(status));
+    });
+  });
+
   describe("what it writes", () => {
     it("sends one merge patch with the differences, based on the version that it has seen", async () => {
       begin();

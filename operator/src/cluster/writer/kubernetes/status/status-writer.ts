@@ -135,6 +135,8 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
   const busy = new Map<string, boolean>();
   /** Objects without a desired status after a complete round. During a round, a missing status means nothing. */
   const left = new Set<string>();
+  /** The last desired status of each Gateway and ListenerSet, until it is removed from one that is no longer ours. */
+  const formers = new Map<string, DesiredStatus>();
   let isSlicing = false;
   let isClosed = false;
   let waiters: (() => void)[] = [];
@@ -143,7 +145,9 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     const edited = watches.flatMap(([kind, watch]) => [...watch.take()].map((key) => `${kind} ${key}`));
     for (const keys of [changed, edited])
       for (const key of keys) {
-        if (statuses.get(key) === undefined) left.add(key);
+        const desired = statuses.get(key);
+        if (desired === undefined) left.add(key);
+        else if (desired.kind === "Gateway" || desired.kind === "ListenerSet") formers.set(key, desired);
         if (isLeader()) queue.add(key, keys === edited);
       }
     pump();
@@ -203,6 +207,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
   function forget(key: string): void {
     tracks.forget(key);
     left.delete(key);
+    formers.delete(key);
     const { kind, objectKey } = parseKey(key);
     complaints.forget({ kind, key: objectKey });
   }
@@ -225,11 +230,18 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     const base = newestOf(track, seen);
     const desired = statuses.get(key);
     if (desired !== undefined) left.delete(key);
-    const plan = planStatus(desired, { seen, base, controllerName, now: formatTime(options.now()) });
+    const plan = planStatus(desired, {
+      seen,
+      base,
+      controllerName,
+      now: formatTime(options.now()),
+      former: formers.get(key),
+    });
     if (plan.kind === "outdated") return undefined;
     tellOfRoom(key, desired, plan.status);
     if (plan.kind === "stands") {
       if (desired === undefined && track?.ahead === undefined) left.delete(key);
+      if (desired === undefined) formers.delete(key);
       if (track !== undefined) calm(track);
       return undefined;
     }

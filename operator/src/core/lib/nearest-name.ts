@@ -1,0 +1,28 @@
+/** Longer than any name that we suggest. It bounds the work. */
+const maxLength = 100;
+
+/** The name that `given` most likely means: one that ends with it, or differs in at most three characters. */
+export function nearestName(given: string, names: Iterable<string>): string | undefined {
+  const text = given.trim().toLowerCase();
+  if (text === "" || text.length > maxLength) return undefined;
+  const last = (name: string) => name.slice(name.lastIndexOf(".") + 1);
+  const distanceTo = (name: string) => Math.min(editDistance(text, name), editDistance(last(text), last(name)) + 1);
+  const [best] = [...names]
+    .map((name) => ({ name, distance: distanceTo(name) }))
+    .toSorted((a, b) => a.distance - b.distance);
+  return best !== undefined && best.distance <= Math.min(3, last(text).length / 2 + 1) ? best.name : undefined;
+}
+
+/** https://en.wikipedia.org/wiki/Levenshtein_distance */
+function editDistance(from: string, to: string): number {
+  let above = Array.from({ length: to.length + 1 }, (_, index) => index);
+  for (let row = 0; row < from.length; row++) {
+    const line = [row + 1];
+    for (let column = 0; column < to.length; column++) {
+      const replaced = (above[column] ?? 0) + (from[row] === to[column] ? 0 : 1);
+      line.push(Math.min(replaced, (above[column + 1] ?? 0) + 1, (line[column] ?? 0) + 1));
+    }
+    above = line;
+  }
+  return above.at(-1) ?? 0;
+}

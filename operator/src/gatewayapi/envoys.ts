@@ -1,0 +1,41 @@
+// What statuses say about the Envoys that are to apply an object.
+import { nodesConfiguration } from "../core/ir/index.ts";
+import { isFalse, isTrue, repeats } from "./conditions.ts";
+import type { Inputs } from "./inputs.ts";
+import type { DesiredCondition } from "./views.ts";
+
+const meshNotRunning = "MeshNotRunning";
+
+/** Says on how many nodes the mesh applies. Undefined if that is not known, as in `check`. */
+export function programmedOnNodes({ meshNodes }: Pick<Inputs, "meshNodes">): DesiredCondition | undefined {
+  const nodes = meshNodes?.get(nodesConfiguration);
+  if (nodes === undefined) return undefined;
+  if (nodes.kind === "none")
+    return repeats("Programmed", meshNotRunning, `the mesh applies on no node: ${nodes.message}`);
+  const { ready, total } = nodes;
+  const gap = ready < total ? "; its pod is not ready on the others" : "";
+  return isTrue("Programmed", "Programmed", `the mesh applies on ${ready} of ${total} nodes${gap}`);
+}
+
+/** Completes the conditions of something that only the mesh applies. It is not accepted while the mesh runs nowhere. */
+export function onNodes(
+  conditions: readonly DesiredCondition[],
+  inputs: Pick<Inputs, "meshNodes">,
+): readonly DesiredCondition[] {
+  const accepted = conditions.find(({ type, status }) => type === "Accepted" && status === "True");
+  const programmed = accepted && programmedOnNodes(inputs);
+  if (programmed === undefined) return conditions;
+  const verdict =
+    programmed.status === "True"
+      ? accepted
+      : isFalse("Accepted", { reason: meshNotRunning, message: programmed.message });
+  return [...conditions.map((each) => (each === accepted ? (verdict ?? each) : each)), programmed];
+}
+
+/** Why no Envoy of a Gateway, or of the mesh, runs. Undefined if one does, or if that is not known. */
+export function absentEnvoys(inputs: Pick<Inputs, "meshNodes" | "proxyStates">, gateway: string): string | undefined {
+  if (gateway !== nodesConfiguration)
+    return inputs.proxyStates.get(gateway)?.kind === "pending" ? `no Envoy of Gateway ${gateway} is ready` : undefined;
+  const programmed = programmedOnNodes(inputs);
+  return programmed?.status === "False" ? programmed.message : undefined;
+}

@@ -1,0 +1,132 @@
+// A valid guard may still protect nothing. Its status says so, but not as a warning: its routes and Envoys may come later.
+import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
+import type { Gateway, HTTPRouteFilter, ListenerSet } from "@gatewright/crd-types/gateway/v1";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { keyOf, objectKey } from "../../core/store/index.ts";
+import { absentEnvoys } from "../envoys.ts";
+import { type FilterTarget, parentTargetsOf, targetsOf } from "../filters/index.ts";
+import type { Inputs } from "../inputs.ts";
+import { parentKey } from "../listener-parents.ts";
+import { routeKey } from "../route-objects.ts";
+import type { AttachmentView, ListenerGroup } from "../views.ts";
+import { type Ancestors, isServed } from "./backend-tls.ts";
+import { isHttp } from "../attach/index.ts";
+
+type Sources = {
+  readonly attachments: Table<AttachmentView>;
+  /** By `parentKey`. */
+  readonly listenerGroups: Table<ListenerGroup>;
+};
+
+/** What keeps Envoys from applying a guard, in words: all Envoys, or those of one Gateway. */
+export type GapsOf = (guard: HTTPFilter, gateway?: string) => readonly string[];
+
+export function createGuardGaps(graph: Graph, inputs: Inputs, sources: Sources, { sending }: Ancestors): GapsOf {
+  const usersOf = createUsers(graph, inputs, sources);
+
+  /** Undefined if one of the Gateways has an Envoy. */
+  function gapAt(gateways: Iterable<string>, withoutAny: string): string | undefined {
+    let gap = withoutAny;
+    for (const gateway of gateways) {
+      const absence = absentEnvoys(inputs, gateway);
+      if (absence === undefined) return undefined;
+      gap = absence;
+    }
+    return gap;
+  }
+
+  function sendersTo({ service, port }: FilterTarget): readonly string[] {
+    const ports = inputs.store.objects.Service.get(service)?.spec?.ports ?? [];
+    return sending(
+      service,
+      ports.flatMap((each) => (port === undefined || each.name === port ? [each.port] : [])),
+    );
+  }
+
+  function servingAt(parent: string, listener: string | undefined): readonly string[] {
+    const group = sources.listenerGroups.get(parent);
+    if (group === undefined) return [];
+    // A Gateway's guard also applies to the listeners of its ListenerSets.
+    const isServing =
+      listener === undefined
+        ? usersOf.isServing(parent)
+        : group.listeners.some((each) => each.name === listener && each.programmable);
+    return isServing ? [group.gateway] : [];
+  }
+
+  return (guard, only) => {
+    const places = [
+      ...targetsOf(guard).map((target) => ({
+        gateways: sendersTo(target),
+        idle: `no served route sends requests to ${target.port === undefined ? "" : `port ${target.port} of `}Service ${target.service}`,
+      })),
+      ...parentTargetsOf(guard).map(({ parent, listener }) => ({
+        gateways: servingAt(parent, listener),
+        idle: `${listener === undefined ? "" : `listener ${listener} of `}${parent} serves no requests`,
+      })),
+    ];
+    if (places.length === 0)
+      return [gapAt(usersOf.filter(keyOf(guard)), "no served route or listener refers to it") ?? []].flat();
+    if (only === undefined) return [...new Set(places.flatMap(({ gateways, idle }) => gapAt(gateways, idle) ?? []))];
+    const isThere = places.some(({ gateways }) => gateways.includes(only));
+    return [gapAt(isThere ? [only] : [], "no request passes it here") ?? []].flat();
+  };
+}
+
+type Filtered = { readonly filters?: readonly Pick<HTTPRouteFilter, "extensionRef">[] };
+type Named = { readonly metadata: { readonly namespace?: string } };
+type Route = Named & {
+  readonly spec: { readonly rules?: readonly (Filtered & { readonly backendRefs?: readonly Filtered[] })[] };
+};
+
+const filtersIn = ({ metadata: { namespace = "" } }: Named, parts: readonly Filtered[]): readonly string[] =>
+  parts
+    .flatMap(({ filters = [] }) => filters)
+    .flatMap(({ extensionRef: ref }) => (ref?.kind === "HTTPFilter" ? [objectKey(namespace, ref.name)] : []));
+
+const filtersOfListener = (
+  parent: Gateway | ListenerSet,
+  { filters }: Gateway["spec"]["listeners"][number] | ListenerSet["spec"]["listeners"][number],
+) => filtersIn(parent, [{ filters: filters?.requests ?? [] }]);
+
+function createUsers(graph: Graph, { store: { objects } }: Inputs, { attachments, listenerGroups }: Sources) {
+  const routes = (["HTTPRoute", "GRPCRoute"] as const).map((kind) => ({
+    kind,
+    users: graph.index<Route>(`${kind}s of filters`, objects[kind], (route) =>
+      filtersIn(
+        route,
+        (route.spec.rules ?? []).flatMap((rule) => [rule, ...(rule.backendRefs ?? [])]),
+      ),
+    ),
+  }));
+  const parents = (["Gateway", "ListenerSet"] as const).map((kind) => ({
+    kind,
+    users: graph.index<Gateway | ListenerSet>(`${kind}s of filters`, objects[kind], (parent) =>
+      parent.spec.listeners.flatMap((listener) => filtersOfListener(parent, listener)),
+    ),
+  }));
+  const serving = graph.index("parentsWithRequests", listenerGroups, ({ gateway, listeners }, parent) =>
+    listeners.some(({ programmable, protocol }) => programmable && isHttp(protocol))
+      ? [parent, parentKey("Gateway", gateway)]
+      : [],
+  );
+  return {
+    isServing: (parent: string): boolean => serving.get(parent) !== undefined,
+    /** The Gateways whose served routes and listeners refer to a filter. Lazy, so that a status depends on few of many routes. */
+    *filter(filter: string): Iterable<string> {
+      for (const { kind, users } of routes)
+        for (const key of users.get(filter) ?? [])
+          for (const parent of attachments.get(routeKey(kind, key))?.parents ?? [])
+            if (isServed(parent)) yield parent.gateway;
+      for (const { kind, users } of parents)
+        for (const key of users.get(filter) ?? []) {
+          const [parent, group] = [objects[kind].get(key), listenerGroups.get(parentKey(kind, key))];
+          const names = parent?.spec.listeners.flatMap((each) =>
+            filtersOfListener(parent, each).includes(filter) ? [each.name] : [],
+          );
+          if (group?.listeners.some(({ name, programmable }) => programmable && names?.includes(name)))
+            yield group.gateway;
+        }
+    },
+  };
+}
