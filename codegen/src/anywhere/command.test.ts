@@ -172,8 +172,8 @@ export interface CronTabSpecJobsEnv {
 }
 
 export interface CronTabStatus {
-  readonly last?: string;
   readonly [key: string]: unknown;
+  readonly last?: string;
 }
 `,
       );

@@ -1,5 +1,5 @@
-import { className } from "../api/emit-constructs.ts";
-import { docComment, literal } from "../api/text.ts";
+import { className, constructOf, identityOf, importBase } from "../api/emit-constructs.ts";
+import { importFrom, importTypes, type Statement } from "../api/source.ts";
 import { type Definition, type DefinitionVersion, fieldsOf, moduleOf } from "./definition.ts";
 
 const base = `import { ApiObject, type ApiObjectMetadata } from "cdk8s";
@@ -15,52 +15,40 @@ export abstract class KubernetesObject<Props extends { readonly metadata?: ApiOb
   protected constructor(scope: Construct, id: string, identity: { readonly apiVersion: string; readonly kind: string }, props: Props) {
     super(scope, id, { ...props, ...identity });
   }
-}
-`;
+}`;
 
 /** A construct for each served version of each kind, with one file per group version. */
-export function emitConstructs(definitions: readonly Definition[]): ReadonlyMap<string, string> {
-  const classes = new Map<string, string[]>();
+export function emitConstructs(definitions: readonly Definition[]): ReadonlyMap<string, readonly Statement[]> {
+  const files = new Map<string, readonly Statement[]>([["kubernetes-object.ts", [base]]]);
   for (const definition of definitions)
     for (const version of definition.versions) {
       if (!version.isServed) continue;
       const module = moduleOf(definition, version);
-      classes.set(module, [...(classes.get(module) ?? []), emitClass(definition, version)]);
+      const file = `${module}.ts`;
+      files.set(file, [...(files.get(file) ?? imports(module)), ...emitClass(definition, version)]);
     }
-  const files = [...classes].map(([module, texts]): [string, string] => [
-    `${module}.ts`,
-    `${imports(module)}\n${texts.join("\n")}`,
-  ]);
-  return new Map([["kubernetes-object.ts", base], ...files]);
+  return files;
 }
 
 /** The relative path from a module's file to the output folder. */
 const up = (module: string) => "../".repeat(module.split("/").length);
 
-const imports = (module: string) => `import type { Construct } from "constructs";
-import type * as manifests from ${literal(`${up(module)}types/${module}.ts`)};
-import { KubernetesObject, type ObjectProps } from ${literal(`${up(module).slice(3) || "./"}kubernetes-object.ts`)};
-`;
+const imports = (module: string) => [
+  importTypes("constructs", "Construct"),
+  importFrom(`${up(module)}types/${module}.ts`, { isTypeOnly: true, namespaceImport: "manifests" }),
+  importBase(up(module).slice(3) || "./"),
+];
 
-function emitClass(definition: Definition, version: DefinitionVersion): string {
+function emitClass(definition: Definition, version: DefinitionVersion): readonly Statement[] {
   const { kind } = definition;
-  const name = className(kind);
   const { description } = fieldsOf(version.schema);
-  const identity = `{ apiVersion: ${literal(moduleOf(definition, version))}, kind: ${literal(kind)} }`;
-  return `/** The fields of a ${kind}. Without a name in \`metadata\`, the construct's path determines it. */
-export type ${name}Props = ObjectProps<manifests.${kind}>;
-
-${docComment(typeof description === "string" ? description : "")}export class ${name} extends KubernetesObject<${name}Props> {
-  static readonly identity = ${identity} as const;
-
-  /** Returns the manifest without creating a construct. */
-  static manifest(props: ${name}Props): typeof ${name}.identity & ${name}Props {
-    return { ...props, ...${name}.identity };
-  }
-
-  constructor(scope: Construct, id: string, props: ${name}Props) {
-    super(scope, id, ${name}.identity, props);
-  }
-}
-`;
+  const identity = `${className(kind)}.identity`;
+  return constructOf({
+    kind,
+    doc: typeof description === "string" ? description : "",
+    manifest: `manifests.${kind}`,
+    identity,
+    statics: { identity: identityOf(moduleOf(definition, version), kind) },
+    merged: `{ ...props, ...${identity} }`,
+  });
 }

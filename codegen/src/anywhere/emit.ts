@@ -1,6 +1,17 @@
 import { namespaceOf } from "../api/emit-module.ts";
 import type { Module } from "../api/model.ts";
-import { literal } from "../api/text.ts";
+import {
+  constant,
+  exportFrom,
+  importFrom,
+  importTypes,
+  interfaceOf,
+  linesIn,
+  parsedJson,
+  property,
+  type Statement,
+  typeAlias,
+} from "../api/source.ts";
 import { type Definition, type DefinitionVersion, type Fields, isFields, moduleOf } from "./definition.ts";
 
 const kindsPreamble = `/** A kind and its names. */
@@ -25,8 +36,7 @@ export type KindVersion = {
   /** Whether status is a subresource. */
   readonly hasStatus: boolean;
   readonly hasScale: boolean;
-};
-`;
+};`;
 
 /** The name of a kind in one of its versions, for example `source.toolkit.fluxcd.io/v1/Bucket`. */
 export const objectName = (definition: Definition, version: DefinitionVersion): string =>
@@ -36,24 +46,22 @@ const each = <T>(definitions: readonly Definition[], map: (definition: Definitio
   definitions.flatMap((definition) => definition.versions.map((version) => map(definition, version)));
 
 /** The module `kinds`: a table of all kinds, and the interface of each version. */
-export function emitKinds(definitions: readonly Definition[]): string {
+export function emitKinds(definitions: readonly Definition[]): readonly Statement[] {
   const modules = [...new Set(each(definitions, moduleOf))].toSorted();
-  const imports = modules.map(
-    (name) => `import type * as ${namespaceOf(name)} from ${literal(`./types/${name}.ts`)};\n`,
+  const rows = definitions.map((definition) => JSON.stringify(rowOf(definition)));
+  const interfaces = each(definitions, (definition, version) =>
+    property(objectName(definition, version), `${namespaceOf(moduleOf(definition, version))}.${definition.kind}`),
   );
-  const rows = definitions.map((definition) => `  ${JSON.stringify(rowOf(definition))},\n`).join("");
-  const interfaces = each(definitions, (definition, version) => {
-    const type = `${namespaceOf(moduleOf(definition, version))}.${definition.kind}`;
-    return `  readonly ${literal(objectName(definition, version))}: ${type};\n`;
-  });
   return [
-    imports.join(""),
+    ...modules.map((name) =>
+      importFrom(`./types/${name}.ts`, { isTypeOnly: true, namespaceImport: namespaceOf(name) }),
+    ),
     kindsPreamble,
-    `/** All kinds. */\nexport const kinds: readonly KindInfo[] = [\n${rows}];\n`,
-    `/** The interface of the objects of each kind, by \`group/version/kind\`. */\nexport interface ObjectMap {\n${interfaces.join("")}}\n`,
-    "export type ObjectName = keyof ObjectMap;\n",
-    "/** An object of any of these kinds. */\nexport type AnyObject = ObjectMap[ObjectName];\n",
-  ].join("\n");
+    constant("kinds", linesIn("[", rows, "]"), "All kinds.", "readonly KindInfo[]"),
+    interfaceOf("ObjectMap", interfaces, "The interface of the objects of each kind, by `group/version/kind`."),
+    typeAlias("ObjectName", "keyof ObjectMap"),
+    typeAlias("AnyObject", "ObjectMap[ObjectName]", "An object of any of these kinds."),
+  ];
 }
 
 const rowOf = (definition: Definition): Fields => ({
@@ -75,15 +83,21 @@ const rowOf = (definition: Definition): Fields => ({
   })),
 });
 
-/** The module `schemas`. A single JSON string loads fastest. */
-export function emitSchemas(definitions: readonly Definition[]): string {
+/** The module `schemas`. */
+export function emitSchemas(definitions: readonly Definition[]): readonly Statement[] {
   const schemas = Object.fromEntries(
     each(definitions, (definition, version) => [objectName(definition, version), bare(version.schema)] as const),
   );
   return [
-    'import type { Schema } from "@gatewright/crd-types/schema";\nimport type { ObjectName } from "./kinds.ts";\n',
-    `/** The OpenAPI schema of each kind in each of its versions, without descriptions. */\nexport const schemas: { readonly [Name in ObjectName]: Schema } = JSON.parse(\n  ${literal(JSON.stringify(schemas))},\n);\n`,
-  ].join("\n");
+    importTypes("@gatewright/crd-types/schema", "Schema"),
+    importTypes("./kinds.ts", "ObjectName"),
+    constant(
+      "schemas",
+      parsedJson(schemas),
+      "The OpenAPI schema of each kind in each of its versions, without descriptions.",
+      "{ readonly [Name in ObjectName]: Schema }",
+    ),
+  ];
 }
 
 /** Removes descriptions, which are 90 % of the bytes, but not fields of that name. */
@@ -119,12 +133,16 @@ export function bare(schema: unknown): unknown {
 }
 
 /** The module `validators`: validates objects as an API server with these CRDs does. */
-export const emitValidators =
-  (): string => `import { completeObject, type ObjectOptions, type ObjectProblem, objectProblems } from "@gatewright/crd-types/rules";
-import { type KindInfo, kinds, type ObjectMap, type ObjectName } from "./kinds.ts";
-import { schemas } from "./schemas.ts";
+export const emitValidators = (): readonly Statement[] => [
+  importFrom("@gatewright/crd-types/rules", {
+    namedImports: ["completeObject", "type ObjectOptions", "type ObjectProblem", "objectProblems"],
+  }),
+  importFrom("./kinds.ts", { namedImports: ["type KindInfo", "kinds", "type ObjectMap", "type ObjectName"] }),
+  importFrom("./schemas.ts", { namedImports: ["schemas"] }),
+  validators,
+];
 
-export type { ObjectOptions, ObjectProblem };
+const validators = `export type { ObjectOptions, ObjectProblem };
 
 type Found = { readonly name: ObjectName; readonly kind: KindInfo; readonly isServed: boolean };
 
@@ -173,14 +191,16 @@ export function isValid<Name extends ObjectName>(name: Name, object: unknown, op
 export function complete<T>(object: T): T {
   const found = find(object);
   return found === undefined ? object : (completeObject(schemas[found.name], object) as T);
-}
-`;
+}`;
 
 /** The index, which exports each module of types under its own name. */
-export const emitIndex = (modules: readonly Module[]): string =>
-  [
-    modules.map(({ name }) => `export * as ${namespaceOf(name)} from ${literal(`./types/${name}.ts`)};\n`).join(""),
-    'export { type AnyObject, type KindInfo, type KindVersion, kinds, type ObjectMap, type ObjectName } from "./kinds.ts";\n',
-    'export { schemas } from "./schemas.ts";\n',
-    'export { complete, isValid, type ObjectOptions, type ObjectProblem, validate } from "./validators.ts";\n',
-  ].join("");
+export const emitIndex = (modules: readonly Module[]): readonly Statement[] => [
+  ...modules.map(({ name }) => exportFrom(`./types/${name}.ts`, { namespaceExport: namespaceOf(name) })),
+  exportFrom("./kinds.ts", {
+    namedExports: ["type AnyObject", "type KindInfo", "type KindVersion", "kinds", "type ObjectMap", "type ObjectName"],
+  }),
+  exportFrom("./schemas.ts", { namedExports: ["schemas"] }),
+  exportFrom("./validators.ts", {
+    namedExports: ["complete", "isValid", "type ObjectOptions", "type ObjectProblem", "validate"],
+  }),
+];

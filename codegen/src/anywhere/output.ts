@@ -1,7 +1,7 @@
 import { emitCrd } from "../api/emit-crds.ts";
 import { emitModule } from "../api/emit-module.ts";
 import type { Module } from "../api/model.ts";
-import { header } from "../api/text.ts";
+import { isLink, printSource, type Statement } from "../api/source.ts";
 import { emitConstructs } from "./constructs.ts";
 import { compare, type Definition, fileOf } from "./definition.ts";
 import { emitIndex, emitKinds, emitSchemas, emitValidators } from "./emit.ts";
@@ -11,22 +11,25 @@ export type Content = { readonly definitions: readonly Definition[]; readonly mo
 
 export type OutputOptions = { readonly extension: "js" | "ts"; readonly constructs: boolean };
 
-const ownHeader = "// Written by gatewright-codegen. Do not edit.\n";
+const ownHeader = "// Written by gatewright-codegen. Do not edit.";
 
 /** All files by their path in the output folder. */
 export function outputOf({ definitions, modules }: Content, options: OutputOptions): ReadonlyMap<string, string> {
   const used = modules.filter(({ types, constants }) => types.length + constants.length > 0);
-  const sources = new Map<string, string>();
-  for (const module of used) sources.set(`types/${module.name}.ts`, emitModule(module).replace(header, ""));
+  const sources = new Map<string, readonly Statement[]>();
+  for (const module of used) sources.set(`types/${module.name}.ts`, emitModule(module));
   sources.set("kinds.ts", emitKinds(definitions));
   sources.set("schemas.ts", emitSchemas(definitions));
   sources.set("validators.ts", emitValidators());
   if (options.constructs)
-    for (const [file, text] of emitConstructs(definitions)) sources.set(`constructs/${file}`, text);
+    for (const [file, statements] of emitConstructs(definitions)) sources.set(`constructs/${file}`, statements);
   sources.set("index.ts", emitIndex(used));
-  const files: [string, string][] = [...sources].map(([file, text]) => [
+  const files: [string, string][] = [...sources].map(([file, statements]) => [
     file,
-    `${ownHeader}\n${withExtension(text.trimStart(), options.extension)}`,
+    printSource(
+      statements.map((statement) => withExtension(statement, options.extension)),
+      ownHeader,
+    ),
   ]);
   for (const definition of definitions)
     files.push([`crds/${fileOf(definition)}`, emitCrd({ folder: "", file: "", definition: definition.whole })]);
@@ -34,7 +37,7 @@ export function outputOf({ definitions, modules }: Content, options: OutputOptio
 }
 
 /** Sets the extension of imports: `js` for code that is compiled, `ts` for code that runs directly. */
-const withExtension = (text: string, extension: "js" | "ts"): string =>
-  extension === "ts"
-    ? text
-    : text.replaceAll(/^((?:import|export) [^"\n]* from "\.[^"\n]*)\.ts";$/gm, (_, line: string) => `${line}.js";`);
+const withExtension = (statement: Statement, extension: "js" | "ts"): Statement =>
+  isLink(statement) && statement.moduleSpecifier?.startsWith(".")
+    ? { ...statement, moduleSpecifier: statement.moduleSpecifier.replace(/\.ts$/, `.${extension}`) }
+    : statement;

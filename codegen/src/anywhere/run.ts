@@ -6,7 +6,7 @@ import { type Definition, moduleOf } from "./definition.ts";
 import { readCrds } from "./from-crds.ts";
 import { findModule, type GoModule, readGo } from "./from-go.ts";
 import { hashInputs } from "./inputs.ts";
-import { type Content, outputOf } from "./output.ts";
+import type { Content } from "./output.ts";
 import { modulesOf } from "./schema-types.ts";
 import { differences, isUpToDate, writeOutput } from "./write.ts";
 
@@ -34,6 +34,8 @@ export async function generate(args: Arguments, { report, warn }: Reporter): Pro
       ? await fromCrds(source)
       : await fromGo(module, source, { report, warn });
   warnOfRules(content.definitions, warn);
+  // ts-morph takes most of a second to load, which a run with nothing to do is spared.
+  const { outputOf } = await import("./output.ts");
   const files = outputOf(content, args);
   if (args.check) return { kind: "checked", differences: await differences(out, files) };
   const changed = await writeOutput(out, files, inputs);

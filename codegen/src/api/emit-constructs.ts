@@ -1,5 +1,7 @@
+import { type ClassDeclarationStructure, StructureKind } from "ts-morph";
 import { type Kind } from "./model.ts";
-import { docComment, header, literal } from "./text.ts";
+import { constant, exportFrom, importFrom, importTypes, printSource, type Statement, typeAlias } from "./source.ts";
+import { docsOf, literal } from "./text.ts";
 
 /** A construct for each kind, by file name. `up` is the relative path to the hand-written sources. */
 export const emitConstructs = (
@@ -8,11 +10,13 @@ export const emitConstructs = (
   up = "..",
 ): ReadonlyMap<string, string> => {
   const files = new Map<string, string>();
-  for (const kind of kinds) files.set(`${fileName(kind.kind)}.ts`, emitConstruct(kind, docs.get(kind.kind) ?? "", up));
-  const exports = kinds.map(
-    ({ kind }) => `export { ${className(kind)}, type ${className(kind)}Props } from "./${fileName(kind)}.ts";\n`,
-  );
-  files.set("index.ts", `${header}\n${exports.toSorted().join("")}`);
+  for (const kind of kinds)
+    files.set(`${fileName(kind.kind)}.ts`, printSource(emitConstruct(kind, docs.get(kind.kind) ?? "", up)));
+  const exports = kinds
+    .map(({ kind }) => className(kind))
+    .toSorted()
+    .map((name) => exportFrom(`./${fileName(name)}.ts`, { namedExports: [name, `type ${name}Props`] }));
+  files.set("index.ts", printSource(exports));
   return files;
 };
 
@@ -25,32 +29,73 @@ const fileName = (kind: string): string =>
     .replaceAll(/(?<=[a-z\d])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])/g, "-")
     .toLowerCase();
 
-const emitConstruct = ({ kind, group, version, module }: Kind, doc: string, up: string): string => {
-  const name = className(kind);
-  const apiVersion = group === "" ? version : `${group}/${version}`;
+const emitConstruct = ({ kind, group, version, module }: Kind, doc: string, up: string): readonly Statement[] => [
   // The interface is imported under another name, because the construct may have the same one.
-  return `${header}
-import type { ${kind} as Manifest } from ${literal(`@gatewright/crd-types/${module}`)};
-import type { Construct } from "constructs";
-import { KubernetesObject, type ObjectProps } from "${up}/kubernetes-object.ts";
+  importTypes(`@gatewright/crd-types/${module}`, `${kind} as Manifest`),
+  importTypes("constructs", "Construct"),
+  importBase(`${up}/`),
+  { ...constant("identity", identityOf(group === "" ? version : `${group}/${version}`, kind)), isExported: false },
+  ...constructOf({
+    kind,
+    doc,
+    manifest: "Manifest",
+    identity: "identity",
+    statics: { apiVersion: "identity.apiVersion", kind: "identity.kind" },
+    merged: "{ ...identity, ...props }",
+  }),
+];
 
-const identity = { apiVersion: ${literal(apiVersion)}, kind: ${literal(kind)} } as const;
+export const importBase = (folder: string): Statement =>
+  importFrom(`${folder}kubernetes-object.ts`, { namedImports: ["KubernetesObject", "type ObjectProps"] });
 
-/** The fields of a ${kind}. Without a name in \`metadata\`, the construct's path determines it. */
-export type ${name}Props = ObjectProps<Manifest>;
+export const identityOf = (apiVersion: string, kind: string): string =>
+  `{ apiVersion: ${literal(apiVersion)}, kind: ${literal(kind)} } as const`;
 
-${docComment(doc)}export class ${name} extends KubernetesObject<${name}Props> {
-  static readonly apiVersion = identity.apiVersion;
-  static readonly kind = identity.kind;
-
-  /** Returns the manifest without creating a construct. */
-  static manifest(props: ${name}Props): typeof identity & ${name}Props {
-    return { ...identity, ...props };
-  }
-
-  constructor(scope: Construct, id: string, props: ${name}Props) {
-    super(scope, id, identity, props);
-  }
-}
-`;
+type ConstructCode = {
+  readonly kind: string;
+  readonly doc: string;
+  /** The interface of the kind's objects. */
+  readonly manifest: string;
+  /** The name of the value with apiVersion and kind. */
+  readonly identity: string;
+  readonly statics: Readonly<Record<string, string>>;
+  /** The manifest of `props`. */
+  readonly merged: string;
 };
+
+/** The type of a construct's props, and its class. */
+export function constructOf({ kind, doc, manifest, identity, statics, merged }: ConstructCode): readonly Statement[] {
+  const name = className(kind);
+  const props = { name: "props", type: `${name}Props` };
+  const construct: ClassDeclarationStructure = {
+    kind: StructureKind.Class,
+    isExported: true,
+    name,
+    docs: docsOf(doc),
+    extends: `KubernetesObject<${props.type}>`,
+    properties: Object.entries(statics).map(([member, initializer]) => ({
+      isStatic: true,
+      isReadonly: true,
+      name: member,
+      initializer,
+    })),
+    ctors: [
+      {
+        parameters: [{ name: "scope", type: "Construct" }, { name: "id", type: "string" }, props],
+        statements: `super(scope, id, ${identity}, props);`,
+      },
+    ],
+    methods: [
+      {
+        docs: ["Returns the manifest without creating a construct."],
+        isStatic: true,
+        name: "manifest",
+        parameters: [props],
+        returnType: `typeof ${identity} & ${props.type}`,
+        statements: `return ${merged};`,
+      },
+    ],
+  };
+  const about = `The fields of a ${kind}. Without a name in \`metadata\`, the construct's path determines it.`;
+  return [typeAlias(props.type, `ObjectProps<${manifest}>`, about), construct];
+}

@@ -1,9 +1,9 @@
-import { importLine, namespaceOf } from "./emit-module.ts";
+import { importModule, namespaceOf } from "./emit-module.ts";
 import type { Kind } from "./model.ts";
-import { header, literal } from "./text.ts";
+import { constant, interfaceOf, linesIn, property, type Statement, typeAlias } from "./source.ts";
+import { literal } from "./text.ts";
 
-const preamble = `
-/** A kind and its names. */
+const preamble = `/** A kind and its names. */
 export type KindInfo = {
   /** Identifies the kind in tables and stores; unique across all groups. */
   readonly id: string;
@@ -37,25 +37,22 @@ export type KindVersion = {
   /** Whether the API server stores objects in this version. */
   readonly storage: boolean;
   readonly deprecated: boolean;
-};
-`;
+};`;
 
 /** The module `kinds`: a table of all kinds, and the interface of each by its id. */
-export const emitKinds = (kinds: readonly Kind[]): string => {
+export const emitKinds = (kinds: readonly Kind[]): readonly Statement[] => {
   const modules = [...new Set(kinds.map((kind) => kind.module))].toSorted();
-  const entries = kinds.map((kind) => `  ${kind.kind}: ${entry(kind)},\n`).join("");
-  const interfaces = kinds
-    .map((kind) => `  readonly ${kind.kind}: ${namespaceOf(kind.module)}.${kind.kind};\n`)
-    .join("");
+  const entries = kinds.map((kind) => `${kind.kind}: ${entry(kind)}`);
+  const interfaces = kinds.map(({ kind, module }) => property(kind, `${namespaceOf(module)}.${kind}`));
+  const table = linesIn("{", entries, "} as const satisfies { readonly [id: string]: KindInfo }");
   return [
-    header,
-    ...modules.map((module) => importLine("kinds", module)),
+    ...modules.map((module) => importModule("kinds", module)),
     preamble,
-    `/** All kinds by their id. */\nexport const kinds = {\n${entries}} as const satisfies { readonly [id: string]: KindInfo };\n`,
-    `/** The interface of the objects of each kind. */\nexport interface KindMap {\n${interfaces}}\n`,
-    "/** The id of a kind. */\nexport type KindName = keyof KindMap;\n",
-    "/** An object of any kind. */\nexport type AnyKind = KindMap[KindName];\n",
-  ].join("\n");
+    constant("kinds", table, "All kinds by their id."),
+    interfaceOf("KindMap", interfaces, "The interface of the objects of each kind."),
+    typeAlias("KindName", "keyof KindMap", "The id of a kind."),
+    typeAlias("AnyKind", "KindMap[KindName]", "An object of any kind."),
+  ];
 };
 
 const entry = (kind: Kind): string => {

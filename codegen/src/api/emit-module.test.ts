@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { emitModule, namespaceOf } from "./emit-module.ts";
 import type { Field, Ref, Type } from "./model.ts";
+import { printSource } from "./source.ts";
 
 const emitTypes = (...types: readonly Type[]) =>
-  emitModule({ name: "things/v1", package: "example.com/things/v1", types, constants: [] });
+  printSource(emitModule({ name: "things/v1", package: "example.com/things/v1", types, constants: [] }));
 
 const fieldOf = (type: Ref, more: Partial<Field> = {}): Field => ({
   name: "it",
@@ -96,7 +97,7 @@ describe("emitModule()", () => {
   });
 
   it("writes constants as literals", () => {
-    const text = emitModule({
+    const statements = emitModule({
       name: "things/v1",
       package: "",
       types: [],
@@ -106,7 +107,7 @@ describe("emitModule()", () => {
       ],
     });
     assert.match(
-      text,
+      printSource(statements),
       /\/\*\* ThingReady is good\. \*\/\nexport const ThingReady = "Ready";\n\nexport const ThingMax = 16;\n$/,
     );
   });

@@ -1,8 +1,10 @@
 import path from "node:path/posix";
-import type { Constant, Enum, Field, Module, Ref, Struct, Type } from "./model.ts";
-import { docComment, header, literal, propertyName } from "./text.ts";
+import type { InterfaceDeclarationStructure, PropertySignatureStructure } from "ts-morph";
+import type { Enum, Field, Module, Ref, Struct, Type } from "./model.ts";
+import { constant, importFrom, interfaceOf, property, type Statement, typeAlias, unionOf } from "./source.ts";
+import { docsOf, literal } from "./text.ts";
 
-export const emitModule = (module: Module): string => {
+export const emitModule = (module: Module): readonly Statement[] => {
   const imports = new Set<string>();
   const context: Context = {
     module: module.name,
@@ -12,9 +14,11 @@ export const emitModule = (module: Module): string => {
     },
   };
   const types = module.types.map((type) => emitType(type, context));
-  const constants = module.constants.map(emitConstant);
-  const importLines = [...imports].toSorted().map((other) => importLine(module.name, other));
-  return [header, ...importLines, ...types, ...constants].join("\n");
+  return [
+    ...[...imports].toSorted().map((other) => importModule(module.name, other)),
+    ...types,
+    ...module.constants.map(({ name, value, doc }) => constant(name, literal(value), doc)),
+  ];
 };
 
 type Context = {
@@ -28,45 +32,43 @@ export const namespaceOf = (module: string): string =>
   module.replaceAll(/[^A-Za-z0-9]+(.)/g, (_, letter: string) => letter.toUpperCase());
 
 /** Imports all types of another module into the file of `from`. */
-export const importLine = (from: string, module: string): string => {
+export const importModule = (from: string, module: string): Statement => {
   const relative = path.relative(path.dirname(from), module);
-  return `import type * as ${namespaceOf(module)} from ${literal(relative.startsWith(".") ? `${relative}.ts` : `./${relative}.ts`)};\n`;
+  const file = relative.startsWith(".") ? `${relative}.ts` : `./${relative}.ts`;
+  return importFrom(file, { isTypeOnly: true, namespaceImport: namespaceOf(module) });
 };
 
-const emitType = (type: Type, context: Context): string => {
-  if (type.struct !== undefined) return docComment(type.doc) + emitInterface(type.name, type.struct, context);
+const emitType = (type: Type, context: Context): Statement => {
+  if (type.struct !== undefined) return emitInterface(type, type.struct, context);
   const value = type.enum === undefined ? refText(type.alias ?? { kind: "unknown" }, context) : enumText(type.enum);
-  return `${docComment(type.doc)}export type ${type.name} = ${value};\n`;
+  return typeAlias(type.name, value, type.doc);
 };
 
-const emitInterface = (name: string, struct: Struct, context: Context): string => {
-  const parents = struct.extends.map((parent) => refText(parent, context));
-  const heading = parents.length === 0 ? name : `${name} extends ${parents.join(", ")}`;
+const emitInterface = ({ name, doc }: Type, struct: Struct, context: Context): InterfaceDeclarationStructure => {
   const identity =
     struct.apiVersion === undefined || struct.kind === undefined
-      ? ""
-      : `  readonly apiVersion: ${literal(struct.apiVersion)};\n  readonly kind: ${literal(struct.kind)};\n`;
-  const fields = struct.fields.map((field) => emitField(field, context)).join("");
-  const others = struct.open === true ? "  readonly [key: string]: unknown;\n" : "";
-  return `export interface ${heading} {\n${identity}${fields}${others}}\n`;
+      ? []
+      : [property("apiVersion", literal(struct.apiVersion)), property("kind", literal(struct.kind))];
+  return {
+    ...interfaceOf(name, [...identity, ...struct.fields.map((field) => emitField(field, context))], doc),
+    extends: struct.extends.map((parent) => refText(parent, context)),
+    indexSignatures: struct.open === true ? [{ isReadonly: true, keyName: "key", returnType: "unknown" }] : [],
+  };
 };
 
-const emitField = (field: Field, context: Context): string => {
-  const tags = [
+const emitField = (field: Field, context: Context): PropertySignatureStructure => ({
+  ...property(field.name, `${refText(field.type, context)}${field.nullable === true ? " | null" : ""}`),
+  hasQuestionToken: field.optional,
+  docs: docsOf(field.doc, [
     ...(field.listMapKeys === undefined ? [] : [`@listMapKeys ${field.listMapKeys.join(", ")}`]),
     ...(field.default === undefined ? [] : [`@defaultValue \`${JSON.stringify(field.default)}\``]),
     ...(field.experimental === true ? ["@experimental"] : []),
-  ];
-  const mark = field.optional ? "?" : "";
-  return `${docComment(field.doc, "  ", tags)}  readonly ${propertyName(field.name)}${mark}: ${refText(field.type, context)}${field.nullable === true ? " | null" : ""};\n`;
-};
-
-const emitConstant = (constant: Constant): string =>
-  `${docComment(constant.doc)}export const ${constant.name} = ${literal(constant.value)};\n`;
+  ]),
+});
 
 // `string & {}` lets editors suggest the known values although others are valid, too.
 const enumText = (values: Enum): string => {
-  if (!values.open) return values.values.map(literal).join(" | ");
+  if (!values.open) return unionOf(values.values);
   return values.base === "number" ? "number" : [...values.values.map(literal), "(string & {})"].join(" | ");
 };
 
@@ -88,7 +90,7 @@ const refText = (ref: Ref, context: Context): string => {
     case "map":
       return `{ readonly [key: string]: ${refText(ref.elem, context)} }`;
     case "literals":
-      return ref.values.map(literal).join(" | ");
+      return unionOf(ref.values);
     case "named":
       return ref.module === context.module ? ref.name : `${context.use(ref.module)}.${ref.name}`;
   }

@@ -1,34 +1,33 @@
-import { header, literal } from "./text.ts";
-
-const imports = `
-import type { Schema } from "../../schema/index.ts";
-import type { KindName } from "./kinds.ts";
-`;
+import { constant, importTypes, parsedJson, type Statement, typeAlias, unionOf } from "./source.ts";
 
 type SchemasByKind = { readonly [kind: string]: unknown };
 
-/**
- * The module `schemas`. A single JSON string loads fastest: the compiler sees one token, and JSON.parse is faster than
- * an object literal.
- */
-export const emitSchemas = (schemas: SchemasByKind, overlaid: SchemasByKind = {}): string => {
-  const ids = Object.keys(schemas).toSorted();
-  return [
-    header,
-    imports.trimStart(),
-    `/** The kinds that have a schema: those with a CRD, and the built-in ones that are read from files. */\nexport type SchemaKindName = Extract<\n  KindName,\n${ids.map((id) => `  | ${literal(id)}\n`).join("")}>;\n`,
-    "/** Schemas by the id of the kind, in the version of the table of kinds; for the Gateway API, of the experimental channel. */",
-    `export const schemas: { readonly [Name in SchemaKindName]: Schema } = ${parseText(schemas)};\n`,
-    "/** Schemas of the kinds that the overlay of the Gateway API's types changes. */",
-    `export const overlaySchemas: { readonly [Name in SchemaKindName]?: Schema } = ${parseText(overlaid)};\n`,
-  ].join("\n");
-};
+/** The module `schemas`. */
+export const emitSchemas = (schemas: SchemasByKind, overlaid: SchemasByKind = {}): readonly Statement[] => [
+  importTypes("../../schema/index.ts", "Schema"),
+  importTypes("./kinds.ts", "KindName"),
+  typeAlias(
+    "SchemaKindName",
+    `Extract<KindName, ${unionOf(Object.keys(schemas).toSorted())}>`,
+    "The kinds that have a schema: those with a CRD, and the built-in ones that are read from files.",
+  ),
+  constant(
+    "schemas",
+    parsedJson(sorted(schemas)),
+    "Schemas by the id of the kind, in the version of the table of kinds; for the Gateway API, of the experimental channel.",
+    "{ readonly [Name in SchemaKindName]: Schema }",
+  ),
+  constant(
+    "overlaySchemas",
+    parsedJson(sorted(overlaid)),
+    "Schemas of the kinds that the overlay of the Gateway API's types changes.",
+    "{ readonly [Name in SchemaKindName]?: Schema }",
+  ),
+];
 
-const parseText = (schemas: SchemasByKind): string => {
-  const sorted = Object.fromEntries(
+const sorted = (schemas: SchemasByKind): SchemasByKind =>
+  Object.fromEntries(
     Object.keys(schemas)
       .toSorted()
       .map((id) => [id, schemas[id]]),
   );
-  return `JSON.parse(\n  ${literal(JSON.stringify(sorted))},\n)`;
-};

@@ -5,10 +5,11 @@ import { emitKinds } from "./emit-kinds.ts";
 import { emitModule } from "./emit-module.ts";
 import { emitSchemas } from "./emit-schemas.ts";
 import type { CustomResourceDefinition, Model } from "./model.ts";
+import { printSource, type Statement } from "./source.ts";
 
 /** All files of `crd-types/src/generated/api` by path. `overlay` is the model of the kinds that the overlay changes. */
 export const emitApi = (model: Model, overlay?: Model): ReadonlyMap<string, string> => {
-  const files = new Map<string, string>();
+  const files = new Map<string, readonly Statement[]>();
   for (const module of model.modules) files.set(`${module.name}.ts`, emitModule(module));
   for (const module of overlay?.modules ?? []) {
     // Shared modules are already written, and the overlay has no constants of its own.
@@ -17,7 +18,7 @@ export const emitApi = (model: Model, overlay?: Model): ReadonlyMap<string, stri
   files.set("kinds.ts", emitKinds(model.kinds));
   files.set("gateway/features.ts", emitFeatures(model.features, model.featureConstants));
   files.set("schemas.ts", emitSchemas(model.schemas, overlay?.schemas));
-  return files;
+  return new Map([...files].map(([file, statements]) => [file, printSource(statements)]));
 };
 
 /** All files of `crd-types/src/generated/crds` by path. */

@@ -1,20 +1,26 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { Project, SyntaxKind } from "ts-morph";
-import { docComment, literal, propertyName } from "./text.ts";
+import { constant, printSource } from "./source.ts";
+import { docsOf, literal, propertyName } from "./text.ts";
 
-describe("docComment()", () => {
+const documented = (text: string, tags: readonly string[] = []) =>
+  printSource([{ ...constant("a", "1"), docs: docsOf(text, tags) }], "// First.");
+const docComment = (text: string, tags?: readonly string[]) =>
+  documented(text, tags).slice("// First.\n\n".length, -"export const a = 1;\n".length);
+
+describe("docsOf()", () => {
   it("puts a single line on one line, and several into a block", () => {
     assert.equal(docComment("One line."), "/** One line. */\n");
     assert.equal(
-      docComment("First.\n\nSecond.", "  ", ["@experimental"]),
-      "  /**\n   * First.\n   *\n   * Second.\n   * @experimental\n   */\n",
+      docComment("First.\n\nSecond.", ["@experimental"]),
+      "/**\n * First.\n *\n * Second.\n * @experimental\n */\n",
     );
   });
 
   it("returns nothing without text", () => {
     assert.equal(docComment("  \n"), "");
-    assert.equal(docComment("", "", ["@experimental"]), "/** @experimental */\n");
+    assert.equal(docComment("", ["@experimental"]), "/** @experimental */\n");
   });
 
   it("converts Go's deprecation to TSDoc's", () => {
@@ -51,8 +57,8 @@ describe("docComment()", () => {
     );
     fc.assert(
       fc.property(hostile, hostile, (text, tag) => {
-        const comment = docComment(text.join(""), "", tag.length === 0 ? [] : [tag.join("")]);
-        const source = project.createSourceFile("/a.ts", `${comment}export const a = 1;\n`, { overwrite: true });
+        const printed = documented(text.join(""), tag.length === 0 ? [] : [tag.join("")]);
+        const source = project.createSourceFile("/a.ts", printed, { overwrite: true });
         const statements = source.getStatements();
         assert.equal(statements.length, 1);
         assert.ok(statements[0]?.isKind(SyntaxKind.VariableStatement));

@@ -1,19 +1,9 @@
 /** Writes untrusted text into TypeScript, so that it cannot end a comment or string or act as a tag. */
 
-/** The first line of every file that codegen writes. */
-export const header = "// Written by `npm run generate` from the Go API types. Do not edit.\n";
-
-/**
- * Formats a doc comment, or returns an empty string if there is no text. `tags`, such as `@experimental`, are our own
- * and stay tags.
- */
-export const docComment = (text: string, indent = "", tags: readonly string[] = []): string => {
+/** The `docs` of a ts-morph structure; none if there is no text. `tags`, such as `@experimental`, are our own and stay tags. */
+export const docsOf = (text: string, tags: readonly string[] = []): string[] => {
   const lines = [...proseLines(text), ...tags.map((tag) => inert(tag).replaceAll("\n", " "))];
-  if (lines.length === 0) return "";
-  const [first, ...rest] = lines;
-  if (rest.length === 0) return `${indent}/** ${first} */\n`;
-  const body = lines.map((line) => `${indent} *${line === "" ? "" : ` ${line}`}\n`).join("");
-  return `${indent}/**\n${body}${indent} */\n`;
+  return lines.length === 0 ? [] : [lines.join("\n")];
 };
 
 const proseLines = (text: string): string[] => {

@@ -4,7 +4,7 @@ import { extname } from "node:path";
 import { type DescMessage, isMessage, type Message, type MessageShape } from "@bufbuild/protobuf";
 import { isReflectMessage, reflect, type ReflectMessage } from "@bufbuild/protobuf/reflect";
 import { type Any, AnySchema, type Duration, DurationSchema } from "@bufbuild/protobuf/wkt";
-import { unpackAny } from "../proto/index.ts";
+import { unpackAny } from "../../core/proto/index.ts";
 import type * as Rules from "./rules.ts";
 import { createViolation, type Segment, type Violation } from "./violation.ts";
 

@@ -1,0 +1,105 @@
+// Emitters describe a file as structures of ts-morph, which prints them.
+import {
+  type ExportDeclarationStructure,
+  type ImportDeclarationStructure,
+  IndentationText,
+  type InterfaceDeclarationStructure,
+  Project,
+  type PropertySignatureStructure,
+  type StatementStructures,
+  StructureKind,
+  type TypeAliasDeclarationStructure,
+  VariableDeclarationKind,
+  type VariableStatementStructure,
+  type WriterFunction,
+} from "ts-morph";
+import { docsOf, literal, propertyName } from "./text.ts";
+
+/** A string is code that no input changes. */
+export type Statement = StatementStructures | string;
+
+const project = new Project({
+  useInMemoryFileSystem: true,
+  skipLoadingLibFiles: true,
+  manipulationSettings: { indentationText: IndentationText.TwoSpaces },
+});
+
+const header = "// Written by `npm run generate` from the Go API types. Do not edit.";
+
+/** The text of a file. Declarations stand apart; imports and exports stand in blocks. */
+export function printSource(statements: readonly Statement[], firstLine = header): string {
+  const spaced = statements.flatMap((statement, index): (Statement | WriterFunction)[] =>
+    isLink(statement) && isLink(statements[index - 1])
+      ? [statement]
+      : [(writer) => writer.blankLineIfLastNot(), statement],
+  );
+  const source = project.createSourceFile("/printed.ts", { statements: [firstLine, ...spaced] }, { overwrite: true });
+  const text = source.getFullText();
+  source.forget();
+  return text;
+}
+
+/** An import, or an export of another module. */
+export const isLink = (
+  statement: Statement | undefined,
+): statement is ImportDeclarationStructure | ExportDeclarationStructure =>
+  typeof statement === "object" &&
+  (statement.kind === StructureKind.ImportDeclaration || statement.kind === StructureKind.ExportDeclaration);
+
+export const importFrom = (
+  moduleSpecifier: string,
+  what: Omit<ImportDeclarationStructure, "kind" | "moduleSpecifier">,
+): Statement => ({ kind: StructureKind.ImportDeclaration, moduleSpecifier, ...what });
+
+export const importTypes = (moduleSpecifier: string, ...namedImports: string[]): Statement =>
+  importFrom(moduleSpecifier, { isTypeOnly: true, namedImports });
+
+export const exportFrom = (moduleSpecifier: string, what: Omit<ExportDeclarationStructure, "kind">): Statement => ({
+  kind: StructureKind.ExportDeclaration,
+  moduleSpecifier,
+  ...what,
+});
+
+export const typeAlias = (name: string, type: string, doc = ""): TypeAliasDeclarationStructure => ({
+  kind: StructureKind.TypeAlias,
+  isExported: true,
+  name,
+  type,
+  docs: docsOf(doc),
+});
+
+export const constant = (name: string, initializer: string, doc = "", type?: string): VariableStatementStructure => ({
+  kind: StructureKind.VariableStatement,
+  isExported: true,
+  declarationKind: VariableDeclarationKind.Const,
+  declarations: [{ name, initializer, ...(type !== undefined && { type }) }],
+  docs: docsOf(doc),
+});
+
+export const property = (name: string, type: string): PropertySignatureStructure => ({
+  kind: StructureKind.PropertySignature,
+  isReadonly: true,
+  name: propertyName(name),
+  type,
+});
+
+export const interfaceOf = (
+  name: string,
+  properties: PropertySignatureStructure[],
+  doc = "",
+): InterfaceDeclarationStructure => ({
+  kind: StructureKind.Interface,
+  isExported: true,
+  name,
+  properties,
+  docs: docsOf(doc),
+});
+
+export const unionOf = (values: readonly (string | number | boolean)[]): string => values.map(literal).join(" | ");
+
+/** An object or array literal with one member on each line; ts-morph indents them. */
+export const linesIn = (open: string, members: readonly string[], close: string): string =>
+  [open, ...members.map((member) => `${member},`), close].join("\n");
+
+/** A single JSON string loads fastest: the compiler sees one token, and JSON.parse is faster than an object literal. */
+export const parsedJson = (value: unknown): string => `JSON.parse(${literal(JSON.stringify(value))})`;
