@@ -11,7 +11,8 @@ Prints the digest. See docs/image.md.
 
   --platform LIST       any of ${architectures.map((name) => `linux/${name}`).join(",")} (default: all)
   --output DIR          where the layout is written (default image/dist/layout)
-  --unpack DIR          also write the root file system and the configuration for this machine to DIR/root, DIR/config.json
+  --unpack DIR          also write the root file system and the configuration to DIR/root, DIR/config.json; of several
+                        platforms, this machine's
   --mirror URL, --security-mirror URL
                         where Debian's packages are fetched (default: $GATEWRIGHT_DEBIAN_MIRROR and
                         $GATEWRIGHT_DEBIAN_SECURITY_MIRROR, else the mirrors that apt uses)

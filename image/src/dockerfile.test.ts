@@ -1,13 +1,14 @@
-// These tests do not run Docker. They check that the Dockerfile agrees with the image builder.
+// These tests do not run Docker. They check that the Dockerfile only calls the image builder.
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { goToolchain } from "../../codegen/src/go/go.ts";
+import { parseArguments } from "./arguments.ts";
 import { imageConfig } from "./assemble.ts";
 import { user } from "./debian/debian-layer.ts";
 import { readPins } from "./debian/pins.ts";
 import { nodeVersion } from "./node-layer.ts";
-import { appFolder, launcherPath, nodePath, ownPackages } from "./places.ts";
+import { appFolder, launcherPath, nodePath } from "./places.ts";
 import { architectures } from "./platform.ts";
 import { projectRoot, readLock, readManifest } from "./project.ts";
 
@@ -24,9 +25,9 @@ describe("the Dockerfile", () => {
     for (const architecture of architectures) assert.equal(nodeVersion(lock, architecture), node);
     const bases = [...text.matchAll(/^FROM (?:--platform=\S+ )?(\S+)/gm)].map(([, base]) => base ?? "");
     assert.deepEqual([...new Set(bases)].toSorted(), [
-      `debian:${release}-slim`,
       `golang:${goToolchain.replace("go", "")}-${release}`,
       `node:${node}-${release}-slim`,
+      "scratch",
     ]);
   });
 
@@ -42,15 +43,16 @@ describe("the Dockerfile", () => {
     assert.equal(line("USER"), `${user.id}:${user.id}`);
     assert.deepEqual(JSON.parse(line("ENTRYPOINT") ?? ""), config.Entrypoint);
     assert.deepEqual(JSON.parse(line("CMD") ?? ""), config.Cmd);
-    // Debian's image has the path already.
-    assert.deepEqual(
-      line("ENV")?.split(" "),
-      config.Env.filter((variable) => !variable.startsWith("PATH=")),
-    );
+    assert.deepEqual(line("ENV")?.split(" "), config.Env);
   });
 
-  it("holds the same packages", () => {
-    assert.equal(/for package in (.*?);/.exec(text)?.[1], ownPackages.join(" "));
+  it("takes all files from the image builder", () => {
+    const words = /^RUN npm run image -- (.*)$/m.exec(text)?.[1]?.replace("$TARGETARCH", "arm64").split(" ") ?? [];
+    const command = parseArguments(words);
+    assert.ok(command.kind === "build");
+    assert.deepEqual(command.architectures, ["arm64"]);
+    const last = text.slice(text.indexOf("FROM scratch"));
+    assert.deepEqual(last.match(/^(COPY|ADD|RUN) .*/gm), [`COPY --from=build ${command.unpack}/root /`]);
   });
 });
 

@@ -37,7 +37,9 @@ async function main(): Promise<number> {
         report(`linux/${architecture}: ${manifest.digest}, ${mebibytes(all)} MiB (${sizes.join(", ")})`);
       }
       if (command.unpack !== undefined) {
-        const { root } = await unpackImage(command.output, ownArchitecture, command.unpack);
+        const [only, other] = command.architectures;
+        const architecture = only !== undefined && other === undefined ? only : ownArchitecture;
+        const { root } = await unpackImage(command.output, architecture, command.unpack);
         report(`unpacked to ${root}`);
       }
       report(`written to ${command.output}`);

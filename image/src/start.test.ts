@@ -59,7 +59,37 @@ describe("Gatewright in the image", function () {
     const { stdout } = await gatewright("translate", file);
     assert.match(stdout, /scheme_redirect: https/);
   });
+
+  it("loads protovalidate for an HTTPFilter", async () => {
+    const file = path.join(root, "filter.yaml");
+    await writeFile(file, invalidFilter);
+    await assert.rejects(gatewright("check", file), { stdout: /key: must be at least 1 characters \(string\.min_len\)/ });
+  });
+
+  it("loads client-node for a kubeconfig, and runs its plugin", async () => {
+    const file = path.join(root, "kubeconfig");
+    await writeFile(file, kubeconfig);
+    await assert.rejects(gatewright("import", "--kubeconfig", file), { stderr: /the plugin \/bin\/sh failed \(3\)/ });
+  });
 });
+
+const invalidFilter = `
+apiVersion: config.aether.io/v1
+kind: HTTPFilter
+metadata: { name: nameless, namespace: default }
+spec:
+  filter: envoy.filters.http.header_mutation
+  typedConfig:
+    "@type": type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutationPerRoute
+    mutations: { requestMutations: [{ append: { header: { key: "", value: a } } }] }
+`;
+
+const kubeconfig = `
+current-context: a
+contexts: [{ name: a, context: { cluster: a, user: a } }]
+clusters: [{ name: a, cluster: { server: "https://127.0.0.1:1" } }]
+users: [{ name: a, user: { exec: { apiVersion: client.authentication.k8s.io/v1, command: /bin/sh, args: [-c, exit 3] } } }]
+`;
 
 const manifests = `
 apiVersion: gateway.networking.k8s.io/v1
