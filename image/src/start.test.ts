@@ -1,7 +1,7 @@
 // The shipped code starts: compiled, with production dependencies only, without the parts that the image leaves out.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { mkdtemp, readFile, realpath, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readdir, readFile, realpath, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { isDeepStrictEqual, promisify } from "node:util";
@@ -63,7 +63,16 @@ describe("Gatewright in the image", function () {
   it("loads protovalidate for an HTTPFilter", async () => {
     const file = path.join(root, "filter.yaml");
     await writeFile(file, invalidFilter);
-    await assert.rejects(gatewright("check", file), { stdout: /key: must be at least 1 characters \(string\.min_len\)/ });
+    await assert.rejects(gatewright("check", file), {
+      stdout: /key: must be at least 1 characters \(string\.min_len\)/,
+    });
+  });
+
+  it("bundles client-node without its model of every kind", async () => {
+    const folder = path.join(root, appFolder, "operator/dist/bundled");
+    const code = await Promise.all((await readdir(folder)).map((name) => readFile(path.join(folder, name), "utf8")));
+    assert.ok(code.some((text) => text.includes("loadFromClusterAndUser")));
+    assert.ok(!code.some((text) => text.includes("V1PodSpec")));
   });
 
   it("loads client-node for a kubeconfig, and runs its plugin", async () => {

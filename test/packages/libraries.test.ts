@@ -1,0 +1,56 @@
+// The libraries that this project is built on do their jobs in shipped code: docs/adr/0049.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { build } from "esbuild";
+
+const root = path.resolve(import.meta.dirname, "../..");
+
+/** For each package: where its programs start, and the folder that uses each library. */
+const packages = {
+  operator: {
+    entries: ["src/run.ts", "src/xds/validate/rules.ts"],
+    uses: {
+      "@bufbuild/protobuf": "src/xds/",
+      "@bufbuild/protovalidate": "src/xds/validate/",
+      "@grpc/grpc-js": "src/serve/agent/",
+      "@kubernetes/client-node": "src/cluster/kubernetes/",
+    },
+  },
+  charts: { entries: ["src/main.ts"], uses: { cdk8s: "src/", "cdk8s-plus-28": "src/" } },
+  constructs: { entries: ["src/index.ts"], uses: { cdk8s: "src/" } },
+  codegen: { entries: ["src/cli.ts"], uses: { "ts-morph": "src/api/source.ts" } },
+};
+
+/** What the files that the entries reach import at run time. Imports of types do not count. */
+async function importsOf(folder: string, entryPoints: string[]) {
+  const { metafile } = await build({
+    absWorkingDir: path.join(root, folder),
+    entryPoints,
+    outdir: "unwritten",
+    write: false,
+    metafile: true,
+    bundle: true,
+    packages: "external",
+    platform: "node",
+    format: "esm",
+    tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: false } },
+  });
+  return Object.entries(metafile.inputs).map(([file, { imports }]) => ({ file, imports }));
+}
+
+for (const [folder, { entries, uses }] of Object.entries(packages))
+  describe(`the package ${folder}`, () => {
+    let reached: Awaited<ReturnType<typeof importsOf>>;
+    before(async () => (reached = await importsOf(folder, entries)));
+
+    for (const [library, place] of Object.entries(uses))
+      it(`depends on ${library}, and runs it in ${place}`, () => {
+        const { dependencies, peerDependencies } = JSON.parse(
+          readFileSync(path.join(root, folder, "package.json"), "utf8"),
+        );
+        assert.ok(library in { ...dependencies, ...peerDependencies });
+        const imported = reached.filter(({ file }) => file.startsWith(place)).flatMap(({ imports }) => imports);
+        assert.ok(imported.some((each) => `${each.path}/`.startsWith(`${library}/`)));
+      });
+  });
