@@ -82,6 +82,12 @@ describe("credentials", function () {
             assert.equal((await ask(name, "/", { method: "POST", body, headers })).status, expected, `"${body}"`);
       });
 
+    atListener("large-body", listing, externalAuth({}, { forwardBody: { maxSize: 300_000 } }));
+    it("shows the server the end of a body that is larger than Envoy's buffers", async () => {
+      const post = async (body: string) => (await ask("large-body", "/", { method: "POST", body })).status;
+      assert.deepEqual([await post(" ".repeat(300_000)), await post("evil".padStart(300_000))], [200, 403]);
+    });
+
     it("copies no header without a list", async () => {
       for (const name of ["body", "listener-body"])
         assert.deepEqual(await seen(["x-user", "authorization", "date"], name), [undefined, undefined, undefined]);

@@ -132,11 +132,15 @@ const mutations = {
   "methods are ignored": ["route-match.ts", 'unless(matches, "method"', 'unless(true, "method"'],
   "the last query parameter counts": ["route-match.ts", "(request.path).find(", "(request.path).findLast("],
   "repeated headers are joined": [
-    "matchers.ts",
+    "../../../core/replay/matchers.ts",
     "some(lines.map(",
     "some((lines.length > 1 ? [lines.join()] : lines).map(",
   ],
-  "expressions match a part": ["matchers.ts", "regex.matches(bytesOf(text))", "regex.matcher(text).find()"],
+  "expressions match a part": [
+    "../../../core/replay/matchers.ts",
+    "regex.matches(bytesOf(text))",
+    "regex.matcher(text).find()",
+  ],
   "hosts are case-sensitive": ["http.ts", "name.toLowerCase()", "name"],
   "slashes are not merged": ["prepare.ts", "manager.mergeSlashes", "false"],
   "SNI has no wildcards": ["connection.ts", "lookupNames(connection.sni)", "[connection.sni]"],

@@ -61,7 +61,8 @@ function askServer(auth: ExternalAuth): NamedFilter {
     decoderHeaderMutationRules: mutationRules,
     ...(requestHeaders.length > 0 && { allowedHeaders: namesOf(requestHeaders) }),
     ...(maxBodyBytes !== undefined && {
-      withRequestBody: { maxRequestBytes: maxBodyBytes },
+      // If an earlier filter has filled the buffer, Envoy reads on only while it is at most half full. `limitBody` has the limit.
+      withRequestBody: { maxRequestBytes: 2 * maxBodyBytes },
     }),
     // The server may base its decision on the client certificate.
     ...(auth.protocol === "grpc" && { includePeerCertificate: true, includeTlsSession: true }),
