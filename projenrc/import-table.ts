@@ -97,7 +97,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
   lease: { folders: ["kubernetes", "lib"], libraries: ["@gatewright/crd-types"] },
   telemetry: { folders: ["lib"], libraries: ["prom-client"] },
   delivery: {
-    folders: ["ads", "ir", "lib", "modules", "telemetry"],
+    folders: ["ads", "ir", "lib", "modules", "telemetry", "xds"],
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"],
   },
   agent: {
@@ -222,12 +222,12 @@ const forbidLibraries = (place: string, allowed: readonly string[]) => ({
   message: `${place} may not import this library: see the import table`,
 });
 
-// Everything but `index.ts`, `testing/index.ts` and `kubernetes/index.ts`, spelled out: the linter's regular expressions lack look-ahead.
-// Cluster code has its own entry point, so that the operator does not load the code for files.
+// Everything but `index.ts`, `testing/index.ts` and two entry points, spelled out: the linter's regular expressions lack look-ahead.
+// Cluster code has its own entry point, so that the operator does not load the code for files. So has `xds/native`, for the agent.
 const deviations = (name: string) =>
   Array.from({ length: name.length - 1 }, (_, at) => `${escape(name.slice(0, at + 1))}[^${name[at + 1] ?? ""}]`);
-const entries = ["index.", "testing/index.", "kubernetes/index."];
-const notIndex = `(${["[^itk]", ...entries.flatMap(deviations)].join("|")}).*$`;
+const entries = ["index.", "testing/index.", "kubernetes/index.", "native/index."];
+const notIndex = `(${["[^itkn]", ...entries.flatMap(deviations)].join("|")}).*$`;
 
 const upward = `^(\\.\\./)+(${anyOf(groups)}/)?`;
 

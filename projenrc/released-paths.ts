@@ -2,7 +2,7 @@
 // Where a released name has lost its use in the product, a module of `compat` adds it to those of the folder.
 export const releasedPaths: Readonly<Record<string, string>> = {
   admission: "serve/admission/index",
-  ads: "serve/ads/index",
+  ads: "compat/ads",
   "ads/grpc": "serve/ads/grpc/index",
   agent: "serve/agent/index",
   check: "inspect/check/index",
@@ -35,7 +35,7 @@ export const releasedPaths: Readonly<Record<string, string>> = {
   ir: "compat/ir",
   kubernetes: "cluster/kubernetes/index",
   lease: "cluster/lease/index",
-  lib: "core/lib/index",
+  lib: "compat/lib",
   modules: "modules/index",
   "modules/http": "modules/http/index",
   "modules/oci": "modules/oci/index",

@@ -3,14 +3,25 @@ import { once } from "node:events";
 import { globSync, rmSync } from "node:fs";
 import { Agent, createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { calloutGrant, envoyFilter, extension, greeting, onRequest } from "../support/extension-manifests.ts";
+import {
+  calloutGrant,
+  envoyFilter,
+  extension,
+  grant,
+  greeting,
+  onRequest,
+  root,
+} from "../support/extension-manifests.ts";
 import { freePort } from "../support/free-port.ts";
-import { eventually, send } from "../support/http-client.ts";
+import { type Answer, eventually, send } from "../support/http-client.ts";
 import { openHttp1 } from "../support/kept-connections.ts";
 import { buildModule } from "../support/native-module.ts";
 import { backendRefs, type ExtendedGateway, startExtendedGateway } from "./support/extensions.ts";
-import { atPath, rules } from "./support/filters.ts";
+import { atPath, filterRef, rules } from "./support/filters.ts";
 import { httpGateway, httpRoute, service } from "./support/manifests.ts";
+
+const isBare = ({ status, headers }: Pick<Answer, "status" | "headers">): boolean =>
+  status === 200 && headers["x-greeting-config"] !== '{"of":"route"}';
 
 describe("an update of TrafficExtensions", function () {
   this.timeout(90_000);
@@ -95,6 +106,60 @@ describe("an update of TrafficExtensions", function () {
     const { headers } = await gateway.stamps("x-greeting", "good", "/cart");
     assert.equal(headers["x-greeting-config"], '{"of":"route"}');
   });
+
+  for (const kind of ["EnvoyFilter", "HTTPFilter"]) {
+    const overrides = () =>
+      kind === "EnvoyFilter"
+        ? [envoyFilter("team-a/shop", { of: "route" })]
+        : [
+            httpRoute(
+              "own",
+              "app.example",
+              rules({ ...atPath("/cart/own"), filters: [filterRef("own")], backendRefs }),
+            ),
+            JSON.stringify({
+              apiVersion: "config.aether.io/v1",
+              kind: "HTTPFilter",
+              metadata: { name: "own", namespace: "team-a" },
+              spec: { moduleOverride: { namespace: root, name: "module", filterConfig: { of: "route" } } },
+            }),
+            grant(
+              root,
+              { group: "config.aether.io", kind, namespace: "team-a" },
+              { group: "extensions.istio.io", kind: "TrafficExtension" },
+            ),
+          ];
+    const use = (dynamicModule: object) => gateway.apply(extension("module", { dynamicModule }), ...overrides());
+    /** Waits for a status, and fails if a request passes without the override before. */
+    async function answersOverridden(code: number): Promise<void> {
+      const { status, headers } = await gateway.when((each) => each.status === code || isBare(each), "/cart/own");
+      assert.ok(!isBare({ status, headers }), JSON.stringify(headers));
+    }
+
+    it(`blames a build that cannot load, and keeps the override of an ${kind} through a rollback`, async () => {
+      const good = await build("http", { GREETING: kind });
+      await use(good);
+      await gateway.stamps("x-greeting", kind, "/cart/own");
+      await use(await build("faulty", { UNKNOWN_IMPORT: "", GREETING: kind }));
+      await answersOverridden(403);
+      assert.match(await gateway.reports("module", "Programmed=False Rejected"), /undefined symbol/);
+      await use(good);
+      await answersOverridden(200);
+    });
+
+    it(`closes the rules of an ${kind} that a new build rejects, until that build is gone`, async () => {
+      await use(await build("http", { GREETING: `before ${kind}` }));
+      await gateway.stamps("x-greeting", `before ${kind}`, "/cart/own");
+      await use(await build("faulty", { NO_OVERRIDES: "", GREETING: `picky ${kind}` }));
+      await answersOverridden(500);
+      // Routes configure the last two builds for a minute.
+      for (const GREETING of ["one", "two", "three"]) {
+        await use(await build("http", { GREETING }));
+        await gateway.stamps("x-greeting", GREETING);
+      }
+      await answersOverridden(200);
+    });
+  }
 
   it("applies other extensions and opens new listeners while a download hangs", async () => {
     await replaceAll();

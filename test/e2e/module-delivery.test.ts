@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { until } from "../../operator/src/serve/ads/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { freePort } from "../support/free-port.ts";
-import { eventually, send, startLoad, type Target } from "../support/http-client.ts";
+import { type Answer, eventually, send, startLoad, type Target } from "../support/http-client.ts";
 import { classWithModules, moduleExtension, pullSecret } from "../support/module-manifests.ts";
 import { type ModuleProxy, type ModuleProxyOptions, startModuleProxy } from "../support/module-proxy.ts";
 import { buildModule, forArm64, sha256Of } from "../support/native-module.ts";
@@ -22,6 +22,30 @@ import { type ModuleOperator, startModuleOperator } from "./support/module-opera
 
 const builtFor = (version: string) => ({ annotations: { "io.envoyproxy.envoy.version": version } });
 const toBackend = "  rules: [{backendRefs: [{name: echo, port: 80}]}]";
+
+/** Gives all routes the configuration `{"of":"route"}` for these extensions. */
+function overriding(...extensions: readonly string[]) {
+  const perRoute = {
+    "@type": "type.googleapis.com/envoy.extensions.filters.http.dynamic_modules.v3.DynamicModuleFilterPerRoute",
+    filter_name: "hello",
+    filter_config: { "@type": "type.googleapis.com/google.protobuf.Struct", value: { of: "route" } },
+  };
+  const configPatches = extensions.map((name) => ({
+    applyTo: "HTTP_ROUTE",
+    patch: {
+      operation: "MERGE",
+      value: {
+        typed_per_filter_config: { [`extensions.istio.io/trafficextension/gatewright-system.${name}`]: perRoute },
+      },
+    },
+  }));
+  return {
+    apiVersion: "networking.istio.io/v1alpha3",
+    kind: "EnvoyFilter",
+    metadata: { name: "override", namespace: "gatewright-system" },
+    spec: { configPatches },
+  };
+}
 
 for (const delivery of ["Mirror", "Agent"] as const)
   describe(`Modules with delivery ${delivery}`, function () {
@@ -184,25 +208,7 @@ for (const delivery of ["Mirror", "Agent"] as const)
     });
 
     it("keeps a route's override in every response while the module reloads", async () => {
-      const value = { "@type": "type.googleapis.com/google.protobuf.Struct", value: { of: "route" } };
-      const perRoute = {
-        "@type": "type.googleapis.com/envoy.extensions.filters.http.dynamic_modules.v3.DynamicModuleFilterPerRoute",
-        filter_name: "hello",
-        filter_config: value,
-      };
-      const patch = {
-        operation: "MERGE",
-        value: {
-          typed_per_filter_config: { "extensions.istio.io/trafficextension/gatewright-system.hello": perRoute },
-        },
-      };
-      const override = (configPatches: readonly object[]) => ({
-        apiVersion: "networking.istio.io/v1alpha3",
-        kind: "EnvoyFilter",
-        metadata: { name: "override", namespace: "gatewright-system" },
-        spec: { configPatches },
-      });
-      await operator.apply(override([{ applyTo: "HTTP_ROUTE", patch }]), moduleExtension(await push("r0")));
+      await operator.apply(overriding("hello"), moduleExtension(await push("r0")));
       await greets("r0");
       const seen = new Set<unknown>();
       try {
@@ -236,7 +242,61 @@ for (const delivery of ["Mirror", "Agent"] as const)
         assert.deepEqual([first.status, first.headers["x-greeting-config"]], [200, '{"of":"route"}']);
         assert.deepEqual([...seen], ['{"of":"route"}']);
       } finally {
-        await operator.apply(override([]));
+        await operator.apply(overriding());
+      }
+    });
+
+    /** Waits for a response, and fails if a module answers one without its override before. */
+    const overriddenUntil = (accept: (answer: Answer) => boolean) =>
+      eventually(
+        target,
+        "/",
+        (answer) => {
+          const { "x-greeting": greeting, "x-greeting-config": config } = answer.headers;
+          return accept(answer) || (greeting !== undefined && config !== '{"of":"route"}');
+        },
+        { withinMs: 30_000 },
+      ).then((answer) => assert.ok(accept(answer), JSON.stringify(answer.headers)));
+
+    it("blames a build that cannot load, and keeps the override through a rollback", async () => {
+      const good = await push("good");
+      await operator.apply(overriding("hello"), moduleExtension(good));
+      await greets("good");
+      try {
+        for (const fault of ["UNKNOWN_IMPORT", "NO_INIT"]) {
+          await use(await pushFile(fault, (await buildModule("faulty", { [fault]: "" })).bytes));
+          await overriddenUntil(({ status }) => status === 403);
+          await reports(/Programmed=False Rejected.*dynamic module/);
+          await use(good);
+          await overriddenUntil(({ headers }) => headers["x-greeting-config"] === '{"of":"route"}');
+          await reports(/Programmed=True/);
+        }
+        assert.doesNotMatch(operator.log(), /EnvoyFilter/);
+      } finally {
+        await operator.apply(overriding());
+      }
+    });
+
+    it("denies requests while the download of a new guard is stuck, and does not say Programmed", async () => {
+      const stuck = await push("never");
+      if (hasAgent) {
+        // Only the operator keeps the file.
+        await use(stuck);
+        await greets("never");
+        await reset();
+        await rm(join(folder, "pod/modules", `${stuck.sha256}.so`));
+      }
+      operator.withheld.add(stuck.sha256);
+      if (hasAgent) await registry.stop();
+      try {
+        const guard = moduleExtension(stuck);
+        await operator.apply({ ...guard, spec: { ...guard.spec, phase: "AUTHZ" } });
+        const isProgrammed = () => operator.status().includes("Programmed=True");
+        await eventually(target, "/", ({ status }) => status === 403 || isProgrammed(), { withinMs: 30_000 });
+        await reports(/Programmed=False (FetchFailed|NotFound).*traffic is denied/);
+      } finally {
+        operator.withheld.clear();
+        if (hasAgent) await registry.start();
       }
     });
 
@@ -337,6 +397,23 @@ for (const delivery of ["Mirror", "Agent"] as const)
         'conversions_total{result="success"}',
       ])
         assert.match(metrics, new RegExp(`^gatewright_module_${name} [0.]*[1-9]`, "m"));
+    });
+
+    it("pulls from a registry without TLS only when insecureHosts has it", async () => {
+      // This address leads to loopback without being named so.
+      const host = `0.0.0.0:${await registry.serveOpenly({})}`;
+      const { url, sha256 } = await push("plain");
+      const fetch = { allowedCIDRs: ["0.0.0.0"] };
+      try {
+        const module = { url: url.replace(registry.host, host), sha256, imagePullSecret: undefined };
+        await operator.apply(...policy({ fetch }), moduleExtension(module));
+        await reports(/Programmed=False Forbidden.*add 0\.0\.0\.0:\d+ to spec.modules.fetch.insecureHosts/);
+        await denies();
+        await operator.apply(...policy({ fetch: { ...fetch, insecureHosts: [host] } }));
+        await greets("plain");
+      } finally {
+        await operator.apply(...policy());
+      }
     });
 
     it("pulls again when the pull secret is corrected", async () => {

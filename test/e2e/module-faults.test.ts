@@ -86,13 +86,17 @@ describe("an Envoy that gets modules from the mirror", function () {
   const use = (dynamicModule: object, name = "hello") =>
     operator.apply(extension(name, { phase: "AUTHZ", dynamicModule }));
   const misses = ({ sha256 }: { readonly sha256: string }) => operator.missed.filter((each) => each === sha256).length;
-  const answers = (code: number) => eventually(target, "/", ({ status }) => status === code);
+  const answers = (code: number) => eventually(target, "/", ({ status }) => status === code, { withinMs: 30_000 });
   const greets = (text: string, options?: SendOptions) =>
-    eventually(target, "/", ({ headers }) => headers["x-greeting"] === text, options);
+    eventually(target, "/", ({ status, headers }) => status === 200 && headers["x-greeting"] === text, {
+      withinMs: 30_000,
+      ...options,
+    });
   const reports = (pattern: RegExp) => until(() => pattern.test(operator.status()), 20_000);
 
   for (const protocol of ["HTTP", "TCP"] as const)
     it(`serves new ${protocol} connections while it downloads a new network module`, async () => {
+      operator.freeze();
       await start(protocol);
       await answers(200);
       const module = await withheld("network", { REPLY: "guarded" });
@@ -146,6 +150,7 @@ describe("an Envoy that gets modules from the mirror", function () {
   });
 
   it("becomes ready only when it has the network module of a TCP listener", async () => {
+    operator.freeze();
     const module = await withheld("network", { REPLY: "guarded" });
     await use({ ...module, failStrategy: "FAIL_OPEN" });
     await start("TCP");
@@ -156,6 +161,7 @@ describe("an Envoy that gets modules from the mirror", function () {
   });
 
   it("drains HTTP/1 and HTTP/2 connections for a changed network guard, after the download", async () => {
+    operator.freeze();
     await use(await build("network", {}));
     await start();
     await answers(200);
@@ -297,16 +303,78 @@ describe("an Envoy that gets modules from the mirror", function () {
   });
 
   it("serves new connections when it rejects a script during the first download of a network module", async () => {
+    operator.freeze();
     await start();
     await answers(200);
     const module = await withheld("network", { REPLY: "guarded" });
     await use(module, "guard");
     await until(() => misses(module) > 0, 20_000);
     await operator.apply(extension("hello", { lua: { inlineCode: "error('no')" } }));
-    await reports(/Programmed=False Rejected.*script load error/);
     assert.equal((await send(target, "/")).status, 200);
     operator.withheld.clear();
-    await answers(418);
+    for (let status = 200; status !== 418; ) {
+      ({ status } = await send(target, "/"));
+      assert.ok([200, 418].includes(status));
+    }
+    await reports(/Programmed=False Rejected.*script load error/);
+  });
+
+  it("denies requests after two seconds without the file of a new guard, and never says Programmed", async () => {
+    operator.freeze();
+    await start();
+    await answers(200);
+    const module = await withheld("http", { GREETING: "late" });
+    await use(module);
+    await until(() => {
+      assert.doesNotMatch(operator.status(), /Programmed=True/);
+      return misses(module) > 2;
+    }, 20_000);
+    operator.skip(2_000);
+    await answers(403);
+    assert.match(operator.status(), /Programmed=False FetchFailed.*traffic is denied/);
+    operator.withheld.clear();
+    await greets("late");
+    await reports(/Programmed=True/);
+  });
+
+  it("applies other changes after two seconds without the file of a new module, and its fail strategy after ten", async () => {
+    operator.freeze();
+    await start();
+    await answers(200);
+    const dynamicModule = await withheld("http", {});
+    await operator.apply(extension("hello", { dynamicModule }));
+    await until(() => misses(dynamicModule) > 0, 20_000);
+    await operator.apply(extension("script", greeting("script")));
+    operator.skip(2_000);
+    assert.equal((await greets("script")).status, 200);
+    assert.match(operator.status(), /Programmed=False FetchFailed.*traffic passes without it/);
+    operator.skip(8_000);
+    await reports(/Programmed=False FetchFailed.*traffic is denied/);
+    // Envoy reconnects for it, and waits for the file once more.
+    await eventually(target, "/", ({ status }) => (operator.skip(2_000), status === 403));
+  });
+
+  it("keeps the override of a module that is removed while a download of its phase is stuck", async () => {
+    operator.freeze();
+    await startWithOverride();
+    const stuck = await withheld("http", {});
+    await use({ ...stuck, failStrategy: "FAIL_OPEN" });
+    await until(() => misses(stuck) > 0, 20_000);
+    await operator.removeExtension("module");
+    for (const before = misses(stuck); misses(stuck) < before + 3; )
+      assert.partialDeepStrictEqual((await send(target, "/")).headers, overridden("one"));
+    await eventually(target, "/", ({ status, headers }) => {
+      operator.skip(2_000);
+      return status === 200 && !("x-greeting" in headers);
+    });
+  });
+
+  it("downloads a module again that was deleted from its disk", async () => {
+    const module = await startWithOverride();
+    await rm(join(folder, "tmp", `envoy_dynamic_module_${module.sha256}.so`));
+    await operator.apply(extension("a-script", { phase: "AUTHZ", ...greeting("script ") }));
+    const { headers } = await greets("script one");
+    assert.equal(headers["x-greeting-config"], '{"of":"route"}');
   });
 
   it("keeps the overrides of all requests when it rejects new settings of a running build", async () => {

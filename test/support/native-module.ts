@@ -13,6 +13,7 @@ const sources = {
   reaching: fileURLToPath(new URL("reaching-module.c", import.meta.url)),
   threaded: fileURLToPath(new URL("threaded-module.c", import.meta.url)),
   refusing: fileURLToPath(new URL("refusing-module.c", import.meta.url)),
+  faulty: fileURLToPath(new URL("faulty-module.c", import.meta.url)),
   network: fileURLToPath(new URL("network-module.c", import.meta.url)),
 };
 

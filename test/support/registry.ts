@@ -27,6 +27,9 @@ export type Registry = {
     address: string,
     inside: (command: readonly string[]) => readonly string[],
   ) => Promise<() => Promise<void>>;
+  /** Serves the same images to everybody, with more settings, until `remove`. Returns the port. */
+  readonly serveOpenly: (settings: object, transport?: "TLS") => Promise<number>;
+  readonly dataFolder: string;
   readonly remove: () => Promise<void>;
 };
 
@@ -70,6 +73,7 @@ export async function startRegistry(addresses: readonly string[] = []): Promise<
   ]);
   const authorization = `Basic ${Buffer.from(`${user.name}:${user.password}`).toString("base64")}`;
   let child: ChildProcess | undefined;
+  const others: ChildProcess[] = [];
   let log = "";
 
   const send: Registry["send"] = (method, path, { type, body } = {}) =>
@@ -129,7 +133,23 @@ export async function startRegistry(addresses: readonly string[] = []): Promise<
         await exit;
       };
     },
+    dataFolder: file("data"),
+    serveOpenly: async (settings, transport) => {
+      const port = await freePort();
+      const tls = transport && { certificate: file("tls.crt"), key: file("tls.key") };
+      const storage = { filesystem: { rootdirectory: file("data") } };
+      const config = { version: "0.1", storage, http: { addr: `127.0.0.1:${port}`, tls }, ...settings };
+      await writeFile(file(`${port}.json`), JSON.stringify(config));
+      const other = spawn(program, ["serve", file(`${port}.json`)], { stdio: ["ignore", "ignore", "pipe"] });
+      others.push(other);
+      await new Promise<void>((resolve, reject) => {
+        other.stderr.on("data", (text) => String(text).includes("listening on") && resolve());
+        other.once("exit", () => reject(new Error("the registry does not start")));
+      });
+      return port;
+    },
     remove: async () => {
+      for (const other of others) other.kill("SIGKILL");
       await stop();
       await rm(folder, { recursive: true });
     },

@@ -34,6 +34,8 @@ export type WantedModule = {
    * keeps its own configuration until the new code is ready.
    */
   readonly settings?: string;
+  /** It refuses or authenticates requests, so traffic must not pass while its file is late. */
+  readonly isGuard?: boolean;
   /** Keys of the configurations that use the module. Only their Envoys may download it. */
   readonly proxies?: readonly string[];
 };
@@ -65,6 +67,8 @@ export type ModuleFailure = {
   readonly message: string;
   /** An Envoy or its agent cannot get the module, and Envoy runs an earlier build. */
   readonly keepsPrevious?: boolean;
+  /** Envoy serves without the module. */
+  readonly isLeftOut?: boolean;
 };
 
 /** Whether the connected Envoys of one configuration and version can load a module. */

@@ -1,6 +1,6 @@
 import type { DescMessage, MessageShape } from "@bufbuild/protobuf";
 import type { ConfigurationKey, Origin } from "../core/ir/index.ts";
-import { deepEqual, type ResourceType } from "../core/lib/index.ts";
+import { deepEqual, type Resource, type ResourceType } from "../core/lib/index.ts";
 import { encode, typeUrl } from "./proto/index.ts";
 import { contentVersion } from "./version.ts";
 
@@ -18,12 +18,7 @@ export const resourceTypes = [
 ] as const satisfies readonly ResourceType[];
 
 /** An Envoy resource as it goes over the wire. */
-export type Encoded = {
-  /** A short hash of the content. */
-  readonly version: string;
-  readonly typeUrl: string;
-  readonly body: Uint8Array;
-};
+export type Encoded = Pick<Resource, "version" | "typeUrl" | "body" | "isSentAlone" | "facts">;
 
 /** A resource that a proxy needs. */
 export type ProxyResource = Encoded & {

@@ -33,6 +33,7 @@ import {
   createExtensionGroups,
   createTableModules,
   type ExtensionGroup,
+  networkUsesOf,
 } from "./traffic-extension/index.ts";
 import { buildTrustBundle } from "./trust-bundle.ts";
 import { createTrustBundles } from "./trust-bundles.ts";
@@ -118,7 +119,9 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
       const listener = ir.listeners.get(key);
       if (listener === undefined) return undefined;
       const build = buildListener(listener, (name) => chains.get(chainKey(key, name)));
-      return { ...build, use: useKey(listener.proxy, listener.name) };
+      const guards = networkUsesOf(listener).flatMap(({ name, guardVersion }) => (guardVersion ? [name] : []));
+      const encoded = build.encoded && guards.length > 0 ? { ...build.encoded, facts: { guards } } : build.encoded;
+      return { ...build, encoded, use: useKey(listener.proxy, listener.name) };
     },
     (left, right) => left.use === right.use && equalBuilds(left, right),
   );
@@ -142,15 +145,11 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
 
   function routeBuild(key: string, table: RouteTable): Build {
     const keys = table.discovery === "vhds" ? [] : [...(ir.virtualHostsOf.get(key) ?? [])].sort();
-    return {
-      encoded: buildRouteTable(
-        table,
-        keys.flatMap((host) => virtualHosts.get(host)?.encoded ?? []),
-        limitsIn(key),
-        modulesIn(key),
-      ),
-      problems: [],
-    };
+    const hosts = keys.flatMap((host) => virtualHosts.get(host)?.encoded ?? []);
+    const modules = modulesIn(key);
+    const encoded = buildRouteTable(table, hosts, limitsIn(key), modules);
+    const names = Object.keys(modules);
+    return { encoded: names.length > 0 ? { ...encoded, facts: { modules: names } } : encoded, problems: [] };
   }
 
   // Indexes for tables whose keys differ from the resource names.

@@ -26,6 +26,8 @@ export type ModuleOperator = {
   readonly missed: readonly string[];
   /** Advances the time of the delivery, but not its timers. */
   readonly skip: (ms: number) => void;
+  /** From now on only `skip` advances that time. */
+  readonly freeze: () => void;
   /** Applies objects, or YAML. */
   readonly apply: (...objects: readonly (object | string)[]) => Promise<void>;
   readonly applied: readonly string[];
@@ -61,7 +63,8 @@ export async function startModuleOperator(
       serverNames: [serverName],
     }));
   let skippedMs = 0;
-  const clock = { ...systemClock, now: () => performance.now() + skippedMs };
+  let frozenMs: number | undefined;
+  const clock = { ...systemClock, now: () => (frozenMs ?? performance.now()) + skippedMs };
   const modules = createDelivery({
     logger,
     clock,
@@ -103,6 +106,7 @@ export async function startModuleOperator(
     withheld,
     missed,
     skip: (ms) => void (skippedMs += ms),
+    freeze: () => void (frozenMs = performance.now()),
     apply,
     applied,
     reconnect: async () => {

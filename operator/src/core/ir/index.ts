@@ -119,6 +119,8 @@ export {
   buildSuffix,
   calloutsVariable,
   extensionName,
+  guardKey,
+  withoutBuildSuffix,
   type HttpStage,
   httpStages,
   type ModuleFile,

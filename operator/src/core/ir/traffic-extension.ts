@@ -71,8 +71,13 @@ const prefix = "extensions.istio.io/trafficextension/";
 export const extensionName = ({ namespace, name }: Pick<Origin, "namespace" | "name">): string =>
   `${prefix}${namespace}.${name}`;
 
+/** The key of a network guard's version in the metadata of a filter chain. */
+export const guardKey = (filter: string): string => `guard ${filter}`;
+
 /** Ends the name of a dynamic module's filter. */
 export const buildSuffix = ({ sha256 }: Pick<ModuleFile, "sha256">): string => `@${sha256.slice(0, 12)}`;
+
+export const withoutBuildSuffix = (filter: string): string => filter.replace(/@\w+$/, "");
 
 /** `namespace/name` of the TrafficExtension; undefined for the name of another filter. */
 export const parseExtensionName = (name: string): string | undefined =>

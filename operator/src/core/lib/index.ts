@@ -31,6 +31,7 @@ export {
 export { isAbsolutePath, isPreciseHostname } from "./http-syntax.ts";
 export { normalPath, normalPathRegex } from "./normal-path.ts";
 export { type Logger, silentLogger } from "./logger.ts";
+export { allowsPlainHttp, isListedHost } from "./plain-http.ts";
 export { parsePem, type PemBlock } from "./pem.ts";
 export { more } from "./more.ts";
 export { printable, printableLines } from "./printable.ts";
@@ -44,7 +45,16 @@ export { Sensitive } from "./sensitive.ts";
 export { type FormatPlace, type FormatProblem, formatProblem } from "./substitution.ts";
 export { maxTrustBundleBytes, readTrustBundle, type TrustBundleReading } from "./trust-bundle.ts";
 export type { Resource, ResourceChange, ResourceType, TableSubscriptions, Verdict } from "./xds-resource.ts";
-export { mentions, refusalMessage } from "./refusal-message.ts";
+export {
+  awaitedFiles,
+  downloadError,
+  errorOfListener,
+  isAboutFile,
+  isBindFailure,
+  isConfigRejection,
+  mentions,
+  rejectionMessage,
+} from "./envoy-errors.ts";
 export { trimmed } from "./few.ts";
 export { normalizeHtpasswd } from "./htpasswd.ts";
 export { createSharing } from "./sharing.ts";

@@ -13,6 +13,15 @@ export type Resource = {
   readonly body: Uint8Array;
   /** A route table that only draining connections use. */
   readonly isDraining?: true;
+  /** It has users' code, which Envoy may reject. Envoy accepts a repeat of a rejected filter unseen, so a bisection would find no culprit. */
+  readonly isSentAlone?: true;
+  /** What the builder tells the delivery of modules. */
+  readonly facts?: {
+    /** Of a filter or a route table: the names of the filters that run dynamic modules. Each build has its own name. */
+    readonly modules?: readonly string[];
+    /** Of a listener: the names of the resources of its network guards. */
+    readonly guards?: readonly string[];
+  };
 };
 
 /** The route tables that Envoys subscribe to. */

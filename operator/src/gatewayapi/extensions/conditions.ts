@@ -82,10 +82,11 @@ function obstacleOf(
   const kept = states.some((state) => servingModule(state)?.isLost)
     ? `Envoys that have the code keep running it, and elsewhere ${fallback}`
     : "the previous code keeps running";
+  const instead = states.flatMap(failuresOf).every(({ isLeftOut }) => isLeftOut) ? effects.allow : fallback;
   if (failure !== undefined)
     return {
       reason: failure.reason,
-      message: `${failure.message}; ${hasPrevious ? kept : fallback}`,
+      message: `${failure.message}; ${hasPrevious ? kept : instead}`,
     };
   if (states.some(({ kind }) => kind === "pending")) return { reason: "Pending", message: "the code is being fetched" };
   return inputs.unappliedExtensions?.get(keyOf(object)) && { reason: "Pending", message: "Envoy is loading it" };

@@ -14,7 +14,7 @@ import { asProblems } from "../unread.ts";
 export type RoutePatch = {
   readonly match: PatchMatch;
   readonly override: ModuleOverride;
-  /** It is an invalid override of a guard, so its routes answer 500. */
+  /** It is an invalid override of a guard, or Envoy rejects it, so its routes answer 500. */
   readonly isBlocking: boolean;
 };
 
@@ -63,7 +63,8 @@ function translateEnvoyFilter(object: EnvoyFilter, inputs: Inputs, grants: Grant
       const isUnread = unreadFieldsOf(object, ["configPatches", index]).length > 0;
       const isBad = problem !== undefined || refusal !== undefined || isUnread;
       const spec = inputs.store.objects.TrafficExtension.get(key)?.spec;
-      const failsClosed = spec !== undefined && isGuard(spec) && fallbackOf(spec) === "deny";
+      // A new build can make Envoy reject an override that has been in effect.
+      const failsClosed = spec !== undefined && (isGuard(spec) || refusal !== undefined) && fallbackOf(spec) === "deny";
       if (isBad && !failsClosed) return [];
       return [{ match: patch.match ?? {}, override: { ...entry, origin, builds: [] }, isBlocking: isBad }];
     });

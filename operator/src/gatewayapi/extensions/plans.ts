@@ -8,6 +8,7 @@ import type { Problem } from "../problem.ts";
 import type { Grants } from "../refs/index.ts";
 import { specProblem } from "./judge.ts";
 import { privilegedField, prohibition } from "./permission.ts";
+import { isGuard } from "./phase.ts";
 import type { Selection } from "./selection.ts";
 import type { ExtensionPolicy, Site } from "./sites.ts";
 import { wantedModule } from "./wanted-module.ts";
@@ -49,7 +50,7 @@ export function createPlans(
     const wanted = wantedModule(object, policy, inputs);
     return "reason" in wanted
       ? { kind: "invalid", problem: wanted }
-      : { kind: "valid", callouts, wanted: { ...wanted, proxies } };
+      : { kind: "valid", callouts, wanted: { ...wanted, proxies, isGuard: isGuard(spec) } };
   }
 
   return graph.derive<ReadonlyMap<string, ExtensionPlan>>("extensionPlans", {

@@ -8,9 +8,8 @@ export {
   type TlsCredentials,
   unframeMessage,
 } from "./grpc/index.ts";
-export { awaitedFiles } from "./downloads.ts";
-export { hasCode, hasGuard, hasNetworkModule, withStaleGuard } from "./marks.ts";
 export { substitutedSuffix } from "./have.ts";
+export type { Policy, PolicyStream } from "./policy.ts";
 export type { Relay, RelayClient, Relayed } from "./relay.ts";
 export type { Node } from "./request-decoding.ts";
 export { methodPaths } from "./service.ts";

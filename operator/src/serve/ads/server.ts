@@ -1,4 +1,10 @@
-import { type Clock, type Logger, systemClock, refusalMessage, type TableSubscriptions } from "../../core/lib/index.ts";
+import {
+  type Clock,
+  type Logger,
+  systemClock,
+  rejectionMessage,
+  type TableSubscriptions,
+} from "../../core/lib/index.ts";
 import { type Admission, type Connection, createConnection } from "./connection.ts";
 import { type AdsCounters, createCounters } from "./counters.ts";
 import {
@@ -11,6 +17,7 @@ import {
   type TlsCredentials,
 } from "./grpc/index.ts";
 import { Outflow } from "./outflow.ts";
+import type { Policy, PolicyStream } from "./policy.ts";
 import { nameAndVersion, Proxy } from "./proxy.ts";
 import type { Refusal } from "./refusals.ts";
 import type { Relay, RelayClient } from "./relay.ts";
@@ -40,6 +47,8 @@ export type AdsServerOptions = {
   readonly methods?: Readonly<Record<string, (call: Call) => CallHandlers>>;
   /** Called for each admitted client. Default: all clients get responses unchanged. */
   readonly openRelay?: (client: RelayClient) => Relay;
+  /** Called for each admitted client. Default: only the steps of a rollout order its resources. */
+  readonly openPolicy?: (stream: PolicyStream) => Policy;
   readonly clock?: Clock;
   /** How long a step of a rollout waits for a client; clusters may take a while to warm. Default: 10,000. */
   readonly stepTimeoutMs?: number;
@@ -200,6 +209,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       stepTimeoutMs,
       graceMs: options.graceMs ?? 5_000,
       deliver,
+      openPolicy: options.openPolicy,
       hasVariant: (listener) => proxy.tailoring.hasVariant(nodeId, listener),
       onAccepted: (type, resources, news) => {
         counters.types[type].acks++;
@@ -217,10 +227,10 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       onUnknownTable: (name) => tell(tableListeners, { proxy: proxy.key, name }),
       onRejected: (type, message) => {
         counters.types[type].nacks++;
-        own.debug({ type, envoy: refusalMessage(message) }, "Envoy rejected a response");
+        own.debug({ type, envoy: rejectionMessage(message) }, "Envoy rejected a response");
       },
       onRefused: (type, resource, words) => {
-        const message = refusalMessage(words);
+        const message = rejectionMessage(words);
         const verdict = proxy.refuse(type, resource, message);
         if (verdict === undefined) return;
         counters.types[type].refused++;

@@ -2,7 +2,7 @@ import type { Clock, Logger } from "../../core/lib/index.ts";
 import { subscribeDelta } from "./delta-subscription.ts";
 import { awaiting, type Have } from "./have.ts";
 import { HostDiscovery } from "./host-discovery.ts";
-import { ModuleOrder } from "./module-order.ts";
+import type { Policy, PolicyStream } from "./policy.ts";
 import type { PublicationReader } from "./publications.ts";
 import type { Refusals } from "./refusals.ts";
 import type { DeltaRequest, SotwRequest } from "./request.ts";
@@ -32,6 +32,7 @@ export type StreamOptions = {
   readonly graceMs: number;
   /** Whether `deliver` sends this client a variant of a listener. Default: no. */
   readonly hasVariant?: (listener: Resource) => boolean;
+  readonly openPolicy?: ((stream: PolicyStream) => Policy) | undefined;
   /** Sends a response and returns its nonce. */
   readonly deliver: (draft: Draft) => string;
   /** `news` are the resources that no client of the proxy had accepted before. */
@@ -59,7 +60,7 @@ export class Stream {
   #backlog: Request[] = [];
   /** Types of which a response may be expected, with the number of responses sent before. */
   readonly #expected = new Map<ResourceType, number>();
-  readonly #modules: ModuleOrder;
+  readonly #policy: Policy | undefined;
   #started = false;
   #closed = false;
 
@@ -67,11 +68,6 @@ export class Stream {
     this.#options = options;
     const { snapshot, refusals, logger } = options;
     const clock = this.#upToDate(options.clock);
-    this.#modules = new ModuleOrder(
-      clock,
-      () => this.#parts,
-      () => this.run(),
-    );
     const view = new View(snapshot, refusals);
     const sessions = perType((type) => this.#session(type, view));
     const warming = new Warming(view, sessions.endpoint);
@@ -90,6 +86,22 @@ export class Stream {
     );
     const hosts = new HostDiscovery(snapshot, view, sessions.route, sessions.virtualHost);
     this.#parts = { snapshot, view, sessions, hosts, warming, rollouts };
+    this.#policy = options.openPolicy?.({
+      after: (delayMs, action) =>
+        clock.after(delayMs, () => {
+          action();
+          this.run();
+        }),
+      isRollingOut: () => (rollouts.step ?? "make") !== "make",
+      isSettled: () => rollouts.barrier()() && !this.#runsOldContent(),
+      published: (type) => [...snapshot.names(type)].flatMap((name) => snapshot.get(type, name) ?? []),
+      hasAsked: (type) => sessions[type].asked,
+      lacks: (type, name) => {
+        const resource = snapshot.get(type, name);
+        return resource !== undefined && sessions[type].lacks(resource) && !refusals.has(type, resource);
+      },
+      awaits: (type, name) => sessions[type].awaits(name),
+    });
   }
 
   /** A clock whose timers first process what was published meanwhile. */
@@ -113,7 +125,6 @@ export class Stream {
       names: () => view.names(type),
       contentOf: (name, version) => view.contentOf(type, name, version),
       isProven: (resource) => snapshot.isProven(type, resource),
-      goesAlone: (resource) => this.#modules.goesAlone(type, resource),
       isRefused: (resource) => refusals.has(type, resource),
       onRefused: (resource, message) => this.#refused(type, resource, message),
       searches,
@@ -127,9 +138,8 @@ export class Stream {
 
   #desired(type: ResourceType, view: View, name: string, have: Have): Desired {
     const desired = type === "virtualHost" ? this.#parts.hosts.desired(name, have) : view.desired(type, name, have);
-    if (typeof desired !== "object") return desired;
-    if (type === "listener" && this.#canWait(type) && this.#modules.awaitsGuard(desired, have)) return "leave";
-    return this.#modules.due(type, desired, have) ?? "leave";
+    if (typeof desired !== "object" || desired.version === have || !this.#canWait(type)) return desired;
+    return this.#policy?.holds(type, desired, typeof have === "string" ? have : undefined) ? "leave" : desired;
   }
 
   // ------------------------------------------------------------ requests and publications
@@ -173,7 +183,6 @@ export class Stream {
   }
 
   #claimed(type: ResourceType, versions: ReadonlyMap<string, string>): void {
-    this.#modules.claimed(type, versions.keys());
     if (type !== "route") return;
     const { snapshot, onUnknownTable } = this.#options;
     for (const name of versions.keys()) if (snapshot.get("route", name) === undefined) onUnknownTable?.(name);
@@ -244,14 +253,14 @@ export class Stream {
     this.#catchUp();
     const { sessions, rollouts } = this.#parts;
     const isRolledOut = rollouts.barrier();
-    return () => this.#closed || (isRolledOut() && sessions.extension.lastDue() === 0 && !this.#modules.isDownloading);
+    return () => this.#closed || (isRolledOut() && sessions.extension.lastDue() === 0 && !this.#policy?.isHolding());
   }
 
   close(): void {
     this.#closed = true;
     this.#backlog = [];
     this.#parts.rollouts.close();
-    this.#modules.close();
+    this.#policy?.close();
     this.#options.publications.close();
     for (const type of resourceTypes) this.#parts.sessions[type].close();
   }
@@ -299,7 +308,7 @@ export class Stream {
 
   #removeClusters(clusters: ReadonlySet<string>): void {
     const { view, sessions, warming, rollouts } = this.#parts;
-    if (this.#runsOldContent() || this.#modules.isHoldingBack) {
+    if (this.#runsOldContent() || this.#policy?.isHolding()) {
       for (const name of clusters) rollouts.retire(name);
       return;
     }
@@ -341,8 +350,8 @@ export class Stream {
 
   #answer(type: ResourceType, session: TypeSession, error: string | undefined): void {
     if (error !== undefined) {
-      const waiting = this.#modules.pause(type, error, this.#canWait(type) ? session.resourcesUnderWay() : []);
-      if (waiting.size > 0) return session.postponed(waiting);
+      const mayRetry = this.#canWait(type) && session.resourcesUnderWay().length > 0;
+      if (mayRetry && this.#policy?.postpones(type, session.resourcesUnderWay(), error)) return session.postponed();
       this.#options.onRejected(type, error);
       // Some of these clusters may be sent again, others never.
       if (type === "cluster") for (const name of session.underWay()) this.#parts.warming.done(name);
@@ -360,13 +369,13 @@ export class Stream {
   }
 
   #accept(type: ResourceType, resources: readonly Resource[]): void {
-    for (const resource of resources) this.#modules.done(type, resource, true);
+    for (const resource of resources) this.#policy?.answered(type, resource, true);
     const news = resources.filter((resource) => this.#parts.snapshot.accepted(type, resource));
     this.#options.onAccepted(type, resources, news);
   }
 
   #refused(type: ResourceType, resource: Resource, message: string): void {
-    this.#modules.done(type, resource, false);
+    this.#policy?.answered(type, resource, false);
     // A cluster stops waiting for endpoints that were rejected.
     if (type === "endpoint") this.#parts.warming.done(resource.name);
     this.#options.onRefused(type, resource, message);

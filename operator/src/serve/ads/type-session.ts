@@ -29,8 +29,6 @@ export type TypeSessionOptions = {
   /** The resource of a version, if it is still known. */
   readonly contentOf: (name: string, version: string) => Resource | undefined;
   readonly isProven: (resource: Resource) => boolean;
-  /** Whether the resource needs a response of its own. */
-  readonly goesAlone: (resource: Resource) => boolean;
   readonly isRefused: (resource: Resource) => boolean;
   /** The client rejects this resource, and no other of its response. */
   readonly onRefused: (resource: Resource, message: string) => void;
@@ -146,9 +144,9 @@ export class TypeSession {
     return this.#behind.get(name) === awaiting;
   }
 
-  /** Whether the client may be out of date for a resource, or has yet to answer for it. */
-  isOutstanding(name: string): boolean {
-    return this.#behind.has(name) || this.#flight?.items.has(name) === true;
+  /** Whether the client has yet to get this version, or to answer for it. */
+  lacks({ name, version }: Resource): boolean {
+    return (this.#behind.get(name) ?? version) !== version || this.#flight?.items.has(name) === true;
   }
 
   /** Resources that may be out of date at the client. */
@@ -225,11 +223,12 @@ export class TypeSession {
     this.#settle();
   }
 
-  /** The client rejected the response, but only until it has downloaded what these resources need. */
-  postponed(names: ReadonlySet<string>): void {
+  /** The client rejected the response, for a cause that will pass. */
+  postponed(): void {
     // Envoy remembers a rejected filter, or runs its fail strategy. So it needs the old version again if the change is undone.
     const isFilter = this.#options.type === "extension";
-    this.#land((item) => (isFilter ? uncertain : this.#hasAfterRefusal(item, names.has(item.name) ? 1 : 2)));
+    const count = this.resourcesUnderWay().length;
+    this.#land((item) => (isFilter ? uncertain : this.#hasAfterRefusal(item, count)));
     this.#bisection?.skipped();
     this.#settle();
   }
@@ -315,11 +314,11 @@ export class TypeSession {
 
   /** A resource that was rejected before, or that goes alone, is sent last and alone. */
   #apart(items: Item[]): Item[] {
-    const { isRefused, goesAlone } = this.#options;
+    const { isRefused } = this.#options;
     const others = items.filter(
-      ({ resource }) => resource === undefined || !(isRefused(resource) || goesAlone(resource)),
+      ({ resource }) => resource === undefined || !(isRefused(resource) || resource.isSentAlone),
     );
-    this.#isPartial = items.length > 1 && items.some(({ resource }) => resource !== undefined && goesAlone(resource));
+    this.#isPartial = items.length > 1 && items.some(({ resource }) => resource?.isSentAlone);
     return others.length > 0 ? others : items.slice(0, 1);
   }
 

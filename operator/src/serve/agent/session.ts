@@ -16,16 +16,15 @@ import {
 import {
   agentFeature,
   type ConversionCounters,
-  createModuleRelay,
   encodeReport,
   envoyVersionOf,
   type OperatorAccess,
+  openEnvoyRelay,
+  type OrderFailure,
   ordersMethod,
   parseOrders,
-  Probes,
-  withProbes,
 } from "../delivery/index.ts";
-import { type Logger, messageOf } from "../../core/lib/index.ts";
+import { type Logger, messageOf, systemClock } from "../../core/lib/index.ts";
 import type { AgentModules } from "./agent-modules.ts";
 import { type ByteStream, connectToOperator, type OperatorClient } from "./operator-client.ts";
 
@@ -44,22 +43,26 @@ export function openSession(
   { access, modules, conversions, logger }: SessionOptions,
 ): CallHandlers {
   const reconnect = (reason: string) => call.end(status.unavailable, reason);
-  const relay = createModuleRelay({ protocol, reconnect }, modules.resolve, conversions);
   const send = (framed: Buffer) => call.send(framed, () => undefined);
-  const { observe, pass } = protocol === "delta" ? withProbes(relay, new Probes(send)) : relay;
+  const relay = openEnvoyRelay(
+    { protocol, reconnect, send },
+    { supply: modules, conversions, clock: systemClock, report: (failures) => report?.(failures) },
+  );
+  let report: ((failures: readonly OrderFailure[]) => void) | undefined;
   let operator: OperatorClient | undefined;
   let xds: ByteStream | undefined;
   let unsubscribe: (() => void) | undefined;
   let isOver = false;
 
   /** A message that cannot be handled ends the stream, not the process. */
+  const fail = (error: unknown) => call.end(status.internal, messageOf(error));
   const guarded =
     <T>(handle: (message: T) => void) =>
     (message: T) => {
       try {
         if (!isOver) handle(message);
       } catch (error) {
-        call.end(status.internal, messageOf(error));
+        fail(error);
       }
     };
 
@@ -80,39 +83,40 @@ export function openSession(
 
   function followOrders(client: OperatorClient, node: Node): void {
     const identity = { nodeId: node.id, nodeCluster: node.cluster, envoyVersion: envoyVersionOf(node) };
+    let isFirst = true;
     const onOrders = (message: Buffer): void => {
       const orders = parseOrders(message);
       if (orders === undefined) throw new Error("the operator's list of modules cannot be decoded");
       modules.order(orders);
-      report();
+      if (isFirst) relay.start();
+      isFirst = false;
+      relay.refresh();
     };
     const stream = client.open(ordersMethod, guarded(onOrders));
-    function report(): void {
-      stream.write(encodeReport({ ...identity, failures: modules.failures() }));
-      relay.refresh();
-    }
-    unsubscribe = modules.onChange(report);
-    report();
+    report = (failures) => void stream.write(encodeReport({ ...identity, failures }));
+    unsubscribe = modules.onChange(relay.refresh);
+    relay.refresh();
   }
 
   // The operator sends one response of a type at a time, so nothing piles up here if Envoy is slow.
-  const onResponse = (message: Buffer): void => dispatch(pass(frameMessage(message)));
+  const onResponse = (message: Buffer): void => dispatch(relay.pass(frameMessage(message)));
 
   function dispatch(relayed: Relayed | Promise<Relayed>): void {
-    if (relayed instanceof Promise) return void relayed.then(guarded(dispatch));
+    if (relayed instanceof Promise) return void relayed.then(guarded(dispatch), fail);
     if (relayed.kind === "forward") send(relayed.framed);
     if (relayed.kind === "reject") xds?.write(relayed.request);
   }
 
   return {
     onMessage: guarded((request) => {
-      observe(request);
+      relay.observe(request);
       if (xds === undefined) connect(request);
       else xds.write(request);
     }),
     onEnd: (reason) => {
       isOver = true;
       unsubscribe?.();
+      relay.close();
       operator?.close();
       logger.info({ reason }, "the xDS stream has ended; Envoy keeps its configuration");
     },

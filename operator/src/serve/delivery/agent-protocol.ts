@@ -20,6 +20,8 @@ export type AgentReport = {
 export type AgentOrders = ReadonlyMap<string, AgentOrder>;
 
 export type AgentOrder = WantedModule & {
+  /** Envoys are switching away from it. */
+  readonly isReplaced?: boolean;
   /** The module was to come from the operator, which cannot get it. */
   readonly isUnavailable?: boolean;
   /** The operator's copy, for an agent that cannot reach the source. */
@@ -44,7 +46,7 @@ export function parseReport(bytes: Buffer): AgentReport | undefined {
 export const parseFailure = (text: string): OrderFailure | undefined => readFailure(parseJson(text));
 
 function readFailure(value: unknown): OrderFailure | undefined {
-  const { order, message, keepsPrevious } = fieldsOf(value);
+  const { order, message, keepsPrevious, isLeftOut } = fieldsOf(value);
   const reason = failureReasons.find((known) => known === fieldOf(value, "reason"));
   return (
     reason && {
@@ -52,6 +54,7 @@ function readFailure(value: unknown): OrderFailure | undefined {
       reason,
       message: textOf(message).slice(0, maxMessageLength),
       keepsPrevious: keepsPrevious === true,
+      ...(isLeftOut === true && { isLeftOut }),
     }
   );
 }

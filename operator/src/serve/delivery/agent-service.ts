@@ -28,15 +28,15 @@ export type DeliveryParts = {
 export function serveAgent(call: Call, { store, orders, roster, authorize, watchers }: DeliveryParts): CallHandlers {
   let agent: Sighting | undefined;
   let sent: Buffer | undefined;
-  let reported: readonly ReturnType<Roster["add"]>[] = [];
+  const failures = roster.openFailures();
 
   function sendOrders(): void {
     if (agent === undefined) return;
     const own = new Map<string, AgentOrder>();
     for (const order of orders.byProxy.get(agent.proxy)?.values() ?? []) {
       const forAgent = orderFor(order, agent.envoyVersion, store);
-      const { settings } = order.wanted;
-      if (forAgent !== undefined) own.set(order.id, { ...forAgent, ...(settings && { settings }) });
+      const { settings = "{}", isGuard = false } = order.wanted;
+      if (forAgent) own.set(order.id, { ...forAgent, settings, isGuard, isReplaced: order.isReplaced === true });
     }
     const message = encodeOrders(own);
     if (sent?.equals(message) !== true) call.send(frameMessage(message), () => undefined);
@@ -51,11 +51,11 @@ export function serveAgent(call: Call, { store, orders, roster, authorize, watch
     // Their key is in Envoy, where a dynamic module could use it to ask for pull secrets.
     if (authorization.key === nodesConfiguration) return call.end(status.permissionDenied, "nodes have no agent");
     const seen = (agent ??= { proxy: authorization.key, envoyVersion: report.envoyVersion });
-    const before = reported;
-    reported = [...(orders.byProxy.get(seen.proxy)?.keys() ?? [])]
-      .flatMap((id) => report.failures.find(({ order }) => order === id) ?? [])
-      .map((failure) => roster.add({ ...seen, failure }));
-    for (const withdraw of before) withdraw("now");
+    const ids = [...(orders.byProxy.get(seen.proxy)?.keys() ?? [])];
+    failures.set(
+      seen,
+      ids.flatMap((id) => report.failures.find(({ order }) => order === id) ?? []),
+    );
     watchers.add(sendOrders);
     sendOrders();
   }
@@ -64,7 +64,7 @@ export function serveAgent(call: Call, { store, orders, roster, authorize, watch
     onMessage,
     onEnd: () => {
       watchers.delete(sendOrders);
-      for (const withdraw of reported) withdraw("after reconnect");
+      failures.close();
     },
   };
 }

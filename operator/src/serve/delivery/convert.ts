@@ -7,15 +7,11 @@ import {
   DiscoveryResponseSchema,
 } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import { frameMessage, type Protocol, status, substitutedSuffix, unframeMessage } from "../ads/index.ts";
-import { messageOf } from "../../core/lib/index.ts";
-import { mirrorPrefix, type ModuleReference } from "./reference.ts";
+import { downloadError, messageOf } from "../../core/lib/index.ts";
+import type { ModuleReference } from "./reference.ts";
 import type { Resolution } from "./resolution.ts";
+import { mayHaveModules, typeUrls } from "./response.ts";
 import { type Resolve, rewriteModules } from "./rewrite.ts";
-
-export const extensionType = "type.googleapis.com/envoy.config.core.v3.TypedExtensionConfig";
-
-/** Envoy's error when it rejects a filter for a download. */
-const notCached = (sha256: string): string => `module not cached; background fetch in progress. SHA256: ${sha256}`;
 
 export type Lookup = { readonly reference: ModuleReference; readonly resolution: Resolution };
 
@@ -31,7 +27,7 @@ export type Conversion = { readonly lookups: readonly Lookup[] } & (
   | {
       readonly kind: "converted";
       readonly framed: Buffer;
-      /** Routes lack their configuration for a module that is being downloaded. */
+      /** A module is not known yet, or no longer. Routes lack their configuration for it, and its filter denies all traffic. */
       readonly pending?: Rejection;
     }
   | Rejection
@@ -44,7 +40,6 @@ export const deviates = ({ reference, resolution }: Lookup): boolean =>
 /** Resolves the modules of a response. Throws if the bytes are no response. */
 export function convertResponse(protocol: Protocol, framed: Buffer, resolve: Resolve): Conversion {
   const lookups: Lookup[] = [];
-  if (!framed.includes(mirrorPrefix) && !framed.includes(extensionType)) return { kind: "converted", framed, lookups };
   const { typeUrl, nonce, resources, encode } = decodeResponse(protocol, unframeMessage(framed));
   const lookUp: Resolve = (reference) => {
     const resolution = resolve(reference);
@@ -55,7 +50,8 @@ export function convertResponse(protocol: Protocol, framed: Buffer, resolve: Res
   try {
     for (const entry of resources) {
       const before = lookups.length;
-      if (entry.resource && rewriteModules(entry.resource, lookUp) === "changed") isChanged = true;
+      if (entry.resource === undefined || !mayHaveModules(entry.resource)) continue;
+      if (rewriteModules(entry.resource, lookUp) === "changed") isChanged = true;
       // Envoy states its versions when it reconnects, and then gets this resource again.
       if (lookups.slice(before).some(deviates)) entry.version += substitutedSuffix;
     }
@@ -72,12 +68,11 @@ export function convertResponse(protocol: Protocol, framed: Buffer, resolve: Res
   const message = lookups
     .filter(
       ({ resolution }) =>
-        resolution.kind === "pending" || (resolution.kind === "obsolete" && typeUrl === extensionType),
+        resolution.kind === "pending" || (resolution.kind === "obsolete" && typeUrl === typeUrls.extension),
     )
-    .map(({ reference }) => notCached(reference.sha256))
+    .map(({ reference }) => downloadError(reference.sha256))
     .join("; ");
   const pending = message === "" ? undefined : ({ kind: "pending", typeUrl, nonce, message } as const);
-  if (pending && typeUrl === extensionType) return { ...pending, lookups };
   return {
     kind: "converted",
     lookups,
@@ -108,7 +103,7 @@ export type Subscription = { readonly versionInfo: string; readonly resourceName
 
 export function subscriptionOf(sotwRequest: Uint8Array): Subscription | undefined {
   const { typeUrl, versionInfo, resourceNames } = fromBinary(DiscoveryRequestSchema, sotwRequest);
-  return typeUrl === extensionType ? { versionInfo, resourceNames } : undefined;
+  return typeUrl === typeUrls.extension ? { versionInfo, resourceNames } : undefined;
 }
 
 export function encodeNack(

@@ -4,15 +4,14 @@ import { createModuleStore, type ModuleState, type ModuleStore, type ModuleStore
 import type { MetricDefinition } from "../../core/telemetry/index.ts";
 import { agentFeature, ordersMethod } from "./agent-protocol.ts";
 import { type DeliveryParts, serveAgent } from "./agent-service.ts";
+import type { ModuleSupply } from "./envoy-modules.ts";
 import { moduleMetrics } from "./metrics.ts";
 import { findMirrored } from "./mirror.ts";
-import { MirrorModules } from "./mirror-modules.ts";
-import { buildKey, Orders } from "./orders.ts";
-import { Probes } from "./probes.ts";
-import { withProbes } from "./probing-relay.ts";
-import { createConversionCounters, createModuleRelay } from "./relay.ts";
-import { resolveModule } from "./resolution.ts";
-import type { Resolve } from "./rewrite.ts";
+import { createModuleOrder } from "./module-order.ts";
+import { buildKey, type Order, Orders } from "./orders.ts";
+import { openEnvoyRelay } from "./probing-relay.ts";
+import { createConversionCounters } from "./relay.ts";
+import { readyFile, resolveModule, usableOf } from "./resolution.ts";
 import { envoyVersionOf, Roster, type Sighting } from "./roster.ts";
 
 export type DeliveryOptions = ModuleStoreOptions & {
@@ -27,7 +26,7 @@ export type DeliveryOptions = ModuleStoreOptions & {
 /** Gets modules from their sources to Envoys. */
 export type Delivery = ModuleStore & {
   /** Options for the xDS server. */
-  readonly serving: Required<Pick<AdsServerOptions, "findFile" | "methods" | "openRelay">>;
+  readonly serving: Required<Pick<AdsServerOptions, "findFile" | "methods" | "openRelay" | "openPolicy">>;
   readonly metrics: readonly MetricDefinition[];
   /** Resolves when every module is ready or has failed. A download from the source has ten seconds for that. */
   readonly settled: () => Promise<void>;
@@ -42,6 +41,8 @@ export type Delivery = ModuleStore & {
 
 /** How long Envoys may take to switch to a new build. */
 const switchMs = 60_000;
+
+const noOrders: ReadonlyMap<string, Order> = new Map();
 
 export function createDelivery(options: DeliveryOptions): Delivery {
   const { clock = systemClock, authorize = ({ nodeCluster }) => ({ kind: "proxy", key: nodeCluster }) } = options;
@@ -66,7 +67,6 @@ export function createDelivery(options: DeliveryOptions): Delivery {
   };
   const conversions = createConversionCounters();
   const listeners = new Set<(keys: readonly string[]) => void>();
-  const deadlines = new Map<string, ReadonlyMap<string, number>>();
   let announced: ReadonlyMap<string, ModuleState | undefined> = new Map();
   let isUsed = false;
   let isClosed = false;
@@ -86,60 +86,51 @@ export function createDelivery(options: DeliveryOptions): Delivery {
     for (const watcher of watchers) watcher();
   }
 
-  /** The downloads of an Envoy keep their deadlines when it reconnects. */
-  function keepDeadlines(envoy: string, sinceMs: Map<string, number>): void {
-    if (sinceMs.size === 0) return void deadlines.delete(envoy);
-    deadlines.set(envoy, sinceMs);
-    clock.after(switchMs, () => deadlines.get(envoy) === sinceMs && deadlines.delete(envoy));
-  }
-
-  /** For an Envoy that cannot be asked for its files, or reads ours. */
-  function resolveFromStore({ proxy, envoyVersion }: Sighting, downloadFolder: string | undefined): Resolve {
-    // A starting Envoy must not load a build that it will never run.
-    const obsolete = orders.replaced();
-    return ({ order }) => {
-      if (obsolete.has(order) && orders.replaced().has(order)) return { kind: "obsolete" };
-      const wanted = orders.byProxy.get(proxy)?.get(order)?.wanted;
-      return resolveModule(store, buildKey(order, envoyVersion), wanted, downloadFolder);
+  function supplyFor({ proxy, envoyVersion }: Sighting, downloadFolder: string | undefined): ModuleSupply {
+    const own = () => orders.byProxy.get(proxy) ?? noOrders;
+    return {
+      orders: own,
+      resolve: (id) => resolveModule(store, buildKey(id, envoyVersion), own().get(id)?.wanted, downloadFolder),
+      lost: (id) => {
+        const known = usableOf(store.state(buildKey(id, envoyVersion))) ?? orders.recorded(id, envoyVersion);
+        return known && downloadFolder !== undefined ? readyFile(known, "", downloadFolder) : undefined;
+      },
     };
   }
 
   function openRelay(client: RelayClient): Relay {
     const { proxy, node } = client;
-    const envoyVersion = envoyVersionOf(node);
-    const envoy = { proxy, envoyVersion };
+    const envoy = { proxy, envoyVersion: envoyVersionOf(node) };
     const leave = roster.add(envoy);
+    const failures = roster.openFailures();
     const downloadFolder = options.sharesDisk ? undefined : textOf(node.metadata?.["TMPDIR"]) || "/tmp";
-    const hasAgent = node.clientFeatures.includes(agentFeature);
-    const probes = new Probes(client.send);
-    const id = `${proxy} ${node.id}`;
-    const sinceMs = new Map(deadlines.get(id));
-    const canProbe = !hasAgent && client.protocol === "delta";
-    const mirror =
-      canProbe && downloadFolder !== undefined
-        ? new MirrorModules({ ...parts, clock, probes, envoy, downloadFolder, sinceMs, onChange: refresh })
-        : undefined;
-    const relay = createModuleRelay(client, mirror?.resolve ?? resolveFromStore(envoy, downloadFolder), conversions);
-    const { observe, pass } = canProbe ? withProbes(relay, probes, mirror) : relay;
+    const relay = node.clientFeatures.includes(agentFeature)
+      ? undefined
+      : openEnvoyRelay(client, {
+          supply: supplyFor(envoy, downloadFolder),
+          conversions,
+          clock,
+          report: (now) => failures.set(envoy, now),
+        });
+    relay?.start();
     // The published fail strategy was meant for another version; it must not replace a module that this Envoy runs.
-    const isEarly = orders.isUndecided(proxy, envoyVersion);
+    const isEarly = orders.isUndecided(proxy, envoy.envoyVersion);
     function refresh(): void {
-      mirror?.report();
-      if (!isEarly) relay.refresh();
-      else if (!orders.isUndecided(proxy, envoyVersion))
-        client.reconnect(`modules were checked for Envoy ${envoyVersion}`);
+      if (!isEarly) relay?.refresh();
+      else if (!orders.isUndecided(proxy, envoy.envoyVersion))
+        client.reconnect(`modules were checked for Envoy ${envoy.envoyVersion}`);
     }
     watchers.add(refresh);
     return {
-      observe: (request) => (isUsed ? observe(request) : relay.observe(request)),
+      observe: (request) => (isUsed || client.protocol === "sotw" ? relay?.observe(request) : undefined),
       pass: (framed) => {
         if (isEarly) return { kind: "drop" };
-        return isUsed && !hasAgent ? pass(framed) : { kind: "forward", framed };
+        return isUsed && relay ? relay.pass(framed) : { kind: "forward", framed };
       },
       close: () => {
         watchers.delete(refresh);
-        mirror?.close();
-        keepDeadlines(id, sinceMs);
+        relay?.close();
+        failures.close();
         leave("after reconnect");
       },
     };
@@ -175,6 +166,7 @@ export function createDelivery(options: DeliveryOptions): Delivery {
     },
     serving: {
       openRelay,
+      openPolicy: createModuleOrder,
       findFile: (path, peer) => findMirrored(path, peer, parts),
       methods: { [ordersMethod]: (call) => serveAgent(call, parts) },
     },

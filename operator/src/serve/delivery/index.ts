@@ -10,10 +10,11 @@ export { createDelivery, type Delivery, type DeliveryOptions } from "./delivery.
 export { moduleMetrics } from "./metrics.ts";
 export { cachePath } from "./mirror.ts";
 export { getFromMirror, type OperatorAccess } from "./mirror-client.ts";
-export { buildOf } from "./native-filter.ts";
-export type { ModuleRecord } from "./orders.ts";
+export { buildOf } from "./build.ts";
+export type { ModuleSupply } from "./envoy-modules.ts";
+export type { ModuleRecord, Order } from "./orders.ts";
 export { Probes } from "./probes.ts";
-export { withProbes } from "./probing-relay.ts";
+export { openEnvoyRelay, withProbes } from "./probing-relay.ts";
 export { mirrorPrefix, type ModuleReference } from "./reference.ts";
 export { type ConversionCounters, createConversionCounters, createModuleRelay } from "./relay.ts";
 export { type Resolution, resolveModule } from "./resolution.ts";

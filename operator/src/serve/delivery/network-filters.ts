@@ -1,23 +1,17 @@
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
+import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import {
   type DeltaDiscoveryRequest,
   type DeltaDiscoveryResponse,
   DeltaDiscoveryResponseSchema,
 } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
-import {
-  frameMessage,
-  hasCode,
-  hasGuard,
-  hasNetworkModule,
-  type Relayed,
-  substitutedSuffix,
-  unframeMessage,
-  withStaleGuard,
-} from "../ads/index.ts";
-import { parseExtensionName } from "../../core/ir/index.ts";
-import { encodeNack, extensionType } from "./convert.ts";
+import { frameMessage, type Relayed, substitutedSuffix, unframeMessage } from "../ads/index.ts";
+import { guardKey, parseExtensionName } from "../../core/ir/index.ts";
+import { fieldOf } from "../../core/lib/index.ts";
+import { encodeNack } from "./convert.ts";
 import type { Probes } from "./probes.ts";
+import { readHead, typeUrls } from "./response.ts";
 
 /**
  * Protects the listeners with network extensions on one delta stream.
@@ -40,7 +34,7 @@ export class NetworkFilters {
 
   observe(request: DeltaDiscoveryRequest): void {
     if (request.responseNonce === this.#nonce) this.#nonce = undefined;
-    if (request.typeUrl !== extensionType) return;
+    if (request.typeUrl !== typeUrls.extension) return;
     for (const name of request.resourceNamesUnsubscribe)
       for (const names of [this.#awaited, this.#substituted]) names.delete(name);
     for (const name of request.resourceNamesSubscribe)
@@ -51,12 +45,12 @@ export class NetworkFilters {
   pass(relayed: Relayed): Relayed | Promise<Relayed> {
     if (relayed.kind !== "forward") return relayed;
     const { framed } = relayed;
-    if (!framed.includes(extensionType) && !hasNetworkModule({ body: framed })) return relayed;
-    const response = fromBinary(DeltaDiscoveryResponseSchema, unframeMessage(framed));
-    if (response.typeUrl === extensionType) return this.#passFilters(response, relayed);
-    if (!response.typeUrl.endsWith(".Listener")) return relayed;
-    this.#nonce = response.nonce;
-    return this.#substituted.size === 0 ? relayed : this.#markListeners(response);
+    const decode = () => fromBinary(DeltaDiscoveryResponseSchema, unframeMessage(framed));
+    const typeUrl = readHead(framed, "typeUrl");
+    if (typeUrl === typeUrls.extension) return this.#passFilters(decode(), relayed);
+    if (typeUrl !== typeUrls.listener) return relayed;
+    this.#nonce = readHead(framed, "nonce");
+    return this.#substituted.size === 0 ? relayed : this.#markListeners(decode());
   }
 
   #passFilters({ typeUrl, nonce, resources }: DeltaDiscoveryResponse, relayed: Relayed): Relayed | Promise<Relayed> {
@@ -71,7 +65,7 @@ export class NetworkFilters {
     // A filter with code is alone in its response.
     const { name, resource } = resources[0] ?? {};
     const mayOthersWait = this.#nonce !== undefined || this.#awaited.values().some((each) => each !== name);
-    if (!mayOthersWait || resource === undefined || !hasCode({ body: resource.value })) return forward();
+    if (!mayOthersWait || resource === undefined || resources.length > 1) return forward();
     const { typedConfig } = fromBinary(TypedExtensionConfigSchema, resource.value);
     if (typedConfig === undefined) return forward();
     return this.#probes.load(typedConfig).then((message) => {
@@ -81,12 +75,19 @@ export class NetworkFilters {
   }
 
   #markListeners(response: DeltaDiscoveryResponse): Relayed {
-    for (const entry of response.resources)
-      for (const name of this.#substituted) {
-        if (entry.resource === undefined || !hasGuard({ body: entry.resource.value }, name)) continue;
-        entry.resource.value = withStaleGuard(entry.resource.value, name);
-        entry.version += substitutedSuffix;
-      }
+    for (const entry of response.resources) {
+      if (entry.resource === undefined) continue;
+      const listener = fromBinary(ListenerSchema, entry.resource.value);
+      const stale = listener.filterChains.flatMap(({ metadata }) => {
+        const guards = metadata?.filterMetadata["gatewright"];
+        const names = [...this.#substituted].filter((name) => fieldOf(guards, guardKey(name)) !== undefined);
+        if (guards !== undefined && names.length > 0) guards["substituted"] = names.toSorted();
+        return names;
+      });
+      if (stale.length === 0) continue;
+      entry.resource.value = toBinary(ListenerSchema, listener);
+      entry.version += substitutedSuffix;
+    }
     return { kind: "forward", framed: frameMessage(toBinary(DeltaDiscoveryResponseSchema, response)) };
   }
 }

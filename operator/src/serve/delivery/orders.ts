@@ -6,7 +6,12 @@ import { usableOf } from "./resolution.ts";
 import type { Roster } from "./roster.ts";
 
 /** The code that one extension asks for. Its id is the same in all replicas, and reveals no credentials. */
-export type Order = { readonly id: string; readonly wanted: WantedModule };
+export type Order = {
+  readonly id: string;
+  readonly wanted: WantedModule;
+  /** Envoys are switching away from it. */
+  readonly isReplaced?: boolean;
+};
 
 type Slot = {
   readonly current: Order;
@@ -40,7 +45,6 @@ export class Orders {
   readonly #afterSwitch: (action: () => void) => void;
   #slots = new Map<string, Slot>();
   #byProxy = new Map<string, Map<string, Order>>();
-  #replaced: ReadonlySet<string> = new Set();
   #records: ReadonlyMap<string, ModuleRecord> = new Map();
 
   /** `afterSwitch` runs an action, and then `sync`, when all Envoys should have switched to a new build. */
@@ -82,11 +86,11 @@ export class Orders {
         const { id, wanted } = order;
         for (const envoyVersion of slot.versions)
           builds.set(buildKey(id, envoyVersion), { ...wanted, policy: { ...wanted.policy, envoyVersion } });
+        const marked = { ...order, isReplaced: slot.replaced.includes(order) };
         for (const proxy of proxies)
-          this.#byProxy.set(proxy, (this.#byProxy.get(proxy) ?? new Map<string, Order>()).set(id, order));
+          this.#byProxy.set(proxy, (this.#byProxy.get(proxy) ?? new Map<string, Order>()).set(id, marked));
       }
     }
-    this.#replaced = new Set(this.#slots.values().flatMap(({ replaced }) => replaced.map(({ id }) => id)));
     this.#store.want(builds);
   }
 
@@ -114,18 +118,6 @@ export class Orders {
     const ids = new Set(ordersOf(slot).map(({ id }) => id));
     const sightings = (slot.current.wanted.proxies ?? []).flatMap((proxy) => this.#roster.all(proxy));
     return sightings.some(({ failure }) => failure?.keepsPrevious === true && ids.has(failure.order));
-  }
-
-  /** The ids of the orders that Envoys are switching away from. */
-  replaced(): ReadonlySet<string> {
-    return this.#replaced;
-  }
-
-  /** The orders that this one has replaced, the latest first. */
-  before(id: string): readonly Order[] {
-    return (
-      this.#slots.values().find(({ current, previous }) => current.id === id || previous?.id === id)?.replaced ?? []
-    );
   }
 
   /** The verified file of each current order. */

@@ -6,6 +6,7 @@ import {
   type DeltaDiscoveryRequest,
   DeltaDiscoveryResponseSchema,
 } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
+import { errorOfListener } from "../../core/lib/index.ts";
 import { frameMessage } from "../ads/index.ts";
 
 const probeName = "gatewright-download-probe";
@@ -32,7 +33,7 @@ export class Probes {
   }
 
   observe({ responseNonce, errorDetail }: DeltaDiscoveryRequest): void {
-    const error = errorDetail?.message.split(`${probeName}: `).at(-1)?.trim();
+    const error = errorDetail && errorOfListener(errorDetail.message, probeName);
     this.#byNonce.get(responseNonce)?.(error?.includes(lastFilter) ? undefined : error);
     this.#byNonce.delete(responseNonce);
   }

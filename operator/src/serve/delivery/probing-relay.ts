@@ -1,23 +1,85 @@
+import { randomInt } from "node:crypto";
 import { fromBinary } from "@bufbuild/protobuf";
 import { DeltaDiscoveryRequestSchema } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
-import type { Relay } from "../ads/index.ts";
-import type { MirrorModules } from "./mirror-modules.ts";
+import type { Clock } from "../../core/lib/index.ts";
+import type { Relay, RelayClient } from "../ads/index.ts";
+import { EnvoyModules, type ModuleSupply } from "./envoy-modules.ts";
 import { NetworkFilters } from "./network-filters.ts";
-import type { Probes } from "./probes.ts";
-import { findReferences } from "./reference.ts";
-import type { ModuleRelay } from "./relay.ts";
+import { Probes } from "./probes.ts";
+import { type ConversionCounters, createModuleRelay, type ModuleRelay } from "./relay.ts";
+import { readHead, typeUrls } from "./response.ts";
+import type { Resolve } from "./rewrite.ts";
+import type { OrderFailure } from "./roster.ts";
 
-/** Adds probes for downloads and network filters to the relay of a delta stream. Without `mirror`, Envoy downloads nothing. */
-export function withProbes(relay: ModuleRelay, probes: Probes, mirror?: MirrorModules): Omit<Relay, "close"> {
+export type EnvoyRelay = Relay & Pick<EnvoyModules, "start" | "refresh">;
+
+type EnvoyRelayOptions = {
+  readonly supply: ModuleSupply;
+  readonly conversions: ConversionCounters;
+  readonly clock: Clock;
+  /** Called whenever the failures may have changed. */
+  readonly report: (failures: readonly OrderFailure[]) => void;
+};
+
+/** The relay between the xDS server and one Envoy, in the operator or in an agent. */
+export function openEnvoyRelay(
+  client: Pick<RelayClient, "protocol" | "send" | "reconnect">,
+  { supply, conversions, clock, report }: EnvoyRelayOptions,
+): EnvoyRelay {
+  const probes = new Probes(client.send);
+  const modules = new EnvoyModules(supply, probes, clock, onChange);
+  // A state-of-the-world response with a probe would remove all listeners. Such an Envoy rejects a filter until it has the file.
+  const canProbe = client.protocol === "delta";
+  const untried: Resolve = ({ order }) => {
+    const resolution = supply.resolve(order);
+    return resolution.kind === "ready" ? { ...resolution, variant: randomInt(1_000_000_000) } : resolution;
+  };
+  const relay = createModuleRelay(client, canProbe ? modules.resolve : untried, conversions);
+  let isClosed = false;
+  function onChange(): void {
+    if (isClosed) return;
+    report(modules.failures());
+    relay.refresh();
+  }
+  return {
+    ...(canProbe ? withProbes(relay, probes, modules) : relay),
+    start: () => modules.start(),
+    refresh: () => {
+      modules.refresh();
+      onChange();
+    },
+    close: () => {
+      isClosed = true;
+      modules.close();
+    },
+  };
+}
+
+const orderedTypes: ReadonlySet<string> = new Set(Object.values(typeUrls));
+
+/** Adds probes to the relay of a delta stream. Listeners, filters and routes keep their order while one of them waits. */
+export function withProbes(relay: ModuleRelay, probes: Probes, modules?: EnvoyModules): Omit<Relay, "close"> {
   const filters = new NetworkFilters(probes);
+  let last: Promise<unknown> | undefined;
+
+  function pass(framed: Buffer): ReturnType<Relay["pass"]> {
+    const convert = () => filters.pass(relay.pass(framed));
+    return modules?.prepare(relay.references(framed))?.then(convert) ?? convert();
+  }
+
   return {
     observe: (bytes) => {
       const request = fromBinary(DeltaDiscoveryRequestSchema, bytes);
-      for (const each of [mirror, filters, probes]) each?.observe(request);
+      for (const each of [modules, filters, probes]) each?.observe(request);
     },
     pass: (framed) => {
-      const convert = () => filters.pass(relay.pass(framed));
-      return mirror?.prepare(findReferences(framed))?.then(convert) ?? convert();
+      if (!orderedTypes.has(readHead(framed, "typeUrl"))) return { kind: "forward", framed };
+      const relayed = last?.then(() => pass(framed)) ?? pass(framed);
+      if (!(relayed instanceof Promise)) return relayed;
+      last = relayed;
+      const done = () => void (last = last === relayed ? undefined : last);
+      relayed.then(done, done);
+      return relayed;
     },
   };
 }

@@ -14,14 +14,5 @@ export function parseReference(url: string): ModuleReference | undefined {
   return order === undefined || sha256 === undefined ? undefined : { order, sha256 };
 }
 
-/** The references in an encoded message. */
-export function findReferences(bytes: Buffer): readonly ModuleReference[] {
-  const length = mirrorPrefix.length + 16 + 1 + 64;
-  const urls: string[] = [];
-  for (let at = bytes.indexOf(mirrorPrefix); at >= 0; at = bytes.indexOf(mirrorPrefix, at + 1))
-    urls.push(bytes.toString("latin1", at, at + length));
-  return urls.flatMap((url) => parseReference(url) ?? []);
-}
-
 /** The name under which Envoy keeps a module that it has downloaded. */
 export const downloadName = (sha256: string): string => `envoy_dynamic_module_${sha256}.so`;

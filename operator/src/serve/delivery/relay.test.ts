@@ -14,6 +14,7 @@ import {
   DiscoveryRequestSchema,
   DiscoveryResponseSchema,
 } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
+import { extensionName } from "../../core/ir/index.ts";
 import { frameMessage, type Protocol, type Relayed, unframeMessage } from "../ads/index.ts";
 import { formatReference } from "./reference.ts";
 import { createConversionCounters, createModuleRelay, type ModuleRelay } from "./relay.ts";
@@ -120,11 +121,23 @@ for (const protocol of ["delta", "sotw"] as const satisfies readonly Protocol[])
     it("postpones a filter during the download, but soon forwards routes without the override", () => {
       resolution = { kind: "pending" };
       assert.match(nackOf(moduleFilter).errorDetail?.message ?? "", /not cached; .* SHA256: a{64}$/);
-      const typedPerFilterConfig = { a: pack(DynamicModuleFilterPerRouteSchema, remote()), b: pack(RBACSchema, {}) };
+      const typedPerFilterConfig = {
+        [extensionName({ namespace: "a", name: "a" })]: pack(DynamicModuleFilterPerRouteSchema, remote()),
+        b: pack(RBACSchema, {}),
+      };
       const routes = pack(VirtualHostSchema, { routes: [{ typedPerFilterConfig }] });
       for (let attempt = 0; attempt < 6; attempt++) nackOf(routes);
       const host = anyUnpack(pass(routes), VirtualHostSchema);
       assert.deepEqual(Object.keys(host?.routes[0]?.typedPerFilterConfig ?? {}), ["b"]);
+    });
+
+    it("soon denies traffic in place of a module that stays unknown", () => {
+      resolution = { kind: "pending" };
+      for (let attempt = 0; attempt < 6; attempt++) nackOf(moduleFilter);
+      assert.deepEqual(
+        pass(moduleFilter),
+        filter(pack(RBACSchema, { rules: {}, rulesStatPrefix: "module-default-deny" })),
+      );
     });
 
     for (const [what, resource] of Object.entries({

@@ -10,6 +10,8 @@ import {
   type Subscription,
   subscriptionOf,
 } from "./convert.ts";
+import type { ModuleReference } from "./reference.ts";
+import { readHead, typeUrls } from "./response.ts";
 import type { Resolve } from "./rewrite.ts";
 
 /** Counts responses with modules, by outcome. */
@@ -19,15 +21,17 @@ export const createConversionCounters = (): ConversionCounters => ({ success: 0,
 
 export type ModuleRelay = {
   readonly pass: (framed: Buffer) => Relayed;
+  /** The modules that a response names. */
+  readonly references: (framed: Buffer) => readonly ModuleReference[];
   readonly observe: (request: Buffer) => void;
-  /** Call it when modules have changed: Envoy reconnects if it runs a substitute for one that is ready now. */
+  /** Call it when modules have changed: Envoy reconnects if it runs a substitute that no longer applies. */
   readonly refresh: () => void;
 };
 
 /** The Envoys of a configuration share their responses, and so the work of converting them. */
 const conversions = new WeakMap<Buffer, readonly Conversion[]>();
 
-/** With the server's growing pauses, routes wait for a module for about three seconds at most. */
+/** With the server's growing pauses, a resource waits for about three seconds at most. */
 const maxPostponements = 6;
 
 /** Gives one Envoy the modules that it can load, and the fail strategy in place of the others. */
@@ -37,7 +41,8 @@ export function createModuleRelay(
   counters: ConversionCounters,
 ): ModuleRelay {
   const substitutes = new Map<string, Lookup>();
-  let postponements = 0;
+  /** By type. */
+  const postponements = new Map<string, number>();
   let subscription: Subscription | undefined;
   const isCurrent = ({ reference, resolution }: Lookup) => deepEqual(resolve(reference), resolution);
 
@@ -59,20 +64,29 @@ export function createModuleRelay(
     observe: (request) => {
       if (protocol === "sotw") subscription = subscriptionOf(request) ?? subscription;
     },
+    references: (framed) => convert(framed).lookups.map(({ reference }) => reference),
     pass: (framed) => {
       const conversion = convert(framed);
       if (conversion.kind !== "converted") return reject(conversion);
       const { lookups, pending } = conversion;
-      if (pending !== undefined && postponements++ < maxPostponements) return reject(pending);
-      if (pending === undefined && lookups.length > 0) postponements = 0;
+      const typeUrl = readHead(framed, "typeUrl");
+      const count = postponements.get(typeUrl) ?? 0;
+      if (pending !== undefined) postponements.set(typeUrl, count + 1);
+      else if (lookups.length > 0 || typeUrl === typeUrls.extension) postponements.delete(typeUrl);
+      if (pending !== undefined && count < maxPostponements) return reject(pending);
       for (const lookup of lookups.filter(deviates)) substitutes.set(lookup.reference.order, lookup);
       if (lookups.length > 0)
         counters[lookups.some(({ resolution }) => resolution.kind === "failed") ? "fallback" : "success"]++;
       return { kind: "forward", framed: conversion.framed };
     },
     refresh: () => {
-      if (substitutes.values().some((lookup) => resolve(lookup.reference).kind === "ready" && !isCurrent(lookup)))
-        reconnect("a module has become available");
+      const isOutdated = (lookup: Lookup) => {
+        const now = resolve(lookup.reference);
+        const closes =
+          now.kind === "failed" && !now.failOpen && lookup.resolution.kind === "failed" && lookup.resolution.failOpen;
+        return closes || (now.kind === "ready" && !isCurrent(lookup));
+      };
+      if (substitutes.values().some(isOutdated)) reconnect("a module has become available, or overdue");
     },
   };
 }

@@ -1,23 +1,40 @@
 import type { ModuleState, ReadyModule, RunningModuleStore, WantedModule } from "../../modules/index.ts";
-import type { Build } from "./native-filter.ts";
+import type { Build } from "./build.ts";
 
 /** What one Envoy gets for a module. */
 export type Resolution =
   | { readonly kind: "pending" }
   /** Routes lose their configuration for it; a filter waits for its next version. */
   | { readonly kind: "obsolete" }
-  | { readonly kind: "failed"; readonly failOpen: boolean }
+  /** `isPassing`: the source does not answer. */
+  | { readonly kind: "failed"; readonly failOpen: boolean; readonly isPassing?: true }
   /** Envoy cannot get the file, and keeps a build that it has. */
   | { readonly kind: "previous"; readonly build: Build }
-  | {
-      readonly kind: "ready";
-      readonly sha256: string;
-      /** In the cache of this process. Empty for a file that Envoy is known to have. */
-      readonly path: string;
-      /** Where Envoy keeps what it downloads. Undefined if it reads `path` instead. */
-      readonly downloadFolder: string | undefined;
-      readonly acceptsRouteConfig: boolean;
-    };
+  | ReadyFile;
+
+export type ReadyFile = Pick<ReadyModule, "kind" | "sha256" | "acceptsRouteConfig" | "startsThreads"> & {
+  /** In the cache of this process. Empty for a file that only Envoy may have. */
+  readonly path: string;
+  /** Where Envoy keeps what it downloads. Undefined if it reads `path` instead. */
+  readonly downloadFolder: string | undefined;
+  /** The module rejects its settings. A route table's own instance keeps those that it has accepted, if any. */
+  readonly rejectsSettings?: { readonly accepted: Build | undefined };
+  /** Changes the filter's bytes: Envoy 1.40 accepts a filter unchecked if it equals the last one, even if it rejected that for a download. */
+  readonly variant?: number;
+};
+
+export const readyFile = (
+  { sha256, acceptsRouteConfig, startsThreads }: Pick<ReadyModule, "sha256" | "acceptsRouteConfig" | "startsThreads">,
+  path: string,
+  downloadFolder: string | undefined,
+): ReadyFile => ({
+  kind: "ready",
+  sha256,
+  acceptsRouteConfig,
+  path,
+  downloadFolder,
+  ...(startsThreads && { startsThreads }),
+});
 
 /** The module that serves: the wanted one, or its predecessor. */
 export const usableOf = (state: ModuleState | undefined): ReadyModule | undefined =>
@@ -33,15 +50,8 @@ export function resolveModule(
   const state = store.state(key);
   const module = usableOf(state);
   const path = module && store.fileOf(module.sha256);
-  if (module !== undefined && path !== undefined)
-    return {
-      kind: "ready",
-      sha256: module.sha256,
-      path,
-      downloadFolder,
-      acceptsRouteConfig: module.acceptsRouteConfig,
-    };
-  return state?.kind === "failed"
-    ? { kind: "failed", failOpen: wanted?.request.failOpen === true }
-    : { kind: "pending" };
+  if (module !== undefined && path !== undefined) return readyFile(module, path, downloadFolder);
+  if (state?.kind !== "failed") return { kind: "pending" };
+  const failOpen = wanted?.request.failOpen === true;
+  return { kind: "failed", failOpen, ...(state.reason === "FetchFailed" && { isPassing: true }) };
 }

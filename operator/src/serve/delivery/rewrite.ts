@@ -5,6 +5,7 @@ import {
   type AsyncDataSource,
   type DataSource,
   DataSourceSchema,
+  type RemoteDataSource,
 } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
 import {
@@ -29,9 +30,9 @@ import { WasmSchema as NetworkWasmSchema } from "@gatewright/crd-types/proto/env
 import type { PluginConfig } from "@gatewright/crd-types/proto/envoy/extensions/wasm/v3/wasm_pb";
 import { buildSuffix, calloutsVariable } from "../../core/ir/index.ts";
 import { restrictCalls } from "../../modules/index.ts";
-import { buildNativeFilter } from "./native-filter.ts";
+import { type Build, filterOf } from "./build.ts";
 import { downloadName, formatReference, type ModuleReference, parseReference } from "./reference.ts";
-import type { Resolution } from "./resolution.ts";
+import type { ReadyFile, Resolution } from "./resolution.ts";
 
 export type Resolve = (reference: ModuleReference) => Resolution;
 
@@ -65,7 +66,7 @@ export function rewriteModules(any: Any, resolve: Resolve, isInRoutes = false): 
   const outcome =
     use === undefined
       ? rewriteFields(message, resolve, isInRoutes || isMessage(message, FilterChainConfigPerRouteSchema))
-      : rewriteUse(isInRoutes ? { ...use, place: "route" } : use, resolve);
+      : rewriteUse(isInRoutes ? { ...use, place: use.place === "route" ? "route" : "table" } : use, resolve);
   if (typeof outcome === "object") {
     Object.assign(any, outcome);
     return "changed";
@@ -102,7 +103,8 @@ const renaming =
   };
 
 type Use = {
-  readonly place: "http" | "network" | "route";
+  /** `route`: an override. `table`: a route table's own instance of the filter. */
+  readonly place: "http" | "network" | "route" | "table";
   readonly plugin?: PluginConfig | undefined;
   readonly source: AsyncDataSource | undefined;
 };
@@ -125,32 +127,41 @@ function rewriteUse(use: Use, resolve: Resolve): Outcome | Any {
   if (source.specifier.case === "local") return "same";
   const remote = source.specifier.value;
   const reference = parseReference(remote.httpUri?.uri ?? "");
-  if (reference === undefined || remote.httpUri === undefined)
-    throw new Error("a remote module does not come from the operator");
+  if (reference === undefined) throw new Error("a remote module does not come from the operator");
   const resolution = resolve(reference);
-  if (place === "route" && !(resolution.kind === "ready" && resolution.acceptsRouteConfig)) return "unusable";
-  if (resolution.kind === "previous") {
-    const filter = buildNativeFilter(resolution.build);
-    rewriteModules(filter, resolve);
-    return filter;
-  }
+  if (isOfRoutes(place) && !(resolution.kind === "ready" && resolution.acceptsRouteConfig)) return "unusable";
+  if (resolution.kind === "previous") return rewritten(resolution.build, resolve);
   if (resolution.kind !== "ready") return buildFallback(place, resolution.kind === "failed" && resolution.failOpen);
-  const { sha256 } = resolution;
-  const specifier = localSource(use, resolution);
-  if (specifier !== undefined) {
-    source.specifier = { case: "local", value: create(DataSourceSchema, { specifier }) };
-    return "changed";
-  }
-  if (sha256 === reference.sha256) return "same";
+  const { rejectsSettings, ...file } = resolution;
+  if (place === "table" && rejectsSettings !== undefined)
+    return rejectsSettings.accepted ? rewritten(rejectsSettings.accepted, () => file, true) : "unusable";
+  const specifier = localSource(use, file);
+  if (specifier === undefined) return redirect(remote, reference, file);
+  source.specifier = { case: "local", value: create(DataSourceSchema, { specifier }) };
+  return "changed";
+}
+
+/** The file for this Envoy's version may differ from the one that the resource names. */
+function redirect(remote: RemoteDataSource, reference: ModuleReference, { sha256, variant }: ReadyFile): Outcome {
+  if (remote.httpUri === undefined || (sha256 === reference.sha256 && variant === undefined)) return "same";
+  if (remote.httpUri.timeout) remote.httpUri.timeout.nanos = variant ?? 0;
   remote.sha256 = sha256;
   remote.httpUri.uri = formatReference({ ...reference, sha256 });
   return "changed";
 }
 
+const isOfRoutes = (place: Use["place"]): boolean => place === "route" || place === "table";
+
+export function rewritten(build: Build, resolve: Resolve, isInRoutes = false): Any {
+  const filter = filterOf(build);
+  rewriteModules(filter, resolve, isInRoutes);
+  return filter;
+}
+
 /** Undefined if Envoy downloads the module. */
 function localSource(
   { place, plugin }: Use,
-  { sha256, path, downloadFolder }: Extract<Resolution, { kind: "ready" }>,
+  { sha256, path, downloadFolder }: ReadyFile,
 ): DataSource["specifier"] | undefined {
   if (plugin !== undefined) {
     const bytes = readFileSync(path);
@@ -161,7 +172,7 @@ function localSource(
   }
   if (downloadFolder === undefined) return { case: "filename", value: path };
   // A route cannot have a remote source. It names the file that the filter's download leaves.
-  return place === "route" ? { case: "filename", value: `${downloadFolder}/${downloadName(sha256)}` } : undefined;
+  return isOfRoutes(place) ? { case: "filename", value: `${downloadFolder}/${downloadName(sha256)}` } : undefined;
 }
 
 function restrict(bytes: Buffer, { vm, capabilityRestrictionConfig }: PluginConfig): Buffer | undefined {

@@ -52,6 +52,21 @@ export class Roster {
     return (when) => (when === "now" ? remove() : void this.#clock.after(lingerMs, remove));
   }
 
+  /** The failures of one Envoy or its agent. */
+  openFailures() {
+    let reported: readonly ReturnType<Roster["add"]>[] = [];
+    return {
+      set: (envoy: Sighting, failures: readonly OrderFailure[]): void => {
+        const before = reported;
+        reported = failures.map((failure) => this.add({ ...envoy, failure }));
+        for (const withdraw of before) withdraw("now");
+      },
+      close: (): void => {
+        for (const withdraw of reported) withdraw("after reconnect");
+      },
+    };
+  }
+
   /** Replaces all that another replica has reported. */
   adopt(replica: string, sightings: readonly Sighting[]): void {
     const before = this.#byReplica.get(replica)?.keys() ?? [];

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { refusalMessage } from "../../core/lib/index.ts";
+import { rejectionMessage } from "../../core/lib/index.ts";
 
 const timeoutMs = 300_000;
 
@@ -29,7 +29,7 @@ export async function validateConfig(envoy: string, config: object): Promise<str
       execFile(envoy, args, { maxBuffer: 2 ** 28, timeout: timeoutMs }, (error, _, stderr) => {
         if (error === null) resolve(undefined);
         else if (typeof error.code !== "number") resolve(`Envoy ended with ${error.signal ?? error.code}`);
-        else resolve(refusalMessage(stderr.replace(`error initializing configuration '${file}': `, "")));
+        else resolve(rejectionMessage(stderr.replace(`error initializing configuration '${file}': `, "")));
       });
     });
   } finally {

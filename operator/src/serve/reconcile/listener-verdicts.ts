@@ -1,7 +1,14 @@
 import type { Refusal } from "../../gatewayapi/index.ts";
 import { ownerOf, quarantineKey } from "../../gatewayapi/index.ts";
 import type { ConfigurationKey, Listener } from "../../core/ir/index.ts";
-import { type Clock, growingPause, type Source, type Verdict } from "../../core/lib/index.ts";
+import {
+  type Clock,
+  growingPause,
+  isAboutFile,
+  isBindFailure,
+  type Source,
+  type Verdict,
+} from "../../core/lib/index.ts";
 import type { Publisher } from "./publisher.ts";
 
 export type ListenerVerdictsOptions = {
@@ -28,9 +35,6 @@ export type ListenerVerdicts = {
   readonly retryAll: (proxy: ConfigurationKey) => void;
   readonly close: () => void;
 };
-
-/** Another process uses the port: the listener itself is valid, and may be accepted later. */
-const isBindFailure = (message: string): boolean => /cannot bind/i.test(message);
 
 const retryPauses = { firstMs: 1_000, maxMs: 30_000 };
 
@@ -70,7 +74,7 @@ export function createListenerVerdicts(options: ListenerVerdictsOptions): Listen
    * changes.
    */
   function holdLog({ accessLog }: Listener, message: string): void {
-    if (accessLog?.origin === undefined || !message.includes(`'${accessLog.path}'`)) return;
+    if (accessLog?.origin === undefined || !isAboutFile(message, accessLog.path)) return;
     const { kind, namespace, name } = accessLog.origin;
     const mesh = quarantineKey(kind, namespace, name);
     const content = contentOf(mesh);

@@ -33,6 +33,8 @@ export type Quarantine = {
   readonly gone: (resource: Pick<Verdict, "proxy" | "type"> & { readonly name: string }) => void;
   /** Call it when objects have changed: they get another chance. Returns true if one of them was in quarantine. */
   readonly forget: (changed: Iterable<string>) => boolean;
+  /** Gives objects another chance although they have not changed. */
+  readonly release: (isSelected: (suspect: string) => boolean) => void;
   /** Whether the object is left out only while a search for the bad object is running. */
   readonly isSought: (suspect: string) => boolean;
 };
@@ -66,6 +68,8 @@ export function createQuarantine(table: Source<Refusal>, view: QuarantineView, l
   const searchKey = ({ proxy, type }: Pick<Verdict, "proxy" | "type">, name: string) => `${proxy} ${type} ${name}`;
 
   const isHeld = (suspect: string) => table.get(suspect) !== undefined || view.isRefusedElsewhere?.(suspect) === true;
+
+  const isSought = (suspect: string) => searches.values().some(({ search }) => search.held.has(suspect));
 
   function hold(suspect: string, message: string): void {
     const content = view.contentOf(suspect);
@@ -206,7 +210,10 @@ export function createQuarantine(table: Source<Refusal>, view: QuarantineView, l
       }
       return concerned;
     },
-    isSought: (suspect) => [...searches.values()].some(({ search }) => search.held.has(suspect)),
+    release: (isSelected) => {
+      for (const suspect of table.keys()) if (isSelected(suspect) && !isSought(suspect)) table.set(suspect, undefined);
+    },
+    isSought,
   };
 }
 

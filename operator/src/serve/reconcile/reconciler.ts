@@ -266,6 +266,13 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     return object && contentOf(object);
   }
 
+  /** Whether Envoy accepts an override depends on the builds of its module too. */
+  function isOverride(suspect: string): boolean {
+    const { kind, key } = parseQuarantineKey(suspect);
+    if (kind !== "HTTPFilter") return kind === "EnvoyFilter";
+    return store.objects.HTTPFilter.get(key)?.spec.moduleOverride !== undefined;
+  }
+
   function publishedVersion(proxy: ConfigurationKey, type: ResourceType, name: string): string | undefined {
     return xds[type].get(useKey(proxy, name))?.version;
   }
@@ -293,6 +300,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     const fetched = [...(moduleFeed?.sync() ?? [])];
     if (fetched.length > 0) {
       quarantine.forget(fetched.map((key) => `TrafficExtension ${key}`));
+      quarantine.release(isOverride);
       await graph.settleInSlices(sliceMs);
     }
     if (transitions.sync()) await graph.settleInSlices(sliceMs);

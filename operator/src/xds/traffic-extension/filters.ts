@@ -1,14 +1,14 @@
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { WasmSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/wasm/v3/wasm_pb";
-import { DynamicModuleNetworkFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/dynamic_modules/v3/dynamic_modules_pb";
 import { RBACSchema as NetworkRbacSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/rbac/v3/rbac_pb";
 import { WasmSchema as NetworkWasmSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/wasm/v3/wasm_pb";
 import { extensionName, type TrafficExtension } from "../../core/ir/index.ts";
 import { buildRespond, type NamedFilter } from "../filters/index.ts";
+import { buildNativeFilter } from "../native/index.ts";
 import { packAny } from "../proto/index.ts";
 import { buildLua } from "./lua.ts";
-import { buildNative, buildNativeFilter, nativeName } from "./native.ts";
+import { nativeName } from "./native.ts";
 import { buildSlot } from "./slot.ts";
 import { buildPlugin } from "./wasm.ts";
 
@@ -27,7 +27,7 @@ export function buildHttpExtension(extension: TrafficExtension): NamedFilter {
 
 export function buildNetworkExtension(extension: TrafficExtension): Any {
   const { code } = extension;
-  if (code.kind === "native") return packAny(DynamicModuleNetworkFilterSchema, buildNative(code));
+  if (code.kind === "native") return buildNativeFilter(code, "network");
   if (code.kind === "wasm") return packAny(NetworkWasmSchema, { config: buildPlugin(extension, code) });
   return packAny(NetworkRbacSchema, { ...rulesOf(extension), statPrefix: `module-default-${code.kind}` });
 }

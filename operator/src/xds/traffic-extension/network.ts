@@ -3,7 +3,7 @@ import type { FilterSchema } from "@gatewright/crd-types/proto/envoy/config/list
 import { DynamicModuleNetworkFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/dynamic_modules/v3/dynamic_modules_pb";
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/rbac/v3/rbac_pb";
 import { WasmSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/wasm/v3/wasm_pb";
-import { type ExtensionCode, extensionName, type Listener } from "../../core/ir/index.ts";
+import { type ExtensionCode, extensionName, guardKey, type Listener } from "../../core/ir/index.ts";
 import { adsConfigSource } from "../config-source.ts";
 import type { Init } from "../init.ts";
 import { packAny, typeUrl } from "../proto/index.ts";
@@ -35,7 +35,7 @@ type NetworkEntries = {
 /** A connection keeps its network filters. So the chain's metadata changes with each guard, and Envoy drains the old chain. */
 export function buildNetworkEntries(uses: readonly NetworkUse[]): NetworkEntries {
   const guards = uses.flatMap(({ name, guardVersion }) =>
-    guardVersion === undefined ? [] : [[`guard ${name}`, guardVersion] as const],
+    guardVersion === undefined ? [] : [[guardKey(name), guardVersion] as const],
   );
   return {
     filters: uses.map(buildEntry),

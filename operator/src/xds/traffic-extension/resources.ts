@@ -16,6 +16,7 @@ import { stageName } from "../filters/index.ts";
 import { packAny } from "../proto/index.ts";
 import { type Encoded, encodeResource } from "../resource.ts";
 import { buildHttpExtension, buildNetworkExtension } from "./filters.ts";
+import { nativeName } from "./native.ts";
 import { networkUsesOf } from "./network.ts";
 import { checkRerouting, recordHost, recordRule } from "./rerouting.ts";
 
@@ -66,10 +67,15 @@ function groupOf({ name: listener, extensions = [] }: Listener, name: string): E
 /** Undefined while a module is pending, so that its new listener waits. */
 export function buildExtensionGroup(name: string, group: ExtensionGroup): Encoded | undefined {
   if (group.extensions.some(({ code }) => code.kind === "pending")) return undefined;
-  return encodeResource(
-    TypedExtensionConfigSchema,
-    create(TypedExtensionConfigSchema, { name, typedConfig: configOf(group) }),
+  const message = create(TypedExtensionConfigSchema, { name, typedConfig: configOf(group) });
+  const modules = group.extensions.flatMap(({ origin, code }) =>
+    code.kind === "native" ? [nativeName(extensionName(origin), code)] : [],
   );
+  return {
+    ...encodeResource(TypedExtensionConfigSchema, message),
+    ...(group.extensions.some(({ code }) => code.kind === "lua" || "file" in code) && { isSentAlone: true }),
+    ...(modules.length > 0 && { facts: { modules } }),
+  };
 }
 
 function configOf(group: ExtensionGroup): Any {

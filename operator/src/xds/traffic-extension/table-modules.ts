@@ -1,7 +1,8 @@
 import type { Ir } from "../../core/ir/index.ts";
 import type { Graph } from "../../core/lib/index.ts";
 import type { FilterConfigs } from "../filters/index.ts";
-import { buildNativeFilter, nativeName } from "./native.ts";
+import { buildNativeFilter } from "../native/index.ts";
+import { nativeName } from "./native.ts";
 import { fillSlot } from "./slot.ts";
 
 /** Returns the dynamic modules that a route table owns, by its key: none unless one of its routes has an override. */

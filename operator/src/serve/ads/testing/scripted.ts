@@ -5,7 +5,7 @@ import type { Resource, ResourceChange } from "../resource.ts";
 import { type ResourceType, traits } from "../resource-types.ts";
 import { Searches } from "../searches.ts";
 import { Snapshot } from "../snapshot.ts";
-import { type Protocol, Stream } from "../stream.ts";
+import { type Protocol, Stream, type StreamOptions } from "../stream.ts";
 import type { Draft } from "../type-session.ts";
 import { type Content, makeResource } from "./content.ts";
 import { createManualClock } from "./manual-clock.ts";
@@ -61,7 +61,7 @@ export class Scripted {
   readonly #nonces = new Map<ResourceType, string>();
   #serial = 0;
 
-  constructor(protocol: Protocol = "delta", ground = new Ground()) {
+  constructor(protocol: Protocol = "delta", ground = new Ground(), openPolicy?: StreamOptions["openPolicy"]) {
     this.ground = ground;
     this.#protocol = protocol;
     const { snapshot, refusals, searches, publications, clock } = ground;
@@ -73,6 +73,7 @@ export class Scripted {
       publications: publications.open(),
       clock,
       logger: this.#logger(),
+      openPolicy,
       graceMs,
       stepTimeoutMs,
       deliver: (draft) => this.#deliver(draft),

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { mentions, refusalMessage } from "./refusal-message.ts";
+import { mentions, rejectionMessage } from "./envoy-errors.ts";
 
-describe("refusalMessage", () => {
+describe("rejectionMessage", () => {
   it("removes the resource's text before the reason", () => {
     const text =
       'goo.gle/debugproto  \nname: "bad"\nvirtual_hosts {\n  name: "with a secret"\n}\n: Proto constraint validation failed (ClusterValidationError.ConnectTimeout: value must be greater than 0s)';
     assert.equal(
-      refusalMessage(text),
+      rejectionMessage(text),
       "Proto constraint validation failed (ClusterValidationError.ConnectTimeout: value must be greater than 0s)",
     );
   });
@@ -14,29 +14,29 @@ describe("refusalMessage", () => {
   it("removes the resource's text after the reason", () => {
     const text =
       'Unable to unpack as envoy.config.cluster.v3.Cluster: goo.gle/debugstr  \ntype_url: "x"\nvalue: "\\377"\n';
-    assert.equal(refusalMessage(text), "Unable to unpack as envoy.config.cluster.v3.Cluster");
+    assert.equal(rejectionMessage(text), "Unable to unpack as envoy.config.cluster.v3.Cluster");
   });
 
   it("removes a resource's text that Envoy truncated before the reason", () => {
     assert.equal(
-      refusalMessage('goo.gle/debugproto \nprivate_key {\n  inline_string: "---'),
+      rejectionMessage('goo.gle/debugproto \nprivate_key {\n  inline_string: "---'),
       "rejected without a reason",
     );
   });
 
   it("returns a single line", () => {
     assert.equal(
-      refusalMessage("Error adding/updating listener(s) a: no\nb: nor\n"),
+      rejectionMessage("Error adding/updating listener(s) a: no\nb: nor\n"),
       "Error adding/updating listener(s) a: no b: nor",
     );
   });
 
   it("truncates to 512 characters without splitting one", () => {
     const text = `x${"🧨".repeat(400)}`;
-    const message = refusalMessage(text);
+    const message = rejectionMessage(text);
     assert.ok(message.length <= 512);
     assert.ok(message.endsWith("🧨…"), "the last character is whole");
-    assert.equal(refusalMessage("y".repeat(512)), "y".repeat(512));
+    assert.equal(rejectionMessage("y".repeat(512)), "y".repeat(512));
   });
 });
 

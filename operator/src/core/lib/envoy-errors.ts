@@ -1,0 +1,64 @@
+// Envoy's errors have no codes. This file has all texts that we rely on, as of Envoy 1.40; the tests with a real Envoy meet each of them.
+
+const notCached = "module not cached; background fetch in progress. SHA256: ";
+
+/** The error for a filter whose module Envoy lacks. It has started the download by then. */
+export const downloadError = (sha256: string): string => notCached + sha256;
+
+const underWay = new RegExp(`${notCached}([0-9a-f]{64})`, "g");
+/** The error for a route that names a file which Envoy has not downloaded. */
+const notThere = /envoy_dynamic_module_([0-9a-f]{64})\.so: cannot open shared object file/g;
+
+/** The hashes of the files that Envoy waits for. Of a filter, `notThere` means that the file is for another processor. */
+export const awaitedFiles = (error: string, isFilter: boolean): readonly string[] =>
+  [...error.matchAll(underWay), ...(isFilter ? [] : error.matchAll(notThere))].map(([, sha256 = ""]) => sha256);
+
+/** Envoy has loaded a module, which then rejected its settings. */
+export const isConfigRejection = (error: string): boolean => error.includes("Failed to create filter config");
+
+/** Another process uses the port: the listener itself is valid, and may be accepted later. */
+export const isBindFailure = (error: string): boolean => /cannot bind/i.test(error);
+
+/** Whether Envoy could not open this file. */
+export const isAboutFile = (error: string, path: string): boolean => error.includes(`'${path}'`);
+
+/** Of an error about listeners, the part after the name of this one. */
+export const errorOfListener = (error: string, name: string): string => error.split(`${name}: `).at(-1)?.trim() ?? "";
+
+/** Limits how much of Envoy's error is shown. Logs and statuses must not contain the resource, which may hold keys. */
+const maxLength = 512;
+
+/**
+ * Envoy prints the whole resource before its reason (`text: reason`) or after it. Protobuf starts such text with this
+ * mark.
+ */
+const resourceText = /goo\.gle\/\w+\s[\s\S]*?(\n: |$)/g;
+
+/** The reason in Envoy's error, on one line, truncated, without the resource. */
+export function rejectionMessage(text: string): string {
+  const reason = text
+    .replaceAll(resourceText, "")
+    .replaceAll(/\s+/g, " ")
+    .replace(/[:\s]+$/, "")
+    .trim();
+  return reason === "" ? "rejected without a reason" : cut(reason);
+}
+
+function cut(text: string): string {
+  if (text.length <= maxLength) return text;
+  let end = maxLength - 1;
+  // Do not split a surrogate pair.
+  if (/[\uD800-\uDBFF]/.test(text.charAt(end - 1))) end--;
+  return `${text.slice(0, end)}…`;
+}
+
+/** Characters of resource names: a name inside a longer one does not count as mentioned. */
+const nameCharacter = /[\w./|*+-]/;
+
+/** Whether an error mentions a name. Envoy names the clusters and listeners that it rejects, and often others. */
+export function mentions(text: string, name: string): boolean {
+  if (name === "") return false;
+  for (let at = text.indexOf(name); at !== -1; at = text.indexOf(name, at + 1))
+    if (!nameCharacter.test(text.charAt(at - 1)) && !nameCharacter.test(text.charAt(at + name.length))) return true;
+  return false;
+}

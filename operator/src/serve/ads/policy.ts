@@ -1,0 +1,32 @@
+import type { Resource } from "./resource.ts";
+import type { ResourceType } from "./resource-types.ts";
+
+/** Adds rules to the order in which one stream sends resources. */
+export type Policy = {
+  /** Whether a resource that is due has to wait. `had` is the client's version, if it has one. */
+  readonly holds: (type: ResourceType, resource: Resource, had: string | undefined) => boolean;
+  /** Whether the client still runs old resources because new ones wait. Its clusters are kept meanwhile. */
+  readonly isHolding: () => boolean;
+  /** Sees each rejected response. True if the cause will pass: the resources are then due again, and nobody is blamed. */
+  readonly postpones: (type: ResourceType, resources: readonly Resource[], error: string) => boolean;
+  /** The client has accepted the resource, or rejected it for good. */
+  readonly answered: (type: ResourceType, resource: Resource, isAccepted: boolean) => void;
+  readonly close: () => void;
+};
+
+/** What a policy knows of its stream. */
+export type PolicyStream = {
+  /** Runs an action after a delay, and then sends what is due. Returns a function that cancels it. */
+  readonly after: (delayMs: number, action: () => void) => () => void;
+  /** Whether a rollout is sending listeners or routes. */
+  readonly isRollingOut: () => boolean;
+  /** Whether all changes are rolled out, and the client runs no old version in place of a rejected one. */
+  readonly isSettled: () => boolean;
+  readonly published: (type: ResourceType) => readonly Resource[];
+  /** Whether the client has sent any request for the type. */
+  readonly hasAsked: (type: ResourceType) => boolean;
+  /** Whether the client has yet to get or to answer the published resource. */
+  readonly lacks: (type: ResourceType, name: string) => boolean;
+  /** Whether the client has just subscribed to the resource, and waits for it. */
+  readonly awaits: (type: ResourceType, name: string) => boolean;
+};

@@ -1,0 +1,1 @@
+export { Ground, Scripted, set } from "./scripted.ts";

@@ -1,0 +1,22 @@
+import type { Any } from "@bufbuild/protobuf/wkt";
+import type { NativeCode } from "../../core/ir/index.ts";
+import type { ReadyModule, WantedModule } from "../../modules/index.ts";
+import { buildNativeFilter } from "../../xds/native/index.ts";
+import { formatReference, mirrorCluster, type ModuleReference } from "./reference.ts";
+
+/** A dynamic module with the settings of its order. */
+export type Build = ModuleReference &
+  Pick<ReadyModule, "startsThreads"> & { readonly use: "http" | "network"; readonly settings: string };
+
+export const buildOf = (reference: ModuleReference, { request, settings = "{}" }: WantedModule): Build => ({
+  ...reference,
+  use: request.use,
+  settings,
+});
+
+/** The filter for a probe, or in place of a later build. */
+export function filterOf(build: Build): Any {
+  const settings: Omit<NativeCode, "file"> = JSON.parse(build.settings);
+  const file = { url: formatReference(build), cluster: mirrorCluster, sha256: build.sha256 };
+  return buildNativeFilter({ ...settings, ...(build.startsThreads && { doNotClose: true }), file }, build.use);
+}

@@ -1,0 +1,260 @@
+import type { DeltaDiscoveryRequest } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
+import { awaitedFiles, type Clock, growingPause, isConfigRejection, pause } from "../../core/lib/index.ts";
+import type { ModuleFailure } from "../../modules/index.ts";
+import { type Build, buildOf } from "./build.ts";
+import type { Order } from "./orders.ts";
+import type { Probes } from "./probes.ts";
+import type { ModuleReference } from "./reference.ts";
+import type { ReadyFile, Resolution } from "./resolution.ts";
+import { typeUrls } from "./response.ts";
+import { rewritten } from "./rewrite.ts";
+import type { OrderFailure } from "./roster.ts";
+
+/** What the operator or an agent has for one Envoy. */
+export type ModuleSupply = {
+  /** By id. The later builds of an extension come first. */
+  readonly orders: () => ReadonlyMap<string, Order>;
+  readonly resolve: (order: string) => Resolution;
+  /** A file that this process has lost, and that Envoy may still have. */
+  readonly lost: (order: string) => ReadyFile | undefined;
+  /** A failure that the operator does not know by itself. */
+  readonly failure?: (order: string) => ModuleFailure | undefined;
+  /** Called when changes of a serving Envoy have waited for the file for a while. */
+  readonly hurry?: (order: string) => void;
+};
+
+/** What Envoy made of a build. `misconfigured`: it loads the file, but the module rejects the settings. */
+type Trial = {
+  readonly build: Build;
+  readonly outcome: "missing" | "broken" | "misconfigured" | "loaded";
+  /** The last settings that this file accepted. */
+  readonly accepted: Build | undefined;
+};
+
+type Wait = { state: "holding" | "late" | "overdue"; readonly hold: Promise<void>; wake: () => void };
+
+/** A serving Envoy gets no listeners, filters or routes while it waits for a file. A starting one loses nothing by waiting. */
+const lateMs = 2_000;
+const overdueMs = 10_000;
+
+const stuck: ModuleFailure = {
+  reason: "FetchFailed",
+  message: "Envoy is still waiting for the module's file; check the log of its pod, and the free space in /tmp",
+};
+
+/**
+ * Resolves modules for one Envoy. It gets a dynamic module only after a probe has tried it, which also starts its download. In place of a late
+ * file it gets the latest replaced build that it has, or else the fail strategy. docs/adr/0043-envoy-tries-a-module-before-it-gets-it.md
+ */
+export class EnvoyModules {
+  readonly #supply: ModuleSupply;
+  readonly #probes: Probes;
+  readonly #clock: Clock;
+  readonly #onChange: () => void;
+  readonly #openedMs: number;
+  /** Both are by order. */
+  readonly #trials = new Map<string, Trial>();
+  readonly #waits = new Map<string, Wait>();
+  /** The orders that a starting Envoy has found. */
+  #atStart: ReadonlyMap<string, Order> = new Map();
+  /** Extensions whose code or fail strategy Envoy may be running, or that a new listener must not open without. */
+  readonly #expected = new Set<string>();
+  #variant = 0;
+  #isStarting = true;
+  #isClosed = false;
+
+  constructor(supply: ModuleSupply, probes: Probes, clock: Clock, onChange: () => void) {
+    this.#supply = supply;
+    this.#probes = probes;
+    this.#clock = clock;
+    this.#onChange = onChange;
+    this.#openedMs = this.#now();
+  }
+
+  /** Call it when the supply has the orders from before this stream. */
+  start(): void {
+    if (this.#isStarting) this.#atStart = this.#supply.orders();
+    this.#expectAll();
+  }
+
+  observe({ typeUrl, errorDetail, initialResourceVersions, resourceNamesSubscribe }: DeltaDiscoveryRequest): void {
+    if (this.#isStarting && Object.keys(initialResourceVersions).length > 0) {
+      this.#isStarting = false;
+      this.#atStart = new Map();
+    }
+    const isFilter = typeUrl === typeUrls.extension;
+    if (isFilter && resourceNamesSubscribe.length > 0) this.#expectAll();
+    const deleted = typeUrl === typeUrls.listener ? [] : awaitedFiles(errorDetail?.message ?? "", isFilter);
+    if (deleted.length > 0) this.#variant++;
+    for (const [id, { build }] of this.#trials) if (deleted.includes(build.sha256)) this.#trials.delete(id);
+  }
+
+  /** Resolves when Envoy has these modules, or they are late. Undefined if there is nothing to wait for. */
+  prepare(references: readonly ModuleReference[]): Promise<unknown> | undefined {
+    const holds = references.flatMap(({ order: id }) => {
+      const wait = this.#waits.get(id) ?? (this.#isUntried(id) || this.#isLacking(id) ? this.#wait(id) : undefined);
+      return wait?.state === "holding" ? [wait.hold] : [];
+    });
+    // The settings may change meanwhile.
+    return holds.length === 0 ? undefined : Promise.all(holds).then(() => this.prepare(references));
+  }
+
+  readonly resolve = ({ order: id }: Pick<ModuleReference, "order">): Resolution => {
+    const own = this.#own(id);
+    const { wanted } = this.#supply.orders().get(id) ?? {};
+    const { state = "holding" } = this.#waits.get(id) ?? {};
+    if (wanted !== undefined && own.kind === "ready") this.#expected.add(wanted.request.requester);
+    // An edit can keep a replaced build in its stage for a moment. If Envoy could not load it, it keeps the substitute.
+    const needsSubstitute =
+      own.kind === "obsolete"
+        ? this.#trials.has(id)
+        : state !== "holding" && (own.kind === "pending" || (own.kind === "failed" && own.isPassing));
+    if (wanted === undefined || !needsSubstitute) return own;
+    const previous = this.#earlier(id).find((each) => this.#own(each).kind === "ready");
+    const build = previous === undefined ? undefined : this.#buildOf(previous);
+    if (build !== undefined) return { kind: "previous", build };
+    // What is new and no guard may come later: its absence is no worse than before.
+    const mayWait = state !== "overdue" && !wanted.isGuard && !this.#expected.has(wanted.request.requester);
+    return { kind: "failed", failOpen: mayWait || wanted.request.failOpen === true };
+  };
+
+  /** For the status: what Envoy does not get, and what it runs instead. */
+  failures(): readonly OrderFailure[] {
+    return [...this.#supply.orders().values()].flatMap(({ id, isReplaced }): readonly OrderFailure[] => {
+      const isStuck =
+        this.#waits.has(id) && this.#waits.get(id)?.state !== "holding" && this.#own(id).kind === "pending";
+      const failure = this.#supply.failure?.(id) ?? (isStuck ? stuck : undefined);
+      if (failure === undefined || isReplaced) return [];
+      const instead = this.resolve({ order: id });
+      const isLeftOut = instead.kind === "failed" && instead.failOpen;
+      return [{ order: id, ...failure, keepsPrevious: instead.kind === "previous", ...(isLeftOut && { isLeftOut }) }];
+    });
+  }
+
+  /** Call it when the supply has changed. */
+  refresh(): void {
+    for (const id of this.#trials.keys()) if (!this.#supply.orders().has(id)) this.#trials.delete(id);
+    for (const [id, { wake }] of this.#waits) if (this.#trialOf(id) === undefined) wake();
+    for (const [id, { wanted }] of this.#supply.orders()) {
+      const { requester } = wanted.request;
+      if (!this.#expected.has(requester) && this.#supply.resolve(id).kind === "failed") this.#expected.add(requester);
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const { wake } of this.#waits.values()) wake();
+  }
+
+  /** Without substitutes. */
+  #own(id: string): Resolution {
+    const order = this.#supply.orders().get(id);
+    const supplied = this.#supply.resolve(id);
+    if (order?.wanted.request.kind !== "native") return supplied;
+    const [file, trial] = [this.#fileOf(id), this.#trialOf(id)];
+    if (order.isReplaced && trial?.outcome !== "loaded") return { kind: "obsolete" };
+    if (file === undefined || trial === undefined || trial.outcome === "missing")
+      return supplied.kind === "failed" ? supplied : { kind: "pending" };
+    return {
+      ...file,
+      // Envoy rejects all routes of a resource for one module that it cannot load. That must show in the module's filter instead.
+      acceptsRouteConfig: file.acceptsRouteConfig && trial.outcome !== "broken",
+      ...(trial.outcome === "misconfigured" && { rejectsSettings: { accepted: trial.accepted } }),
+      ...(this.#variant > 0 && { variant: this.#variant }),
+    };
+  }
+
+  #wait(id: string): Wait {
+    const { promise: hold, resolve: release } = Promise.withResolvers<void>();
+    const wait: Wait = { state: "holding", hold, wake: () => undefined };
+    this.#waits.set(id, wait);
+    void this.#follow(id, wait, release);
+    return wait;
+  }
+
+  /** Probes until Envoy has the file, or no longer needs it. Never ends if the stream ends during a probe. */
+  async #follow(id: string, wait: Wait, release: () => void): Promise<void> {
+    const startMs = this.#now();
+    const isServing = !this.#atStart.has(id) || startMs - this.#openedMs >= overdueMs;
+    for (let attempt = 0; ; attempt++) {
+      await this.#try(id);
+      if (this.#isClosed) return;
+      if (!this.#isLacking(id)) break;
+      const waitedMs = this.#now() - startMs;
+      if (isServing && waitedMs >= lateMs / 2) this.#supply.hurry?.(id);
+      const isOverdue = waitedMs >= overdueMs || this.#own(id).kind === "failed";
+      if (isOverdue || (isServing && waitedMs >= lateMs)) {
+        await Promise.all(this.#earlier(id).flatMap((each) => (this.#isUntried(each) ? [this.#try(each)] : [])));
+        if (wait.state !== "overdue") wait.state = isOverdue ? "overdue" : "late";
+        this.#onChange();
+        release();
+      }
+      const woken = new AbortController();
+      wait.wake = () => woken.abort();
+      const maxMs = wait.state === "overdue" ? 5_000 : 400;
+      await pause(growingPause(attempt, { firstMs: 25, maxMs }), woken.signal, this.#clock);
+    }
+    this.#waits.delete(id);
+    this.#onChange();
+    release();
+  }
+
+  async #try(id: string): Promise<void> {
+    const [file, build] = [this.#fileOf(id), this.#buildOf(id)];
+    if (file === undefined || build === undefined || this.#isClosed) return;
+    const filter = rewritten(build, () => file);
+    const outcome = outcomeOf(await this.#probes.load(filter));
+    const before = this.#trials.get(id);
+    const earlier = before?.build.sha256 === build.sha256 ? before.accepted : undefined;
+    this.#trials.set(id, { build, outcome, accepted: outcome === "loaded" ? build : earlier });
+  }
+
+  #isLacking(id: string): boolean {
+    const { kind } = this.#own(id);
+    return this.#supply.orders().has(id) && (kind === "pending" || kind === "failed");
+  }
+
+  #isUntried(id: string): boolean {
+    return this.#buildOf(id) !== undefined && this.#trialOf(id) === undefined;
+  }
+
+  #trialOf(id: string): Trial | undefined {
+    const [trial, build] = [this.#trials.get(id), this.#buildOf(id)];
+    return trial?.build.sha256 === build?.sha256 && trial?.build.settings === build?.settings ? trial : undefined;
+  }
+
+  #fileOf(id: string): ReadyFile | undefined {
+    const supplied = this.#supply.resolve(id);
+    return supplied.kind === "ready" ? supplied : this.#supply.lost(id);
+  }
+
+  /** Undefined for wasm. A starting Envoy must not load a replaced build either: that may be why it has restarted. */
+  #buildOf(id: string): Build | undefined {
+    const [order, file] = [this.#supply.orders().get(id), this.#fileOf(id)];
+    if (file === undefined || order?.wanted.request.kind !== "native") return undefined;
+    if (order.isReplaced && this.#atStart.get(id)?.isReplaced) return undefined;
+    return { ...buildOf({ order: id, sha256: file.sha256 }, order.wanted), startsThreads: file.startsThreads === true };
+  }
+
+  /** The orders that this one has replaced, the latest first. */
+  #earlier(id: string): readonly string[] {
+    const orders = [...this.#supply.orders().values()];
+    const at = orders.findIndex((order) => order.id === id);
+    const { requester } = orders[at]?.wanted.request ?? {};
+    return orders.slice(at + 1).flatMap((order) => (order.wanted.request.requester === requester ? [order.id] : []));
+  }
+
+  #now(): number {
+    return this.#clock.now?.() ?? 0;
+  }
+
+  #expectAll(): void {
+    for (const { wanted } of this.#supply.orders().values()) this.#expected.add(wanted.request.requester);
+  }
+}
+
+function outcomeOf(error: string | undefined): Trial["outcome"] {
+  if (error === undefined) return "loaded";
+  if (awaitedFiles(error, true).length > 0) return "missing";
+  return isConfigRejection(error) ? "misconfigured" : "broken";
+}

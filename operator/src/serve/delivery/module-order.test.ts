@@ -1,0 +1,150 @@
+import assert from "node:assert/strict";
+import { downloadError, type Resource, type ResourceChange, type ResourceType } from "../../core/lib/index.ts";
+import { Ground, Scripted, set } from "../ads/testing/index.ts";
+import { createModuleOrder } from "./module-order.ts";
+
+const missing = `Error adding/updating: Remote ${downloadError("1".repeat(64))}`;
+
+function withFacts(
+  type: ResourceType,
+  name: string,
+  facts: NonNullable<Resource["facts"]>,
+  edition = 0,
+): ResourceChange {
+  const { resource } = set(type, name, { name: JSON.stringify(facts), edition });
+  return {
+    type,
+    name,
+    resource: resource && { ...resource, facts, ...(type === "extension" && { isSentAlone: true }) },
+  };
+}
+
+const filter = (name: string, ...modules: string[]) => withFacts("extension", name, { modules });
+const table = (...modules: string[]) => withFacts("route", "r", { modules });
+
+function subscribed(...names: string[]): Scripted {
+  const client = new Scripted("delta", new Ground(), createModuleOrder);
+  client.publish(...names.map((name) => filter(name, "one")), set("listener", "l"), table());
+  client.ask("extension", { subscribe: names });
+  assert.deepEqual(client.take(), ["extension a"]);
+  return client;
+}
+
+/** Accepts responses until there are none, and returns them in order. */
+function acceptAll(client: Scripted): readonly string[] {
+  const sent = client.take();
+  for (const response of sent)
+    client.ack((["extension", "listener"] as const).find((type) => response.startsWith(type)) ?? "route");
+  return sent.length === 0 ? [] : [...sent, ...acceptAll(client)];
+}
+
+describe("A filter that is rejected for a download", () => {
+  it("is sent again after a pause, which grows, until Envoy has the code", () => {
+    const client = subscribed("a");
+    const pausesMs = [50, 100, 200, 400, 800, 1_600, 3_200, 5_000, 5_000];
+    for (const pauseMs of pausesMs) {
+      client.nack("extension", missing);
+      assert.deepEqual(client.take(), []);
+      client.ground.clock.advance(pauseMs - 1);
+      assert.deepEqual(client.take(), []);
+      client.ground.clock.advance(1);
+      assert.deepEqual(client.take(), ["extension a"]);
+    }
+    client.ack("extension");
+    client.ground.clock.advance(60_000);
+    assert.deepEqual([client.take(), client.refused], [[], []]);
+  });
+
+  it("holds up no other filter and no listener", () => {
+    const client = subscribed("a", "b");
+    client.nack("extension", missing);
+    client.ask("listener");
+    assert.deepEqual(acceptAll(client), ["extension b", "listener l"]);
+    client.publish(set("listener", "l", { edition: 2 }));
+    assert.deepEqual(client.take(), ["listener l"]);
+  });
+
+  it("is sent at once when it changes", () => {
+    const client = subscribed("a");
+    client.nack("extension", missing);
+    client.publish(filter("a", "two"));
+    assert.deepEqual(acceptAll(client), ["extension a"]);
+    client.ground.clock.advance(60_000);
+    assert.deepEqual(client.take(), []);
+  });
+
+  it("leaves no timer behind when the client is gone", () => {
+    const client = subscribed("a");
+    client.nack("extension", missing);
+    client.stream.close();
+    assert.equal(client.ground.clock.waiting(), 0);
+  });
+
+  it("is rejected like any other for another reason", () => {
+    const client = subscribed("a");
+    client.nack("extension", "no");
+    client.ground.clock.advance(60_000);
+    assert.deepEqual([client.take(), client.refused], [[], ["extension a"]]);
+  });
+});
+
+describe("The order of modules and routes", () => {
+  function serving(): Scripted {
+    const client = subscribed("a");
+    client.ask("route", { subscribe: ["r"] });
+    client.ask("listener");
+    assert.deepEqual(acceptAll(client), ["listener l"], "a new listener gets its routes after its modules");
+    client.ack("extension");
+    assert.deepEqual(acceptAll(client), ["route r"]);
+    return client;
+  }
+
+  it("puts a new build after the routes that configure it", () => {
+    const client = serving();
+    client.publish(filter("a", "two"), table("one", "two"));
+    assert.deepEqual(acceptAll(client), ["route r", "extension a"]);
+  });
+
+  it("keeps a new build back while those routes are rejected, for three seconds", () => {
+    for (const isRepaired of [true, false]) {
+      const client = serving();
+      client.publish(filter("a", "two"), table("one", "two"));
+      assert.deepEqual(client.take(), ["route r"]);
+      client.nack("route");
+      assert.deepEqual(client.take(), []);
+      if (isRepaired) client.publish(table("two"));
+      else client.ground.clock.advance(3_000);
+      assert.deepEqual(acceptAll(client), [...(isRepaired ? ["route r"] : []), "extension a"]);
+    }
+  });
+
+  it("puts a new build after the routes that close what the old one has overridden", () => {
+    const client = serving();
+    client.publish(filter("a", "m@1"), table("m@1"));
+    acceptAll(client);
+    client.publish(filter("a", "m@2"), table());
+    assert.deepEqual(acceptAll(client), ["route r", "extension a"]);
+  });
+
+  it("puts a new build after its routes when the client reconnects", () => {
+    const client = new Scripted("delta", new Ground(), createModuleOrder);
+    client.publish(filter("a", "two"), table("two"));
+    client.ask("extension", { subscribe: ["a"], has: { a: "old" } });
+    client.ask("route", { subscribe: ["r"], has: { r: "old" } });
+    assert.deepEqual(acceptAll(client), ["route r", "extension a"]);
+  });
+
+  it("puts other changes of filters before the routes", () => {
+    const client = serving();
+    client.publish(filter("a", "two"), table("other"));
+    assert.deepEqual(acceptAll(client), ["extension a", "route r"]);
+  });
+
+  it("puts a listener after its network guard", () => {
+    const client = serving();
+    client.publish(filter("a", "two"), withFacts("listener", "l", { guards: ["a"] }));
+    assert.deepEqual(client.take(), ["extension a"]);
+    client.ack("extension");
+    assert.deepEqual(client.take(), ["listener l"]);
+  });
+});

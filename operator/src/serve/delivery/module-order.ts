@@ -1,0 +1,120 @@
+import { withoutBuildSuffix } from "../../core/ir/index.ts";
+import { awaitedFiles, growingPause, type Resource, type ResourceType } from "../../core/lib/index.ts";
+import { type Policy, type PolicyStream, substitutedSuffix } from "../ads/index.ts";
+
+type Retry = {
+  readonly type: ResourceType;
+  readonly resource: Resource;
+  readonly attempts: number;
+  isPaused: boolean;
+  readonly cancel: () => void;
+};
+
+const pauses = { firstMs: 50, maxMs: 5_000 };
+/** How long a new build waits for routes that are rejected, postponed, or keep changing. */
+const patienceMs = 3_000;
+
+/**
+ * Orders the resources of one stream so that no request meets half of a module:
+ *
+ * - A new build follows the routes that configure it. They carry its overrides beside the old build's.
+ * - A new listener gets its route table after its modules. Envoy would otherwise open it when it rejects any filter, and answer 500.
+ * - A listener that drains for a changed network guard follows that guard, so that clients reconnect to the new code.
+ * - What was rejected for a missing file is sent again, after growing pauses: nobody says when the file arrives.
+ */
+export function createModuleOrder(stream: PolicyStream): Policy {
+  /** By type and name. */
+  const retries = new Map<string, Retry>();
+  /** The modules in the filters and route tables that the client runs, by type and name. */
+  const running = new Map<string, readonly string[]>();
+  /** Why the client rejected the last version of a filter. */
+  const errors = new Map<string, string>();
+
+  /** The new builds that have waited for routes. */
+  const waits = new Map<string, { readonly version: string; isOver: boolean; readonly cancel: () => void }>();
+
+  const postponed = () => retries.values().filter(({ type, resource }) => stream.lacks(type, resource.name));
+  const lacksModules = () =>
+    stream.published("extension").some(({ name, facts }) => facts?.modules && stream.lacks("extension", name));
+
+  /** By the client's routes, or by their next version. */
+  const isOverridden = (extensions: ReadonlySet<string>) =>
+    stream
+      .published("route")
+      .flatMap(({ name, facts }) => [facts?.modules ?? [], running.get(`route ${name}`) ?? []].flat())
+      .some((build) => extensions.has(withoutBuildSuffix(build)));
+
+  /** Other changes precede the routes, so that a module keeps its overrides until it is removed. */
+  function followsRoutes({ name, version, facts }: Resource): boolean {
+    const added = facts?.modules?.filter((build) => !running.get(`extension ${name}`)?.includes(build)) ?? [];
+    if (added.length === 0 || stream.awaits("extension", name)) return false;
+    if (!waits.has(name) && !isOverridden(new Set(added.map(withoutBuildSuffix)))) return false;
+    if (hasRoutes()) return false;
+    if (waits.get(name)?.version !== version) {
+      waits.get(name)?.cancel();
+      const wait = { version, isOver: false, cancel: stream.after(patienceMs, () => void (wait.isOver = true)) };
+      waits.set(name, wait);
+    }
+    return stream.isRollingOut() || waits.get(name)?.isOver === false;
+  }
+
+  /** After a reconnect Envoy subscribes to filters before routes. */
+  const hasRoutes = () =>
+    stream.hasAsked("route") &&
+    stream.isSettled() &&
+    (["route", "virtualHost"] as const).every((type) =>
+      stream.published(type).every(({ name }) => !stream.lacks(type, name) || stream.awaits(type, name)),
+    );
+
+  function awaitsGuard({ facts }: Resource, had = ""): boolean {
+    if (facts?.guards === undefined) return false;
+    // After a reconnect Envoy subscribes to listeners before filters.
+    if (!stream.hasAsked("extension")) return had.endsWith(substitutedSuffix);
+    return facts.guards.some((guard) => stream.lacks("extension", guard));
+  }
+
+  function retry(type: ResourceType, resource: Resource): void {
+    const key = `${type} ${resource.name}`;
+    const before = retries.get(key);
+    before?.cancel();
+    const attempts = before?.resource.version === resource.version ? before.attempts + 1 : 1;
+    const cancel = stream.after(growingPause(attempts - 1, pauses), () => void (next.isPaused = false));
+    const next: Retry = { type, resource, attempts, isPaused: true, cancel };
+    retries.set(key, next);
+  }
+
+  return {
+    holds: (type, resource, had) => {
+      const last = retries.size === 0 ? undefined : retries.get(`${type} ${resource.name}`);
+      if (last?.isPaused && last.resource.version === resource.version) return true;
+      if (type === "extension") return followsRoutes(resource);
+      if (type === "listener") return awaitsGuard(resource, had);
+      return type === "route" && stream.awaits(type, resource.name) && lacksModules();
+    },
+    isHolding: () => lacksModules() || postponed().some(() => true),
+    postpones: (type, resources, error) => {
+      if (type === "extension" && error !== "") for (const { name } of resources) errors.set(name, error);
+      // Envoy 1.40 builds a changed listener with the last filters that it got, even if it rejected them.
+      const isOfFilter = type === "listener" && errors.values().some((each) => error.includes(each));
+      if (!isOfFilter && awaitedFiles(error, type === "extension" || type === "listener").length === 0) return false;
+      for (const resource of resources) retry(type, resource);
+      return true;
+    },
+    answered: (type, { name, facts }, isAccepted) => {
+      if (retries.size > 0) {
+        retries.get(`${type} ${name}`)?.cancel();
+        retries.delete(`${type} ${name}`);
+      }
+      if (!isAccepted || (type !== "extension" && type !== "route")) return;
+      if (facts?.modules) running.set(`${type} ${name}`, facts.modules);
+      else running.delete(`${type} ${name}`);
+      if (type === "route") return;
+      errors.delete(name);
+      waits.get(name)?.cancel();
+      waits.delete(name);
+    },
+    close: () => {
+      for (const { cancel } of [...retries.values(), ...waits.values()]) cancel();
+    },
+  };
+}

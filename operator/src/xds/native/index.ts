@@ -1,0 +1,3 @@
+// An entry point of its own: the agent builds these filters too, and needs nothing else of `xds`.
+export { buildNative, buildNativeFilter } from "./filter.ts";
+export { buildModuleFile } from "./module-file.ts";
