@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { envoyFilter, extension, grant, greeting, root } from "../support/extension-manifests.ts";
 import { eventually, send } from "../support/http-client.ts";
 import { buildModule } from "../support/native-module.ts";
+import { pushImage } from "../support/push-image.ts";
+import { hasRegistry, startRegistry } from "../support/registry.ts";
 import { backendRefs, type ExtendedGateway, startExtendedGateway } from "./support/extensions.ts";
 import { atPath, filterRef, rules } from "./support/filters.ts";
 import { httpRoute } from "./support/manifests.ts";
@@ -83,6 +85,26 @@ describe("a TrafficExtension with a dynamic module", function () {
       await gateway.apply(module());
       await gateway.stamps("x-greeting", "hello");
     });
+
+  it("comes from a registry without TLS only when insecureHosts has it", async function () {
+    if (!hasRegistry()) this.skip();
+    const registry = await startRegistry();
+    try {
+      const { bytes, sha256 } = await buildModule("http", { GREETING: gateway.folder });
+      await pushImage(registry, "team/hello", "1", { layers: [{ files: { "libhello.so": bytes } }] });
+      // This address leads to loopback without being named so.
+      const host = `0.0.0.0:${await registry.serveOpenly({})}`;
+      const fetch = { allowedCIDRs: ["0.0.0.0"] };
+      await gateway.configure({ modules: { enabled: true, fetch } });
+      await gateway.apply(module({ url: `oci://${host}/team/hello:1`, sha256 }));
+      await gateway.product.outputWhen((text) => text.includes(`add ${host} to spec.modules.fetch.insecureHosts`));
+      await gateway.reports("module", "Programmed=False Forbidden");
+      await gateway.configure({ modules: { enabled: true, fetch: { ...fetch, insecureHosts: [host] } } });
+      await gateway.stamps("x-greeting", gateway.folder);
+    } finally {
+      await registry.remove();
+    }
+  });
 
   it("names the proxies that cannot load it", async () => {
     await gateway.apply(extension("module", { dynamicModule: hello }, root, "1.38"));

@@ -8,9 +8,9 @@ import { ModuleFault } from "./fault.ts";
 import { expectOk, type HttpClient, retried } from "./http/index.ts";
 import {
   type Descriptor,
-  findCredentials,
   findImage,
   formatReference,
+  listCredentials,
   openRepository,
   readConfig,
 } from "./oci/index.ts";
@@ -57,7 +57,8 @@ export type Fetched =
 export async function fetchModule(request: ModuleRequest, policy: ModulePolicy, fetching: Fetching): Promise<Fetched> {
   const source = parseSourceUrl(request, policy);
   if (source.kind === "image") return fetchImage(source.reference, request, policy, fetching);
-  const path = source.kind === "http" ? await fetchFile(source.url, policy, fetching) : await findFile(source, policy);
+  const path =
+    source.kind === "http" ? await fetchFile(source.url, request, policy, fetching) : await findFile(source, policy);
   const name = basename(source.kind === "http" ? source.url.pathname : source.path).replace(/\..*$/, "");
   const collector = createCollector(fetching.folder, request.kind);
   await unpack(path, collector, new Budget(policy.maxBytes));
@@ -66,13 +67,19 @@ export async function fetchModule(request: ModuleRequest, policy: ModulePolicy, 
 
 async function fetchFile(
   url: URL,
+  { sha256 }: ModuleRequest,
   { maxBytes }: ModulePolicy,
   { client, clock, signal, folder }: Fetching,
 ): Promise<string> {
   const what = `${url.origin}${url.pathname}`;
   const path = join(folder, "download");
   await retried(
-    async () => download(await expectOk(await client.get(url, { signal }), what), { path, maxBytes, what }),
+    async () =>
+      download(await expectOk(await client.get(url, { signal, isPinned: sha256 !== undefined }), what), {
+        path,
+        maxBytes,
+        what,
+      }),
     {
       clock,
       signal,
@@ -96,8 +103,8 @@ async function fetchImage(
 ): Promise<Fetched> {
   const isNative = request.kind === "native";
   const name = formatReference(reference);
-  const credentials = request.pullSecret && findCredentials(request.pullSecret, reference);
-  const repository = openRepository(reference, { client, clock, signal, credentials });
+  const [credentials, ...moreCredentials] = request.pullSecret ? listCredentials(request.pullSecret, reference) : [];
+  const repository = openRepository(reference, { client, clock, signal, credentials, moreCredentials });
   const tagOrDigest = reference.digest ?? reference.tag ?? "latest";
   const image = await findImage(repository, tagOrDigest, { name, architecture: isNative ? architecture : undefined });
   const digests = image.digests.map((digest) => digest.slice("sha256:".length));

@@ -185,7 +185,7 @@ type ModuleFetch struct {
 	// +kubebuilder:validation:Pattern=`-----BEGIN CERTIFICATE-----`
 	CACertificates *string `json:"caCertificates,omitempty"`
 
-	// InsecureHosts may present any certificate, and get credentials without TLS: `host`, `host:port`, or `*` for all.
+	// InsecureHosts may present any certificate, or use plain HTTP, also for credentials: `host`, `host:port`, or `*` for all.
 	//
 	// +optional
 	// +listType=set

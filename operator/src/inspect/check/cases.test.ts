@@ -152,6 +152,33 @@ describe("check() of reported mistakes", () => {
       );
   });
 
+  it("warns of modules that seem to come over plain HTTP", () => {
+    const isWarned = (wasm: object, fetch: object = {}) =>
+      told(`apiVersion: extensions.istio.io/v1alpha1
+kind: TrafficExtension
+metadata: {name: code, namespace: gatewright-system}
+spec: {wasm: ${JSON.stringify(wasm)}}
+---
+apiVersion: config.aether.io/v1
+kind: MeshConfig
+metadata: {name: mesh, namespace: gatewright-system}
+spec: {modules: {enabled: true, fetch: ${JSON.stringify(fetch)}}}`).includes(
+        "warning plain-http TrafficExtension gatewright-system/code spec.wasm.url",
+      );
+    const plain = [
+      "registry.tools.svc/a",
+      "oci://10.0.0.1/a",
+      "registry:8080/a",
+      "a.example:5000/a",
+      "http://a.example/a",
+    ];
+    for (const url of plain)
+      assert.deepEqual([isWarned({ url }), isWarned({ url }, { insecureHosts: ["*"] })], [true, false], url);
+    for (const url of ["ghcr.io/a/b", "team/a:1", "a:1", "localhost:5000/a", "https://a.svc/a", "file:///a"])
+      assert.equal(isWarned({ url }), false, url);
+    assert.equal(isWarned({ url: "http://a.example/a", sha256: "a".repeat(64) }), false);
+  });
+
   describe("with certificates", () => {
     const listener = `apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway

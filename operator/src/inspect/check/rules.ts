@@ -24,6 +24,7 @@ export const rules = {
   "redirect-loop": "The rule redirects requests to their own URL.",
   "unencoded-query": "The value of a query match has a character that clients send only in encoded form.",
   "no-copied-headers": "An ExternalAuth has no allowedResponseHeaders, so it copies no header to the request.",
+  "plain-http": "A module seems to come over plain HTTP from a server that insecureHosts lacks.",
   certificate: "The certificate has expired, expires soon, or is not valid yet.",
   overlap: "Several listeners match the same hosts.",
   "server-refuses": "The cluster rejects an object that this check accepts.",

@@ -5,7 +5,7 @@ import { Sensitive, systemClock } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import { openRepository, parseReference } from "../oci/index.ts";
 import { createHttpClient, type HttpClientOptions } from "./client.ts";
-import type { HttpRequest } from "./transport.ts";
+import type { HttpRequest, Transport } from "./transport.ts";
 
 type Answer = { readonly status: number; readonly headers?: Readonly<Record<string, string>>; readonly body?: string };
 
@@ -90,7 +90,7 @@ describe("createHttpClient()", () => {
     const authorization = new Sensitive("Basic secret");
     await assert.rejects(
       client.get(new URL("https://registry.example/a"), { signal, authorization }),
-      forbidden(/without encryption$/),
+      forbidden(/redirects to files.example, which has no TLS/),
     );
     assert.deepEqual(
       sent.map(({ headers }) => headers["authorization"]),
@@ -101,7 +101,7 @@ describe("createHttpClient()", () => {
   it("ends a chain of redirects", async () => {
     const { client, sent } = network({ "https://registry.example/a": redirect("/a") });
     await assert.rejects(client.get(new URL("https://registry.example/a"), { signal }), /redirects too often/);
-    assert.equal(sent.length, 6);
+    assert.equal(sent.length, 11);
   });
 
   it("rejects credentials in a URL, and other schemes", async () => {
@@ -152,14 +152,28 @@ describe("A registry that requires a token", () => {
     assert.equal(urls()[1], "https://tokens.example/t?service=a+b&scope=c&scope=d");
   });
 
-  it("ignores the challenge of a host that the registry redirects to", async () => {
+  it("gives no password to a host that the registry redirects to", async () => {
     const storage = "https://files.example/a";
-    const { client, urls } = network({
+    const { client, sent } = network({
       [manifest]: redirect(storage),
-      [storage]: challenge("https://files.example/t"),
+      [storage]: { status: 401, headers: { "www-authenticate": "Basic" } },
     });
     await assert.rejects(open(client).manifest("v1"), /redirects to files.example, which asks for credentials/);
-    assert.deepEqual(urls(), [manifest, storage]);
+    assert.deepEqual(
+      sent.map(({ headers }) => headers["authorization"]),
+      [undefined, undefined],
+    );
+  });
+
+  it("is asked at port 80 if 443 is closed and insecureHosts has it", async () => {
+    const transport: Transport = async ({ url }) => {
+      if (url.protocol === "https:") throw Object.assign(new Error("closed"), { code: "ECONNREFUSED" });
+      return { status: 200, headers: {}, body: Readable.from([Buffer.from("{}")]) };
+    };
+    const at = (insecureHosts: readonly string[]) =>
+      open(network({}, { transport, insecureHosts }).client, { after: (_, action) => systemClock.after(0, action) });
+    assert.equal(String((await at(["registry.example"]).manifest("v1")).bytes), "{}");
+    await assert.rejects(at([]).manifest("v1"), /cannot be reached: closed/);
   });
 
   it("waits as long as a rate limit asks, and reports the registry's message", async () => {
@@ -193,7 +207,7 @@ describe("A registry that requires a token", () => {
     for (const [realm, message] of [
       ["https://metadata.example/", /a link-local address/],
       ["https://localhost/", /an address of this machine/],
-      ["http://tokens.example/", /without encryption/],
+      ["http://tokens.example/", /tokens.example has no TLS/],
     ] as const) {
       const { client, urls } = network({ [manifest]: challenge(realm) });
       await assert.rejects(open(client).manifest("v1"), forbidden(message));

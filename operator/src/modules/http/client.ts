@@ -1,7 +1,7 @@
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
 import { createSecureContext, getCACertificates } from "node:tls";
-import { messageOf, type Sensitive } from "../../core/lib/index.ts";
+import { allowsPlainHttp, fieldOf, isListedHost, messageOf, type Sensitive } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import { type AddressRules, createAddressGuard } from "./address-guard.ts";
 import { type HttpResponse, sendRequest, type Transport } from "./transport.ts";
@@ -22,6 +22,10 @@ export type Get = {
   readonly headers?: Readonly<Record<string, string>>;
   /** Sent only to the URL's origin, and dropped on a redirect to another. */
   readonly authorization?: Sensitive | undefined;
+  /** For the origins that redirects lead to. */
+  readonly authorizations?: ReadonlyMap<string, Sensitive>;
+  /** The caller verifies the content by its hash. If the URL's server needs no TLS, neither do those that it redirects to. */
+  readonly isPinned?: boolean;
   /** Sent as a form, by POST. */
   readonly form?: Sensitive;
   readonly signal: AbortSignal;
@@ -33,7 +37,8 @@ export type HttpClient = {
   readonly isInsecure: (url: URL) => boolean;
 };
 
-const maxRedirects = 5;
+/** As in containerd. */
+const maxRedirects = 10;
 
 const resolveHost = async (host: string): Promise<readonly string[]> =>
   (await lookup(host, { all: true })).map(({ address }) => address);
@@ -49,8 +54,7 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
   // Reading a hundred certificates takes longer than a handshake.
   const trust =
     authorities.length === 0 ? undefined : createSecureContext({ ca: [...getCACertificates(), ...authorities] });
-  const isInsecure = ({ host, hostname }: URL): boolean =>
-    insecureHosts.some((name) => name === "*" || name === host || name === hostname);
+  const isInsecure = (url: URL): boolean => isListedHost(url, insecureHosts);
 
   async function addressesOf(url: URL): Promise<readonly string[]> {
     const host = url.hostname.replace(/^\[(.*)\]$/, "$1");
@@ -71,13 +75,16 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
     }
   }
 
-  async function send(url: URL, get: Get, isSameOrigin: boolean): Promise<HttpResponse> {
+  async function send(url: URL, get: Get, start: URL): Promise<HttpResponse> {
     if (url.protocol !== "https:" && url.protocol !== "http:")
       throw new ModuleFault("Forbidden", `modules do not come from ${url.protocol} URLs`);
     if (url.username !== "" || url.password !== "")
       throw new ModuleFault("Forbidden", `${url.host}: credentials belong into a Secret, not into the URL`);
     const addresses = await addressesOf(url);
-    const { authorization, form, signal, headers = {} } = get;
+    const { form, signal, headers = {}, isPinned } = get;
+    const needsTls = !(isPinned && (start.protocol === "http:" || isInsecure(start)));
+    if (url.protocol === "http:" && needsTls && !allowsPlainHttp(url, insecureHosts)) throw plainHttpFault(url, start);
+    const authorization = url.origin === start.origin ? get.authorization : get.authorizations?.get(url.origin);
     try {
       return await transport({
         url,
@@ -86,7 +93,7 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
           "user-agent": "gatewright",
           ...headers,
           ...(form !== undefined && { "content-type": "application/x-www-form-urlencoded" }),
-          ...(isSameOrigin && authorization !== undefined && { authorization: authorization.reveal() }),
+          ...(authorization !== undefined && { authorization: authorization.reveal() }),
         },
         ...(form !== undefined && { body: form.reveal() }),
         addresses,
@@ -106,40 +113,44 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
     get: async (start, get) => {
       let url = start;
       for (let redirects = 0; ; redirects++) {
-        const response = await send(url, get, url.origin === start.origin);
-        // Its challenge could name any token server, which would then get the credentials for the first host.
-        if (response.status === 401 && url.origin !== start.origin) {
-          response.body.destroy();
-          throw new ModuleFault("Unauthorized", `${start.host} redirects to ${url.host}, which asks for credentials`);
-        }
+        const response = await send(url, get, start);
         const { location } = response.headers;
-        if (!isRedirect(response.status) || location === undefined) return response;
+        if (!isRedirect(response.status) || location === undefined)
+          return redirects === 0 ? response : { ...response, url };
         response.body.destroy();
         if (redirects === maxRedirects || get.form !== undefined)
           throw new ModuleFault("FetchFailed", `${start.host} redirects too often`);
         if (!URL.canParse(location, url.href))
           throw new ModuleFault("FetchFailed", `${url.host} redirects to something that is no URL`);
-        const next = new URL(location, url);
-        if (url.protocol === "https:" && next.protocol === "http:")
-          throw new ModuleFault("Forbidden", `${url.host} redirects to ${next.host} without encryption`);
-        url = next;
+        url = new URL(location, url);
       }
     },
   };
+}
+
+function plainHttpFault({ host }: URL, start: URL): ModuleFault {
+  const server = start.host === host ? host : `${start.host} redirects to ${host}, which`;
+  const advice = `add ${host} to spec.modules.fetch.insecureHosts of the MeshConfig to allow that`;
+  return new ModuleFault("Forbidden", `${server} has no TLS; ${advice}`);
 }
 
 const isRedirect = (status: number): boolean => [301, 302, 303, 307, 308].includes(status);
 
 /** The server did not respond. */
 export class UnreachableFault extends ModuleFault {
+  readonly origin: string;
   /** The server speaks HTTP where TLS was expected. */
   readonly speaksPlainHttp: boolean;
+  /** Nothing listens at the port. */
+  readonly isPortClosed: boolean;
 
   constructor(url: URL, error: unknown) {
     // OpenSSL has no code of its own for this.
     const speaksPlainHttp = /wrong version number|packet length too long/.test(messageOf(error));
     const why = speaksPlainHttp ? "it answers without TLS" : messageOf(error);
     super("FetchFailed", `${url.host} cannot be reached: ${why}`, { isPassing: true });
+    this.origin = url.origin;
     this.speaksPlainHttp = speaksPlainHttp;
+    this.isPortClosed = fieldOf(error, "code") === "ECONNREFUSED";
   }
 }

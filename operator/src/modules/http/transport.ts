@@ -25,6 +25,8 @@ export type HttpResponse = {
   readonly headers: IncomingHttpHeaders;
   /** The caller must read or destroy it. */
   readonly body: Readable;
+  /** Where redirects have led. Undefined: there were none. */
+  readonly url?: URL;
 };
 
 /** Sends one request without following redirects. */

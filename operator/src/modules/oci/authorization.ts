@@ -43,9 +43,6 @@ async function fetchToken(registry: URL, challenge: Bearer, options: Authorizing
   const realm = URL.canParse(challenge.realm) ? new URL(challenge.realm) : undefined;
   const what = `the token server of ${registry.host}`;
   if (realm === undefined) throw new ModuleFault("FetchFailed", `${what} has no usable URL`);
-  // A registry must not be able to downgrade credentials from TLS to plain HTTP.
-  if (registry.protocol === "https:" && realm.protocol !== "https:")
-    throw new ModuleFault("Forbidden", `${what} is at ${realm.host}, without encryption`);
   const parameters = new URLSearchParams({
     ...(challenge.service !== undefined && { service: challenge.service }),
     scope: challenge.scope || `repository:${repository}:pull`,

@@ -11,24 +11,25 @@ export type Credentials =
 
 const unreadable = (why: string) => new ModuleFault("Unauthorized", `the pull secret cannot be used: ${why}`);
 
+type Image = { readonly registry: string; readonly repository: string };
+
 /**
- * Finds the credentials for an image in a `.dockerconfigjson`, those for the longest path first, and a host before a pattern. Undefined: it has none for this registry.
+ * Lists the credentials for an image in a `.dockerconfigjson`: those for the longest path first, and a host before a pattern.
  *
  * https://kubernetes.io/docs/concepts/containers/images/#config-json
  */
-export function findCredentials(
-  config: Sensitive,
-  { registry, repository }: { readonly registry: string; readonly repository: string },
-): Credentials | undefined {
-  const parsed = parseJson(config.reveal());
-  const auths = memberOf(parsed, "auths");
+export function listCredentials(config: Sensitive, { registry, repository }: Image): readonly Credentials[] {
+  const auths = memberOf(parseJson(config.reveal()), "auths");
   if (!isFields(auths)) throw unreadable("it has no field auths");
-  const found = Object.entries(auths)
+  return Object.entries(auths)
     .map(([key, entry]) => ({ ...placeOf(key), entry }))
     .filter(({ host, path }) => matchesHost(host, registry) && isPrefix(path, repository))
-    .toSorted((one, other) => other.path.length - one.path.length || compareText(other.host, one.host))[0];
-  return found && credentialsOf(found.entry);
+    .toSorted((one, other) => other.path.length - one.path.length || compareText(other.host, one.host))
+    .flatMap(({ entry }) => credentialsOf(entry) ?? []);
 }
+
+export const findCredentials = (config: Sensitive, image: Image): Credentials | undefined =>
+  listCredentials(config, image)[0];
 
 /** Go, and so the kubelet, ignores the letter case of JSON members. */
 const memberOf = (value: unknown, name: string): unknown =>

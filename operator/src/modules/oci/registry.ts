@@ -35,10 +35,14 @@ export type Repository = {
 export type RepositoryOptions = Retrying & {
   readonly client: HttpClient;
   readonly credentials: Credentials | undefined;
+  /** Tried in turn if the registry does not take `credentials`, as the kubelet does. */
+  readonly moreCredentials?: readonly Credentials[];
 };
 
 /** Registries reject larger manifests. */
 const maxManifestBytes = 4 * 1024 * 1024;
+
+const maxChallengers = 3;
 
 const manifestTypes = [
   "application/vnd.oci.image.index.v1+json",
@@ -51,50 +55,75 @@ export const digestOf = (bytes: Uint8Array): string => `sha256:${createHash("sha
 
 /** https://github.com/opencontainers/distribution-spec/blob/v1.1.1/spec.md */
 export function openRepository(reference: ImageReference, options: RepositoryOptions): Repository {
-  const { client, credentials, signal } = options;
+  const { client, signal } = options;
   const { registry, repository } = reference;
   const name = formatReference(reference);
   let origin = new URL(`https://${registry}`);
-  let authorization: Sensitive | undefined;
+  let logins = [options.credentials, ...(options.moreCredentials ?? [])];
+  /** By origin. */
+  const authorizations = new Map<string, Sensitive>();
 
-  async function get(path: string, accept: readonly string[]): Promise<HttpResponse> {
-    const ask = (): Promise<HttpResponse> =>
-      client.get(new URL(`/v2/${repository}/${path}`, origin), {
-        headers: { accept: accept.join(", ") },
-        authorization,
-        signal,
-      });
-    const response = await reach(ask);
-    if (response.status !== 401) return response;
-    response.body.destroy();
-    // This is the first request, or the token has expired.
-    authorization = await authorize(origin, response.headers["www-authenticate"], {
-      client,
-      credentials,
-      repository,
-      signal,
-    });
-    if (authorization === undefined)
-      throw new ModuleFault("Unauthorized", `${name}: the registry asks for credentials, and there are none for it`);
-    return ask();
+  /** Returns a response with the status 200. `what` names it in a fault. */
+  async function get(path: string, accept: readonly string[], what: string): Promise<HttpResponse> {
+    try {
+      return await expectOk(await getAuthorized(path, accept), what);
+    } catch (error) {
+      // Some registries answer 404 for what the user may not see.
+      if (!(error instanceof ModuleFault) || error.isPassing || logins.length === 1) throw error;
+      logins = logins.slice(1);
+      authorizations.clear();
+      return get(path, accept, what);
+    }
   }
 
-  /** Registries of a test cluster often have no TLS. Credentials are not sent without it unless the administrator says so. */
-  async function reach(ask: () => Promise<HttpResponse>): Promise<HttpResponse> {
+  /** Answers one challenge of each server: this is the first request, or its token has expired. */
+  async function getAuthorized(path: string, accept: readonly string[]): Promise<HttpResponse> {
+    const ask = (at: URL): Promise<HttpResponse> =>
+      client.get(new URL(`/v2/${repository}/${path}`, at), {
+        headers: { accept: accept.join(", ") },
+        authorization: authorizations.get(at.origin),
+        authorizations,
+        isPinned: path.startsWith("blobs/") && at === origin,
+        signal,
+      });
+    for (const challengers = new Set<string>(); ; ) {
+      const response = await reach(ask);
+      const { url: server = origin } = response;
+      if (response.status !== 401 || challengers.has(server.origin) || challengers.size === maxChallengers)
+        return response;
+      response.body.destroy();
+      challengers.add(server.origin);
+      // The challenge of another server could name any token server, which must not get this registry's credentials.
+      const isOwn = server.origin === origin.origin;
+      const login = { client, repository, signal, credentials: isOwn ? logins[0] : undefined };
+      const authorization = await authorize(server, response.headers["www-authenticate"], login);
+      const who = isOwn ? "the registry" : `the registry redirects to ${server.host}, which`;
+      if (authorization === undefined)
+        throw new ModuleFault("Unauthorized", `${name}: ${who} asks for credentials, and there are none for it`);
+      authorizations.set(server.origin, authorization);
+    }
+  }
+
+  /** Tries TLS first. The client decides whether the registry may do without. */
+  async function reach(ask: (at: URL) => Promise<HttpResponse>): Promise<HttpResponse> {
     try {
-      return await ask();
+      return await ask(origin);
     } catch (error) {
-      const isPlain = error instanceof UnreachableFault && error.speaksPlainHttp;
-      if (!isPlain || (credentials !== undefined && !client.isInsecure(origin))) throw error;
-      origin = new URL(`http://${registry}`);
-      return ask();
+      if (!(error instanceof UnreachableFault) || error.origin !== origin.origin || origin.protocol === "http:")
+        throw error;
+      const plain = new URL(`http://${registry}`);
+      const mayBeAt80 = error.isPortClosed && !/:\d+$/.test(registry) && client.isInsecure(plain);
+      if (!error.speaksPlainHttp && !mayBeAt80) throw error;
+      const response = await ask(plain);
+      origin = plain;
+      return response;
     }
   }
 
   return {
     manifest: (tagOrDigest) =>
       retried(async () => {
-        const response = await expectOk(await get(`manifests/${tagOrDigest}`, manifestTypes), name);
+        const response = await get(`manifests/${tagOrDigest}`, manifestTypes, name);
         const bytes = await readBody(response, maxManifestBytes, `the manifest of ${name}`);
         const digest = digestOf(bytes);
         if (tagOrDigest.startsWith("sha256:") && digest !== tagOrDigest)
@@ -102,6 +131,6 @@ export function openRepository(reference: ImageReference, options: RepositoryOpt
         return { bytes, mediaType: (response.headers["content-type"] ?? "").split(";")[0]?.trim() ?? "", digest };
       }, options),
     blob: ({ digest }, take) =>
-      retried(async () => take(await expectOk(await get(`blobs/${digest}`, ["*/*"]), `${digest} of ${name}`)), options),
+      retried(async () => take(await get(`blobs/${digest}`, ["*/*"], `${digest} of ${name}`)), options),
   };
 }

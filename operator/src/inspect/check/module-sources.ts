@@ -1,0 +1,49 @@
+import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
+import { allowsPlainHttp } from "../../core/lib/index.ts";
+import type { Reporter } from "./reporter.ts";
+import type { Translated } from "./translate.ts";
+
+type Source = { readonly url?: string; readonly sha256?: string };
+type Fetch = NonNullable<NonNullable<MeshConfigSpec["modules"]>["fetch"]>;
+
+/** No public CA issues certificates for these names and addresses, and these ports rarely have TLS. */
+const likelyPlain = /^([^.]+|[\d.]+|.*\.(svc|local|internal|lan|localhost|test))(:\d+)?$|:(80|5000)$/;
+
+/** Warns of code that seems to come over plain HTTP, which no MeshConfig in the files allows. */
+export function tellModuleSources({ store: { objects } }: Translated, reporter: Reporter): void {
+  const modules = [...objects.MeshConfig.keys()].map(
+    (key) => [key, objects.MeshConfig.get(key)?.spec?.modules] as const,
+  );
+
+  function tell(
+    kind: string,
+    key: string,
+    field: string,
+    source: Source | undefined,
+    policies: readonly Fetch[],
+  ): void {
+    const message = source && concernOf(source, policies);
+    if (message) reporter.tell({ kind, key, field: `${field}.url`, rule: "plain-http", severity: "warning", message });
+  }
+
+  const policies = modules.flatMap(([, each]) => each?.fetch ?? []);
+  for (const key of objects.TrafficExtension.keys())
+    for (const form of ["wasm", "dynamicModule"] as const)
+      tell("TrafficExtension", key, `spec.${form}`, objects.TrafficExtension.get(key)?.spec[form], policies);
+  for (const [key, { registered = [], fetch = {} } = {}] of modules)
+    for (const [index, module] of registered.entries())
+      tell("MeshConfig", key, `spec.modules.registered[${index}]`, module, [fetch]);
+}
+
+function concernOf({ url = "", sha256 }: Source, policies: readonly Fetch[]): string | undefined {
+  const [, scheme = "oci", host = ""] = /^(?:(\w+):\/\/)?(?:[^/@]*@)?([^/]*)/.exec(url.toLowerCase()) ?? [];
+  const server = URL.parse(`http://${host}`);
+  const insecureHosts = policies.flatMap((policy) => policy.insecureHosts ?? []);
+  if (server === null || allowsPlainHttp(server, insecureHosts)) return undefined;
+  const advice = `add ${host} to spec.modules.fetch.insecureHosts of the MeshConfig`;
+  if (scheme === "http" && !sha256) return `plain HTTP without sha256 is rejected: set sha256, or ${advice}`;
+  // A first part without dot or port is a user of Docker Hub.
+  const isRegistry = scheme === "oci" && /[.:]/.test(host) && url.replace("://", "").includes("/");
+  if (!isRegistry || !likelyPlain.test(host) || policies.some(({ caCertificates }) => caCertificates)) return undefined;
+  return `if this registry has no TLS, the pull fails: ${advice}`;
+}
