@@ -86,6 +86,57 @@ describe("the dashboard's server in standalone mode", function () {
     assert.equal((await ask("/api/stream", { method: "HEAD" })).status, 200);
   });
 
+  it("names the status that Envoy sends for a rule without backends, or none", async () => {
+    const guards = {
+      deny: "rbac: {action: DENY, policies: [{name: everybody}]}",
+      near: "rbac: {policies: [{name: near, principals: [{cidr: 10.0.0.0/8}]}]}",
+      stamp: "headerMutation: {response: {remove: [server]}}",
+      forbidden: `filter: envoy.filters.http.fault, typedConfig: {"@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault}`,
+    };
+    const moved = "{type: RequestRedirect, requestRedirect: {hostname: b.example.com}}";
+    const rules = Object.keys(guards).map(
+      (name) =>
+        `{name: ${name}, matches: [{path: {value: /${name}}}], filters: [${name === "deny" ? "" : `${moved}, `}{type: ExtensionRef, extensionRef: {group: config.aether.io, kind: HTTPFilter, name: ${name}}}]}`,
+    );
+    const filters = Object.entries(guards).map(
+      ([name, spec]) =>
+        `apiVersion: config.aether.io/v1\nkind: HTTPFilter\nmetadata: {name: ${name}, namespace: shop}\nspec: {${spec}}`,
+    );
+    const other = await openShop({
+      "closed.yaml": [route("shop/closed", "closed.example.com", rules), ...filters].join("\n---\n"),
+    });
+    try {
+      const headers = { authorization: `Bearer ${other.link.split("#key=")[1]}` };
+      const { body } = await fetch(new URL("/api/stream", other.link), {
+        headers,
+        signal: AbortSignal.timeout(60_000),
+      });
+      assert.ok(body);
+      const input = Readable.from(body);
+      let shown: readonly (number | undefined)[] | undefined;
+      for await (const line of createInterface({ input })) {
+        const item = (JSON.parse(line) as Update).put.find(
+          ({ type, object }) => type === "route" && object.name === "closed",
+        );
+        shown = item?.type === "route" ? item.rules.map(({ answers }) => answers) : undefined;
+        if (shown !== undefined) break;
+      }
+      input.on("error", () => undefined).destroy();
+      const sent = await Promise.all(
+        Object.keys(guards).map((name) => other.get(`https://closed.example.com/${name}`)),
+      );
+      assert.deepEqual(
+        [shown, sent],
+        [
+          [403, undefined, 302, 500],
+          [403, 403, 302, 500],
+        ],
+      );
+    } finally {
+      await other.close();
+    }
+  });
+
   it("counts each request, also those that Envoy answers itself", async () => {
     const load = {
       "http://a.example.com/": 2,

@@ -27,6 +27,12 @@ describe("gatewright explain", () => {
     assert.deepEqual([placeOf("gateway"), placeOf("1 of 10")], [lineOf("port: 8080"), lineOf("name: gone")]);
   });
 
+  it("answers nothing if standard input is too large to be read to its end", async () => {
+    const { code, out, err } = await run(["http://shop.io:8080/", shopFile, "-"], "#".repeat(64 * 2 ** 20 + 1));
+    assert.deepEqual([code, out], [2, ""]);
+    assert.match(err, /standard input: the file is larger than 64 MiB/);
+  });
+
   it("takes a pasted curl command, and does not print its credentials", async () => {
     const { text } = await run([
       "curl -sS 'http://shop.io:8080/api' \\\n -H 'Authorization: Bearer hush' -d a=1 | jq",

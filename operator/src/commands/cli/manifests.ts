@@ -15,6 +15,7 @@ import {
   type Loaded,
   loadFiles,
   loadText,
+  maxFileBytes,
   memoryProblem,
 } from "../../cluster/source/index.ts";
 import type { Change } from "../../core/store/index.ts";
@@ -47,6 +48,9 @@ export async function readManifests(paths: readonly string[], options: ManifestO
     texts.push({ name: path, bytes });
   }
   if (paths.some(isStdin)) texts.push({ name: "standard input", bytes: await io.readStdin() });
+  const cut = texts.find(({ bytes }) => bytes.length > maxFileBytes);
+  if (cut !== undefined)
+    return { kind: "unreadable", message: `${cut.name}: the file is larger than ${maxFileBytes / 2 ** 20} MiB` };
   const empty = texts.find(({ bytes }) => isBlank(bytes));
   if (empty !== undefined) return { kind: "unreadable", message: `no input from ${empty.name}` };
   parts.push(...texts.map(({ name, bytes }) => loadText(name, bytes)));

@@ -55,7 +55,7 @@ export type Rule = {
   readonly matches: readonly string[];
   /** A request that fits one of its matches. */
   readonly sample?: { readonly method?: string; readonly path: string; readonly headers?: readonly string[] };
-  /** The status, if Envoy answers all requests itself. */
+  /** The status, if the rule has no backend. With filters it is that for `sample`, and absent unless that is certain. */
   readonly answers?: number;
   readonly backends: readonly RuleBackend[];
 };

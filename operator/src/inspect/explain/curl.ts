@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { type Invalid, invalid } from "./target.ts";
+import { type Invalid, invalid, withoutDotSegments } from "./target.ts";
 
 /** What curl would send. Headers have the form `name: value`. */
 export type CurlRequest = {
@@ -7,6 +7,7 @@ export type CurlRequest = {
   readonly url: string;
   readonly method: string;
   readonly headers: readonly string[];
+  readonly httpVersion: "1.1" | "2";
 };
 
 /** Options that are evaluated or cannot change routing. Others are rejected. */
@@ -44,14 +45,55 @@ export function parseCurl(line: string): CurlRequest | Invalid {
   const readsFile = [...values("header"), ...(inQuery ? data : [])].some((value) => value.startsWith("@"));
   if (readsFile || values("cookie").some((value) => !value.includes("=")))
     return invalid("the curl command reads a part of the request from a file; write it out");
-  const url = stated.includes("://") ? stated : `http://${stated}`;
+  if (values("header").some((header) => /^host:\s*$/i.test(header)))
+    return invalid("the curl command sends no Host header, so Envoy rejects the request");
+  const isGlobbing = values("globoff").length === 0;
+  if (isGlobbing && /(?<!\\)(?:\{[^{}]*\}|\[\w+-\w+(?::\d+)?\])/.test(stated))
+    return invalid("curl expands {} and [] to several URLs; write one of them, or add --globoff");
+  const url = urlOf(isGlobbing ? stated.replaceAll(/\\([[\]{}])/g, "$1") : stated, values);
   const bodyType = bodyTypeOf(values, data.length > 0 && !inQuery);
+  const httpVersion = versionOf(values, url);
+  const headers = headersOf(values, bodyType, lengthOf(values, inQuery ? [] : data));
   return {
     kind: "curl",
     url: inQuery ? `${url}${url.includes("?") ? "&" : "?"}${data.join("&")}` : url,
     method: values("request").at(-1) ?? methodOf(values, bodyType !== undefined),
-    headers: headersOf(values, bodyType),
+    headers:
+      httpVersion === "2"
+        ? headers.filter((header) => !/^(?:transfer-encoding|connection|upgrade):/i.test(header))
+        : headers,
+    httpVersion,
   };
+}
+
+/** curl resolves dot segments, and uploads into a folder under the name of the file. */
+function urlOf(stated: string, values: Values): string {
+  const whole = stated.includes("://") ? stated : `http://${stated}`;
+  const [, origin = "", path = "", rest = ""] = /^(.*?:\/\/[^/?#]*)([^?#]*)(.*)$/s.exec(whole) ?? [];
+  const file =
+    values("upload-file")
+      .at(-1)
+      ?.replace(/^.*\/|^[-.]$/s, "") ?? "";
+  const named = file !== "" && /^$|\/$/.test(path) ? (path || "/") + encodeURIComponent(file.toWellFormed()) : path;
+  return (
+    origin +
+    (named === "" || values("path-as-is").length > 0 ? named : withoutDotSegments(named.split("/").slice(1))) +
+    rest
+  );
+}
+
+/** Envoy offers HTTP/2 in every handshake. */
+function versionOf(values: Values, url: string): CurlRequest["httpVersion"] {
+  if (values("http1.1").length > 0) return "1.1";
+  return /^https:/i.test(url) || values("http2-prior-knowledge").length > 0 ? "2" : "1.1";
+}
+
+/** Undefined without a body, and if it is chunked or comes from a file. */
+function lengthOf(values: Values, data: readonly string[]): string | undefined {
+  const parts = [...data, ...values("json")];
+  const isChunked = values("header").some((header) => /^transfer-encoding:\s*chunked/i.test(header));
+  if (parts.length === 0 || isChunked || parts.some((part) => part.startsWith("@"))) return undefined;
+  return String(Buffer.byteLength(data.join("&") + values("json").join("")));
 }
 
 function formEncoded(pair: string): string {
@@ -71,12 +113,16 @@ function methodOf(values: Values, hasBody: boolean): string {
   return hasBody ? "POST" : "GET";
 }
 
-function headersOf(values: Values, bodyType: string | undefined): readonly string[] {
+function headersOf(values: Values, bodyType: string | undefined, length: string | undefined): readonly string[] {
   const implied = {
     "user-agent": values("user-agent").at(-1) ?? "curl/8.0.0",
     accept: values("json").length > 0 ? "application/json" : "*/*",
     "content-type": bodyType,
-    referer: values("referer").at(-1),
+    "content-length": length,
+    "accept-encoding": values("compressed").length > 0 ? "deflate, gzip, br, zstd" : undefined,
+    referer: values("referer")
+      .at(-1)
+      ?.replace(/;auto$/, ""),
     cookie: values("cookie").join("; "),
     authorization: [
       ...values("user").map((user) => `Basic ${Buffer.from(user).toString("base64")}`),

@@ -53,11 +53,18 @@ describe("the parsers of explain", () => {
         "POST",
         "http://a.io",
         "content-type: application/json",
+        "content-length: 8",
         "cookie: a='b",
         "authorization: Basic YTpi",
       ],
     };
     for (const [line, [method, url, ...headers]] of Object.entries(requests))
-      assert.deepEqual(parseCurl(`curl -H accept: -A '' ${line}`), { kind: "curl", method, url, headers });
+      assert.deepEqual(parseCurl(`curl -H accept: -A '' ${line}`), {
+        kind: "curl",
+        method,
+        url,
+        headers,
+        httpVersion: "1.1",
+      });
   });
 });

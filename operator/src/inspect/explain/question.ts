@@ -12,6 +12,8 @@ export type RequestQuestion = {
   readonly method: string;
   /** `name: value`. */
   readonly headers: readonly string[];
+  /** `1.1` or `2`. If it is set, as for a curl command, the query is sent as it is written. */
+  readonly httpVersion?: string;
   /** Default: the URL's host, unless that is an IP address. Empty: none. */
   readonly sni?: string;
   /** The client's IP address. */
@@ -48,7 +50,12 @@ export function parseQuestion(line: string, options: QuestionOptions = {}): Ques
     const curl = parseCurl(text);
     if (curl.kind === "invalid") return curl;
     const headers = [...curl.headers, ...(options.headers ?? [])];
-    return requestTo(curl.url, { ...options, method: options.method ?? curl.method, headers });
+    return requestTo(curl.url, {
+      ...options,
+      method: options.method ?? curl.method,
+      headers,
+      httpVersion: curl.httpVersion,
+    });
   }
   const [, method, url] = /^(?:([A-Z]+) +)?([a-zA-Z]+:.*?)(?: HTTP\/[\d.]+)?$/s.exec(text) ?? [];
   if (url !== undefined) return requestTo(url, { ...options, ...(method !== undefined && { method }) });
@@ -117,6 +124,7 @@ export function readQuestion(value: unknown): Question | Invalid {
 }
 
 const optionalFields = {
+  httpVersion: { accepts: (text: string) => text === "1.1" || text === "2", form: "1.1 or 2" },
   sni: { accepts: (text: string) => /^[\w.-]{0,253}$/.test(text), form: "a hostname" },
   from: { accepts: (text: string) => isIP(text) !== 0, form: "an IP address" },
   fromNamespace: { accepts: (text: string) => /^[a-z\d-]{1,63}$/.test(text), form: "the name of a namespace" },
@@ -151,6 +159,9 @@ export function splitHeader(line: string): readonly [name: string, value: string
   const colon = line.indexOf(":");
   return [line.slice(0, Math.max(colon, 0)).toLowerCase(), line.slice(colon + 1).trim()];
 }
+
+export const targetOf = ({ url, httpVersion }: RequestQuestion): Target | Invalid =>
+  parseTarget(url, httpVersion !== undefined);
 
 export const sniOf = ({ sni }: RequestQuestion, target: Target): string =>
   isEncrypted(target) ? (sni?.toLowerCase() ?? (isIP(target.host) ? "" : target.host.replace(/\.$/, ""))) : "";

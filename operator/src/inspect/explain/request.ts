@@ -1,6 +1,7 @@
 import { compareSpecificity, covers, ownerOfHost, problemsIn } from "../../gatewayapi/index.ts";
 import { nodesConfiguration, routeTableKeyOf } from "../../core/ir/index.ts";
 import { describeCluster, shareLabel } from "./backends.ts";
+import { findMalformed } from "./codec.ts";
 import { type Context, isVisible, nameOf, type Ref, sentTo, sourceOf } from "./context.ts";
 import { addBranch, createDraft, type Draft, type Position } from "./draft.ts";
 import { capturedTableOf, type Entry, gatewayEntries, refOfListener, serviceEntry } from "./entry.ts";
@@ -9,7 +10,7 @@ import { traceFilters } from "./filter-sources.ts";
 import { explainHttp } from "./http.ts";
 import { connectionWinner, findLost } from "./lost.ts";
 import { failedConditions, problemsOfRule, problemStep, requireRead } from "./problems.ts";
-import { type RequestQuestion, sniOf, splitHeader } from "./question.ts";
+import { type RequestQuestion, sniOf, splitHeader, targetOf } from "./question.ts";
 import {
   type Accepted,
   acceptConnection,
@@ -22,7 +23,7 @@ import {
   type Weighted,
   withoutPort,
 } from "./replay/index.ts";
-import { type Invalid, invalid, isEncrypted, isHttp, parseTarget, type Target } from "./target.ts";
+import { type Invalid, invalid, isEncrypted, isHttp, type Target } from "./target.ts";
 
 type Attempt = {
   readonly context: Context;
@@ -33,7 +34,7 @@ type Attempt = {
 };
 
 export function explainRequest(context: Context, question: RequestQuestion): RequestExplanation | Invalid {
-  const target = parseTarget(question.url);
+  const target = targetOf(question);
   if ("kind" in target) return target;
   const entries = entriesOf(context, question, target);
   if ("kind" in entries) return entries;
@@ -104,7 +105,7 @@ const hostOf = ({ authority }: Request): string => withoutPort(authority).toLowe
 
 /** Selects the virtual hosts that the request can reach. Others need not be built to explain it. */
 export function hostsNeededBy(question: RequestQuestion): (domain: string) => boolean {
-  const target = parseTarget(question.url);
+  const target = targetOf(question);
   const host = "kind" in target ? "" : hostOf(requestOf(question, target));
   return (domain) => covers(domain, host);
 }
@@ -205,6 +206,13 @@ function handle(at: Attempt, entry: Entry, accepted: Accepted): void {
     return;
   }
   const original = requestOf(question, target);
+  const malformed = findMalformed(original, question);
+  if (malformed !== undefined) {
+    const { cause, response } = malformed;
+    tellEntry(at, entry, accepted);
+    Object.assign(draft, { summary: `${response?.status ?? "Stream reset"}: ${cause}.` }, response && { response });
+    return;
+  }
   const arrival = arrive(sent, handler.manager, original);
   position.routeTable = routeTableKeyOf(arrival.table.name);
   position.domain = arrival.host?.domains[0];

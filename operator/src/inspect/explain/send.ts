@@ -5,7 +5,7 @@ import { isIPv4 } from "node:net";
 import { setTimeout } from "node:timers/promises";
 import { messageOf } from "../../core/lib/index.ts";
 import { type Logged, parseLogLine } from "./access-log.ts";
-import { type RequestQuestion, sniOf, splitHeader } from "./question.ts";
+import { type RequestQuestion, sniOf, splitHeader, targetOf } from "./question.ts";
 import { type Invalid, invalid, isHttp, parseTarget, type Target } from "./target.ts";
 
 const responseTimeoutMs = 30_000;
@@ -23,7 +23,7 @@ export async function sendRequest(
   accessLog: string,
   to: string | undefined,
 ): Promise<Logged | Invalid> {
-  const target = parseTarget(question.url);
+  const target = targetOf(question);
   if ("kind" in target || !isHttp(target)) return invalid("--send needs an http or https URL");
   const envoy =
     to === undefined
@@ -70,7 +70,8 @@ function exchange(question: RequestQuestion, target: Target, { host, port }: Tar
     port,
     headers,
     method: question.method,
-    path: target.path,
+    // Node sends each character as one byte.
+    path: Buffer.from(target.path).toString("latin1"),
     agent: false,
     signal: AbortSignal.timeout(responseTimeoutMs),
   };

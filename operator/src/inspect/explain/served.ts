@@ -88,7 +88,7 @@ function httpItems(
       (left, right) =>
         compareSpecificity(exactness(left.host), exactness(right.host)) || compareText(left.host, right.host),
     )
-    .flatMap(({ host, routes }) => {
+    .flatMap(({ host, routes, filters = [] }) => {
       const byName = Map.groupBy(
         routes.filter(({ origin }) => origin.kind !== "Gateway"),
         ({ name }) => name,
@@ -111,7 +111,7 @@ function httpItems(
           const winner =
             earlier &&
             (isVisible(context, refOf(earlier.origin)) ? labelOf(earlier.name) : "a route of another namespace");
-          const text = `${match}: ${winner ? `never reached, because ${winner} precedes it` : describeAction(context, route)}`;
+          const text = `${match}: ${winner ? `never reached, because ${winner} precedes it` : describeAction(context, route, filters.length > 0)}`;
           return { ref: refOf(route.origin), host, route: route.name, text, isShadowed: earlier !== undefined };
         });
     });
@@ -143,8 +143,11 @@ function describeMatch({ path, method, headers, queryParams }: RouteMatch): stri
     .join(", ");
 }
 
-function describeAction(context: Context, { action }: Route): string {
-  if (action.kind !== "forward") return `${action.kind === "redirect" ? "redirects with" : "answers"} ${action.status}`;
+function describeAction(context: Context, route: Route, hasHostFilters: boolean): string {
+  const { action, filters = [], extensions } = route;
+  const unless = hasHostFilters || filters.length + extensions.length > 0 ? ", unless a filter answers first" : "";
+  if (action.kind !== "forward")
+    return `${action.kind === "redirect" ? "redirects with" : "answers"} ${action.status}${unless}`;
   const { backends, failing } = action;
   const shares = [
     ...backends.map(({ cluster, weight }) => ({ to: clusterTitle(context, cluster), weight })),

@@ -18,7 +18,8 @@ const schemes = ["http", "https", "tls", "tcp", "udp"] as const;
 const defaultPorts: Partial<Record<Target["scheme"], number>> = { http: 80, https: 443, tls: 443 };
 const urlPattern = /^([a-z]+):(?:\/\/)?(\[[\da-f:.]+\]|[\w.-]*)(?::(\d+))?([/?][^#]*)?(?:#.*)?$/i;
 
-export function parseTarget(url: string): Target | Invalid {
+/** Browsers percent-encode the whole URL. curl sends the query as it is written. */
+export function parseTarget(url: string, isQueryRaw = false): Target | Invalid {
   if (/[\s\p{Cc}]/u.test(url)) return invalid("the URL contains a space or control character; write a space as %20");
   const [, stated, host = "", statedPort, rest = ""] = urlPattern.exec(url) ?? [];
   if (stated === undefined || host === "") return invalid("the URL must have the form scheme://host[:port][/path]");
@@ -26,7 +27,9 @@ export function parseTarget(url: string): Target | Invalid {
   if (scheme === undefined) return invalid(`the scheme must be one of ${schemes.join(", ")}, not ${stated}`);
   const port = statedPort === undefined ? defaultPorts[scheme] : Number(statedPort);
   if (port === undefined || port < 1 || port > 65_535) return invalid("the URL needs a port from 1 to 65535");
-  const path = rest.toWellFormed().replaceAll(/\P{ASCII}+/gu, encodeURIComponent);
+  const path = rest
+    .toWellFormed()
+    .replace(isQueryRaw ? /^[^?]*/ : /.*/, (part) => part.replaceAll(/\P{ASCII}+/gu, encodeURIComponent));
   return {
     scheme,
     host: host.replaceAll(/[[\]]/g, "").toLowerCase(),
@@ -38,3 +41,14 @@ export function parseTarget(url: string): Target | Invalid {
 
 export const isHttp = ({ scheme }: Target): boolean => scheme === "http" || scheme === "https";
 export const isEncrypted = ({ scheme }: Target): boolean => scheme === "https" || scheme === "tls";
+
+/** Joins the segments of a path as RFC 3986, section 5.2.4, says. */
+export function withoutDotSegments(parts: readonly string[]): string {
+  const segments: string[] = [];
+  for (const [index, part] of parts.entries()) {
+    if (part === "..") segments.pop();
+    if (part !== "." && part !== "..") segments.push(part);
+    else if (index === parts.length - 1) segments.push("");
+  }
+  return `/${segments.join("/")}`;
+}

@@ -9,6 +9,7 @@ import {
 import type { Ir, RouteMatch } from "../../../core/ir/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
 import type { Attachment, BackendItem, ListenerItem, RouteItem, Rule, RuleBackend } from "../items.ts";
+import { createAnswers } from "./answers.ts";
 import { listenerId, nameOf, parseName } from "./names.ts";
 
 type StatedRule = { readonly name?: string; readonly backendRefs?: readonly BackendRef[] };
@@ -17,7 +18,8 @@ type StatedRule = { readonly name?: string; readonly backendRefs?: readonly Back
 const described = new WeakMap<object, { readonly view: RulesView; readonly rules: readonly Rule[] }>();
 
 /** Routes with a parent of ours, and the ports of Services that are their parents in the mesh. */
-export function* routeItems({ translation, store }: Reconciler): Generator<RouteItem | ListenerItem> {
+export function* routeItems({ translation, store, xds }: Reconciler): Generator<RouteItem | ListenerItem> {
+  const answerOf = createAnswers({ ...translation, store, xds });
   const { rules, attachments, listenerGroups } = translation;
   for (const id of rules.keys()) {
     const view = rules.get(id);
@@ -56,7 +58,11 @@ export function* routeItems({ translation, store }: Reconciler): Generator<Route
       last?.view === view ? last.rules : stated.map((rule, index) => describeRule(rule, index, view, object.namespace));
     described.set(route.spec, { view, rules: own });
     const failure = attached.length === 0 && { failure: whyUnattached(parents) };
-    yield { type: "route", id, object, attachments: attached, rules: own, ...failure };
+    const answering = own.map((rule, index) => {
+      const answers = answerOf(view.rules[index]?.routes.map(({ route: each }) => each) ?? [], rule.sample, parents);
+      return answers === undefined ? rule : { ...rule, answers };
+    });
+    yield { type: "route", id, object, attachments: attached, rules: answering, ...failure };
   }
 }
 
@@ -65,7 +71,6 @@ const whyUnattached = (parents: AttachmentView["parents"]): string =>
 
 function describeRule({ name, backendRefs = [] }: StatedRule, index: number, view: RulesView, namespace: string): Rule {
   const routes = view.rules[index]?.routes.map(({ route }) => route) ?? [];
-  const action = routes[0]?.action;
   const [sample] = routes.flatMap(({ match }) => sampleOf(match) ?? []);
   const total = backendRefs.reduce((sum, { weight = 1 }) => sum + weight, 0);
   const backends = backendRefs.map((ref, at): RuleBackend => {
@@ -80,7 +85,6 @@ function describeRule({ name, backendRefs = [] }: StatedRule, index: number, vie
     name: name ?? String(index),
     matches: routes.map(({ match }) => describeMatch(match)),
     ...(sample && { sample }),
-    ...(action !== undefined && action.kind !== "forward" && { answers: action.status }),
     backends,
   };
 }

@@ -27,6 +27,7 @@ import {
   splitPath,
   unpack,
 } from "../../../core/replay/index.ts";
+import { withoutDotSegments } from "../target.ts";
 
 /** Whether Envoy accepts other methods depends on the version of HTTP. */
 const methods = new Set(
@@ -126,13 +127,7 @@ function normalize(path: string): string {
     .replaceAll(/["<>^`{|}]/g, encodeURIComponent)
     .split(/[/\\]/)
     .slice(1);
-  const segments: string[] = [];
-  for (const [index, part] of parts.entries()) {
-    if (part === "..") segments.pop();
-    if (part !== "." && part !== "..") segments.push(part);
-    else if (index === parts.length - 1) segments.push("");
-  }
-  return `/${segments.join("/")}`;
+  return withoutDotSegments(parts);
 }
 
 const envoyHeaders = (names: string): readonly string[] => names.split(/\s+/).map((name) => `x-envoy-${name}`);

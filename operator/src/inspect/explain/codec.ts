@@ -1,0 +1,42 @@
+// What Envoy's parsers reject before the connection manager sees a request.
+import type { LocalResponse } from "./explanation.ts";
+import type { RequestQuestion } from "./question.ts";
+import { CannotSay, type Request } from "./replay/index.ts";
+
+/** Without a response, Envoy resets the stream. */
+export type Malformed = { readonly cause: string; readonly response?: LocalResponse };
+
+const badRequest = { status: 400, details: "http1.codec_error" };
+
+export function findMalformed(request: Request, { httpVersion }: RequestQuestion): Malformed | undefined {
+  const [first, second] = [inHttp1(request), inHttp2(request)];
+  if (httpVersion === "2") return second;
+  if (httpVersion === "1.1" || request.scheme === "http" || first === undefined) return first;
+  throw new CannotSay(`this request without its version of HTTP: ${first.cause}`);
+}
+
+function inHttp2({ headers }: Request): Malformed | undefined {
+  const [length = "0", ...others] = headers.get("content-length") ?? [];
+  return others.length > 0 || !/^\d{1,19}$/.test(length) ? { cause: "Content-Length must be one number" } : undefined;
+}
+
+function inHttp1(request: Request): Malformed | undefined {
+  const { path, headers } = request;
+  if (/\P{ASCII}/u.test(path))
+    return { cause: "the query has characters that are not percent-encoded", response: badRequest };
+  const malformed = inHttp2(request);
+  if (malformed !== undefined) return { ...malformed, response: badRequest };
+  const encoding = headers.get("transfer-encoding")?.join();
+  if (encoding === undefined) return undefined;
+  if (encoding.toLowerCase() !== "chunked")
+    return {
+      cause: "Transfer-Encoding can only be chunked",
+      response: { status: 501, details: "http1.invalid_transfer_encoding" },
+    };
+  return headers.has("content-length")
+    ? {
+        cause: "a request cannot have both Content-Length and Transfer-Encoding",
+        response: { status: 400, details: "http1.content_length_and_chunked_not_allowed" },
+      }
+    : undefined;
+}
