@@ -1,8 +1,14 @@
 import type { BackendTLSPolicySpec, LocalPolicyTargetReferenceWithSectionName } from "@gatewright/crd-types/gateway/v1";
 import type { Construct } from "constructs";
 import * as api from "./generated/backend-tls-policy.ts";
-import { type LocalReference, localReference, type NamedObject, requireSameNamespace } from "./references.ts";
-import { type CommonOptions, objectOf } from "./spec.ts";
+import {
+  type LocalReference,
+  localReference,
+  type NamedObject,
+  namespaceOf,
+  requireSameNamespace,
+} from "./references.ts";
+import { type CommonOptions, objectOf, pathOf, requireKnown } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
 
 /** Creates references to trusted CAs. */
@@ -14,11 +20,8 @@ export const Trust = {
     name,
   }),
   /** The certificates under `ca.crt` of a ConfigMap of the same namespace. */
-  configMap: (configMap: Pick<NamedObject, "name">): LocalReference => ({
-    group: "",
-    kind: "ConfigMap",
-    name: configMap.name,
-  }),
+  configMap: (configMap: Pick<NamedObject, "name" | "metadata">): LocalReference =>
+    localReference({ apiGroup: "core", kind: "ConfigMap", name: configMap.name, metadata: namespaceOf(configMap) }),
 } as const;
 
 export type BackendTlsPolicyOptions = CommonOptions & {
@@ -35,6 +38,12 @@ export type BackendTlsPolicyOptions = CommonOptions & {
 /** Envoy connects to these Services with TLS, and verifies them with these CAs. */
 export class BackendTlsPolicy extends api.BackendTlsPolicy {
   constructor(scope: Construct, id: string, props: BackendTlsPolicyOptions | api.BackendTlsPolicyProps) {
+    requireKnown<BackendTlsPolicyOptions>(pathOf(scope, id), props, [
+      "targets",
+      "hostname",
+      "trust",
+      "subjectAltNames",
+    ]);
     const object = objectOf(props, ({ targets, hostname, trust, subjectAltNames }: BackendTlsPolicyOptions) => ({
       targetRefs: targets.map((target) => ("apiGroup" in target ? localReference(target) : target)),
       validation: {
@@ -45,6 +54,7 @@ export class BackendTlsPolicy extends api.BackendTlsPolicy {
     }));
     super(scope, id, object);
     requireSameNamespace(this, "spec.targetRefs", object.spec.targetRefs);
+    requireSameNamespace(this, "spec.validation.caCertificateRefs", object.spec.validation?.caCertificateRefs);
     validateAtSynth(this);
   }
 }

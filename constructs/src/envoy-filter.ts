@@ -1,5 +1,7 @@
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { create, type DescMessage, type MessageInitShape, toJson } from "@bufbuild/protobuf";
+import { unknownFields } from "./message-fields.ts";
+import { knownOptions } from "./options.ts";
 
 /** The content of an HttpFilter: an Envoy filter with its configuration, or a typed form. */
 export type EnvoyFilter = Omit<HTTPFilterSpec, "scope" | "targetRefs">;
@@ -14,16 +16,17 @@ export const EnvoyFilter = {
   of: <Schema extends DescMessage>(
     schema: Schema,
     config: MessageInitShape<Schema>,
-    {
-      name = nameOf(schema),
-      valuesFrom,
-    }: {
+    options: {
       /** @default - derived from the message's package */
       readonly name?: string;
       /** Fields that get their values from Secrets and ConfigMaps. */
       readonly valuesFrom?: Form<"valuesFrom">;
     } = {},
   ): EnvoyFilter => {
+    const { name = nameOf(schema), valuesFrom } = knownOptions("EnvoyFilter.of", options, ["name", "valuesFrom"]);
+    const unknown = unknownFields(schema, config);
+    if (unknown.length > 0)
+      throw new TypeError(`EnvoyFilter.of: ${schema.typeName} has no field ${unknown.join(", ")}`);
     const json = toJson<DescMessage>(schema, create(schema, config));
     const fields = typeof json === "object" && json !== null && !Array.isArray(json) ? json : { value: json };
     return {

@@ -1,8 +1,10 @@
 import type {
   BackendObjectReference,
+  BackendRef,
   HTTPCORSFilter,
   HTTPRequestRedirectFilter,
 } from "@gatewright/crd-types/gateway/v1";
+import { knownOptions } from "./options.ts";
 import { type LocalReference, localReference, type NamedObject } from "./references.ts";
 
 export type HeaderChanges = {
@@ -13,21 +15,25 @@ export type HeaderChanges = {
   readonly remove?: readonly string[];
 };
 
-const changes = ({ set, add, remove }: HeaderChanges) => ({
-  ...(set !== undefined && { set: headers(set) }),
-  ...(add !== undefined && { add: headers(add) }),
-  ...(remove !== undefined && { remove }),
-});
+function changes(owner: string, options: HeaderChanges) {
+  const { set, add, remove } = knownOptions(owner, options, ["set", "add", "remove"]);
+  return {
+    ...(set !== undefined && { set: headers(set) }),
+    ...(add !== undefined && { add: headers(add) }),
+    ...(remove !== undefined && { remove }),
+  };
+}
+
 const headers = (values: Readonly<Record<string, string>>) =>
   Object.entries(values).map(([name, value]) => ({ name, value }));
 
 /** Filters of a rule. A GrpcRoute supports header modifiers, mirrors and extensions. */
 export const Filter = {
   requestHeaders: (options: HeaderChanges) =>
-    ({ type: "RequestHeaderModifier", requestHeaderModifier: changes(options) }) as const,
+    ({ type: "RequestHeaderModifier", requestHeaderModifier: changes("Filter.requestHeaders", options) }) as const,
 
   responseHeaders: (options: HeaderChanges) =>
-    ({ type: "ResponseHeaderModifier", responseHeaderModifier: changes(options) }) as const,
+    ({ type: "ResponseHeaderModifier", responseHeaderModifier: changes("Filter.responseHeaders", options) }) as const,
 
   /** Answers with a redirect; a rule with it has no backends. */
   redirect: (requestRedirect: HTTPRequestRedirectFilter) => ({ type: "RequestRedirect", requestRedirect }) as const,
@@ -56,11 +62,9 @@ export const Filter = {
   }),
 } as const;
 
-/** Keeps only the fields that identify the backend. */
-const mirrored = ({ group, kind, name, namespace, port }: BackendObjectReference): BackendObjectReference => ({
-  ...(group !== undefined && { group }),
-  ...(kind !== undefined && { kind }),
-  name,
-  ...(namespace !== undefined && { namespace }),
-  ...(port !== undefined && { port }),
-});
+/** A weight means nothing for a mirror. */
+function mirrored(backend: BackendRef): BackendObjectReference {
+  const fields = ["group", "kind", "name", "namespace", "port", "weight"] as const;
+  const { weight: _, ...reference } = knownOptions("the backend of Filter.mirror", backend, fields);
+  return reference;
+}

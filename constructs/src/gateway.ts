@@ -2,8 +2,9 @@ import type { GatewaySpec, ParentReference } from "@gatewright/crd-types/gateway
 import type { Construct } from "constructs";
 import * as api from "./generated/gateway.ts";
 import type { Listener } from "./listener.ts";
+import { rejectField } from "./options.ts";
 import { namespaceOf, placeOf, seenFrom } from "./references.ts";
-import { append, type CommonOptions, type Mutable, objectOf } from "./spec.ts";
+import { append, type CommonOptions, type Mutable, objectOf, pathOf } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
 
 export type GatewayOptions = CommonOptions &
@@ -33,6 +34,7 @@ export class Gateway extends api.Gateway {
   readonly #spec: Mutable<api.GatewayProps["spec"]>;
 
   constructor(scope: Construct, id: string, props: GatewayOptions | api.GatewayProps = {}) {
+    rejectField(pathOf(scope, id), props, "gatewayClassName", "className");
     const namespace = placeOf(scope, props.metadata);
     const object = objectOf(props, ({ className = "gatewright", listeners = {}, ...spec }: GatewayOptions) => ({
       ...spec,

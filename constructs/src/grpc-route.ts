@@ -3,7 +3,7 @@ import type { Construct } from "constructs";
 import * as api from "./generated/grpc-route.ts";
 import { placeOf, requireSameNamespace } from "./references.ts";
 import { extensionsOf, parentRefs, type RouteOptions, type RuleOptions, ruleOf } from "./route.ts";
-import { append, type Mutable, objectOf } from "./spec.ts";
+import { append, type Mutable, objectOf, pathOf, requireKnown } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
 
 export type GrpcRule = RuleOptions<GRPCRouteRule>;
@@ -23,6 +23,7 @@ export class GrpcRoute extends api.GrpcRoute {
   readonly #spec: Mutable<api.GrpcRouteProps["spec"]>;
 
   constructor(scope: Construct, id: string, props: GrpcRouteOptions | api.GrpcRouteProps) {
+    requireKnown<GrpcRouteOptions>(pathOf(scope, id), props, ["parents", "hostnames", "rules"]);
     const object = objectOf(props, ({ parents, hostnames }: GrpcRouteOptions) => ({
       parentRefs: parentRefs(placeOf(scope, props.metadata), parents),
       ...(hostnames !== undefined && { hostnames: [...hostnames] }),

@@ -4,7 +4,7 @@ import type { EnvoyFilter } from "./envoy-filter.ts";
 import * as api from "./generated/http-filter.ts";
 import { localParent, localReference, requireSameNamespace } from "./references.ts";
 import type { Parent } from "./route.ts";
-import { type CommonOptions, objectOf } from "./spec.ts";
+import { type CommonOptions, objectOf, pathOf, requireKnown } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
 
 export type HttpFilterOptions = CommonOptions & {
@@ -21,6 +21,7 @@ export type HttpFilterOptions = CommonOptions & {
 /** Applies an Envoy HTTP filter to the requests of rules, Gateways or Services. */
 export class HttpFilter extends api.HttpFilter {
   constructor(scope: Construct, id: string, props: HttpFilterOptions | api.HttpFilterProps) {
+    requireKnown<HttpFilterOptions>(pathOf(scope, id), props, ["filter", "targets", "scope"]);
     const object = objectOf(props, ({ filter, targets, scope: reach }: HttpFilterOptions) => ({
       ...filter,
       ...(reach !== undefined && { scope: reach }),

@@ -3,7 +3,7 @@ import type { Construct } from "constructs";
 import * as api from "./generated/http-route.ts";
 import { placeOf, requireSameNamespace } from "./references.ts";
 import { extensionsOf, parentRefs, type RouteOptions, type RuleOptions, ruleOf } from "./route.ts";
-import { append, type Mutable, objectOf } from "./spec.ts";
+import { append, type Mutable, objectOf, pathOf, requireKnown } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
 
 export type HttpRule = RuleOptions<HTTPRouteRule>;
@@ -23,6 +23,7 @@ export class HttpRoute extends api.HttpRoute {
   readonly #spec: Mutable<api.HttpRouteProps["spec"]>;
 
   constructor(scope: Construct, id: string, props: HttpRouteOptions | api.HttpRouteProps) {
+    requireKnown<HttpRouteOptions>(pathOf(scope, id), props, ["parents", "hostnames", "rules"]);
     const object = objectOf(props, ({ parents, hostnames }: HttpRouteOptions) => ({
       parentRefs: parentRefs(placeOf(scope, props.metadata), parents),
       ...(hostnames !== undefined && { hostnames: [...hostnames] }),

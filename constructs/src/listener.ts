@@ -1,5 +1,6 @@
 import type { TLSParameters } from "@gatewright/crd-types/config/v1";
 import type { Listener as ApiListener, SecretObjectReference } from "@gatewright/crd-types/gateway/v1";
+import { knownOptions } from "./options.ts";
 import { type NamedObject, namespaceOf } from "./references.ts";
 
 /** A listener as in the API, without the name, which is given when it is added. */
@@ -28,20 +29,14 @@ export type ListenerTlsOptions = TLSParameters & {
   readonly clientCertificate?: "Required" | "Optional";
 };
 
-function optionsOf({
-  minVersion,
-  maxVersion,
-  ciphers,
-  clientCa,
-  clientCertificate,
-}: ListenerTlsOptions): Record<string, string> {
+function optionsOf(stated: ListenerTlsOptions): Record<string, string> {
+  const known = ["minVersion", "maxVersion", "ciphers", "clientCa", "clientCertificate"] as const;
+  const { minVersion, maxVersion, ciphers, clientCa, clientCertificate } = knownOptions("tlsOptions", stated, known);
   const options = {
     "min-version": minVersion,
     "max-version": maxVersion,
     ciphers: ciphers?.join(","),
-    "client-ca": clientCa
-      ?.map(({ kind, metadata, name }) => [kind, metadata?.namespace ?? [], name].flat().join("/"))
-      .join(","),
+    "client-ca": clientCa?.map((ca) => [ca.kind, namespaceOf(ca).namespace ?? [], ca.name].flat().join("/")).join(","),
     "client-certificate": clientCertificate,
   };
   return Object.fromEntries(

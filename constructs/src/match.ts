@@ -1,4 +1,5 @@
 import type { GRPCRouteMatch, HTTPRouteMatch } from "@gatewright/crd-types/gateway/v1";
+import { knownOptions } from "./options.ts";
 
 export type MatchOptions = {
   /** @default - any */
@@ -18,15 +19,15 @@ export type MatchOptions = {
 const named = (values: Readonly<Record<string, string>>) =>
   Object.entries(values).map(([name, value]) => ({ name, value }));
 
-const match = (
-  { headers, queryParams, method }: MatchOptions,
-  path?: NonNullable<HTTPRouteMatch["path"]>,
-): HTTPRouteMatch => ({
-  ...(path !== undefined && { path }),
-  ...(headers !== undefined && { headers: named(headers) }),
-  ...(queryParams !== undefined && { queryParams: named(queryParams) }),
-  ...(method !== undefined && { method }),
-});
+function match(options: MatchOptions, path?: NonNullable<HTTPRouteMatch["path"]>): HTTPRouteMatch {
+  const { headers, queryParams, method } = knownOptions("Match", options, ["method", "headers", "queryParams"]);
+  return {
+    ...(path !== undefined && { path }),
+    ...(headers !== undefined && { headers: named(headers) }),
+    ...(queryParams !== undefined && { queryParams: named(queryParams) }),
+    ...(method !== undefined && { method }),
+  };
+}
 
 /** Request matches for the rules of an HttpRoute. */
 export const Match = {
@@ -45,13 +46,13 @@ export type GrpcMatchOptions = Pick<MatchOptions, "headers">;
 /** Call matches for the rules of a GrpcRoute. */
 export const GrpcMatch = {
   /** Matches calls to a service, such as `shop.v1.Cart`, or to one of its methods. */
-  service: (
-    service: string,
-    { method, headers }: GrpcMatchOptions & { readonly method?: string } = {},
-  ): GRPCRouteMatch => ({
-    method: { service, ...(method !== undefined && { method }) },
-    ...(headers !== undefined && { headers: named(headers) }),
-  }),
+  service: (service: string, options: GrpcMatchOptions & { readonly method?: string } = {}): GRPCRouteMatch => {
+    const { method, headers } = knownOptions("GrpcMatch.service", options, ["method", "headers"]);
+    return {
+      method: { service, ...(method !== undefined && { method }) },
+      ...(headers !== undefined && { headers: named(headers) }),
+    };
+  },
   /** Calls with these headers. */
   headers: (headers: Readonly<Record<string, string>>): GRPCRouteMatch => ({ headers: named(headers) }),
 } as const;

@@ -1,8 +1,8 @@
 import type { ReferenceGrantFrom, ReferenceGrantTo } from "@gatewright/crd-types/gateway/v1";
 import type { Construct } from "constructs";
 import * as api from "./generated/reference-grant.ts";
-import { groupOf, localReference, type NamedObject } from "./references.ts";
-import { type CommonOptions, objectOf } from "./spec.ts";
+import { groupOf, localReference, type NamedObject, namespaceOf } from "./references.ts";
+import { type CommonOptions, objectOf, pathOf, requireKnown } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
 
 export type ReferenceGrantOptions = CommonOptions & {
@@ -15,6 +15,7 @@ export type ReferenceGrantOptions = CommonOptions & {
 /** Allows references from other namespaces. Create it in the namespace of the targets. */
 export class ReferenceGrant extends api.ReferenceGrant {
   constructor(scope: Construct, id: string, props: ReferenceGrantOptions | api.ReferenceGrantProps) {
+    requireKnown<ReferenceGrantOptions>(pathOf(scope, id), props, ["from", "to"]);
     const object = objectOf(props, ({ from, to }: ReferenceGrantOptions) => ({
       from: from.map((object_) => ("apiGroup" in object_ ? sourceOf(object_) : object_)),
       to: to.map((object_) => ("apiGroup" in object_ ? localReference(object_) : object_)),
@@ -27,5 +28,5 @@ export class ReferenceGrant extends api.ReferenceGrant {
 const sourceOf = (object: NamedObject): ReferenceGrantFrom => ({
   group: groupOf(object),
   kind: object.kind,
-  namespace: object.metadata?.namespace ?? "default",
+  namespace: namespaceOf(object).namespace ?? "default",
 });

@@ -2,6 +2,7 @@
 import type { ParentReference } from "@gatewright/crd-types/gateway/v1";
 import { type ApiObject, type ApiObjectMetadata, Chart } from "cdk8s";
 import type { Construct } from "constructs";
+import { rejectField } from "./options.ts";
 
 /** A structural type that the constructs of cdk8s and of every cdk8s-plus release satisfy. */
 export type NamedObject = {
@@ -15,8 +16,19 @@ export type NamedObject = {
 export const groupOf = ({ apiGroup }: NamedObject): string => (apiGroup === "core" ? "" : apiGroup);
 
 /** The object's namespace, for cross-namespace references. */
-export const namespaceOf = ({ metadata }: Pick<NamedObject, "metadata">): { readonly namespace?: string } =>
-  metadata?.namespace === undefined ? {} : { namespace: metadata.namespace };
+export function namespaceOf(object: Pick<NamedObject, "name" | "metadata">): { readonly namespace?: string } {
+  // A literal in the place of a construct must not have fields of references, which would be dropped.
+  if (Object.getPrototypeOf(object) === Object.prototype)
+    for (const field of ["group", "namespace", "sectionName", "port", "weight", "key"])
+      rejectField(
+        `the object ${object.name}`,
+        object,
+        field,
+        "a reference of the API, or metadata.namespace for its namespace",
+      );
+  const namespace = object.metadata?.namespace;
+  return namespace === undefined ? {} : { namespace };
+}
 
 /** The namespace that a new object will have. */
 export const placeOf = (scope: Construct, metadata: ApiObjectMetadata | undefined): string | undefined =>

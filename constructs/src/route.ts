@@ -1,6 +1,7 @@
 // Shared code of the route constructs.
 import type { BackendRef, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import { Backend, type ServiceLike } from "./backend.ts";
+import { rejectField } from "./options.ts";
 import { groupOf, type NamedObject, namespaceOf, seenFrom } from "./references.ts";
 import type { CommonOptions } from "./spec.ts";
 
@@ -38,10 +39,10 @@ function referenceTo(parent: NamedObject): ParentReference {
 export const ruleOf = <Reference extends BackendRef, Rule>(
   namespace: string | undefined,
   { backends, ...rule }: Rule & { readonly backends?: readonly (ServiceLike | Reference)[] },
-) => ({
-  ...rule,
-  ...(backends !== undefined && { backendRefs: backendRefs(namespace, backends) }),
-});
+) => {
+  if (backends !== undefined) rejectField("a rule", rule, "backendRefs", "backends");
+  return { ...rule, ...(backends !== undefined && { backendRefs: backendRefs(namespace, backends) }) };
+};
 
 export const backendRefs = <Reference extends BackendRef>(
   namespace: string | undefined,

@@ -1,8 +1,9 @@
 import type { ServicePolicySpec, TargetRef } from "@gatewright/crd-types/config/v1";
 import type { Construct } from "constructs";
 import * as api from "./generated/service-policy.ts";
+import { rejectField } from "./options.ts";
 import { localReference, type NamedObject, requireSameNamespace } from "./references.ts";
-import { type CommonOptions, objectOf } from "./spec.ts";
+import { type CommonOptions, objectOf, pathOf } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
 
 export type ServicePolicyOptions = CommonOptions &
@@ -19,6 +20,7 @@ function specOf(options: ServicePolicyOptions): ServicePolicySpec {
 /** Load balancing, health checks, outlier detection and circuit breakers of Services. */
 export class ServicePolicy extends api.ServicePolicy {
   constructor(scope: Construct, id: string, props: ServicePolicyOptions | api.ServicePolicyProps) {
+    rejectField(pathOf(scope, id), props, "targetRefs", "targets");
     const object = objectOf(props, specOf);
     super(scope, id, object);
     requireSameNamespace(this, "spec.targetRefs", object.spec.targetRefs);

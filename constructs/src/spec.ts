@@ -1,5 +1,7 @@
 // A construct accepts its own options or the fields of the Kubernetes object. Either way, its spec can be extended until synthesis.
 import type { ApiObjectMetadata } from "cdk8s";
+import type { Construct } from "constructs";
+import { knownOptions } from "./options.ts";
 
 /** Options that all constructs accept. */
 export type CommonOptions = {
@@ -27,6 +29,18 @@ export function objectOf<Spec extends object, Options extends CommonOptions>(
   }
   const isPlain = Object.getPrototypeOf(props.spec) === Object.prototype;
   return { ...props, spec: isPlain ? { ...props.spec } : props.spec };
+}
+
+/** The path that a new construct will have. */
+export const pathOf = ({ node }: Construct, id: string): string => `${node.path}/${id}`;
+
+/** For a construct that reads only these options. Others pass theirs on to the spec, where the checks find unknown fields. */
+export function requireKnown<Options extends CommonOptions>(
+  path: string,
+  props: ObjectProps<unknown> | Options,
+  known: readonly (keyof Options & string)[],
+): void {
+  if (!isObject(props)) knownOptions(path, props, [...known, "metadata"]);
 }
 
 const isObject = <Spec>(props: { readonly spec?: unknown }): props is ObjectProps<Spec> => props.spec !== undefined;

@@ -4,7 +4,7 @@ import type { ServiceLike } from "./backend.ts";
 import * as api from "./generated/tcp-route.ts";
 import { placeOf } from "./references.ts";
 import { backendRefs, parentRefs, type RouteOptions } from "./route.ts";
-import { objectOf } from "./spec.ts";
+import { objectOf, pathOf, requireKnown } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
 
 export type TcpRouteOptions = RouteOptions & {
@@ -15,6 +15,7 @@ export type TcpRouteOptions = RouteOptions & {
 /** Sends all connections of a port to backends. */
 export class TcpRoute extends api.TcpRoute {
   constructor(scope: Construct, id: string, props: TcpRouteOptions | api.TcpRouteProps) {
+    requireKnown<TcpRouteOptions>(pathOf(scope, id), props, ["parents", "backends"]);
     const namespace = placeOf(scope, props.metadata);
     const object = objectOf(props, ({ backends, parents }: TcpRouteOptions) => ({
       parentRefs: parentRefs(namespace, parents),

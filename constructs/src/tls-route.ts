@@ -4,7 +4,7 @@ import type { ServiceLike } from "./backend.ts";
 import * as api from "./generated/tls-route.ts";
 import { placeOf } from "./references.ts";
 import { backendRefs, parentRefs, type RouteOptions } from "./route.ts";
-import { objectOf } from "./spec.ts";
+import { objectOf, pathOf, requireKnown } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
 
 export type TlsRouteOptions = RouteOptions & {
@@ -17,6 +17,7 @@ export type TlsRouteOptions = RouteOptions & {
 /** Routes TLS connections to backends by SNI. The listener decides between passthrough and terminate. */
 export class TlsRoute extends api.TlsRoute {
   constructor(scope: Construct, id: string, props: TlsRouteOptions | api.TlsRouteProps) {
+    requireKnown<TlsRouteOptions>(pathOf(scope, id), props, ["parents", "hostnames", "backends"]);
     const namespace = placeOf(scope, props.metadata);
     const object = objectOf(props, ({ hostnames, backends, parents }: TlsRouteOptions) => ({
       parentRefs: parentRefs(namespace, parents),

@@ -1,8 +1,9 @@
 import type { TrafficExtensionSpec } from "@gatewright/crd-types/extensions/v1alpha1";
 import type { Construct } from "constructs";
 import * as api from "./generated/traffic-extension.ts";
+import { rejectField } from "./options.ts";
 import { localReference, type NamedObject, requireSameNamespace } from "./references.ts";
-import { type CommonOptions, objectOf } from "./spec.ts";
+import { type CommonOptions, objectOf, pathOf } from "./spec.ts";
 import { validateAtSynth } from "./validation.ts";
 
 type Form = "lua" | "wasm" | "dynamicModule";
@@ -25,6 +26,7 @@ export type TrafficExtensionOptions = CommonOptions &
 /** Runs Lua, WebAssembly or a native module in Envoy. */
 export class TrafficExtension extends api.TrafficExtension {
   constructor(scope: Construct, id: string, props: TrafficExtensionOptions | api.TrafficExtensionProps) {
+    if ("targets" in props) rejectField(pathOf(scope, id), props, "targetRefs", "targets");
     const object = objectOf<TrafficExtensionSpec, TrafficExtensionOptions>(props, ({ targets, ...spec }) => ({
       ...spec,
       ...(targets !== undefined && { targetRefs: targets.map(localReference) }),

@@ -2,6 +2,7 @@
 import { type CheckOptions, checkObjects } from "@gatewright/check";
 import { ApiObject, App } from "cdk8s";
 import type { Construct, IConstruct } from "constructs";
+import { knownOptions } from "./options.ts";
 
 /** The context key with which an app describes its cluster. The value `false` disables the checks. */
 const settings = "gatewright.dev/check";
@@ -15,8 +16,9 @@ export function validateAtSynth(construct: Construct): void {
   if (apps.has(root)) return;
   apps.add(root);
   const isDone = root instanceof App ? watchSynth(root) : () => false;
+  const warned = new Set<string>();
   // cdk8s validates the root first, and prefixes each error with the construct that returned it.
-  root.node.addValidation({ validate: () => (isDone() || checkAll(root), []) });
+  root.node.addValidation({ validate: () => (isDone() || checkAll(root, warned), []) });
 }
 
 /** cdk8s validates all constructs again for each chart that it writes. The returned function detects these repeats. */
@@ -38,18 +40,20 @@ function watchSynth(app: App): () => boolean {
   return () => isSynth && asked++ > 0;
 }
 
-function checkAll(root: IConstruct): void {
+function checkAll(root: IConstruct, warned: Set<string>): void {
   const options: CheckOptions | false | undefined = root.node.tryGetContext(settings);
   if (options === false) return;
+  knownOptions(settings, options ?? {}, ["isComplete", "channel", "gatewayClass", "controllerName", "rootNamespace"]);
   const objects = root.node.findAll().filter((construct) => ApiObject.isApiObject(construct));
   const byPath = new Map(objects.map((object) => [object.node.path, object]));
   for (const object of objects) problems.get(object)?.splice(0);
   const rendered = objects.map((object) => ({ name: object.node.path, object: object.toJson() }));
   for (const finding of checkObjects(rendered, options)) {
-    if (finding.severity !== "error") continue;
-    const { name, field, message } = finding;
-    const object = byPath.get(name);
-    problemsOf(object ?? root).push(field === "" ? message : `${field}: ${message}`);
+    const { name, field, message, severity } = finding;
+    const text = field === "" ? message : `${field}: ${message}`;
+    if (severity === "error") problemsOf(byPath.get(name) ?? root).push(text);
+    else if (!warned.has(`${name} ${text}`)) process.stderr.write(`warning: [${name}] ${text}\n`);
+    warned.add(`${name} ${text}`);
   }
 }
 

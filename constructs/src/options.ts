@@ -1,0 +1,25 @@
+// In JavaScript no compiler notices a misspelt option, and without it a route may lack its hosts or its guard.
+
+const namesIn = (options: object): readonly string[] =>
+  Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [name]));
+
+/** Returns `options`, or throws if it has others than `known`. `owner` names the construct or function. */
+export function knownOptions<Options extends object>(
+  owner: string,
+  options: Options,
+  known: readonly (keyof Options & string)[],
+): Options {
+  const list = known.join(", ");
+  if (typeof options !== "object" || options === null || Array.isArray(options))
+    throw new TypeError(`${owner}: the options must be an object with any of ${list}`);
+  const unknown = namesIn(options).filter((name) => !known.some((each) => each === name));
+  if (unknown.length === 0) return options;
+  throw new TypeError(
+    `${owner}: unknown option${unknown.length > 1 ? "s" : ""} ${unknown.join(", ")}; it takes ${list}`,
+  );
+}
+
+/** Throws if `options` has a field of the API that would overwrite the option that stands for it, or be overwritten. */
+export function rejectField(owner: string, options: object, field: string, option: string): void {
+  if (namesIn(options).includes(field)) throw new TypeError(`${owner}: unknown option ${field}; use ${option}`);
+}
