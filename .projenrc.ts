@@ -161,6 +161,10 @@ const packages: readonly Package[] = [
     dir: "codegen",
     description: "Go API types or CRDs in; TypeScript types, CRDs, validators and cdk8s constructs out",
     format: "module",
+    build: [
+      `${compile} && esbuild src/anywhere/cel-rules.ts --bundle --outfile=dist/anywhere/cel-rules.js --log-level=warning`,
+      "--platform=node --format=esm --target=node22 --conditions=source '--external:@bufbuild/*'",
+    ].join(" "),
     fields: {
       bin: { "gatewright-codegen": "./dist/cli.js" },
       exports: { "./package.json": "./package.json" },
@@ -169,7 +173,7 @@ const packages: readonly Package[] = [
         ...pick("@bufbuild/cel", "@bufbuild/protobuf", "ts-morph", "yaml"),
       },
       // For `npm run generate` alone: it brings a TypeScript of its own, of 32 MB.
-      devDependencies: pick("@bufbuild/protoc-gen-es"),
+      devDependencies: pick("@bufbuild/protoc-gen-es", "esbuild"),
       files: ["dist", "go", "!**/*_test.go"],
     },
   },

@@ -1,9 +1,10 @@
 // Our packages as somebody installs them: from tarballs, in the project that `cdk8s init typescript-app` makes, as it is.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { envoyBinary } from "../support/envoy.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
 const app = path.join(import.meta.dirname, "apps/main.ts");
@@ -65,6 +66,88 @@ describe("packages that are installed from tarballs", function () {
         /"source"|"scripts"|devDependencies/,
       );
     }
+  });
+
+  describe("globally, as the guide says", () => {
+    const manifests = path.join(root, "test/explain/shop.yaml");
+    const filter = {
+      apiVersion: "config.aether.io/v1",
+      kind: "HTTPFilter",
+      metadata: { name: "a" },
+      spec: { compression: {} },
+    };
+    const backend = { service: { name: "web", port: { number: 80 } } };
+    const ingress = {
+      apiVersion: "networking.k8s.io/v1",
+      kind: "Ingress",
+      metadata: { name: "a" },
+      spec: { defaultBackend: backend },
+    };
+    const crd = path.join(root, "crd-types/src/generated/crds/gatewright/config.aether.io_httpfilters.yaml");
+    /** Each loads its code, and then answers, or stops at what this machine lacks. */
+    const commands: readonly (readonly [line: readonly string[], output: RegExp, input?: object])[] = [
+      [["gatewright", "version"], /\d+\.\d+/],
+      [["gatewright", "check", "-"], /no route or listener refers to it[^]*in 1 object/, filter],
+      [["gatewright", "translate", manifests], /envoy\.filters\.http\.router/],
+      [["gatewright", "explain", "http://shop.io:8080/cart", manifests], /demo\/shop, rule cart/],
+      [["gatewright", "import", "-", "--prove"], /Proof: \d+ requests.* 0 wrong/, ingress],
+      [["gatewright", "analyze", manifests, "--envoy-version", "1.41"], /module/i],
+      [["gatewright", "standalone", manifests, "--envoy", "absent"], /absent/],
+      [["gatewright", "operator"], /absent-kubeconfig/],
+      [["gatewright", "dashboard"], /absent-kubeconfig/],
+      [["gatewright", "agent", "--help"], /Usage: gatewright agent/],
+      [["gatewright", "node", "--help"], /Usage: gatewright node/],
+      [["gatewright-charts", "install", "--image", "example.com/operator:1"], /kind: Deployment/],
+      [["gatewright-codegen", "--help"], /from-crds/],
+      [["gatewright-codegen", "from-crds", crd, "--out", "generated"], /generated/],
+    ];
+    let prefix: string;
+    let env: NodeJS.ProcessEnv;
+    const spawn = ([command = "", ...args]: readonly string[], input?: object) =>
+      spawnSync(path.join(prefix, "bin", command), args, {
+        cwd: prefix,
+        env,
+        encoding: "utf8",
+        input: JSON.stringify(input ?? {}),
+        timeout: 120_000,
+        maxBuffer: 2 ** 26,
+      });
+
+    before(async () => {
+      // Away from the project, whose node_modules Node would find.
+      prefix = path.join(folder, "global");
+      const tarballs = readdirSync(folder).filter((name) => name.startsWith("gatewright-"));
+      install("--global", "--prefix", prefix, ...tarballs.map((name) => path.join(folder, name)));
+      env = {
+        PATH: process.env["PATH"],
+        HOME: prefix,
+        KUBECONFIG: "absent-kubeconfig",
+        GATEWRIGHT_ENVOY: await envoyBinary(),
+      };
+    });
+
+    for (const [line, output, input] of commands)
+      it(`run ${line.slice(0, 2).join(" ")}`, () => {
+        const { stdout, stderr } = spawn(line, input);
+        assert.doesNotMatch(stderr, /Cannot find|^\s+at /m);
+        assert.match(stdout + stderr, output);
+      });
+
+    it("have no other commands", () => {
+      const own = [...spawn(["gatewright", "--help"]).stdout.matchAll(/^ {2}([a-z]+) (?:\[|<| )/gm)].map(
+        ([, name]) => name,
+      );
+      assert.deepEqual(
+        new Set([...readdirSync(path.join(prefix, "bin")), ...own.filter((name) => name !== "help")]),
+        new Set(commands.flatMap(([[program, command]]) => (program === "gatewright" ? [program, command] : program))),
+      );
+    });
+
+    it("can load all the code of commands that need a cluster", () => {
+      const chunks = path.join(prefix, "lib/node_modules/@gatewright/operator/dist/bundled");
+      const script = "for (const name of fs.readdirSync('.')) await import(`./${name}`)";
+      run(process.execPath, ["--input-type=module", "--eval", `import fs from "node:fs"; ${script}`], chunks);
+    });
   });
 
   it("take less than 15 MB", () => {

@@ -1,7 +1,7 @@
 import { stat } from "node:fs/promises";
-import { uncheckedRules } from "@gatewright/crd-types/rules";
 import type { Arguments, CrdSource, GoSource } from "./arguments.ts";
 import { CannotRun } from "./cannot-run.ts";
+import { uncheckedRules } from "./cel-rules.ts";
 import { type Definition, moduleOf } from "./definition.ts";
 import { readCrds } from "./from-crds.ts";
 import { findModule, type GoModule, readGo } from "./from-go.ts";

@@ -1,0 +1,2 @@
+// The build bundles this file. A global installation puts crd-types where it cannot find its optional peer, @bufbuild/cel.
+export { uncheckedRules } from "@gatewright/crd-types/rules";
