@@ -198,7 +198,7 @@ function describeStatuses(): void {
       /would remove the DaemonSet of the mesh, which MeshConfig class enables/,
     );
     await kubectl(`get daemonset/gatewright-node --namespace=${systemNamespace}-mesh`);
-    await apply(classConfig({}));
+    await apply(classConfig({ mesh: { enabled: false } }));
     assert.equal((await runHelm("upgrade --set=replicas=1 --dry-run=server")).code, 0);
   });
 
