@@ -8,11 +8,12 @@ import { isFields } from "../../operator/src/core/lib/index.ts";
 import { isStoredKind } from "../../operator/src/core/store/index.ts";
 import { fuzzSettings } from "../support/fuzz.ts";
 import { healthy, healthyObjects, nameOf, openHealthyCluster } from "../support/healthy-cluster.ts";
-import { dumpTable, dumpTranslation } from "../support/translation-dump.ts";
+import { conditionsIn, dumpTable, dumpTranslation } from "../support/translation-dump.ts";
 import { controllerName, type Manifest, rootNamespace } from "../support/translation.ts";
 import { kinds } from "@gatewright/crd-types";
 import { readObjects } from "../../operator/src/cluster/source/index.ts";
 import { check } from "../../operator/src/inspect/check/index.ts";
+import { rowOf } from "../../operator/src/inspect/overview/index.ts";
 
 const valueAt = (value: unknown, path: Path): unknown =>
   path.reduce((inner: unknown, step) => Reflect.get(Object(inner), step), value);
@@ -244,6 +245,33 @@ describe("Each field of the API", () => {
         );
       }
 
+      const remarked = new Set<string>();
+      /** What a condition that is true remarks about a field also gets a line in standalone and a finding in `check`. */
+      function assertToldForFiles(object: Manifest): void {
+        const status = cluster.statuses.get(nameOf(object));
+        if (status === undefined || reportsProblem()) return;
+        for (const [, { message }] of conditionsIn(status)) {
+          const [, field = "", words = ""] = /^([\w.[\]]+): ([^;]+)/.exec(message) ?? [];
+          if (field === "" || remarked.has(field)) continue;
+          remarked.add(field);
+          const context = {
+            member: () => undefined,
+            listeners: () => undefined,
+            hostnames: () => [],
+            place: () => undefined,
+          };
+          assert.ok(
+            rowOf(status, context).problems.some((line) => line.message.includes(words)),
+            `standalone: ${message}`,
+          );
+          const findings = findingsFor(healthyObjects.map((each) => (each === subject ? object : each)));
+          assert.ok(
+            findings.some((finding) => finding.message.includes(words)),
+            `check: ${message}`,
+          );
+        }
+      }
+
       // A field is ignored if several values have the same outcome, and no status reports a problem.
       const ignored = leavesOf(schemaAt(subject.kind, ["spec"]), ["spec"]).filter((path) => {
         const object = withParents(subject, path);
@@ -254,6 +282,7 @@ describe("Each field of the API", () => {
           const outcome = outcomeOf(withValue(object, path, value));
           if (outcome === undefined) continue;
           outcomes.push(outcome);
+          assertToldForFiles(withValue(object, path, value));
           if (outcome !== outcomes[0] || reportsProblem()) return false;
         }
         return outcomes.length > 1;

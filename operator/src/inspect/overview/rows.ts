@@ -1,4 +1,4 @@
-import type { DesiredStatus, ProxyState, Subject } from "../../gatewayapi/index.ts";
+import { describeProblem, type DesiredStatus, type ProxyState, type Subject } from "../../gatewayapi/index.ts";
 import { isAnyAddress } from "../../core/lib/index.ts";
 
 /** One object as the table and the log show it. */
@@ -98,8 +98,24 @@ export type ListenersSpec = {
 
 type Condition = { readonly type: string; readonly status: string; readonly reason: string; readonly message: string };
 
-/** Converts a status to a row. */
+/** Converts a status to a row, with a warning for each field that has no effect. */
 export function rowOf(desired: DesiredStatus, context: RowContext): Row {
+  const row = rowOfConditions(desired, context);
+  const place = context.place(desired.kind, desired.key);
+  const warnings = (desired.problems ?? [])
+    .filter(({ isWarning, message }) => isWarning && !row.problems.some((told) => told.message.includes(message)))
+    .map(
+      (warning): Problem => ({
+        object: `${desired.kind} ${desired.key}`,
+        ...(place !== undefined && { place }),
+        message: describeProblem(warning),
+        isWarning: true,
+      }),
+    );
+  return warnings.length === 0 ? row : { ...row, problems: unique([...row.problems, ...warnings]) };
+}
+
+function rowOfConditions(desired: DesiredStatus, context: RowContext): Row {
   const { kind, key, status } = desired;
   const name = `${kind} ${key}`;
   const place = context.place(kind, key);
@@ -120,13 +136,18 @@ export function rowOf(desired: DesiredStatus, context: RowContext): Row {
       gateways: [...new Set(parents.map((parent) => parentName(parent, key)))],
       hostnames: context.hostnames(kind, key),
       isAttached: conditions.some(({ type, status: value }) => type === "Accepted" && value === "True"),
-      problems: unique(conditions.filter(isProblem).map((condition) => problemAt(condition))),
+      problems: unique([
+        ...conditions.filter(isProblem).map((condition) => problemAt(condition)),
+        ...remarksIn(conditions, problemAt).map((remark) => ({ ...remark, isWarning: true })),
+      ]),
     };
   }
   // Policies have conditions for each Gateway that they reach.
   const ofAncestors = recordsIn(status["ancestors"]).flatMap(conditionsOf);
   const problems = [...conditionsOf(status), ...ofAncestors].filter(isProblem).map((condition) => problemAt(condition));
-  return { kind: "other", name, problems: unique([...problems, ...remarksIn(ofAncestors, problemAt)]) };
+  // Without problems, the messages only say which Envoys are not ready yet.
+  const remarks = desired.problems?.length === 0 ? [] : remarksIn(ofAncestors, problemAt);
+  return { kind: "other", name, problems: unique([...problems, ...remarks]) };
 }
 
 function gatewayRow(
