@@ -66,7 +66,7 @@ describe("protocols of clients and backends", function () {
 
   async function assertEchoes(
     name: string,
-    headers = upgrade,
+    headers: object = upgrade,
     meanwhile = async (): Promise<unknown> => undefined,
   ): Promise<void> {
     const [, socket] = await once(open(name, headers), "upgrade", soon());
@@ -184,6 +184,26 @@ describe("protocols of clients and backends", function () {
   route("guard", [{ filters: ["limit", "guard", "buffer"].map(filterRef), ...to("socket") }]);
   it("runs guards for an upgrade that skips the filters of bodies", async () => {
     for (const headers of [upgrade, spdy]) assert.equal((await ask("guard", "/", { headers })).status, 403);
+  });
+
+  const withBody = {
+    type: "ExternalAuth",
+    externalAuth: { protocol: "HTTP", backendRef, http: {}, forwardBody: { maxSize: 10 } },
+  };
+  add(httpFilter("door", guard("x-ok")));
+  listener("door", {
+    protocol: "HTTP",
+    tls: undefined,
+    filters: { requests: [filterRef("limit"), withBody, filterRef("door")] },
+  });
+  route("door", [to("socket")]);
+  it("lets an upgrade skip a listener's filters of bodies, but not its guards", async () => {
+    await assertEchoes("door", { ...upgrade, "x-ok": "1" });
+    assert.equal((await ask("door", "/", { headers: upgrade })).status, 403);
+    assert.equal(
+      (await ask("door", "/", { method: "POST", headers: { "x-ok": "1" }, body: "x".repeat(11) })).status,
+      413,
+    );
   });
 
   it("forwards QUERY if it has the Content-Type that RFC 10008 requires", async () => {

@@ -70,7 +70,7 @@ describe("a TrafficExtension with Lua", function () {
       for (const path of ["/keyed", "/moved"]) await gateway.answers(401, path, { headers: { "x-client": "ann" } });
     });
 
-  it("cannot move a request in phase AUTHZ past the guards of a Service that needs all its places", async () => {
+  it("cannot move a request in phase AUTHZ past the guards of a Service with many filters", async () => {
     const attached = { targets: ["helper"] };
     const keys = { credentials: [{ client: "ann", key: "key" }], keySources: [{ header: "x-key" }] };
     await gateway.apply(
@@ -81,8 +81,7 @@ describe("a TrafficExtension with Lua", function () {
       ),
       httpRoute("keyed", "app.example", rules({ ...atPath("/keyed"), backendRefs: [{ name: "helper", port: 80 }] })),
     );
-    await gateway.answers(401, "/keyed");
-    await gateway.answers(403, "/moved");
+    for (const path of ["/keyed", "/moved"]) await gateway.answers(401, path);
     await gateway.answers(200, "/keyed", { headers: { "x-key": "key" } });
   });
 

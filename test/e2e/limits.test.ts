@@ -3,17 +3,12 @@ import assert from "node:assert/strict";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually, send } from "../support/http-client.ts";
-import { atPath, filterRef, guard, httpFilter, rules } from "./support/filters.ts";
+import { atPath, filterRef, guard, httpFilter, rules, typedFilter } from "./support/filters.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "./support/manifests.ts";
 import { type Standalone, startStandalone } from "./support/standalone.ts";
 
 const limit = (name: string, requests: number, more = {}) =>
-  JSON.stringify({
-    apiVersion: "config.aether.io/v1",
-    kind: "HTTPFilter",
-    metadata: { name, namespace: "team-a" },
-    spec: { localRateLimit: { requests, per: "24h" }, ...more },
-  });
+  typedFilter(name, { localRateLimit: { requests, per: "24h" }, ...more });
 const to = (name: string, more = {}) => ({ backendRefs: [{ name, port: 80, ...more }] });
 const five = { filters: [filterRef("five")] };
 

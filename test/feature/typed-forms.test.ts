@@ -128,6 +128,7 @@ const pairs: readonly (readonly [title: string, typed: HTTPFilterSpec, filter: s
         filter_enabled: all,
         filter_enforced: all,
         enable_retry_after_header: true,
+        rate_limited_as_resource_exhausted: true,
       }),
     ],
     [

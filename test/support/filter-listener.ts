@@ -1,8 +1,6 @@
-import { create } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
-import type { ExtensionConfig } from "../../operator/src/core/ir/index.ts";
-import { knownFilters } from "../../operator/src/xds/extension/index.ts";
-import { listenerFilters, ruleFilters } from "../../operator/src/xds/filters/index.ts";
+import type { ExtensionConfig, Route } from "../../operator/src/core/ir/index.ts";
+import { currentLayout, earlierLayout } from "../../operator/src/xds/filters/index.ts";
 import { messageToJson } from "../../operator/src/xds/proto/index.ts";
 import type { StaticConfig } from "./envoy-validate.ts";
 
@@ -31,12 +29,21 @@ export function listenerWith(entries: readonly string[], perFilter: Readonly<Rec
   return { static_resources: { listeners: [listener] } };
 }
 
-/** A listener with a checked filter, in the forms in which rules and listeners have it. */
-export function listenerWithFilter(name: string, config: ExtensionConfig): StaticConfig {
+/** A listener with a checked filter in a list, in a slot, and under its own name if release 0.1 read it there. */
+export function listenerWithFilter(filter: string, config: ExtensionConfig): StaticConfig {
   const origin = { kind: "HTTPFilter", namespace: "infra", name: "f" };
-  const filter = { kind: "extension", filter: name, config, origin } as const;
-  const places = { ...ruleFilters([filter]), ...listenerFilters([filter]) };
-  const own = knownFilters.get(name)?.isInOldChains === true ? { [name]: create(AnySchema, config) } : {};
-  const configs = Object.entries({ ...places, ...own }).map(([place, any]) => [place, messageToJson(AnySchema, any)]);
-  return listenerWith(Object.keys(places), Object.fromEntries(configs));
+  const route: Route = {
+    name: "test",
+    origin,
+    match: { path: { kind: "prefix", value: "/" }, headers: [], queryParams: [] },
+    action: { kind: "respond", status: 404 },
+    extensions: [{ filter, config, origin }],
+  };
+  const layout = currentLayout({ proxy: "infra/gw", routeTable: "test", host: "*", routes: [route] });
+  const all = {
+    ...layout.listener([{ kind: "extension", filter, config, origin }]).configs,
+    ...earlierLayout.route(route, []).configs,
+  };
+  const configs = Object.entries(all).map(([name, any]) => [name, messageToJson(AnySchema, any)]);
+  return listenerWith([], Object.fromEntries(configs));
 }

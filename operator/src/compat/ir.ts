@@ -1,4 +1,4 @@
-import type { Origin, RequestFilter } from "../core/ir/index.ts";
+import { maxWaitingOfService, type Origin, type RequestFilter } from "../core/ir/index.ts";
 
 export * from "../core/ir/index.ts";
 
@@ -14,3 +14,11 @@ export function originOfRequestFilter(resource: string): Origin | undefined {
   const [kind = "", namespace, name, filter] = resource.split("/");
   return namespace === undefined || name === undefined || filter === undefined ? undefined : { kind, namespace, name };
 }
+
+/** @deprecated Only Services have a limit. */
+export const maxWaiting = {
+  listener: Infinity,
+  rule: Infinity,
+  reference: Infinity,
+  service: maxWaitingOfService,
+} as const;

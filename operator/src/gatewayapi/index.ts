@@ -35,7 +35,14 @@ export { addressRequest, assumedAddresses } from "./gateway/index.ts";
 export { problemsIn } from "./conditions.ts";
 export { describeProblem, type Problem, type Subject } from "./problem.ts";
 export { parentKey, parseParentKey } from "./listener-parents.ts";
-export { comparePrecedence, decidingCriterion, disallowancesOf, type Standing, misdirected } from "./routes/index.ts";
+export {
+  comparePrecedence,
+  decidingCriterion,
+  disallowancesOf,
+  routeWhere,
+  type Standing,
+  misdirected,
+} from "./routes/index.ts";
 export { parseRouteKey, routeKey, type RouteKindName } from "./route-objects.ts";
 export { allowedAnywhere, notAllowedWords, statusKey, withInvalidObjects } from "./status/index.ts";
 export { createTranslation, type Translation } from "./translate.ts";

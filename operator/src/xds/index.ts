@@ -19,7 +19,13 @@ export {
   type XdsProblem,
 } from "./resource.ts";
 export type { ExtensionProblem, ExtensionSpec, ExtensionVerdict as ExtensionCheck } from "../core/ir/index.ts";
-export { buildRequestFilter, dotSegmentsFilter, filtersOfRoute } from "./filters/index.ts";
-export { ambiguousPathRoute, buildMatch, buildRouteTable, buildVirtualHost } from "./route/index.ts";
+export {
+  backstopFilter,
+  buildRequestFilter,
+  dotSegmentsFilter,
+  filtersOfRoute,
+  filtersOfRule,
+} from "./filters/index.ts";
+export { ambiguousPathRoute, buildMatch, buildRouteTable, buildVirtualHost, upgradeRoute } from "./route/index.ts";
 export { dumpByType, staticConfig } from "./static-config.ts";
 export { createXdsTables, type XdsTables } from "./tables.ts";

@@ -27,6 +27,15 @@ export const httpFilter = (
     },
   });
 
+/** An HTTPFilter in team-a with a typed form. */
+export const typedFilter = (name: string, spec: object): string =>
+  JSON.stringify({
+    apiVersion: "config.aether.io/v1",
+    kind: "HTTPFilter",
+    metadata: { name, namespace: "team-a" },
+    spec,
+  });
+
 const overwrite = "OVERWRITE_IF_EXISTS_OR_ADD";
 
 /** Sets a header on requests and on responses. */

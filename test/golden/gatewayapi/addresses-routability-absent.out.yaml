@@ -28,7 +28,7 @@ routeTables:
   infra/usual|80:
     proxy: infra/usual
     discovery: vhds
-    name: infra/usual|80+vhds
+    name: infra/usual|80+lists+vhds
 statuses:
   Gateway infra/usual:
     addresses:

@@ -224,35 +224,35 @@ routeTables:
   infra/both|80:
     proxy: infra/both
     discovery: vhds
-    name: infra/both|80+vhds
+    name: infra/both|80+lists+vhds
   infra/inside|80:
     proxy: infra/inside
     discovery: vhds
-    name: infra/inside|80+vhds
+    name: infra/inside|80+lists+vhds
   infra/not-of-the-cluster|80:
     proxy: infra/not-of-the-cluster
     discovery: vhds
-    name: infra/not-of-the-cluster|80+vhds
+    name: infra/not-of-the-cluster|80+lists+vhds
   infra/partly|80:
     proxy: infra/partly
     discovery: vhds
-    name: infra/partly|80+vhds
+    name: infra/partly|80+lists+vhds
   infra/sentinel|80:
     proxy: infra/sentinel
     discovery: vhds
-    name: infra/sentinel|80+vhds
+    name: infra/sentinel|80+lists+vhds
   infra/unsupported|80:
     proxy: infra/unsupported
     discovery: vhds
-    name: infra/unsupported|80+vhds
+    name: infra/unsupported|80+lists+vhds
   infra/usual-inside|80:
     proxy: infra/usual-inside
     discovery: vhds
-    name: infra/usual-inside|80+vhds
+    name: infra/usual-inside|80+lists+vhds
   infra/usual|80:
     proxy: infra/usual
     discovery: vhds
-    name: infra/usual|80+vhds
+    name: infra/usual|80+lists+vhds
 statuses:
   Gateway infra/both:
     addresses:

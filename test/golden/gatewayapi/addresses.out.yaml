@@ -214,35 +214,35 @@ routeTables:
   infra/any-of-a-type|80:
     proxy: infra/any-of-a-type
     discovery: vhds
-    name: infra/any-of-a-type|80+vhds
+    name: infra/any-of-a-type|80+lists+vhds
   infra/granted|80:
     proxy: infra/granted
     discovery: vhds
-    name: infra/granted|80+vhds
+    name: infra/granted|80+lists+vhds
   infra/later-and-pending|80:
     proxy: infra/later-and-pending
     discovery: vhds
-    name: infra/later-and-pending|80+vhds
+    name: infra/later-and-pending|80+lists+vhds
   infra/later-by-value|80:
     proxy: infra/later-by-value
     discovery: vhds
-    name: infra/later-by-value|80+vhds
+    name: infra/later-by-value|80+lists+vhds
   infra/later|80:
     proxy: infra/later
     discovery: vhds
-    name: infra/later|80+vhds
+    name: infra/later|80+lists+vhds
   infra/no-name|80:
     proxy: infra/no-name
     discovery: vhds
-    name: infra/no-name|80+vhds
+    name: infra/no-name|80+lists+vhds
   infra/partly|80:
     proxy: infra/partly
     discovery: vhds
-    name: infra/partly|80+vhds
+    name: infra/partly|80+lists+vhds
   infra/waiting|80:
     proxy: infra/waiting
     discovery: vhds
-    name: infra/waiting|80+vhds
+    name: infra/waiting|80+lists+vhds
 statuses:
   Gateway infra/any-of-a-type:
     addresses:

@@ -251,35 +251,35 @@ routeTables:
   infra/group|80:
     proxy: infra/group
     discovery: vhds
-    name: infra/group|80+vhds
+    name: infra/group|80+lists+vhds
   infra/kind|80:
     proxy: infra/kind
     discovery: vhds
-    name: infra/kind|80+vhds
+    name: infra/kind|80+lists+vhds
   infra/malformed|80:
     proxy: infra/malformed
     discovery: vhds
-    name: infra/malformed|80+vhds
+    name: infra/malformed|80+lists+vhds
   infra/missing|80:
     proxy: infra/missing
     discovery: vhds
-    name: infra/missing|80+vhds
+    name: infra/missing|80+lists+vhds
   infra/none|80:
     proxy: infra/none
     discovery: vhds
-    name: infra/none|80+vhds
+    name: infra/none|80+lists+vhds
   infra/not-granted|80:
     proxy: infra/not-granted
     discovery: vhds
-    name: infra/not-granted|80+vhds
+    name: infra/not-granted|80+lists+vhds
   infra/one|80:
     proxy: infra/one
     discovery: vhds
-    name: infra/one|80+vhds
+    name: infra/one|80+lists+vhds
   infra/two|80:
     proxy: infra/two
     discovery: vhds
-    name: infra/two|80+vhds
+    name: infra/two|80+lists+vhds
 virtualHosts:
   infra/missing|80/*:
     proxy: infra/missing

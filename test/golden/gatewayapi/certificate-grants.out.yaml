@@ -84,15 +84,15 @@ routeTables:
   infra/gw|443|any:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|any+vhds
+    name: infra/gw|443|any+lists+vhds
   infra/gw|443|granted:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|granted+vhds
+    name: infra/gw|443|granted+lists+vhds
   stranger/gw|80:
     proxy: stranger/gw
     discovery: vhds
-    name: stranger/gw|80+vhds
+    name: stranger/gw|80+lists+vhds
 virtualHosts:
   infra/gw|443|any/any.example.com:
     proxy: infra/gw

@@ -98,19 +98,19 @@ routeTables:
   infra/gw|443|early:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|early+vhds
+    name: infra/gw|443|early+lists+vhds
   infra/gw|443|expired:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|expired+vhds
+    name: infra/gw|443|expired+lists+vhds
   infra/gw|443|fine:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|fine+vhds
+    name: infra/gw|443|fine+lists+vhds
   infra/gw|443|some:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|some+vhds
+    name: infra/gw|443|some+lists+vhds
 virtualHosts:
   infra/gw|443|early/early.example.com:
     proxy: infra/gw

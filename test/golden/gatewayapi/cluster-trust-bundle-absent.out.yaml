@@ -83,15 +83,15 @@ routeTables:
   infra/gw|1443|beside:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|1443|beside+vhds
+    name: infra/gw|1443|beside+lists+vhds
   infra/gw|2443|other-kind:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|2443|other-kind+vhds
+    name: infra/gw|2443|other-kind+lists+vhds
   infra/gw|80:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|80+vhds
+    name: infra/gw|80+lists+vhds
 virtualHosts:
   infra/gw|1443|beside/*:
     proxy: infra/gw

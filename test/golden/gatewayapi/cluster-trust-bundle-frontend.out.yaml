@@ -145,27 +145,27 @@ routeTables:
   infra/gw|1443|both:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|1443|both+vhds
+    name: infra/gw|1443|both+lists+vhds
   infra/gw|2443|half:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|2443|half+vhds
+    name: infra/gw|2443|half+lists+vhds
   infra/gw|443|default:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|default+vhds
+    name: infra/gw|443|default+lists+vhds
   infra/gw|443|other-host:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|other-host+vhds
+    name: infra/gw|443|other-host+lists+vhds
   infra/gw|4443|insecure:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|4443|insecure+vhds
+    name: infra/gw|4443|insecure+lists+vhds
   infra/gw|80:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|80+vhds
+    name: infra/gw|80+lists+vhds
 virtualHosts:
   infra/gw|443|default/b.example.com:
     proxy: infra/gw

@@ -107,19 +107,19 @@ routeTables:
   infra/gw|1443|both:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|1443|both+vhds
+    name: infra/gw|1443|both+lists+vhds
   infra/gw|2443|half:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|2443|half+vhds
+    name: infra/gw|2443|half+lists+vhds
   infra/gw|443|sole:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|sole+vhds
+    name: infra/gw|443|sole+lists+vhds
   infra/gw|80:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|80+vhds
+    name: infra/gw|80+lists+vhds
 virtualHosts:
   infra/gw|80/*:
     proxy: infra/gw

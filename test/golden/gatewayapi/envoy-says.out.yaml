@@ -128,27 +128,27 @@ routeTables:
   infra/mended|80:
     proxy: infra/mended
     discovery: vhds
-    name: infra/mended|80+vhds
+    name: infra/mended|80+lists+vhds
   infra/pending|80:
     proxy: infra/pending
     discovery: vhds
-    name: infra/pending|80+vhds
+    name: infra/pending|80+lists+vhds
   infra/ports|8080:
     proxy: infra/ports
     discovery: vhds
-    name: infra/ports|8080+vhds
+    name: infra/ports|8080+lists+vhds
   infra/refused|80:
     proxy: infra/refused
     discovery: vhds
-    name: infra/refused|80+vhds
+    name: infra/refused|80+lists+vhds
   infra/refused|8080:
     proxy: infra/refused
     discovery: vhds
-    name: infra/refused|8080+vhds
+    name: infra/refused|8080+lists+vhds
   infra/waiting|80:
     proxy: infra/waiting
     discovery: vhds
-    name: infra/waiting|80+vhds
+    name: infra/waiting|80+lists+vhds
 virtualHosts:
   infra/mended|80/*:
     proxy: infra/mended

@@ -268,39 +268,39 @@ routeTables:
   infra/gw|1443|open:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|1443|open+vhds
+    name: infra/gw|1443|open+lists+vhds
   infra/gw|2443|several:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|2443|several+vhds
+    name: infra/gw|2443|several+lists+vhds
   infra/gw|3443|half:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|3443|half+vhds
+    name: infra/gw|3443|half+lists+vhds
   infra/gw|443|default:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|default+vhds
+    name: infra/gw|443|default+lists+vhds
   infra/gw|4443|granted:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|4443|granted+vhds
+    name: infra/gw|4443|granted+lists+vhds
   infra/gw|80:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|80+vhds
+    name: infra/gw|80+lists+vhds
   infra/gw|8443|insecure:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|8443|insecure+vhds
+    name: infra/gw|8443|insecure+lists+vhds
   infra/shared|443|guests/set/guarded:
     proxy: infra/shared
     discovery: vhds
-    name: infra/shared|443|guests/set/guarded+vhds
+    name: infra/shared|443|guests/set/guarded+lists+vhds
   infra/shared|80:
     proxy: infra/shared
     discovery: vhds
-    name: infra/shared|80+vhds
+    name: infra/shared|80+lists+vhds
 statuses:
   Gateway infra/gw:
     addresses:

@@ -99,19 +99,19 @@ routeTables:
   infra/gw|443|https:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|https+vhds
+    name: infra/gw|443|https+lists+vhds
   infra/gw|443|second:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|second+vhds
+    name: infra/gw|443|second+lists+vhds
   infra/gw|443|wild:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|wild+vhds
+    name: infra/gw|443|wild+lists+vhds
   infra/gw|8443|alone:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|8443|alone+vhds
+    name: infra/gw|8443|alone+lists+vhds
 virtualHosts:
   infra/gw|443|https/*.wildcard.org:
     proxy: infra/gw

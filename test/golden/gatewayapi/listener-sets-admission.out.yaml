@@ -128,27 +128,27 @@ routeTables:
   infra/none|80:
     proxy: infra/none
     discovery: vhds
-    name: infra/none|80+vhds
+    name: infra/none|80+lists+vhds
   infra/same|80:
     proxy: infra/same
     discovery: vhds
-    name: infra/same|80+vhds
+    name: infra/same|80+lists+vhds
   infra/same|81:
     proxy: infra/same
     discovery: vhds
-    name: infra/same|81+vhds
+    name: infra/same|81+lists+vhds
   infra/selecting|80:
     proxy: infra/selecting
     discovery: vhds
-    name: infra/selecting|80+vhds
+    name: infra/selecting|80+lists+vhds
   infra/selecting|81:
     proxy: infra/selecting
     discovery: vhds
-    name: infra/selecting|81+vhds
+    name: infra/selecting|81+lists+vhds
   infra/silent|80:
     proxy: infra/silent
     discovery: vhds
-    name: infra/silent|80+vhds
+    name: infra/silent|80+lists+vhds
 statuses:
   Gateway infra/none:
     addresses:

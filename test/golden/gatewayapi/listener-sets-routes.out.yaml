@@ -56,15 +56,15 @@ routeTables:
   infra/gw|80:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|80+vhds
+    name: infra/gw|80+lists+vhds
   infra/gw|81:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|81+vhds
+    name: infra/gw|81+lists+vhds
   infra/gw|82:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|82+vhds
+    name: infra/gw|82+lists+vhds
 virtualHosts:
   infra/gw|80/g1.example.com:
     proxy: infra/gw

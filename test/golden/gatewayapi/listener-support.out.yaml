@@ -155,19 +155,19 @@ routeTables:
   infra/clients|80:
     proxy: infra/clients
     discovery: vhds
-    name: infra/clients|80+vhds
+    name: infra/clients|80+lists+vhds
   infra/clients|8443|open:
     proxy: infra/clients
     discovery: vhds
-    name: infra/clients|8443|open+vhds
+    name: infra/clients|8443|open+lists+vhds
   infra/kinds|80:
     proxy: infra/kinds
     discovery: vhds
-    name: infra/kinds|80+vhds
+    name: infra/kinds|80+lists+vhds
   infra/protocols|80:
     proxy: infra/protocols
     discovery: vhds
-    name: infra/protocols|80+vhds
+    name: infra/protocols|80+lists+vhds
 virtualHosts:
   infra/kinds|80/b.example.com:
     proxy: infra/kinds

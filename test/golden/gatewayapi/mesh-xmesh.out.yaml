@@ -88,15 +88,15 @@ routeTables:
   nodes|7070|shop/cart:
     proxy: nodes
     discovery: inline
-    name: nodes|7070|shop/cart
+    name: nodes|7070|shop/cart+lists
   nodes|80|shop/cart:
     proxy: nodes
     discovery: inline
-    name: nodes|80|shop/cart
+    name: nodes|80|shop/cart+lists
   nodes|81|shop/cart:
     proxy: nodes
     discovery: inline
-    name: nodes|81|shop/cart
+    name: nodes|81|shop/cart+lists
 virtualHosts:
   nodes|7070|shop/cart/*:
     proxy: nodes

@@ -149,27 +149,27 @@ routeTables:
   nodes|7070|shop/cart:
     proxy: nodes
     discovery: inline
-    name: nodes|7070|shop/cart
+    name: nodes|7070|shop/cart+lists
   nodes|8080|shop/cart:
     proxy: nodes
     discovery: inline
-    name: nodes|8080|shop/cart
+    name: nodes|8080|shop/cart+lists
   nodes|8080|shop/cart@blog:
     proxy: nodes
     discovery: inline
-    name: nodes|8080|shop/cart@blog
+    name: nodes|8080|shop/cart@blog+lists
   nodes|80|shop/cart:
     proxy: nodes
     discovery: inline
-    name: nodes|80|shop/cart
+    name: nodes|80|shop/cart+lists
   nodes|80|shop/cart@blog:
     proxy: nodes
     discovery: inline
-    name: nodes|80|shop/cart@blog
+    name: nodes|80|shop/cart@blog+lists
   nodes|80|shop/single@empty:
     proxy: nodes
     discovery: inline
-    name: nodes|80|shop/single@empty
+    name: nodes|80|shop/single@empty+lists
 virtualHosts:
   nodes|7070|shop/cart/*:
     proxy: nodes

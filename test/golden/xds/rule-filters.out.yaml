@@ -9,7 +9,10 @@ virtualHost:
         direct_response:
           status: 200
         typed_per_filter_config:
-          gatewright.rule.1:
+          gatewright.route:
+            "@type": type.googleapis.com/envoy.config.route.v3.FilterConfig
+            config: {}
+          gatewright.slot.0:
             "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.CompositePerRoute
             matcher:
               matcher_tree:
@@ -71,7 +74,7 @@ virtualHost:
                           typed_config:
                             "@type": type.googleapis.com/envoy.extensions.filters.http.buffer.v3.Buffer
                             max_request_bytes: 10
-          gatewright.rule.2:
+          gatewright.slot.1:
             "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.CompositePerRoute
             matcher:
               on_no_match:
@@ -90,7 +93,7 @@ virtualHost:
                                     key_matcher:
                                       safe_regex:
                                         regex: x[-_]user
-          gatewright.rule.3:
+          gatewright.slot.2:
             "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.CompositePerRoute
             matcher:
               on_no_match:
@@ -125,7 +128,7 @@ virtualHost:
                               allow_all_routing: true
                               disallow_expression:
                                 regex: (?i)(:scheme|connection|content-length|keep-alive|proxy-connection|te|trailer|transfer-encoding|upgrade|:authority|authority|expect|host|http2-settings|proxy-authenticate|proxy-authorization)
-          gatewright.rule.4:
+          gatewright.slot.3:
             "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.CompositePerRoute
             matcher:
               on_no_match:
@@ -163,12 +166,6 @@ virtualHost:
                         - name: envoy.filters.http.rbac
                           typed_config:
                             "@type": type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBAC
-          envoy.filters.http.rbac:
-            "@type": type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBACPerRoute
-          envoy.filters.http.buffer:
-            "@type": type.googleapis.com/envoy.extensions.filters.http.buffer.v3.BufferPerRoute
-            buffer:
-              max_request_bytes: 10
         name: infra/app/0/0
       - match:
           path_separated_prefix: /sessions
@@ -177,27 +174,24 @@ virtualHost:
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
         typed_per_filter_config:
-          gatewright.rule.0:
-            "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.CompositePerRoute
-            matcher:
-              on_no_match:
-                action:
-                  name: filters
+          gatewright.route:
+            "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
+            filter_chain:
+              filters:
+                - name: gatewright.route/0
                   typed_config:
-                    "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.ExecuteFilterAction
-                    filter_chain:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.set_filter_state.v3.Config
+                - name: envoy.filters.http.stateful_session
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.stateful_session.v3.StatefulSession
+                    session_state:
+                      name: envoy.http.stateful_session.cookie
                       typed_config:
-                        - name: envoy.filters.http.stateful_session
-                          typed_config:
-                            "@type": type.googleapis.com/envoy.extensions.filters.http.stateful_session.v3.StatefulSession
-                            session_state:
-                              name: envoy.http.stateful_session.cookie
-                              typed_config:
-                                "@type": type.googleapis.com/envoy.extensions.http.stateful_session.cookie.v3.CookieBasedSessionState
-                                cookie:
-                                  name: kept
-                                  ttl: 60s
-                                  path: /sessions
+                        "@type": type.googleapis.com/envoy.extensions.http.stateful_session.cookie.v3.CookieBasedSessionState
+                        cookie:
+                          name: kept
+                          ttl: 60s
+                          path: /sessions
         name: infra/app/1/0
         request_body_buffer_limit: "262144"
       - match:
@@ -212,26 +206,23 @@ virtualHost:
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
         typed_per_filter_config:
-          gatewright.rule.0:
-            "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.CompositePerRoute
-            matcher:
-              on_no_match:
-                action:
-                  name: filters
+          gatewright.route:
+            "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
+            filter_chain:
+              filters:
+                - name: gatewright.route/0
                   typed_config:
-                    "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.ExecuteFilterAction
-                    filter_chain:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.set_filter_state.v3.Config
+                - name: envoy.filters.http.stateful_session
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.stateful_session.v3.StatefulSession
+                    session_state:
+                      name: envoy.http.stateful_session.cookie
                       typed_config:
-                        - name: envoy.filters.http.stateful_session
-                          typed_config:
-                            "@type": type.googleapis.com/envoy.extensions.filters.http.stateful_session.v3.StatefulSession
-                            session_state:
-                              name: envoy.http.stateful_session.cookie
-                              typed_config:
-                                "@type": type.googleapis.com/envoy.extensions.http.stateful_session.cookie.v3.CookieBasedSessionState
-                                cookie:
-                                  name: split
-                                  path: /
+                        "@type": type.googleapis.com/envoy.extensions.http.stateful_session.cookie.v3.CookieBasedSessionState
+                        cookie:
+                          name: split
+                          path: /
         name: infra/app/2/0
         request_body_buffer_limit: "262144"
       - match:
@@ -246,26 +237,23 @@ virtualHost:
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
         typed_per_filter_config:
-          gatewright.rule.0:
-            "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.CompositePerRoute
-            matcher:
-              on_no_match:
-                action:
-                  name: filters
+          gatewright.route:
+            "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
+            filter_chain:
+              filters:
+                - name: gatewright.route/0
                   typed_config:
-                    "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.ExecuteFilterAction
-                    filter_chain:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.set_filter_state.v3.Config
+                - name: envoy.filters.http.stateful_session
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.stateful_session.v3.StatefulSession
+                    session_state:
+                      name: envoy.http.stateful_session.cookie
                       typed_config:
-                        - name: envoy.filters.http.stateful_session
-                          typed_config:
-                            "@type": type.googleapis.com/envoy.extensions.filters.http.stateful_session.v3.StatefulSession
-                            session_state:
-                              name: envoy.http.stateful_session.cookie
-                              typed_config:
-                                "@type": type.googleapis.com/envoy.extensions.http.stateful_session.cookie.v3.CookieBasedSessionState
-                                cookie:
-                                  name: split
-                                  path: /
+                        "@type": type.googleapis.com/envoy.extensions.http.stateful_session.cookie.v3.CookieBasedSessionState
+                        cookie:
+                          name: split
+                          path: /
         name: infra/app/2/0
         request_body_buffer_limit: "262144"
       - match:
@@ -278,24 +266,21 @@ virtualHost:
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
         typed_per_filter_config:
-          gatewright.rule.0:
-            "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.CompositePerRoute
-            matcher:
-              on_no_match:
-                action:
-                  name: filters
+          gatewright.route:
+            "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
+            filter_chain:
+              filters:
+                - name: gatewright.route/0
                   typed_config:
-                    "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.ExecuteFilterAction
-                    filter_chain:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.set_filter_state.v3.Config
+                - name: envoy.filters.http.stateful_session
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.stateful_session.v3.StatefulSession
+                    session_state:
+                      name: envoy.http.stateful_session.header
                       typed_config:
-                        - name: envoy.filters.http.stateful_session
-                          typed_config:
-                            "@type": type.googleapis.com/envoy.extensions.filters.http.stateful_session.v3.StatefulSession
-                            session_state:
-                              name: envoy.http.stateful_session.header
-                              typed_config:
-                                "@type": type.googleapis.com/envoy.extensions.http.stateful_session.header.v3.HeaderBasedSessionState
-                                name: x-session
+                        "@type": type.googleapis.com/envoy.extensions.http.stateful_session.header.v3.HeaderBasedSessionState
+                        name: x-session
         name: infra/app/3/0
         request_body_buffer_limit: "262144"
       - match:
@@ -310,26 +295,31 @@ virtualHost:
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
         typed_per_filter_config:
-          gatewright.rule.0:
-            "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.CompositePerRoute
-            matcher:
-              on_no_match:
-                action:
-                  name: filters
+          gatewright.route:
+            "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
+            filter_chain:
+              filters:
+                - name: gatewright.route/0
                   typed_config:
-                    "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.ExecuteFilterAction
-                    filter_chain:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.set_filter_state.v3.Config
+                - name: envoy.filters.http.stateful_session
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.stateful_session.v3.StatefulSession
+                    session_state:
+                      name: envoy.http.stateful_session.header
                       typed_config:
-                        - name: envoy.filters.http.stateful_session
-                          typed_config:
-                            "@type": type.googleapis.com/envoy.extensions.filters.http.stateful_session.v3.StatefulSession
-                            session_state:
-                              name: envoy.http.stateful_session.header
-                              typed_config:
-                                "@type": type.googleapis.com/envoy.extensions.http.stateful_session.header.v3.HeaderBasedSessionState
-                                name: x-session
+                        "@type": type.googleapis.com/envoy.extensions.http.stateful_session.header.v3.HeaderBasedSessionState
+                        name: x-session
         name: infra/app/3/0
         request_body_buffer_limit: "262144"
+    typed_per_filter_config:
+      gatewright.route/1:
+        "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
+        filter_chain:
+          filters:
+            - name: gatewright.route/2
+              typed_config:
+                "@type": type.googleapis.com/envoy.extensions.filters.http.set_filter_state.v3.Config
 cluster:
   - "@type": type.googleapis.com/envoy.config.cluster.v3.Cluster
     name: infra/app|split|weighted

@@ -1,5 +1,6 @@
 export { createAuthority, issueCertificate, lifetimeFrom } from "./authority.ts";
-export { authorizeProxy, nodeClusterOf, type ConnectingProxy } from "./authorize-proxy.ts";
+export { nodeClusterOf } from "../../core/ir/index.ts";
+export { authorizeProxy, type ConnectingProxy } from "./authorize-proxy.ts";
 export {
   createIdentity,
   type Identity,

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { askAdmin, createGuard, startEnvoyProcess } from "../../serve/envoy/index.ts";
-import { nodesConfiguration } from "../../core/ir/index.ts";
+import { nodeClusterOf, nodesConfiguration } from "../../core/ir/index.ts";
 import type { Logger } from "../../core/lib/index.ts";
 import {
   type AdsIdentity,
@@ -87,7 +87,7 @@ export async function startNode(options: NodeOptions): Promise<Node> {
       JSON.stringify(
         buildBootstrap({
           nodeId: options.nodeName,
-          nodeCluster: nodesConfiguration,
+          nodeCluster: identity ? nodeClusterOf(nodesConfiguration) : nodesConfiguration,
           ads: options.ads,
           ...(identity && { identity }),
           admin: { path: adminSocket },

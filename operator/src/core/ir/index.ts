@@ -18,7 +18,10 @@ export {
 /** Programs that were written against release 0.1 know it by this name. */
 export type { ConfigurationKey as ProxyKey } from "./configuration.ts";
 export {
+  configurationOfNodeCluster,
+  nodeClusterOf,
   discoveryOf,
+  isOfEarlierChain,
   listenerKey,
   parseListenerKey,
   parseRouteTableKey,
@@ -48,6 +51,7 @@ export {
   guardFilters,
   instantExtensionFilters,
   restrictingFilters,
+  rateLimitFilters,
   reselectingExtensionFilters,
   routeChoosingExtensionFilters,
 } from "./extension-filter.ts";
@@ -104,7 +108,8 @@ export type { PathMatch, RouteMatch, ValueMatch } from "./route-match.ts";
 export {
   type BackendFilters,
   type ExternalAuth,
-  maxWaiting,
+  keepsPath,
+  maxWaitingOfService,
   mayWait,
   type RequestFilter,
   type SessionPersistence,

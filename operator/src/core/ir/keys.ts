@@ -16,17 +16,21 @@ export const routeTableKey = (proxy: ConfigurationKey, port: number, httpsListen
 
 const vhdsMark = "+vhds";
 
+/** The filter chains of earlier releases name tables without it, and read filters in another form. */
+const layoutMark = "+lists";
+
 /**
- * A route table's name in Envoy. It includes the discovery mode, so that Envoy warms a new table before it drops the old one when the mode
- * changes.
+ * A route table's name in Envoy. It includes the discovery mode and the form of filters, so that Envoy warms a new table before it drops the
+ * old one when either changes.
  */
 export const routeTableName = (key: string, discovery: "inline" | "vhds"): string =>
-  discovery === "vhds" ? key + vhdsMark : key;
+  key + layoutMark + (discovery === "vhds" ? vhdsMark : "");
 
 export const discoveryOf = (name: string): "inline" | "vhds" => (name.endsWith(vhdsMark) ? "vhds" : "inline");
 
-export const routeTableKeyOf = (name: string): string =>
-  name.endsWith(vhdsMark) ? name.slice(0, -vhdsMark.length) : name;
+export const isOfEarlierChain = (name: string): boolean => !name.includes(layoutMark);
+
+export const routeTableKeyOf = (name: string): string => name.replace(vhdsMark, "").replace(layoutMark, "");
 
 /** A virtual host's name as a resource (VHDS): `<route table's name>/<host>`, as Envoy requests it. */
 export const virtualHostName = (routeTable: string, host: string): string => `${routeTable}/${host}`;
@@ -59,3 +63,13 @@ export function parseUseKey(key: string): { readonly proxy: ConfigurationKey; re
   const blank = key.indexOf(" ");
   return { proxy: key.slice(0, blank), name: key.slice(blank + 1) };
 }
+
+/**
+ * `node.cluster` of the Envoys that connect to an operator. Earlier operators do not know the suffix and reject the Envoy, which keeps its
+ * configuration. They would send routes whose guards its filter chains ignore: docs/adr/0038-earlier-chains-keep-their-tables.md.
+ */
+export const nodeClusterOf = (key: ConfigurationKey): string => `${key}@filter-lists`;
+
+/** Envoys of earlier releases have another suffix, or none. */
+export const configurationOfNodeCluster = (nodeCluster: string): ConfigurationKey =>
+  nodeCluster.replace(/@(?:filter-lists|fixed-chains)$/, "");

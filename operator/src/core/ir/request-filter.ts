@@ -1,4 +1,4 @@
-import { instantExtensionFilters } from "./extension-filter.ts";
+import { instantExtensionFilters, pathKeepingFilters } from "./extension-filter.ts";
 import type { ExtensionConfig } from "./extension-config.ts";
 import type { Origin } from "./origin.ts";
 import type { ErrorPages, ForwardAuth } from "./server-filters.ts";
@@ -13,6 +13,8 @@ export type RequestFilter =
       readonly config: ExtensionConfig;
       /** Set for limits: those with the same counter count together. */
       readonly counter?: string;
+      /** Set for a rate limit: the filters of the logins that are written after it. */
+      readonly precedes?: readonly string[];
       /** It runs before TrafficExtensions of phase AUTHZ. */
       readonly isEarly?: true;
       /** The HTTPFilter. */
@@ -69,8 +71,9 @@ export type BackendFilters = {
 export const mayWait = (filter: RequestFilter): boolean =>
   "cluster" in filter || (filter.kind === "extension" && !instantExtensionFilters.includes(filter.filter));
 
-/**
- * The maximum number of waiting filters for a listener, a rule, a backend reference and a Service. Other filters are unlimited. Changing
- * these numbers changes all filter chains.
- */
-export const maxWaiting = { listener: 7, rule: 4, reference: 2, service: 3 } as const;
+/** Whether a request is sure to leave it with the same path and method. */
+export const keepsPath = (filter: RequestFilter): boolean =>
+  filter.kind === "extension" ? pathKeepingFilters.includes(filter.filter) : filter.kind !== "external-auth";
+
+/** The filters of a Service that may wait. They must fit into the slots of the filter chain beside those of any rule. */
+export const maxWaitingOfService = 16;

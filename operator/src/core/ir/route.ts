@@ -56,6 +56,8 @@ export type RouteExtension = {
   readonly config: ExtensionConfig;
   /** Set for limits: those with the same counter count together. */
   readonly counter?: string;
+  /** Set for a rate limit: the filters of the logins that are written after it. */
+  readonly precedes?: readonly string[];
   /** It runs before TrafficExtensions of phase AUTHZ. */
   readonly isEarly?: true;
   readonly origin: Origin;

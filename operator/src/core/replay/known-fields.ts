@@ -32,6 +32,7 @@ const table: Readonly<Record<string, string>> = {
   "extensions.filters.http.composite.v3.Composite": "",
   "extensions.filters.http.composite.v3.ExecuteFilterAction": "filter_chain",
   "extensions.filters.http.filter_chain.v3.FilterChainConfig": "default_filter_chain",
+  "extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute": "filter_chain",
   "extensions.common.matching.v3.ExtensionWithMatcher": "extension_config xds_matcher",
   "config.route.v3.RouteConfiguration": `name virtual_hosts vhds ignore_port_in_host_matching validate_clusters
     response_headers_to_remove typed_per_filter_config`,

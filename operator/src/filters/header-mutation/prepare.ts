@@ -21,6 +21,9 @@ export function prepareHeaderMutation({ mutations }: HeaderMutationPerRoute): Pr
   return {
     typedConfig: packAny(HeaderMutationSchema, { mutations: { ...others, requestMutations, responseMutations } }),
     queryMutations: queryParameterMutations,
+    changedHeaders: mutations.requestMutations.flatMap(({ action }) =>
+      action.case === "remove" ? action.value : action.case === "append" ? (action.value.header?.key ?? []) : [],
+    ),
   };
 }
 

@@ -14,6 +14,8 @@ export type Prepared = {
   readonly schemes?: readonly AuthScheme[];
   /** It holds a response back until its end, so it must skip those of unknown length. */
   readonly needsLength?: true;
+  /** The other request headers that it sets or removes. */
+  readonly changedHeaders?: readonly string[];
   /** It rejects requests with a larger body. */
   readonly maxBodyBytes?: number;
   /** The query parameters that it removes because they hold credentials. */

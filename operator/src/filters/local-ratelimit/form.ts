@@ -21,6 +21,8 @@ export const form: TypedForm<"localRateLimit"> = {
       filterEnabled: all,
       filterEnforced: mode === "ENFORCE" ? all : none,
       enableRetryAfterHeader: true,
+      // gRPC clients would otherwise get UNAVAILABLE, and try again at once.
+      rateLimitedAsResourceExhausted: (status ?? 429) === 429,
     };
   },
   places: {

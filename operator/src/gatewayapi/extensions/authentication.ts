@@ -29,11 +29,13 @@ const isOneOf = (names: readonly string[], each: Filter): boolean => "filter" in
 
 const authenticates = (filter: Filter): boolean => isOneOf(authenticationFilters, filter);
 
-/** Earlier filters that can share their place move too, since they may prepare the credentials. */
+/** Earlier filters that can share their slot move too, since they may prepare the credentials. So does a limit that must precede them. */
 function mark<F extends Filter>(filters: readonly F[]): readonly F[] {
   const last = filters.findLastIndex(authenticates);
   return filters.map((filter, at) =>
-    at <= last && isOneOf(instantExtensionFilters, filter) && !isOneOf(reselectingExtensionFilters, filter)
+    at <= last &&
+    ("precedes" in filter ||
+      (isOneOf(instantExtensionFilters, filter) && !isOneOf(reselectingExtensionFilters, filter)))
       ? { ...filter, isEarly: true }
       : filter,
   );

@@ -4,7 +4,7 @@ import {
   countedFor,
   guardFilters,
   instantExtensionFilters,
-  maxWaiting,
+  maxWaitingOfService,
   routeChoosingExtensionFilters,
   type RouteExtension,
 } from "../../core/ir/index.ts";
@@ -108,12 +108,12 @@ function conflictsAmong(stated: readonly Stated[]): ReadonlyMap<string, string> 
 function conflictWith(older: readonly Stated[], filter: Stated): string | undefined {
   const first = isChain(filter) ? older.find(isChain) : undefined;
   if (first !== undefined) return chainConflict(first.key);
-  const isFull = mayHoldBack(filter) && older.filter(mayHoldBack).length >= maxWaiting.service;
+  const isFull = mayHoldBack(filter) && older.filter(mayHoldBack).length >= maxWaitingOfService;
   if (!isFull) return undefined;
   return isMeantToGuard(filter.object.spec) ? noRoomForGuard : noRoom;
 }
 
-const noRoom = `${maxWaiting.service} older HTTPFilters may make requests wait, which is the limit`;
+const noRoom = `${maxWaitingOfService} older HTTPFilters may make requests wait, which is the limit`;
 const noRoomForGuard = `${noRoom}; requests are answered 500, since this filter guards the Service`;
 
 const isChain = ({ object }: Stated): boolean => hasChainScope(object);

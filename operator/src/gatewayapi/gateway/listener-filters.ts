@@ -9,7 +9,7 @@ import {
   ListenerReasonUnsupportedValue,
   type LocalObjectReference,
 } from "@gatewright/crd-types/gateway/v1";
-import { countedFor, maxWaiting, mayWait, type RequestFilter } from "../../core/ir/index.ts";
+import { countedFor, type RequestFilter } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
 import { isHttp } from "../attach/index.ts";
@@ -99,9 +99,7 @@ export function checkListenerFilters(
   const isOwnGuard = ({ isGuard, target }: AttachedFilter) => isGuard && target !== parentKey("Gateway", owner.gateway);
   const outcomes = attached.flat().map(({ key, problem }) => ({ key, ...(problem && { problem }) }));
   const requests = checked.flatMap((each) => (each.kind === "filter" ? [each.filter] : []));
-  const refusal =
-    joinProblems(checked.flatMap((each) => (each.kind === "refused" ? [each.problem] : []))) ??
-    tooManyWaiting(requests);
+  const refusal = joinProblems(checked.flatMap((each) => (each.kind === "refused" ? [each.problem] : [])));
   const unresolved = joinProblems(checked.flatMap((each) => (each.kind === "unresolved" ? [each.problem] : [])));
   const isBlocked = (refusal ?? unresolved) !== undefined;
   return {
@@ -117,12 +115,6 @@ export function checkListenerFilters(
 /** With a problem, the listener rejects all requests. */
 export const blockedBy = (refusal: Problem | undefined, filters: CheckedFilters): CheckedFilters =>
   refusal === undefined ? filters : { ...filters, requests: refuseAll, blocked: true, refusal };
-
-function tooManyWaiting(filters: readonly RequestFilter[]): Problem | undefined {
-  const count = filters.filter(mayWait).length;
-  const message = `${count} filters may make a request wait; the limit is ${maxWaiting.listener}`;
-  return count > maxWaiting.listener ? { reason: invalidFilter, field: "filters.requests", message } : undefined;
-}
 
 const none: CheckedFilters = { requests: [] };
 

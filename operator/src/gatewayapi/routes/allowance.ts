@@ -82,15 +82,25 @@ function actionWhere(action: RouteAction, { missing, order, kind }: ActionPlace)
 
 /**
  * Unlisted filters come last, sorted by name. Filters that make Envoy select the route again come first, because they
- * must see the unchanged request.
+ * must see the unchanged request. A rate limit stays before the logins that are written after it.
  */
-const inOrder = <F extends RouteExtension | RequestFilter>(filters: readonly F[], order: readonly string[]) =>
-  filters.toSorted(
+function inOrder<F extends RouteExtension | RequestFilter>(
+  filters: readonly F[],
+  order: readonly string[],
+): readonly F[] {
+  const sorted = filters.toSorted(
     (left, right) =>
       Number(choosesRoute(right)) - Number(choosesRoute(left)) ||
       placeIn(order, nameOf(left)) - placeIn(order, nameOf(right)) ||
       compareText(nameOf(left), nameOf(right)),
   );
+  const limit = sorted.find((filter) => loginsAfter(filter).length > 0);
+  if (limit === undefined) return sorted;
+  const place = sorted.findIndex((filter) => filter === limit || loginsAfter(limit).includes(nameOf(filter)));
+  return sorted.filter((filter) => filter !== limit).toSpliced(place, 0, limit);
+}
+
+const loginsAfter = (filter: RouteExtension | RequestFilter) => ("precedes" in filter && filter.precedes) || [];
 
 /** For a list that nobody has written. Error pages and CORS come first: they also apply to the responses of guards. Changes come last. */
 export const inUnwrittenOrder = (

@@ -1,11 +1,11 @@
 import type { HTTPRouteFilter, HTTPRouteMatch } from "@gatewright/crd-types/gateway/v1";
 import {
+  authenticationFilters,
   type CorsPolicy,
   type HeaderChange,
-  maxWaiting,
-  mayWait,
   type Mirror,
   type PathChange,
+  rateLimitFilters,
   type RedirectAction,
   type RequestFilter,
   routeChoosingExtensionFilters,
@@ -99,10 +99,6 @@ export function translateFilters(filters: readonly HTTPRouteFilter[], field: str
     if (level === "rule") applyToRule(filter, at, draft, context);
     else applyToBackend(filter, at, draft, context);
   }
-  const waiting = [...draft.requests, ...draft.extensions.map(asRequestFilter)].filter(mayWait).length;
-  const limit = level === "rule" ? maxWaiting.rule : maxWaiting.reference;
-  if (waiting > limit)
-    report.refuse(field, `${waiting} filters may hold requests back; a ${level} can have ${limit} of them`);
   if (seen.has("CORS") && draft.extensions.some(({ filter }) => filter === "envoy.filters.http.cors"))
     report.refuse(
       field,
@@ -117,8 +113,6 @@ export function translateFilters(filters: readonly HTTPRouteFilter[], field: str
         report.remark(`${field}[${index}]`, `${type} has no effect beside RequestRedirect: no request is forwarded`);
   return withRedirectPath(draft, field, report);
 }
-
-const asRequestFilter = (extension: RouteExtension): RequestFilter => ({ kind: "extension", ...extension });
 
 /** A filter must set the field for its type and no other. */
 function isWellFormed(filter: HTTPRouteFilter, at: string, report: RuleReport): boolean {
@@ -158,7 +152,7 @@ function authorize(
   { report, references }: FilterContext,
 ): void {
   const filter = translateExternalAuth(externalAuth, references);
-  if (filter.kind === "external-auth") draft.requests.push(filter);
+  if (filter.kind === "external-auth") askServer(draft, filter);
   else if (filter.kind === "refused") report.refuse(`${at}.${filter.field}`, filter.message);
   else {
     draft.blocked = true;
@@ -186,7 +180,9 @@ function extend(
   const { extension } = target;
   if (level === "backend" && routeChoosingExtensionFilters.includes(extension.filter))
     report.refuse(`${at}.extensionRef`, `${extension.filter} is supported on rules, not on backends`);
-  const twin = draft.extensions.find(({ filter }) => filter === extension.filter);
+  const twin = [...draft.requests.filter((each) => each.kind === "extension"), ...draft.extensions].find(
+    ({ filter }) => filter === extension.filter,
+  );
   // Envoy keeps one configuration per filter and route, and dropping one of two might drop a guard. Compressors, one
   // per encoding, negotiate which of them acts.
   if (twin !== undefined && twin.filter !== "envoy.filters.http.compressor")
@@ -195,8 +191,23 @@ function extend(
       `HTTPFilters ${twin.origin.name} and ${extension.origin.name} both configure ${extension.filter}, which ${level === "rule" ? "a rule" : "a backend"} can configure only once`,
       "IncompatibleFilters",
     );
+  if (authenticationFilters.includes(extension.filter))
+    draft.extensions = draft.extensions.map((each) =>
+      isRateLimit(each) ? { ...each, precedes: [...(each.precedes ?? []), extension.filter] } : each,
+    );
   draft.extensions.push(countedFor(`${context.rule} ${at}`, extension));
   if (target.need !== undefined) draft.needs.push({ ...target.need, at: report.place(`${at}.extensionRef`) });
+}
+
+const isRateLimit = ({ filter }: RouteExtension): boolean => rateLimitFilters.includes(filter);
+
+/** Servers are asked before extensions run. A rate limit that is written before a login stays before it, and so counts failed attempts. */
+function askServer(draft: Draft, login: RequestFilter): void {
+  draft.requests.push(
+    ...draft.extensions.filter(isRateLimit).map((limit) => ({ kind: "extension" as const, ...limit })),
+    login,
+  );
+  draft.extensions = draft.extensions.filter((each) => !isRateLimit(each));
 }
 
 function applyBuiltIn(target: FoundBuiltIn, at: string, draft: Draft, { report, level }: FilterContext): void {
@@ -204,7 +215,7 @@ function applyBuiltIn(target: FoundBuiltIn, at: string, draft: Draft, { report, 
   else if (target.kind === "call") {
     // Error pages come first, so that they see the responses of all other filters.
     if (target.filter.kind === "error-pages") draft.requests.unshift(target.filter);
-    else draft.requests.push(target.filter);
+    else askServer(draft, target.filter);
   } else if (target.form === "pathRewrite") setPath(draft, target.path, at, report);
   else if (target.form === "moduleOverride") addOverride(draft, target, at, report);
   else if (draft.idleTimeoutMs === undefined) draft.idleTimeoutMs = target.timeoutMs;

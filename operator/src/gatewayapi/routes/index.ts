@@ -1,4 +1,4 @@
-export { disallowancesOf, inUnwrittenOrder, rulesWhere } from "./allowance.ts";
+export { disallowancesOf, inUnwrittenOrder, routeWhere, rulesWhere } from "./allowance.ts";
 export { createRouteClusters } from "./client-certificate.ts";
 export { clusterNamesOf, serversAskedBy } from "./clusters-of.ts";
 export { translateExternalAuth } from "./external-auth.ts";

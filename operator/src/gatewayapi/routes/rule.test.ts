@@ -384,12 +384,6 @@ describe("translateRule()", () => {
         /f-1 and f-1/,
       ],
       [
-        "more filters that wait than Envoy has room for",
-        { filters: [auth(), ...["a", "b", "c", "d"].map(extensionRef)], backendRefs: [app] },
-        "UnsupportedValue",
-        /filters: 5 filters may hold requests back; a rule can have 4 of them/,
-      ],
-      [
         "another protocol of authorization",
         { filters: [{ type: "ExternalAuth", externalAuth: { protocol: "FTP", backendRef: app } }] },
         "UnsupportedValue",

@@ -23,6 +23,7 @@ export const rules = {
   "owned-hostname": "Another listener of the port owns the hostname, so the route gets no traffic for it.",
   "redirect-loop": "The rule redirects requests to their own URL.",
   "unencoded-query": "The value of a query match has a character that clients send only in encoded form.",
+  "filter-order": "Two filters of a rule run in another order than they are written, and that changes what they do.",
   "no-copied-headers": "An ExternalAuth has no allowedResponseHeaders, so it copies no header to the request.",
   "plain-http": "A module seems to come over plain HTTP from a server that insecureHosts lacks.",
   certificate: "The certificate has expired, expires soon, or is not valid yet.",

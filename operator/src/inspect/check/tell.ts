@@ -2,6 +2,7 @@ import { type ConditionOptions, tellConditions } from "./conditions.ts";
 import { tellConnections } from "./connections.ts";
 import { tellDeadEnds } from "./dead-ends.ts";
 import { tellUncopiedHeaders } from "./external-auth.ts";
+import { tellFilterOrder } from "./filter-order.ts";
 import { tellHostnames } from "./hostnames.ts";
 import { tellMatches } from "./matches.ts";
 import type { Translated } from "./translate.ts";
@@ -15,4 +16,5 @@ export function tellTranslated(translated: Translated, options: ConditionOptions
   tellMatches(translated, reporter);
   tellConnections(translated, reporter);
   tellUncopiedHeaders(translated, reporter);
+  tellFilterOrder(translated, reporter);
 }

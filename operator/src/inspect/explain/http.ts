@@ -97,7 +97,7 @@ function causeOf({ status, details }: LocalResponse, { host, domain }: Position)
   if (details === "direct_response" && status === 421) return `the SNI selects a listener that does not own ${host}`;
   if (details === "direct_response" && status === 400)
     return "the path's parameters (;) could lead the request past the guards of a rule";
-  if (details === "direct_response" || details === "route_not_found")
+  if (details === "direct_response" || details === "route_not_found" || details === "cluster_not_found")
     return domain === undefined ? `no route is attached for ${host}` : "no rule matches the request";
   if (details.endsWith("underscore")) return "the Gateway rejects header names with an underscore";
   if (details !== "path_normalization_failed") return "a filter answers before any rule gets the request";

@@ -5,12 +5,13 @@ import {
   discoveryOf,
   gatewayOf,
   type Ir,
+  isOfEarlierChain,
   nodesConfiguration,
   parseCapturedRouteTable,
   parseRouteTableKey,
   parseUseKey,
   parseVirtualHostKey,
-  routeTableName,
+  routeTableKeyOf,
   useKey,
   type VirtualHost,
   virtualHostName,
@@ -60,24 +61,36 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
     keysOf: [hosts],
     compute: (name) => {
       const host = hosts.get(name);
-      return host && buildVirtualHost(host, host.routeTable).encoded;
+      return host && buildVirtualHost(host, host.routeTable, isOfEarlierChain(host.routeTable)).encoded;
     },
   });
 
   function buildForGateway(name: string) {
     const successor = successors.get(name);
     if (successor === undefined) return undefined;
-    const { table = name } = successor;
-    const discovery = discoveryOf(name);
-    const inline = discovery === "vhds" ? [] : [...successor.hosts.keys()];
+    const inline = discoveryOf(name) === "vhds" ? [] : [...successor.hosts.keys()];
     const encoded = inline.flatMap((host) => builtHosts.get(virtualHostName(name, host)) ?? []);
-    return buildRouteTable({ name, discovery }, encoded, xds.limitsIn(table), xds.modulesIn(table));
+    return assemble(name, successor.table ?? name, encoded);
+  }
+
+  function assemble(name: string, table: string, encoded: Parameters<typeof buildRouteTable>[1]) {
+    const limits = xds.limitsIn(table, isOfEarlierChain(name));
+    return buildRouteTable({ name, discovery: discoveryOf(name) }, encoded, limits, xds.modulesIn(table));
   }
 
   /** Consumers fall back to the producer's routes. */
   function buildForNodes(name: string) {
-    const successor = routeTableName(capturedRouteTable(parseCapturedRouteTable(name)), "inline");
-    return buildDrainingTable(name, xds.route.get(useKey(nodesConfiguration, successor)));
+    const own = routeTableKeyOf(name);
+    const table = [own, capturedRouteTable(parseCapturedRouteTable(own))].find((key) => ir.routeTables.get(key));
+    if (table === undefined) return buildDrainingTable(name, undefined);
+    const copies = [...(ir.virtualHostsOf.get(table) ?? [])]
+      .toSorted()
+      .flatMap((key) => ir.virtualHosts.get(key) ?? []);
+    return assemble(
+      name,
+      table,
+      copies.flatMap((host) => buildVirtualHost(host, name, isOfEarlierChain(name)).encoded ?? []),
+    );
   }
 
   const tableUses = graph.index("draining route uses", removed, (_, name) => [useKey(proxyOf(name), name)]);

@@ -1,6 +1,7 @@
 import { quarantineKey, type Refusal } from "../../gatewayapi/index.ts";
-import type { Origin, RequestFilter, TrafficExtension, VirtualHost, WeightedBackend } from "../../core/ir/index.ts";
+import type { Origin, TrafficExtension, VirtualHost } from "../../core/ir/index.ts";
 import { type Logger, type Source, type Verdict } from "../../core/lib/index.ts";
+import { filtersOfRoute } from "../../xds/index.ts";
 import { createSearch, type Search } from "./search.ts";
 
 /** What the quarantine needs to know about the published configuration. */
@@ -217,20 +218,11 @@ export function createQuarantine(table: Source<Refusal>, view: QuarantineView, l
   };
 }
 
-/** The HTTPFilters of a virtual host's routes, of their backends, and of its listener. Limits are in the route table. */
-const filtersOf = ({ routes, filters = [] }: VirtualHost): readonly Origin[] => [
-  ...routes.flatMap(({ extensions, action }) => [
-    ...extensions.flatMap(({ origin, counter }) => (counter === undefined ? [origin] : [])),
-    ...(action.kind === "forward" ? action.backends.flatMap(backendOrigins) : []),
-  ]),
-  ...extensionOrigins(filters),
-];
-
-const backendOrigins = ({ filters }: WeightedBackend): readonly Origin[] =>
-  filters === undefined ? [] : extensionOrigins([...filters.first, ...filters.last]);
-
-const extensionOrigins = (filters: readonly RequestFilter[]): readonly Origin[] =>
-  filters.flatMap((filter) => (filter.kind === "extension" && filter.counter === undefined ? [filter.origin] : []));
+/** The HTTPFilters of a virtual host's routes, of their backends, and of its listener. */
+const filtersOf = ({ routes, filters = [] }: VirtualHost): readonly Origin[] =>
+  [...routes.flatMap(filtersOfRoute), ...filters].flatMap((filter) =>
+    filter.kind === "extension" ? filter.origin : [],
+  );
 
 const codeOrigin = ({ origin, code }: TrafficExtension): readonly Origin[] =>
   code.kind === "lua" || "file" in code ? [origin] : [];

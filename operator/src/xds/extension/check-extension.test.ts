@@ -28,6 +28,14 @@ describe("checkExtension()", () => {
       assert.deepEqual([...new Set(problems(filter, typedConfig))], [`RefusedByEnvoy ${path}`]));
   }
 
+  it("rejects the namespaces of metadata by which requests count against rate limits", () => {
+    const metadata = [{ metadataNamespace: "gatewright.route.limited", value: { all0: { cost: 1 } } }];
+    assert.deepEqual(
+      problems("envoy.filters.http.set_metadata", { "@type": url("set_metadata.v3.Config"), metadata }),
+      ["NotSupported typedConfig.metadata[0].metadataNamespace"],
+    );
+  });
+
   it("returns the configuration as a message of Envoy's API", () => {
     const result = checkExtension({ filter: h2m, typedConfig: { "@type": h2mType, requestRules: [rule] } });
     assert.ok(result.kind === "valid");

@@ -13,6 +13,12 @@ import {
   SubstitutionFormatStringSchema,
 } from "@gatewright/crd-types/proto/envoy/config/core/v3/substitution_format_string_pb";
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/config/common/mutation_rules/v3/mutation_rules_pb";
+import { Config_KeyValuePairSchema as FromHeaderSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_to_metadata/v3/header_to_metadata_pb";
+import { JsonToMetadata_KeyValuePairSchema as FromJsonSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/json_to_metadata/v3/json_to_metadata_pb";
+import {
+  ConfigSchema as SetMetadataSchema,
+  MetadataSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_metadata/v3/set_metadata_pb";
 import { StringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import { CidrRangeSchema as XdsCidrRangeSchema } from "@gatewright/crd-types/proto/xds/core/v3/cidr_pb";
 import { StringMatcherSchema as XdsStringMatcherSchema } from "@gatewright/crd-types/proto/xds/type/matcher/v3/string_pb";
@@ -41,6 +47,13 @@ const dataSourceCheck: MessageCheck = checkEach(DataSourceSchema, ({ specifier, 
 
 /** What Envoy's code refuses, beyond the rules of its API, in messages that many filters share. Each was seen on Envoy 1.40. */
 export const sharedChecks: readonly MessageCheck[] = [
+  // With these namespaces, a filter could use up the rate limits of others.
+  ...[SetMetadataSchema, MetadataSchema, FromHeaderSchema, FromJsonSchema].map((schema) =>
+    checkEach(schema, ({ metadataNamespace }, report) => {
+      if (/^gatewright\.(?:listener|route)\b/.test(metadataNamespace))
+        report(["metadata_namespace"], "is reserved for Gatewright", "NotSupported");
+    }),
+  ),
   dataSourceCheck,
   checkEach(SubstitutionFormatStringSchema, checkFormat),
   checkEach(StringMatcherSchema, ({ matchPattern, ignoreCase }, report) => {

@@ -1,11 +1,16 @@
+import type { Any } from "@bufbuild/protobuf/wkt";
+import { FilterConfigSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
+import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_filter_state/v3/set_filter_state_pb";
 import type { HttpFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import type { HttpConnectionManager } from "../../core/ir/index.ts";
 import type { Init } from "../init.ts";
+import { packAny } from "../proto/index.ts";
+import type { Limit } from "./limits.ts";
 
 export type HttpFilterInit = Init<typeof HttpFilterSchema>;
 
-/** A filter with its name in Envoy, for a place in the chain. */
+/** A filter with its name in Envoy, for a list or a slot. */
 export type NamedFilter = Init<typeof TypedExtensionConfigSchema>;
 
 /**
@@ -13,3 +18,31 @@ export type NamedFilter = Init<typeof TypedExtensionConfigSchema>;
  * listeners: open connections keep their original chain but still get new routes.
  */
 export type ChainBuilder = (http: HttpConnectionManager, listener: string) => readonly HttpFilterInit[];
+
+/** An entry that does nothing unless a route or a virtual host configures it. */
+export const disabledEntry = (name: string, value: Any): HttpFilterInit => ({
+  name,
+  disabled: true,
+  configType: { case: "typedConfig", value },
+});
+
+/** Configuration of chain entries, by their names, for a route or a virtual host. */
+export type FilterConfigs = Readonly<Record<string, Any>>;
+
+/** Filters as Envoy gets them. The route table must have the limits. */
+export type Placed = { readonly configs: FilterConfigs; readonly limits: readonly Limit[] };
+
+export const merged = (...parts: readonly Placed[]): Placed => ({
+  configs: Object.fromEntries(parts.flatMap(({ configs }) => Object.entries(configs))),
+  limits: parts.flatMap(({ limits }) => limits),
+});
+
+/** Enables an entry without configuring it. */
+export const switchedOn = packAny(FilterConfigSchema, { config: {} });
+
+export const doNothing = (name = "envoy.filters.http.set_filter_state"): NamedFilter => ({
+  name,
+  typedConfig: nothing,
+});
+
+const nothing = packAny(ConfigSchema, {});

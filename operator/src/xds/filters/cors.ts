@@ -1,9 +1,12 @@
 import { CorsSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/cors/v3/cors_pb";
 import { packAny } from "../proto/index.ts";
-import type { ChainBuilder } from "./chain.ts";
+import { type ChainBuilder, disabledEntry } from "./chain.ts";
 import { corsFilter } from "./names.ts";
 
+const typedConfig = packAny(CorsSchema, {});
+
 /** Disabled except on routes with a policy. */
-export const corsEntry: ChainBuilder = () => [
-  { name: corsFilter, disabled: true, configType: { case: "typedConfig", value: packAny(CorsSchema, {}) } },
-];
+export const corsEntry: ChainBuilder = () => [disabledEntry(corsFilter, typedConfig)];
+
+/** The same filter for a list. By its name it finds the same policy. */
+export const corsStep = { filters: [{ name: corsFilter, typedConfig }] };

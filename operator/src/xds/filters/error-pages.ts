@@ -10,7 +10,7 @@ export const buildErrorPages = ({ statuses, ...pages }: ErrorPages): NamedFilter
     statuses: Object.fromEntries(statuses.map((status) => [status, true])),
   });
 
-/** Goes into the place before `buildErrorPages`, which responses pass next. */
+/** Goes before `buildErrorPages`, which responses pass next. */
 export const buildErrorPageBody = (): NamedFilter => buildScript("error_page_body", bodySource);
 
 /** A page must fit into the buffer of its request. Most routes have one of this size for retries. */

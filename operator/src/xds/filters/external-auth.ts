@@ -17,10 +17,11 @@ import { buildScript } from "./script.ts";
 const timeout = durationFromMs(5_000);
 
 export const buildExternalAuth = (auth: ExternalAuth): readonly NamedFilter[] => [
-  ...limitBody(auth),
-  askServer(auth),
+  ...askServer(auth),
   ...afterExternalAuth(auth),
 ];
+
+export const askServer = (auth: ExternalAuth): readonly NamedFilter[] => [...limitBody(auth), buildExtAuthz(auth)];
 
 /** `ext_authz` does not refuse a larger body that has arrived while an earlier filter waited: it sends the server only its start. */
 function limitBody({ maxBodyBytes }: ExternalAuth): readonly NamedFilter[] {
@@ -50,7 +51,7 @@ end
 `;
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/ext_authz_filter */
-function askServer(auth: ExternalAuth): NamedFilter {
+function buildExtAuthz(auth: ExternalAuth): NamedFilter {
   const { requestHeaders, maxBodyBytes } = auth;
   const typedConfig = packAny(ExtAuthzSchema, {
     services: servicesOf(auth),

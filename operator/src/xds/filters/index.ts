@@ -1,25 +1,23 @@
-export type { NamedFilter } from "./chain.ts";
+export { type FilterConfigs, type NamedFilter, switchedOn } from "./chain.ts";
 export { dotSegmentsFilter } from "./dot-segments.ts";
 export { formatFilterState, setFilterState } from "./filter-state.ts";
 export { type Limit, tableLimits } from "./limits.ts";
 export { corsFilter, routerFilter } from "./names.ts";
 export { buildHttpFilters } from "./order.ts";
+export { backstopFilter } from "./backstop.ts";
+export { currentLayout, filteredMark } from "./current-layout.ts";
 export {
-  backendFilters,
+  earlierBackend,
+  earlierLayout,
+  earlierListener,
+  earlierRule,
+  earlierSlots,
   earlyPlace,
-  type FilterConfigs,
-  filtersOfBackends,
-  filtersOfRoute,
-  filtersOfRule,
-  hasLimits,
-  limitsOf,
-  listenerFilters,
   needsEarlyPlace,
-  openBackendPlaces,
-  openRulePlaces,
-  ruleFilters,
-  switchedOn,
-} from "./places.ts";
+} from "./earlier-layout.ts";
+export { hasLimits, type Layout, limitsOf } from "./layout.ts";
+export { withoutUnusedSlots } from "./sections.ts";
+export { backendFiltersOf, filtersOfBackends, filtersOfRoute, filtersOfRule } from "./steps.ts";
 export { maxPageBytes } from "./error-pages.ts";
 export { buildRequestFilter } from "./request-filters.ts";
 export { buildRespond } from "./respond.ts";

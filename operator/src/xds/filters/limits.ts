@@ -7,16 +7,28 @@ import type { Origin } from "../../core/ir/index.ts";
 import { compareText } from "../../core/lib/index.ts";
 import { packAny } from "../proto/index.ts";
 
-/** One instance of a limit. `action` is the `ExecuteFilterAction` that runs it. */
-export type Limit = { readonly place: string; readonly counter: string; readonly action: Any; readonly origin: Origin };
+/** One instance of a limit. */
+export type Limit = {
+  /** The name of its slot, or its `nameInList`. */
+  readonly place: string;
+  readonly counter: string;
+  /** For a slot, the `ExecuteFilterAction` that runs it. For a list, its configuration. */
+  readonly action: Any;
+  readonly origin: Origin;
+};
 
-/** For a route table: the limits of all its hosts, by place. Filter state under the name of the place selects one. */
+/** A filter in a list prefers the configuration that the route table has under its name to its own. */
+export const nameInList = (counter: string): string => `gatewright.limit/${counter}`;
+
+/** For a route table: the limits of all its hosts. In a slot, filter state under the slot's name selects one. */
 export const tableLimits = (limits: readonly Limit[]): Record<string, Any> =>
   Object.fromEntries(
     [...Map.groupBy(limits, ({ place }) => place)]
       .toSorted(([left], [right]) => compareText(left, right))
-      .map(([place, here]) => [place, limitsAt(place, here)]),
+      .map(([place, here]) => [place, here[0] && isInList(here[0]) ? here[0].action : limitsAt(place, here)]),
   );
+
+const isInList = ({ place, counter }: Limit): boolean => place === nameInList(counter);
 
 function limitsAt(place: string, limits: readonly Limit[]): Any {
   const entries = limits

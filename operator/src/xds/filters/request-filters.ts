@@ -13,7 +13,7 @@ import { skippingUnknownLength } from "./unknown-length.ts";
 
 type FilterOf = { readonly [F in RequestFilter as F["kind"]]: F };
 
-/** Builds the Envoy filter for each kind of rule or listener filter. The chain's places accept any kind. */
+/** Builds the Envoy filter for each kind of rule or listener filter. */
 const builders: { readonly [K in keyof FilterOf]: (filter: FilterOf[K]) => NamedFilter | readonly NamedFilter[] } = {
   extension: ({ filter, config }) => {
     const prepared = knownFilters.get(filter)?.prepare(config.value);

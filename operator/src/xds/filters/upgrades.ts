@@ -7,7 +7,7 @@ import { packAny } from "../proto/index.ts";
 /** Clients of Kubernetes use SPDY for exec, attach and port-forward. Envoy answers 403 to other upgrades. */
 export const upgradeTypes = ["websocket", "spdy/3.1"];
 
-/** For the matcher of a place. The header is no way around a filter of bodies: Envoy forwards no data until the backend has answered 101. */
+/** For the matcher of a slot. The header is no way around a filter of bodies: Envoy forwards no data until the backend has answered 101. */
 export function forUpgrades(action: Any): NonNullable<Init<typeof MatcherSchema>["matcherType"]> {
   const input = { name: "upgrade", typedConfig: packAny(HttpRequestHeaderMatchInputSchema, { headerName: "upgrade" }) };
   const match = { onMatch: { case: "action", value: { name: "upgrade", typedConfig: action } } } as const;

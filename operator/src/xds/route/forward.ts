@@ -11,6 +11,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { FractionalPercent_DenominatorType } from "@gatewright/crd-types/proto/envoy/type/v3/percent_pb";
 import {
+  type BackendFilters,
   defaultIdleMs,
   type ForwardAction,
   type HeaderChange,
@@ -18,7 +19,7 @@ import {
   type Route,
   type WeightedBackend,
 } from "../../core/ir/index.ts";
-import { backendFilters } from "../filters/index.ts";
+import type { FilterConfigs } from "../filters/index.ts";
 import { composeChanges, headerEdit, splitHost } from "./headers.ts";
 import { pathEdit } from "./path-edit.ts";
 import { retries } from "./tries.ts";
@@ -30,10 +31,17 @@ type WeightInit = Init<typeof WeightedCluster_ClusterWeightSchema>;
 /** No cluster can have this name, because ours contain a `/`. Requests sent to it get a 500. */
 const nowhere = "unresolved-backend";
 
+/** Gives the configuration of filters for one share of the requests. */
+export type ShareConfigs = (backend?: BackendFilters) => FilterConfigs;
+
 /** The action of a forwarding route. */
-export function buildForward(action: ForwardAction, { match, requestHeaders }: Route): ActionInit {
+export function buildForward(
+  action: ForwardAction,
+  { match, requestHeaders }: Route,
+  ofShare: ShareConfigs,
+): ActionInit {
   return {
-    ...destination(action, requestHeaders),
+    ...destination(action, requestHeaders, ofShare),
     clusterNotFoundResponseCode:
       action.failing?.status === 503
         ? RouteAction_ClusterNotFoundResponseCode.SERVICE_UNAVAILABLE
@@ -55,7 +63,7 @@ export const changesByBackend = (action: Route["action"]): boolean =>
   action.kind === "forward" &&
   action.backends.some(({ requestHeaders, hostRewrite }) => requestHeaders !== undefined || hostRewrite !== undefined);
 
-function destination(action: ForwardAction, headers: HeaderChange | undefined): ActionInit {
+function destination(action: ForwardAction, headers: HeaderChange | undefined, ofShare: ShareConfigs): ActionInit {
   const { backends, failing } = action;
   const [first, ...others] = backends;
   const byBackend = changesByBackend(action);
@@ -71,21 +79,21 @@ function destination(action: ForwardAction, headers: HeaderChange | undefined): 
   const clusters = backends.map((backend) => ({
     ...(byBackend ? ownRequest(backend, splitHost(headers).rest, host) : {}),
     ...weighted(backend),
+    typedPerFilterConfig: ofShare(backend.filters),
   }));
   // Envoy uses one random number per request for all random decisions. If an earlier route took the failing share, the
   // backends would see only part of the range, and some would get no requests.
-  if (failing !== undefined) clusters.push({ name: nowhere, weight: failing.weight });
+  if (failing !== undefined) clusters.push({ name: nowhere, weight: failing.weight, typedPerFilterConfig: ofShare() });
   return { clusterSpecifier: { case: "weightedClusters", value: { clusters } }, ...rewrite };
 }
 
-function weighted({ cluster, weight, responseHeaders, filters }: WeightedBackend): WeightInit {
+function weighted({ cluster, weight, responseHeaders }: WeightedBackend): WeightInit {
   const response = headerEdit(responseHeaders);
   return {
     name: cluster,
     weight,
     responseHeadersToAdd: [...response.add],
     responseHeadersToRemove: [...response.remove],
-    ...(filters && { typedPerFilterConfig: backendFilters(filters) }),
   };
 }
 

@@ -1,39 +1,66 @@
-import type { Route, VirtualHost } from "../../core/ir/index.ts";
-import {
-  corsFilter,
-  earlyPlace,
-  type FilterConfigs,
-  listenerFilters,
-  openBackendPlaces,
-  openRulePlaces,
-  switchedOn,
-} from "../filters/index.ts";
+import type { RouteActionSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import { RouteAction_ClusterNotFoundResponseCode } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import type { VirtualHost } from "../../core/ir/index.ts";
+import { corsFilter, type FilterConfigs, filteredMark, type Layout, switchedOn } from "../filters/index.ts";
+import type { Init } from "../init.ts";
 import type { RouteInit } from "./route-init.ts";
 
-export type FilteredHost = {
-  readonly typedPerFilterConfig: FilterConfigs;
-  /** Comes after all other routes. */
-  readonly lastRoute: RouteInit;
-};
+export type FilteredHost = { readonly typedPerFilterConfig: FilterConfigs; readonly routes: readonly RouteInit[] };
+
+/** The name of the route that an upgrade has until it has passed the filters of its listener. */
+export const upgradeRoute = "upgrade";
 
 /**
- * Settings for a virtual host whose listener has filters or early extensions. Envoy enables chain entries by a
- * request's initial route, but these filters may move it to another. So every request matches some route, and an entry
- * that any route uses is enabled for all.
+ * Settings for a virtual host whose listener has filters or early extensions. Envoy enables chain entries by a request's initial route. So
+ * every request matches some route, and if it may move to another, an entry that any route uses is enabled for all.
  */
-export const filterHost = ({ routes, filters }: VirtualHost): FilteredHost => ({
-  typedPerFilterConfig: { ...switchedOnFor(routes), ...(filters && listenerFilters(filters)) },
-  lastRoute: { name: "none", match: everyPath, action: { case: "directResponse", value: { status: 404 } } },
-});
+export function filterHost({ filters }: VirtualHost, routes: readonly RouteInit[], layout: Layout): FilteredHost {
+  const own = filters ? layout.listener(filters).configs : {};
+  const { forUpgrades } = layout;
+  const used = layout.reroutes ? [...entriesOf(routes)] : [];
+  return {
+    typedPerFilterConfig: { ...Object.fromEntries(used.map((name) => [name, switchedOn])), ...own },
+    routes: [
+      ...(forUpgrades
+        ? [{ name: upgradeRoute, match: newUpgrade, action: notFound, typedPerFilterConfig: forUpgrades }]
+        : []),
+      ...routes,
+      // The CORS filter ignores requests that are not to be forwarded.
+      { name: "none", match: everyPath, action: corsFilter in own ? { case: "route", value: toNowhere } : notFound },
+    ],
+  };
+}
 
-const everyPath: NonNullable<RouteInit["match"]> = { pathSpecifier: { case: "prefix", value: "/" } };
+/** The entries and slots that the routes configure. */
+export const entriesOf = (routes: readonly RouteInit[]): ReadonlySet<string> =>
+  new Set(routes.flatMap(namesOf).filter((name) => name === corsFilter || /^gatewright\.[^/]*$/.test(name)));
 
-const switchedOnFor = (routes: readonly Route[]): FilterConfigs => ({
-  ...(routes.some(({ cors }) => cors !== undefined) && { [corsFilter]: switchedOn }),
-  ...(routes.some(({ filters, extensions }) => filters !== undefined || extensions.length > 0) && openRulePlaces),
-  ...(routes.some(({ extensions }) => extensions.some(({ isEarly }) => isEarly)) && { [earlyPlace]: switchedOn }),
-  ...(routes.some(hasBackendFilters) && openBackendPlaces),
-});
+function namesOf({ action, typedPerFilterConfig = {} }: RouteInit): readonly string[] {
+  const to = action?.case === "route" ? action.value.clusterSpecifier : undefined;
+  const shares = to?.case === "weightedClusters" ? (to.value.clusters ?? []) : [];
+  return [typedPerFilterConfig, ...shares.map((share) => share.typedPerFilterConfig ?? {})].flatMap((configs) =>
+    Object.keys(configs),
+  );
+}
 
-const hasBackendFilters = ({ action }: Route): boolean =>
-  action.kind === "forward" && action.backends.some(({ filters }) => filters !== undefined);
+const everyPath = { pathSpecifier: { case: "prefix", value: "/" } } as const;
+
+const newUpgrade: NonNullable<RouteInit["match"]> = {
+  ...everyPath,
+  headers: [{ name: "upgrade", headerMatchSpecifier: { case: "presentMatch", value: true } }],
+  dynamicMetadata: [
+    {
+      filter: filteredMark.namespace,
+      path: [{ segment: { case: "key", value: filteredMark.key } }],
+      value: { matchPattern: { case: "boolMatch", value: true } },
+      invert: true,
+    },
+  ],
+};
+
+const notFound = { case: "directResponse", value: { status: 404 } } as const;
+
+const toNowhere: Init<typeof RouteActionSchema> = {
+  clusterSpecifier: { case: "cluster", value: "none" },
+  clusterNotFoundResponseCode: RouteAction_ClusterNotFoundResponseCode.NOT_FOUND,
+};

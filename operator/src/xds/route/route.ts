@@ -1,8 +1,6 @@
-import { create } from "@bufbuild/protobuf";
-import { AnySchema } from "@bufbuild/protobuf/wkt";
-import type { HeaderChange, Route } from "../../core/ir/index.ts";
+import type { BackendFilters, HeaderChange, Route } from "../../core/ir/index.ts";
 import { knownFilters } from "../extension/index.ts";
-import { corsFilter, type FilterConfigs, filtersOfRoute, filtersOfRule, ruleFilters } from "../filters/index.ts";
+import { corsFilter, type FilterConfigs, filtersOfRoute, type Layout } from "../filters/index.ts";
 import type { ProblemDetail } from "../resource.ts";
 import { buildOverrides } from "../traffic-extension/index.ts";
 import {
@@ -15,7 +13,7 @@ import {
   varyByOrigin,
 } from "./cors.ts";
 import { preflightAction, redirectOrigins } from "./cors-redirect.ts";
-import { buildForward, changesByBackend } from "./forward.ts";
+import { buildForward, changesByBackend, type ShareConfigs } from "./forward.ts";
 import { headerEdit, requestEdit, splitHost, untouchableHeader } from "./headers.ts";
 import { buildMatch, buildPreflightMatch, matchViolations, withoutAskedHeaders } from "./match.ts";
 import { pinFilters, pinnedRoutes } from "./pin.ts";
@@ -26,7 +24,10 @@ import { upgradeRoutes } from "./upgrades.ts";
 import type { RouteInit } from "./route-init.ts";
 
 /** The Envoy routes for one route. Those that its CORS policy needs come first. */
-export function buildRoute(route: Route): readonly RouteInit[] {
+export function buildRoute(route: Route, layout: Layout): readonly RouteInit[] {
+  const first = firstFilters(route);
+  const ofShare = (backend?: BackendFilters) => layout.share(route, first, backend).configs;
+  const own = { ...layout.route(route, first).configs, ...buildOverrides(route) };
   const request = requestEdit(changesByBackend(route.action) ? undefined : splitHost(route.requestHeaders).rest);
   const response = headerEdit(route.responseHeaders);
   const { requestHeadersToAdd = [], requestHeadersToRemove = [], ...settings } = routerSettings(route.action);
@@ -34,7 +35,7 @@ export function buildRoute(route: Route): readonly RouteInit[] {
     ...settings,
     name: route.name,
     match: buildMatch(route.match),
-    action: buildAction(route),
+    action: buildAction(route, ofShare),
     requestHeadersToAdd: [...request.add, ...requestHeadersToAdd],
     requestHeadersToRemove: [...request.remove, ...requestHeadersToRemove],
     responseHeadersToAdd: [
@@ -43,10 +44,15 @@ export function buildRoute(route: Route): readonly RouteInit[] {
       ...(route.cors || filtersOfRoute(route).some(variesByOrigin) ? [varyByOrigin] : []),
     ],
     responseHeadersToRemove: [...response.remove, ...(lacksCredentials(route) ? [credentialsHeader] : [])],
-    typedPerFilterConfig: filterConfigs(route),
+    typedPerFilterConfig: withCors(own, route.cors),
   };
   const { cors } = route;
-  const served = [...pinnedRoutes(built, route), ...upgradeRoutes(built, route), ...sessionRoutes(built, route), built];
+  const served = [
+    ...pinnedRoutes(built, route),
+    ...upgradeRoutes(built, route, ofShare),
+    ...sessionRoutes(built, route, ofShare),
+    built,
+  ];
   if (cors === undefined) return served;
   const isRedirect = route.action.kind === "redirect";
   const needsOwn = isRedirect || needsPreflightRoute(route);
@@ -58,7 +64,7 @@ export function buildRoute(route: Route): readonly RouteInit[] {
     ...served,
   ];
   if (!echoesHeaders(cors)) return routes;
-  const silent = filterConfigs({ ...route, cors: { ...cors, allowHeaders: [] } });
+  const silent = withCors(own, { ...cors, allowHeaders: [] });
   return [{ ...preflight, match: withoutAskedHeaders(match), typedPerFilterConfig: silent }, ...routes];
 }
 
@@ -76,7 +82,7 @@ export function buildFailing({ name, match }: Route): RouteInit | undefined {
 }
 
 /** Finds what Envoy's code rejects beyond its field rules, and what it would silently ignore. */
-export function codeViolations(route: Route): readonly ProblemDetail[] {
+export function codeViolations(route: Route, layout: Layout): readonly ProblemDetail[] {
   const headers = headerChanges(route).flatMap(([path, change]) => {
     const name = untouchableHeader(change);
     return name === undefined ? [] : [{ path, message: `Envoy does not let the header ${name} be changed` }];
@@ -87,8 +93,12 @@ export function codeViolations(route: Route): readonly ProblemDetail[] {
     ...matchViolations(route.match),
     ...headers,
     ...filters.map(({ filter }) => ({ path: "typed_per_filter_config", message: `the filter ${filter} is not known` })),
+    ...(layout.fits(route, firstFilters(route)) ? [] : [{ path: "typed_per_filter_config", message: tooManyFilters }]),
   ];
 }
+
+const tooManyFilters =
+  "the rule, a backendRef and its Service together have more filters than the filter chain has slots";
 
 function headerChanges(route: Route): readonly (readonly [string, HeaderChange | undefined])[] {
   const { action } = route;
@@ -99,11 +109,11 @@ function headerChanges(route: Route): readonly (readonly [string, HeaderChange |
   ]);
 }
 
-function buildAction(route: Route): NonNullable<RouteInit["action"]> {
+function buildAction(route: Route, ofShare: ShareConfigs): NonNullable<RouteInit["action"]> {
   const { action, match } = route;
   switch (action.kind) {
     case "forward":
-      return { case: "route", value: buildForward(action, route) };
+      return { case: "route", value: buildForward(action, route, ofShare) };
     case "redirect":
       return { case: "redirect", value: buildRedirect(action, match) };
     case "respond":
@@ -122,14 +132,7 @@ const denialFilters = (route: Route) =>
     ? [removeCredentialsHeader]
     : [];
 
-const filterConfigs = (route: Route): FilterConfigs => ({
-  ...(route.cors && { [corsFilter]: corsConfig(route.cors) }),
-  ...ruleFilters(filtersOfRule(route), [...denialFilters(route), ...pinFilters(route)]),
-  ...buildOverrides(route),
-  // Chains of earlier releases have an entry for each filter. Connections keep them for a while after an upgrade.
-  ...Object.fromEntries(
-    route.extensions
-      .filter(({ filter }) => knownFilters.get(filter)?.isInOldChains)
-      .map(({ filter, config }) => [filter, create(AnySchema, config)]),
-  ),
-});
+const firstFilters = (route: Route) => [...denialFilters(route), ...pinFilters(route)];
+
+const withCors = (configs: FilterConfigs, cors: Route["cors"]): FilterConfigs =>
+  cors ? { [corsFilter]: corsConfig(cors), ...configs } : configs;

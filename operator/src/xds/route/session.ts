@@ -1,5 +1,5 @@
 import type { Route } from "../../core/ir/index.ts";
-import { buildForward } from "./forward.ts";
+import { buildForward, type ShareConfigs } from "./forward.ts";
 import { buildMatch, ofSession } from "./match.ts";
 import type { RouteInit } from "./route-init.ts";
 
@@ -7,7 +7,7 @@ import type { RouteInit } from "./route-init.ts";
  * If a share of requests fails for a missing backend, requests with a session get an earlier route of their own,
  * because their backend exists.
  */
-export function sessionRoutes(built: RouteInit, route: Route): readonly RouteInit[] {
+export function sessionRoutes(built: RouteInit, route: Route, ofShare: ShareConfigs): readonly RouteInit[] {
   const { action, filters = [] } = route;
   const session = filters.find((filter) => filter.kind === "session");
   if (session === undefined || action.kind !== "forward" || action.failing === undefined) return [];
@@ -18,7 +18,7 @@ export function sessionRoutes(built: RouteInit, route: Route): readonly RouteIni
     {
       ...built,
       match: ofSession(buildMatch(route.match), session),
-      action: { case: "route", value: buildForward({ ...served, backends }, route) },
+      action: { case: "route", value: buildForward({ ...served, backends }, route, ofShare) },
     },
   ];
 }

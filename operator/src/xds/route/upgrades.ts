@@ -1,10 +1,10 @@
 import type { Route } from "../../core/ir/index.ts";
-import { buildForward } from "./forward.ts";
+import { buildForward, type ShareConfigs } from "./forward.ts";
 import { buildMatch } from "./match.ts";
 import type { RouteInit } from "./route-init.ts";
 
 /** If a backend has a cluster of its own for upgrades, they get an earlier route. */
-export function upgradeRoutes(built: RouteInit, route: Route): readonly RouteInit[] {
+export function upgradeRoutes(built: RouteInit, route: Route, ofShare: ShareConfigs): readonly RouteInit[] {
   const { action } = route;
   if (action.kind !== "forward" || !action.backends.some(({ upgradeClusters }) => upgradeClusters)) return [];
   const backends = action.backends.map((backend) => ({
@@ -17,7 +17,7 @@ export function upgradeRoutes(built: RouteInit, route: Route): readonly RouteIni
     {
       ...built,
       match: { ...match, headers: [isUpgrade, ...(match.headers ?? [])] },
-      action: { case: "route", value: buildForward({ ...action, backends }, route) },
+      action: { case: "route", value: buildForward({ ...action, backends }, route, ofShare) },
     },
   ];
 }

@@ -1,44 +1,46 @@
 import { create } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { type Route, type VirtualHost, virtualHostName } from "../../core/ir/index.ts";
+import { currentLayout, earlierLayout, type Layout, withoutUnusedSlots } from "../filters/index.ts";
 import { credentialsHeader, forbidsCredentials, variesByOrigin, varyByOrigin } from "./cors.ts";
 import { type Build, encodeResource, type ProblemDetail, type XdsProblem } from "../resource.ts";
 import { withRoomForPages } from "./error-pages.ts";
 import { reroutingMetadata } from "../traffic-extension/index.ts";
-import { filterHost } from "./listener-filters.ts";
+import { entriesOf, filterHost } from "./listener-filters.ts";
 import { createParameterRoutes } from "./parameter-routes.ts";
 import { pinnedFirst } from "./pin.ts";
 import { buildFailing, buildRoute, codeViolations } from "./route.ts";
 import type { RouteInit } from "./route-init.ts";
 
-/** One host with all its routes. `tableName` is the name in Envoy of its route table. */
-export function buildVirtualHost(host: VirtualHost, tableName: string): Build {
+/** One host with all its routes. `tableName` is the name in Envoy of its route table. `isEarlier`: for the filter chain of an earlier release. */
+export function buildVirtualHost(host: VirtualHost, tableName: string, isEarlier = false): Build {
+  const layout = isEarlier ? earlierLayout : currentLayout(host);
   // VHDS identifies and removes hosts by their resource names.
   const name = virtualHostName(tableName, host.host);
   const about = { type: "virtualHost", resource: name, proxy: host.proxy } as const;
   const { routes, problems } = buildRoutes(host.routes, about, (route) => ({
-    routes: buildChecked(host, name, route),
-    details: codeViolations(route),
+    routes: buildChecked(host, name, route, layout),
+    details: codeViolations(route, layout),
   }));
-  return { encoded: encodeResource(VirtualHostSchema, assemble(name, host, routes)), problems };
+  return { encoded: encodeResource(VirtualHostSchema, assemble(name, host, routes, layout)), problems };
 }
 
-function buildChecked(host: VirtualHost, name: string, route: Route): readonly RouteInit[] {
-  const built = buildRoute(route);
+function buildChecked(host: VirtualHost, name: string, route: Route, layout: Layout): readonly RouteInit[] {
+  const built = buildRoute(route, layout);
   if (host.rerouting === undefined) return built;
-  const filterMetadata = reroutingMetadata(host, name, route);
+  const filterMetadata = reroutingMetadata(host, name, route, layout.isEarlier);
   return filterMetadata ? built.map((each) => ({ ...each, metadata: { filterMetadata } })) : built;
 }
 
-function assemble(name: string, host: VirtualHost, routes: readonly RouteInit[]) {
-  const init = { name, domains: [host.host] };
+function assemble(name: string, host: VirtualHost, routes: readonly RouteInit[], layout: Layout) {
+  const init = { name, domains: [host.host], typedPerFilterConfig: withoutUnusedSlots(entriesOf(routes)) };
   if (host.filters === undefined && host.rerouting !== "early")
     return create(VirtualHostSchema, { ...init, routes: withRoomForPages(host, routes) });
-  const { lastRoute, typedPerFilterConfig } = filterHost(host);
+  const filtered = filterHost(host, routes, layout);
   return create(VirtualHostSchema, {
     ...init,
-    routes: withRoomForPages(host, [...routes, lastRoute]),
-    typedPerFilterConfig,
+    routes: withRoomForPages(host, filtered.routes),
+    typedPerFilterConfig: { ...init.typedPerFilterConfig, ...filtered.typedPerFilterConfig },
     responseHeadersToAdd: host.filters?.some(variesByOrigin) ? [varyByOrigin] : [],
     responseHeadersToRemove: host.filters?.some(forbidsCredentials) ? [credentialsHeader] : [],
   });

@@ -15,13 +15,13 @@ const fields = ["host", "rule", "early"] as const;
 type Field = (typeof fields)[number];
 
 /** What a route of a host with extensions needs for the check. `hostName` is the host's name in Envoy. */
-export function reroutingMetadata(host: VirtualHost, hostName: string, route: Route) {
+export function reroutingMetadata(host: VirtualHost, hostName: string, route: Route, isEarlierChain = false) {
   const backends = route.action.kind === "forward" ? route.action.backends : [];
   const hasFilters =
     filtersOfRule(route).length > 0 || route.overrides !== undefined || backends.some(({ filters }) => filters);
   if (!hasFilters && host.filters === undefined) return undefined;
   const rule = `${route.origin.kind} ${route.name.slice(0, route.name.lastIndexOf("/"))}`;
-  const isEarly = backends.some(({ filters }) => needsEarlyPlace(filters?.first));
+  const isEarly = isEarlierChain && backends.some(({ filters }) => needsEarlyPlace(filters?.first));
   return { [name]: { host: hostName, ...(hasFilters && { rule }), ...(isEarly && { early: rule }) } };
 }
 

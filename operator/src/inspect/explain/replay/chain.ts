@@ -6,11 +6,14 @@ import {
   ExecuteFilterActionSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/composite/v3/composite_pb";
 import { ExtensionWithMatcherSchema } from "@gatewright/crd-types/proto/envoy/extensions/common/matching/v3/extension_matcher_pb";
-import { FilterChainConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
+import {
+  FilterChainConfigPerRouteSchema,
+  FilterChainConfigSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
 import type { HttpFilter } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { FilterStateInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
 import { HttpRequestHeaderMatchInputSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/http_inputs_pb";
-import { dotSegmentsFilter, knownFilters, unreadableAddress } from "../../../xds/index.ts";
+import { backstopFilter, dotSegmentsFilter, knownFilters, unreadableAddress } from "../../../xds/index.ts";
 import type { LocalResponse } from "../explanation.ts";
 import { filterReplays } from "./filters.ts";
 import {
@@ -45,7 +48,7 @@ export const filterNameOf = (config: Any): string =>
 /** Runs entries of the HTTP filter chain until one answers. */
 export function runFilters(entries: readonly HttpFilter[], run: ChainRun): LocalResponse | undefined {
   for (const entry of entries)
-    for (const { typedConfig: filter, name: instance } of filtersOf(entry, run)) {
+    for (const { typedConfig: filter, name: instance } of filtersOfEntry(entry, run)) {
       if (filter === undefined) continue;
       const name = filterNameOf(filter);
       const replay = filterReplays.get(name);
@@ -69,47 +72,66 @@ export function runFilters(entries: readonly HttpFilter[], run: ChainRun): Local
   return undefined;
 }
 
-/** The configurations of the filters that an entry runs for this request. */
-function filtersOf(entry: HttpFilter, { sent, levels, request, isForwarded }: ChainRun): readonly Filter[] {
-  const { name, disabled } = entry;
-  // `prepareRequest` has judged the address.
-  if (name === unreadableAddress) return [];
-  const settings = levels.flatMap(({ typedPerFilterConfig }) => typedPerFilterConfig[name] ?? []).map(unwrap);
-  if (settings[0]?.disabled ?? disabled) return [];
-  const own = readFilter(sent, entry);
-  const perRoute = settings.find(({ config }) => config?.typeUrl)?.config;
-  switch (filterNameOf(own)) {
-    case "router":
-      return [];
-    case "cors":
-      return isForwarded ? [{ name, typedConfig: perRoute }] : [];
-    case "composite": {
-      unpack(CompositeSchema, own);
-      const matcher = perRoute && unpack(CompositePerRouteSchema, perRoute).matcher;
-      const action = selectAction(matcher, (input) =>
-        holds(HttpRequestHeaderMatchInputSchema, input)
-          ? headerOf(request, unpack(HttpRequestHeaderMatchInputSchema, input).headerName)
-          : request.filterState.get(unpack(FilterStateInputSchema, input).key),
-      );
-      const chain = action && unpack(ExecuteFilterActionSchema, action).filterChain;
-      return chain?.typedConfig ?? [];
-    }
-    default:
-      if (perRoute !== undefined) throw new CannotSay(`a per-route configuration of ${filterNameOf(own)}`);
-      // This check denies only requests that a program has moved to another route, which is a branch of that program.
-      return flatten({ name, typedConfig: own }).filter((filter) => filter.name !== "gatewright.rerouting");
-  }
-}
-
 type Filter = { readonly name: string; readonly typedConfig?: Any | undefined };
 
-/** The filters of a stage. A route table fills a module's slot only with the same module. */
-function flatten(filter: Filter): readonly Filter[] {
-  const { typedConfig } = filter;
-  if (holds(ExtensionWithMatcherSchema, typedConfig))
-    return [unpack(ExtensionWithMatcherSchema, typedConfig).extensionConfig ?? []].flat().flatMap(flatten);
-  if (!holds(FilterChainConfigSchema, typedConfig)) return [filter];
-  return unpack(FilterChainConfigSchema, typedConfig).defaultFilterChain?.filters.flatMap(flatten) ?? [];
+const settingsOf = (name: string, { levels }: ChainRun) =>
+  levels.flatMap(({ typedPerFilterConfig }) => typedPerFilterConfig[name] ?? []).map(unwrap);
+
+const filtersOfEntry = (entry: HttpFilter, run: ChainRun): Iterable<Filter> =>
+  (settingsOf(entry.name, run)[0]?.disabled ?? entry.disabled)
+    ? []
+    : filtersOf(
+        { name: entry.name, typedConfig: readFilter(run.sent, entry) },
+        // In a stage, routes only override modules, whose effect is not known anyway.
+        entry.configType.case === "configDiscovery" ? { ...run, levels: [] } : run,
+      );
+
+/** What these refuse is told with its cause: an address, a program that moves the request to another route, or a limit. */
+const isUnexplained = (name: string): boolean =>
+  [unreadableAddress, "gatewright.rerouting"].includes(name) || name.startsWith(backstopFilter);
+
+/** The filters that run for this request. It is lazy, because a filter can decide what a later slot runs. */
+function* filtersOf({ name, typedConfig: own }: Filter, run: ChainRun): Generator<Filter> {
+  const settings = settingsOf(name, run);
+  if (own === undefined || isUnexplained(name)) return;
+  const perRoute = settings.find(({ config }) => config?.typeUrl)?.config;
+  const inner = contentsOf(
+    own,
+    settings.flatMap(({ config }) => (config?.typeUrl ? config : [])),
+  );
+  if (inner !== undefined) for (const filter of inner) yield* filtersOf(filter, run);
+  else if (holds(CompositeSchema, own)) yield* filtersOfSlot(perRoute, run).filter((each) => !isUnexplained(each.name));
+  else if (filterNameOf(own) === "cors") yield* run.isForwarded ? [{ name, typedConfig: perRoute }] : [];
+  else if (perRoute !== undefined && perRoute.typeUrl !== own.typeUrl)
+    throw new CannotSay(`a per-route configuration of ${filterNameOf(own)}`);
+  else if (filterNameOf(own) !== "router") yield { name, typedConfig: perRoute ?? own };
+}
+
+/** Undefined unless the filter contains others. */
+function contentsOf(own: Any, perRoute: readonly Any[]): readonly Filter[] | undefined {
+  if (holds(ExtensionWithMatcherSchema, own))
+    return [unpack(ExtensionWithMatcherSchema, own).extensionConfig ?? []].flat();
+  if (!holds(FilterChainConfigSchema, own)) return undefined;
+  const { defaultFilterChain } = unpack(FilterChainConfigSchema, own);
+  const lists = [
+    defaultFilterChain,
+    ...perRoute.toReversed().map((list) => unpack(FilterChainConfigPerRouteSchema, list).filterChain),
+  ].map((list) => list?.filters ?? []);
+  // A more specific list follows, and replaces the filters whose names it has.
+  return lists.reduce((all, list) => [
+    ...all.filter(({ name }) => !list.some((other) => other.name === name)),
+    ...list,
+  ]);
+}
+
+function filtersOfSlot(perRoute: Any | undefined, { request }: ChainRun): readonly Filter[] {
+  const matcher = perRoute && unpack(CompositePerRouteSchema, perRoute).matcher;
+  const action = selectAction(matcher, (input) =>
+    holds(HttpRequestHeaderMatchInputSchema, input)
+      ? headerOf(request, unpack(HttpRequestHeaderMatchInputSchema, input).headerName)
+      : request.filterState.get(unpack(FilterStateInputSchema, input).key),
+  );
+  return (action && unpack(ExecuteFilterActionSchema, action).filterChain?.typedConfig) ?? [];
 }
 
 const unwrap = (config: Any): { readonly disabled: boolean; readonly config?: Any | undefined } =>

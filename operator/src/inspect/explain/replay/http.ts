@@ -8,6 +8,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { RouteConfiguration } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_pb";
 import type { HttpConnectionManager } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
+import { upgradeRoute } from "../../../xds/index.ts";
 import type { LocalResponse } from "../explanation.ts";
 import { forward, redirect } from "./actions.ts";
 import { type ChainRun, runFilters } from "./chain.ts";
@@ -59,7 +60,7 @@ type IsSecret = (filter: Any) => boolean;
 
 /** Filters of listeners end by selecting the route again. Later, only a program can change it. */
 const routingPoint = ({ httpFilters }: HttpConnectionManager): number =>
-  httpFilters.findLastIndex(({ name }) => name.startsWith("gatewright.listener.")) + 1;
+  httpFilters.findLastIndex(({ name }) => name.startsWith("gatewright.listener")) + 1;
 
 export function selectRoute(arrival: Arrival, isSecret: IsSecret): Routing {
   const { sent, manager, table, host } = arrival;
@@ -68,12 +69,15 @@ export function selectRoute(arrival: Arrival, isSecret: IsSecret): Routing {
   const upgrade = headerOf(request, "upgrade").toLowerCase();
   if (upgrade !== "" && !manager.upgradeConfigs.some(({ upgradeType }) => upgradeType === upgrade))
     throw new CannotSay(`an upgrade to ${upgrade}`);
-  const run = { sent, levels: host === undefined ? [] : [host, table], request, events, isSecret, isForwarded: false };
+  const initial = host?.routes.find(({ match }) => match && findMismatch(match, request) === undefined);
+  const levels = host === undefined ? [] : [initial ?? [], host, table].flat();
+  const run = { sent, levels, request, events, isSecret, isForwarded: initial?.action.case === "route" };
   const response = arrival.response ?? runFilters(manager.httpFilters.slice(0, routingPoint(manager)), run);
   const open: Routing["open"][number][] = [];
   const routing = { ...arrival, request, events, open, response };
   if (response !== undefined) return routing;
   for (const route of host?.routes ?? []) {
+    if (route.name === upgradeRoute) continue;
     const mismatch = route.match && findMismatch(known(RouteMatchSchema, route.match), request);
     if (mismatch === undefined) return { ...routing, route: known(RouteSchema, route) };
     if (mismatch.isOpen) open.push({ route, mismatch });

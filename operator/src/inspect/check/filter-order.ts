@@ -1,0 +1,135 @@
+// The filters of a rule run in a fixed order: docs/httpfilter.md#order. This finds the pairs for which that is not what was written.
+import type { HTTPRouteFilter } from "@gatewright/crd-types/gateway/v1";
+import { accessGuards, authenticationFilters, rateLimitFilters, type RequestFilter } from "../../core/ir/index.ts";
+import { objectKey } from "../../core/store/index.ts";
+import { parseRouteKey, routeWhere } from "../../gatewayapi/index.ts";
+import { filtersOfRule, knownFilters } from "../../xds/index.ts";
+import { namespaceOf } from "../overview/index.ts";
+import type { Reporter } from "./reporter.ts";
+import type { Translated } from "./translate.ts";
+
+type Traits = {
+  readonly isGuard?: boolean;
+  readonly isRateLimit?: boolean;
+  /** The request headers that it changes, in lower case. */
+  readonly writes?: readonly string[];
+  /** Whether it may depend on a request header. */
+  readonly reads?: (header: string) => boolean;
+};
+
+/** `turn` is its position in the order in which filters run. */
+type Written = Traits & { readonly title: string; readonly turn: number; readonly index: number };
+
+export function tellFilterOrder(translated: Translated, reporter: Reporter): void {
+  for (const routeKey of translated.attachments.keys()) {
+    const { kind, key } = parseRouteKey(routeKey);
+    if (kind !== "HTTPRoute" && kind !== "GRPCRoute") continue;
+    for (const [index, { filters = [] }] of (translated.store.objects[kind].get(key)?.spec.rules ?? []).entries()) {
+      const orders = filters.length < 2 ? [] : runningOrders(translated, routeKey, kind, index);
+      const asksServer = (name: string) =>
+        translated.store.objects.HTTPFilter.get(objectKey(namespaceOf(key), name))?.spec.forwardAuth !== undefined;
+      const found = orders.flatMap((running) => [...surprises(asWritten(filters, running, asksServer))]);
+      for (const { at, message } of new Map(found.map((each) => [each.message, each])).values())
+        reporter.tell({
+          kind,
+          key,
+          field: `spec.rules[${index}].filters[${at}]`,
+          severity: "warning",
+          rule: "filter-order",
+          message,
+          hint,
+        });
+    }
+  }
+}
+
+/** The filters of a rule at each of its Gateways, whose classes can have orders of their own. */
+function runningOrders(
+  { attachments, rules, classFilters }: Translated,
+  routeKey: string,
+  kind: "HTTPRoute" | "GRPCRoute",
+  index: number,
+) {
+  const rule = rules.get(routeKey)?.rules[index];
+  const route = rule?.routes[0]?.route;
+  if (rule === undefined || route === undefined) return [];
+  const classes = (attachments.get(routeKey)?.parents ?? []).map(({ gateway }) => classFilters.get(gateway));
+  return (classes.length > 0 ? classes : [undefined]).map((each) => filtersOfRule(routeWhere(each, rule, route, kind)));
+}
+
+const hint =
+  "write the filters in the order in which they run, or move the first to the listener, whose filters run as written";
+
+function* surprises(written: readonly Written[]): Generator<{ readonly at: number; readonly message: string }> {
+  for (const [index, second] of written.entries())
+    for (const first of written.slice(0, index)) {
+      const effect = second.turn < first.turn ? effectOfSwap(first, second) : undefined;
+      if (effect !== undefined)
+        yield {
+          at: second.index,
+          message: `${second.title} runs before ${first.title}, which is written first, so ${effect}`,
+        };
+    }
+}
+
+function effectOfSwap(first: Written, second: Written): string | undefined {
+  if (first.isGuard && second.isRateLimit) return `the limit also counts the requests that ${first.title} refuses`;
+  if (first.isRateLimit && second.isGuard) return `the limit does not count the requests that ${second.title} refuses`;
+  if (!first.isGuard && !second.isGuard) return undefined;
+  const missed = first.writes?.find((header) => second.reads?.(header));
+  if (missed !== undefined) return `it sees ${missed} as the client sent it`;
+  const changed = second.writes?.find((header) => first.reads?.(header));
+  return changed && `${first.title} sees ${changed} as ${second.title} leaves it`;
+}
+
+type Stated = Pick<HTTPRouteFilter, "requestHeaderModifier" | "extensionRef"> &
+  Partial<Pick<HTTPRouteFilter, "externalAuth">>;
+
+function asWritten(
+  filters: readonly Stated[],
+  running: readonly RequestFilter[],
+  asksServer: (name: string) => boolean,
+): readonly Written[] {
+  // These keep their order among themselves.
+  const servers = running.filter(({ kind }) => kind === "external-auth" || kind === "forward-auth").values();
+  return filters.flatMap(({ requestHeaderModifier, externalAuth, extensionRef }, index): Written | [] => {
+    if (requestHeaderModifier !== undefined) {
+      const { set = [], add = [], remove = [] } = requestHeaderModifier;
+      const writes = [...[...set, ...add].map(({ name }) => name), ...remove].map((name) => name.toLowerCase());
+      return { title: "RequestHeaderModifier", turn: Infinity, index, writes };
+    }
+    const name = extensionRef?.name ?? "";
+    const filter =
+      externalAuth !== undefined || asksServer(name)
+        ? servers.next().value
+        : running.find((each) => each.kind === "extension" && each.origin.name === name);
+    const title = externalAuth === undefined ? `HTTPFilter ${name}` : "ExternalAuth";
+    return filter === undefined ? [] : { title, turn: running.indexOf(filter), index, ...traitsOf(filter) };
+  });
+}
+
+function traitsOf(filter: RequestFilter): Traits {
+  if (filter.kind === "forward-auth") return { isGuard: true, writes: filter.responseHeaders, reads: () => true };
+  if (filter.kind === "external-auth") {
+    const { protocol, requestHeaders, responseHeaders } = filter;
+    const getsAll = protocol === "grpc" && requestHeaders.length === 0;
+    return {
+      isGuard: true,
+      writes: responseHeaders,
+      reads: (header) => getsAll || [...requestHeaders, "authorization"].includes(header),
+    };
+  }
+  if (filter.kind !== "extension") return {};
+  const { value } = filter.config;
+  const { identityHeaders, changedHeaders = [] } = knownFilters.get(filter.filter)?.prepare(value) ?? {};
+  const writes = [...(identityHeaders?.sets ?? []), ...changedHeaders].map((name) => name.toLowerCase());
+  // A filter that depends on a header has its name somewhere in its configuration.
+  const text = Buffer.from(value).toString("latin1").toLowerCase();
+  return {
+    isGuard: accessGuards.includes(filter.filter),
+    isRateLimit: rateLimitFilters.includes(filter.filter),
+    writes,
+    reads: (header) =>
+      (header === "authorization" && authenticationFilters.includes(filter.filter)) || text.includes(header),
+  };
+}

@@ -1,0 +1,87 @@
+import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_metadata/v3/set_metadata_pb";
+import { type BackendFilters, keepsPath, type Route, type VirtualHost } from "../../core/ir/index.ts";
+import { packAny } from "../proto/index.ts";
+import { doNothing, merged, type NamedFilter } from "./chain.ts";
+import { chooseRoute, type Layout, ownEntries } from "./layout.ts";
+import { buildRespond } from "./respond.ts";
+import { inLists, inSlots, listenerSection, routeSection } from "./sections.ts";
+import {
+  backendFiltersOf,
+  filtersOfRoute,
+  filtersOfRule,
+  type Step,
+  stepsOf,
+  stepsOfListener,
+  treatsUpgradesApart,
+} from "./steps.ts";
+
+/** Routes have lists, unless a request may change its route or some requests skip a filter. */
+export function currentLayout(host: VirtualHost): Layout {
+  const reroutes = mayReroute(host);
+  const needsSlots = (steps: readonly Step[]) => reroutes || steps.some(({ forUpgrades }) => forUpgrades);
+  const place = (steps: readonly Step[]) =>
+    needsSlots(steps) ? (inSlots(steps) ?? inSlots(closed) ?? merged()) : inLists(routeSection, steps);
+  const ofListener = (steps: readonly Step[]) =>
+    inLists(listenerSection, [...steps, { filters: reroutes ? [chooseRoute] : [] }]);
+  const ofUpgrades = host.filters?.some(treatsUpgradesApart) && [
+    ...stepsOfListener(host.filters).map(asForUpgrades),
+    { filters: [markFiltered] },
+  ];
+  return {
+    listener: (filters) => merged(ownEntries(filters), ofListener(stepsOfListener(filters))),
+    ...(ofUpgrades && { forUpgrades: ofListener(ofUpgrades).configs }),
+    route: (route, first) =>
+      merged(ownEntries(filtersOfRule(route)), place(isByShare(route) ? [] : stepsOfShare(route, first))),
+    share: (route, first, backend) =>
+      merged(
+        ownEntries(backend ? [...backend.first, ...backend.last] : []),
+        place(isByShare(route) ? stepsOfShare(route, first, backend) : []),
+      ),
+    fits: (route, first) =>
+      // No filter takes more than two slots.
+      filtersOfRoute(route).length < 16 ||
+      [undefined, ...backendFiltersOf(route)]
+        .map((backend) => stepsOfShare(route, first, backend))
+        .every((steps) => !needsSlots(steps) || inSlots(steps) !== undefined),
+    reroutes,
+  };
+}
+
+/** A filter of the listener can change the route by its path, or by headers and parameters that some route matches. */
+const mayReroute = ({ rerouting, filters, routes }: VirtualHost): boolean =>
+  rerouting === "early" ||
+  (filters !== undefined &&
+    (filters.some((filter) => !keepsPath(filter) || treatsUpgradesApart(filter)) ||
+      routes.some(({ match }) => match.headers.length + match.queryParams.length > 0)));
+
+/** The list of a share replaces that of its route, so it has the filters of the rule too. */
+const isByShare = (route: Route): boolean => backendFiltersOf(route).some((filters) => filters !== undefined);
+
+/** Guards of a Service see a request as no route has changed it, and no route can undo what the Service's owner changes. */
+const stepsOfShare = (route: Route, first: readonly NamedFilter[], backend?: BackendFilters): readonly Step[] => [
+  ...stepsOf(backend?.first ?? []),
+  { filters: first },
+  ...stepsOf(filtersOfRule(route)),
+  ...stepsOf(backend?.last ?? []),
+];
+
+const closed: readonly Step[] = [{ filters: [buildRespond({ status: 500 })] }];
+
+/** The list of a route replaces the filters of its host's list by name. */
+function asForUpgrades(step: Step): Step {
+  const { filters, forUpgrades = filters } = step;
+  const skipped = filters.filter(({ name }) => !forUpgrades.some((filter) => filter.name === name));
+  return { ...step, filters: [...skipped.map(({ name }) => doNothing(name)), ...forUpgrades] };
+}
+
+/** The namespace and key of metadata that an upgrade has once it has passed the filters of its listener. */
+export const filteredMark = { namespace: "gatewright.listener", key: "passed" } as const;
+
+const markFiltered: NamedFilter = {
+  name: filteredMark.namespace,
+  typedConfig: packAny(ConfigSchema, {
+    metadata: [
+      { metadataNamespace: filteredMark.namespace, value: { [filteredMark.key]: true }, allowOverwrite: true },
+    ],
+  }),
+};

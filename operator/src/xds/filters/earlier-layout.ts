@@ -1,0 +1,58 @@
+// During an upgrade, open connections keep the filter chain of an earlier release, and the route table that it names. That table has
+// today's routes in the form that such a chain reads. docs/adr/0038-earlier-chains-keep-their-tables.md
+import { type BackendFilters, type RequestFilter } from "../../core/ir/index.ts";
+import { knownFilters } from "../extension/index.ts";
+import { merged, type NamedFilter, type Placed } from "./chain.ts";
+import { chooseRoute, type Layout, ownEntries } from "./layout.ts";
+import { buildRespond } from "./respond.ts";
+import { fillSlots, groupsOf } from "./slots.ts";
+import { filtersOfRule, type Step, stepsOf } from "./steps.ts";
+
+const slotsOf = (owner: string, length: number): readonly string[] =>
+  Array.from({ length }, (_, index) => `gatewright.${owner}.${index}`);
+
+export const earlierSlots = {
+  listener: slotsOf("listener", 15),
+  rule: slotsOf("rule", 9),
+  first: slotsOf("backend-first", 7),
+  last: slotsOf("backend-last", 11),
+} as const;
+
+/** The only slot before extensions of phase AUTHZ. It is for authentication, unless a Service needs all its slots. */
+export const earlyPlace = "gatewright.backend-first.0";
+
+export const needsEarlyPlace = (first: readonly RequestFilter[] = []): boolean =>
+  groupsOf(stepsOf(first)).length >= earlierSlots.first.length;
+
+/** More filters than fit are answered 500, as they were in that release. */
+function fill(
+  slots: readonly string[],
+  filters: readonly RequestFilter[],
+  steps: readonly Step[] = stepsOf(filters),
+): Placed {
+  const groups = groupsOf(steps);
+  if (groups.length > slots.length) return fill(slots, [], [{ filters: [buildRespond({ status: 500 })] }]);
+  return merged(ownEntries(filters), fillSlots(slots, groups, earlyPlace));
+}
+
+export const earlierListener = (filters: readonly RequestFilter[]): Placed =>
+  fill(earlierSlots.listener, filters, [...stepsOf(filters), { filters: [chooseRoute] }]);
+
+export const earlierRule = (filters: readonly RequestFilter[], first: readonly NamedFilter[]): Placed =>
+  fill(earlierSlots.rule, filters, [{ filters: first }, ...stepsOf(filters)]);
+
+export const earlierBackend = ({ first, last }: BackendFilters): Placed =>
+  merged(fill(earlierSlots.first.slice(needsEarlyPlace(first) ? 0 : 2), first), fill(earlierSlots.last, last));
+
+/** The chain of release 0.1 has an entry for each filter instead of slots. */
+const hasEntry = (filter: RequestFilter): boolean =>
+  filter.kind === "extension" && knownFilters.get(filter.filter)?.isInOldChains === true;
+
+export const earlierLayout: Layout = {
+  listener: earlierListener,
+  route: (route, first) => merged(earlierRule(filtersOfRule(route), first), ownEntries(filtersOfRule(route), hasEntry)),
+  share: (_route, _first, backend) => (backend ? earlierBackend(backend) : merged()),
+  fits: () => true,
+  reroutes: true,
+  isEarlier: true,
+};

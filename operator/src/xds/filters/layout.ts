@@ -1,0 +1,60 @@
+import { create } from "@bufbuild/protobuf";
+import { AnySchema } from "@bufbuild/protobuf/wkt";
+import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_filter_state/v3/set_filter_state_pb";
+import type { BackendFilters, RequestFilter, Route, VirtualHost } from "../../core/ir/index.ts";
+import { packAny } from "../proto/index.ts";
+import type { FilterConfigs, NamedFilter, Placed } from "./chain.ts";
+import type { Limit } from "./limits.ts";
+import { backendFiltersOf, filtersOfRoute, hasOwnEntry } from "./steps.ts";
+
+/** How the routes of one virtual host carry their filters. */
+export type Layout = {
+  /** For the virtual host. */
+  readonly listener: (filters: readonly RequestFilter[]) => Placed;
+  /** Set if upgrades need other filters of the listener: for the route that they have until those have run. */
+  readonly forUpgrades?: FilterConfigs;
+  /** `first` runs before the filters of the rule. */
+  readonly route: (route: Route, first: readonly NamedFilter[]) => Placed;
+  /** For one share of a route whose backends are weighted. */
+  readonly share: (route: Route, first: readonly NamedFilter[], backend: BackendFilters | undefined) => Placed;
+  /** Whether Envoy can run all filters of the route. If not, it answers 500. */
+  readonly fits: (route: Route, first: readonly NamedFilter[]) => boolean;
+  /** Whether a request may get another route before its filters run. */
+  readonly reroutes: boolean;
+  /** It is for the filter chain of an earlier release. */
+  readonly isEarlier?: true;
+};
+
+export const hasLimits = ({ filters = [], routes }: VirtualHost): boolean =>
+  [...filters, ...routes.flatMap(filtersOfRoute)].some(isLimit);
+
+const isLimit = (filter: RequestFilter): boolean => filter.kind === "extension" && filter.counter !== undefined;
+
+/** The limits that a virtual host selects, which its route table must have. What runs first does not move them. */
+export const limitsOf = ({ filters = [], routes }: VirtualHost, layout: Layout): readonly Limit[] =>
+  [
+    layout.listener(filters),
+    ...routes
+      .filter((route) => filtersOfRoute(route).some(isLimit))
+      .flatMap((route) => [
+        layout.route(route, []),
+        // The last one is the share that fails.
+        ...[...backendFiltersOf(route), undefined].map((backend) => layout.share(route, [], backend)),
+      ]),
+  ].flatMap(({ limits }) => limits);
+
+/** The configuration of the filters that Envoy reads only under their own name. */
+export const ownEntries = (filters: readonly RequestFilter[], isIncluded = hasOwnEntry): Placed => ({
+  configs: Object.fromEntries(
+    filters.flatMap((filter) =>
+      filter.kind === "extension" && isIncluded(filter) ? [[filter.filter, create(AnySchema, filter.config)]] : [],
+    ),
+  ),
+  limits: [],
+});
+
+/** Envoy selects a route when the request arrives, and keeps it unless a filter clears the route cache. */
+export const chooseRoute: NamedFilter = {
+  name: "envoy.filters.http.set_filter_state",
+  typedConfig: packAny(ConfigSchema, { clearRouteCache: true }),
+};

@@ -1,0 +1,75 @@
+// A slot is an empty composite filter in the chain. Unlike a list, it follows the route that a request has when it gets there, and it can
+// tell requests apart. https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/composite_filter
+import type { Any } from "@bufbuild/protobuf/wkt";
+import {
+  CompositePerRouteSchema,
+  CompositeSchema,
+  ExecuteFilterActionSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/composite/v3/composite_pb";
+import { packAny } from "../proto/index.ts";
+import { doNothing, type NamedFilter, type Placed, switchedOn } from "./chain.ts";
+import { recordKey, recordOf, whenRecorded } from "./early.ts";
+import { setFilterState } from "./filter-state.ts";
+import type { Step } from "./steps.ts";
+import { forUpgrades } from "./upgrades.ts";
+
+export const emptySlot = packAny(CompositeSchema, {});
+
+/** The steps of one slot. */
+export type Group = readonly Step[];
+
+/**
+ * After a filter that waits, Envoy 1.40 skips the others of its slot. So such a step is alone, between two groups of others, which may
+ * be empty.
+ */
+export function groupsOf(steps: readonly Step[]): readonly Group[] {
+  const groups: Step[][] = [[]];
+  for (const step of steps) {
+    if (step.waits) groups.push([step], []);
+    else if (step.filters.length > 0) groups.at(-1)?.push(step);
+  }
+  return groups;
+}
+
+/** `slots` has a name for each group. The first group must not wait if there are limits, because it selects them. */
+export function fillSlots(slots: readonly string[], groups: readonly Group[], earlySlot: string): Placed {
+  const limits = slots.flatMap((place, index) =>
+    (groups[index] ?? []).flatMap(({ limit, filters }) => (limit ? { ...limit, place, action: execute(filters) } : [])),
+  );
+  const selection = { filters: limits.map(({ place, counter }) => setFilterState(place, counter)) };
+  // A limit among them has an instance of its own there, for failed logins. Its slot is not skipped.
+  const early = groups.flat().filter((step) => step.early);
+  const record = recordOf(early);
+  const configs: Record<string, Any> = {};
+  if (early.length > 0) configs[earlySlot] = holding([...filtersIn(early), setFilterState(recordKey, record)]);
+  for (const [index, slot] of slots.entries()) {
+    const group: Group = [...(groups[index] ?? []), ...(index === 0 ? [selection] : [])];
+    // The route table fills the slot of a limit.
+    if (group[0]?.limit) configs[slot] = switchedOn;
+    else if (filtersIn(group).length > 0) configs[slot] = holding(filtersIn(group), exceptionsOf(group, record));
+  }
+  return { configs, limits };
+}
+
+const filtersIn = (group: Group): readonly NamedFilter[] => group.flatMap(({ filters }) => filters);
+
+/** Matches the requests that skip filters of a slot. */
+function exceptionsOf(group: Group, record: string) {
+  if (group[0]?.forUpgrades) return forUpgrades(execute(group[0].forUpgrades));
+  const rest = group.filter(({ early }) => !early);
+  return rest.length === group.length ? undefined : whenRecorded(record, execute(filtersIn(rest)));
+}
+
+/** For the action `SkipFilter`, Envoy would log an error with each request. */
+const execute = (filters: readonly NamedFilter[]): Any =>
+  packAny(ExecuteFilterActionSchema, {
+    filterChain: { typedConfig: filters.length > 0 ? [...filters] : [doNothing()] },
+  });
+
+const holding = (filters: readonly NamedFilter[], matcherType?: ReturnType<typeof exceptionsOf>): Any =>
+  packAny(CompositePerRouteSchema, {
+    matcher: {
+      ...(matcherType && { matcherType }),
+      onNoMatch: { onMatch: { case: "action", value: { name: "filters", typedConfig: execute(filters) } } },
+    },
+  });
