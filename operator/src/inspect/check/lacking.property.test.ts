@@ -178,6 +178,18 @@ describe("check() of files that lack objects", () => {
     it(`has the same findings without ${id}`, () =>
       assert.deepEqual(findings(without(whole(mistakes), [id])), findings(whole(mistakes))));
 
+  it("invents nothing for many missing filters on a rule, a backend and a listener", () => {
+    const filters = Array.from({ length: 12 }, (_, index) => uses(`absent-${index}`)).join(", ");
+    const objects = {
+      "Gateway shop/web": `spec: {gatewayClassName: gatewright, listeners: [${https("own", 443, "{name: tls}", `filters: {requests: [${filters}]}`)}]}`,
+      "HTTPRoute shop/own": route(
+        "own",
+        `{filters: [${filters}], backendRefs: [{name: app, port: 80, filters: [${filters}]}]}`,
+      ),
+    };
+    assert.deepEqual(findings(objects), []);
+  });
+
   it("keeps its findings while objects are removed one by one", () => {
     const orders = fc.shuffledSubarray(Object.keys(referred), { minLength: Object.keys(referred).length });
     const property = fc.property(fc.subarray([...mistakes]), orders, (some, order) => {
