@@ -1,4 +1,4 @@
-// An upgrade from the release that users have, as docs/upgrade.md says, under load. It needs a lab: see test/lab/lab.test.ts.
+// An upgrade from each release that users have, as docs/upgrade.md says, under load. It needs a lab: see test/lab/lab.test.ts.
 import assert from "node:assert/strict";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -8,7 +8,7 @@ import { imageName, loadImage } from "../conformance/installation.ts";
 import { openLab } from "../lab/index.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
-import { makePlace, ours, patienceMs, type Place, says } from "./support/case-places.ts";
+import { makePlace, patienceMs, type Place, says } from "./support/case-places.ts";
 import {
   backend,
   gateway,
@@ -20,12 +20,13 @@ import {
   secret,
   systemNamespace,
 } from "./support/manifests.ts";
-import { buildReleasedVersion } from "./support/released-version.ts";
+import { buildReleasedVersion, releases } from "./support/released-version.ts";
 import { startSteadyLoad, type SteadyLoad } from "./support/steady-load.ts";
 
 describe("an upgrade", function () {
   this.timeout(30 * 60_000);
-  if (process.env["GATEWRIGHT_LAB"] === "1") describeUpgrade();
+  if (process.env["GATEWRIGHT_LAB"] === "1")
+    for (const each of releases) describe(`from the release with ${each.title}`, () => describeUpgrade(each));
   else it("needs a cluster: GATEWRIGHT_LAB=1 starts one");
 });
 
@@ -77,7 +78,7 @@ const backendTrust = (trustBundle: string) => [
   },
 ];
 
-function describeUpgrade(): void {
+function describeUpgrade({ commit, hasWebhook }: (typeof releases)[number]): void {
   const lab = openLab({ name: "upgrade" });
   let folder = "";
   let installed = "";
@@ -94,13 +95,20 @@ function describeUpgrade(): void {
     return `${found} ${await place.kubectl("get", "gateway/steady", "--output=jsonpath={.status.addresses}")}`;
   };
 
-  /** Only the new release writes this annotation. */
-  const controller = () =>
-    place.kubectl(
-      "get",
-      "deployment/steady-gatewright",
-      "--output=jsonpath={.metadata.annotations.gatewright\\.dev/controller}",
-    );
+  const envoys = async () => {
+    const selector = "--selector=gateway.networking.k8s.io/gateway-name=steady";
+    return (await place.kubectl("get", "pods", selector, "--output=name")).split("\n").filter(Boolean);
+  };
+  /** Ends when the last of the Envoys that ran before has gone, after its drain. */
+  async function replacingEnvoys(work: () => Promise<unknown>): Promise<void> {
+    const old = await envoys();
+    assert.ok(old.length > 0);
+    await work();
+    await rollout("deployment/gatewright", systemNamespace);
+    const areGone = async () => ((await envoys()).some((pod) => old.includes(pod)) ? undefined : true);
+    await until("the last old Envoy has gone", areGone, 4 * patienceMs);
+    await rollout("deployment/steady-gatewright", "shop");
+  }
   const stored = async () => [
     await place.kubectl("get", "httpfilters,meshconfigs", "--output=jsonpath={.items[*].spec}"),
     await lab.kubectl([
@@ -113,7 +121,7 @@ function describeUpgrade(): void {
 
   before(async () => {
     folder = await mkdtemp(path.join(tmpdir(), "upgrade-"));
-    const released = await buildReleasedVersion();
+    const released = await buildReleasedVersion(commit);
     await lab.down();
     await lab.up();
     await lab.addImage({ match: "gatewright/released", ...released.image });
@@ -149,11 +157,7 @@ function describeUpgrade(): void {
     const tag = await loadImage(lab, { folder, report, version: "0.2.0" });
     writeRelease(folder, release({ version: "0.2.0", image: `${imageName}:${tag}` }));
     await load?.steadily(async () => {
-      await apply(...["base.yaml", "install.yaml"].map((name) => `--filename=${path.join(folder, name)}`));
-      await rollout("deployment/gatewright", systemNamespace);
-      // Wait until the new version has reconciled and Envoys run its configuration.
-      await until("the new operator leads", async () => ((await controller()) === ours ? true : undefined), patienceMs);
-      await rollout("deployment/steady-gatewright", "shop");
+      await replacingEnvoys(() => apply(...["base.yaml", "install.yaml"].map((name) => `--filename=${path.join(folder, name)}`)));
       await place.apply(route("later", { gateway: "steady" }));
       await place.when("httproute/later", says("Accepted", "True"));
       await place.when("gateway/steady", says("Programmed", "True"));
@@ -165,15 +169,10 @@ function describeUpgrade(): void {
   it("can be rolled back without a failed request or an open guard", async () => {
     const before = [await identities(), await stored()];
     await load?.steadily(async () => {
-      await lab.kubectl(["apply", "--server-side", "--filename=-"], installed);
-      await lab.kubectl(["delete", "validatingwebhookconfiguration", operatorRole]);
-      await rollout("deployment/gatewright", systemNamespace);
-      await until(
-        "the earlier operator leads",
-        async () => ((await controller()) === "" ? true : undefined),
-        patienceMs,
-      );
-      await rollout("deployment/steady-gatewright", "shop");
+      await replacingEnvoys(async () => {
+        await lab.kubectl(["apply", "--server-side", "--filename=-"], installed);
+        if (!hasWebhook) await lab.kubectl(["delete", "validatingwebhookconfiguration", operatorRole]);
+      });
       await place.apply(route("last", { gateway: "steady" }));
       await place.when("httproute/last", says("Accepted", "True"));
     });

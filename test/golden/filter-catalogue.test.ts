@@ -32,7 +32,7 @@ const facts = ({ name, does, reason, perRoute }: KnownFilter) => `# ${short(name
 | [allowed by default](../httpfilter.md#allowed-filters) | ${among(defaultExtensionFilters, name)}: ${reason} |
 | [guard](../httpfilter.md#invalid-filters) | ${among(guardFilters, name)} |
 | [on a Service](../httpfilter.md#order) | ${onService(name)} |
-| [takes a place of its own](../httpfilter.md#number-of-filters) | ${instantExtensionFilters.includes(name) ? "no" : "yes"} |
+| [may wait](../httpfilter.md#number-of-filters) | ${instantExtensionFilters.includes(name) ? "no" : "yes"} |
 
 `;
 

@@ -1,4 +1,4 @@
-// The release that users have, built from its sources. The first time takes some minutes.
+// The releases that users have, built from their sources. The first time takes some minutes.
 import { existsSync } from "node:fs";
 import { mkdir, rename, rm } from "node:fs/promises";
 import path from "node:path";
@@ -6,7 +6,11 @@ import { withLock } from "../../../codegen/src/run/lock.ts";
 import { userCacheFolder } from "../../../operator/src/core/lib/index.ts";
 import { mustRun } from "../../lab/index.ts";
 
-const commit = "e5c5bc8004f117a72d34093ebd75a67e127b1a16";
+export const releases = [
+  { title: "an entry for each filter", commit: "e5c5bc8004f117a72d34093ebd75a67e127b1a16", hasWebhook: false },
+  { title: "46 slots", commit: "eefb9af0738bc6acd6dfe1f2d0615498db674aab", hasWebhook: true },
+] as const;
+
 const projectRoot = path.resolve(import.meta.dirname, "../../..");
 
 export type ReleasedVersion = {
@@ -15,7 +19,7 @@ export type ReleasedVersion = {
   readonly charts: (...args: readonly string[]) => Promise<string>;
 };
 
-export async function buildReleasedVersion(): Promise<ReleasedVersion> {
+export async function buildReleasedVersion(commit: string): Promise<ReleasedVersion> {
   const folder = path.join(userCacheFolder(process.env), "releases", commit);
   await withLock(
     `${folder}.lock`,

@@ -1489,7 +1489,7 @@ virtualHost:
                         - exact: connection
                           ignore_case: true
                 with_request_body:
-                  max_request_bytes: 1000
+                  max_request_bytes: 2000
                 status_on_error:
                   code: ServiceUnavailable
                 transport_api_version: V3
