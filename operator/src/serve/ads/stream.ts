@@ -96,12 +96,20 @@ export class Stream {
       isSettled: () => rollouts.barrier()() && !this.#runsOldContent(),
       published: (type) => [...snapshot.names(type)].flatMap((name) => snapshot.get(type, name) ?? []),
       hasAsked: (type) => sessions[type].asked,
-      lacks: (type, name) => {
-        const resource = snapshot.get(type, name);
-        return resource !== undefined && sessions[type].lacks(resource) && !refusals.has(type, resource);
-      },
+      lacks: (type, name) => this.#lacking(type, name).length > 0,
+      lacking: (type) =>
+        [sessions[type].behind(), sessions[type].underWay()]
+          .values()
+          .flatMap((names) => names)
+          .flatMap((name) => this.#lacking(type, name)),
       awaits: (type, name) => sessions[type].awaits(name),
     });
+  }
+
+  #lacking(type: ResourceType, name: string): readonly Resource[] {
+    const resource = this.#options.snapshot.get(type, name);
+    const isDue = resource && this.#parts.sessions[type].lacks(resource) && !this.#options.refusals.has(type, resource);
+    return isDue ? [resource] : [];
   }
 
   /** A clock whose timers first process what was published meanwhile. */

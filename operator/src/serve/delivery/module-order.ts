@@ -34,8 +34,7 @@ export function createModuleOrder(stream: PolicyStream): Policy {
   const waits = new Map<string, { readonly version: string; isOver: boolean; readonly cancel: () => void }>();
 
   const postponed = () => retries.values().filter(({ type, resource }) => stream.lacks(type, resource.name));
-  const lacksModules = () =>
-    stream.published("extension").some(({ name, facts }) => facts?.modules && stream.lacks("extension", name));
+  const lacksModules = () => stream.lacking("extension").some(({ facts }) => facts?.modules !== undefined);
 
   /** By the client's routes, or by their next version. */
   const isOverridden = (extensions: ReadonlySet<string>) =>
@@ -63,7 +62,7 @@ export function createModuleOrder(stream: PolicyStream): Policy {
     stream.hasAsked("route") &&
     stream.isSettled() &&
     (["route", "virtualHost"] as const).every((type) =>
-      stream.published(type).every(({ name }) => !stream.lacks(type, name) || stream.awaits(type, name)),
+      stream.lacking(type).every(({ name }) => stream.awaits(type, name)),
     );
 
   function awaitsGuard({ facts }: Resource, had = ""): boolean {
