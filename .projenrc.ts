@@ -121,9 +121,11 @@ const commonjs = `echo '{"type":"commonjs"}' > dist/package.json`;
 const bundle = [
   "esbuild src/index.ts --bundle --outfile=dist/index.js --log-level=warning",
   "--platform=node --format=cjs --target=node22 --conditions=source --minify --keep-names",
-  "--define:import.meta.resolve=resolveFile --inject:src/bundled/resolve.ts",
+  "--define:import.meta.resolve=resolveFile --define:import.meta.dirname=kitFolder --inject:src/bundled/resolve.ts",
   "--define:import.meta.url=undefined --inject:src/bundled/rules.ts",
 ].join(" ");
+const copyScripts = (from: string) =>
+  `esbuild "${from}/*/*.lua" --loader:.lua=copy --outbase=${from} --outdir=dist/filters --log-level=warning`;
 
 const packages: readonly Package[] = [
   {
@@ -181,7 +183,7 @@ const packages: readonly Package[] = [
     dir: "check",
     description: "What a cluster, Gatewright and Envoy would say of objects: `gatewright check` for programs",
     format: "commonjs",
-    build: `rm -rf dist && ${bundle} && tsc -p tsconfig.build.json && ${commonjs}`,
+    build: `rm -rf dist && ${bundle} && ${copyScripts("../operator/src/filters")} && tsc -p tsconfig.build.json && ${commonjs}`,
     compiled: ["src/api.ts"],
     fields: {
       main: "./dist/index.js",
@@ -244,7 +246,7 @@ const packages: readonly Package[] = [
     dir: "operator",
     description: "The Gatewright operator and command line",
     format: "module",
-    build: `${compile} && node bundle.ts`,
+    build: `${compile} && ${copyScripts("src/filters")} && node bundle.ts`,
     fields: {
       bin: { gatewright: "./dist/main.js" },
       // A bundler leaves out what is not used: whoever takes `check` alone needs neither logs nor a cluster.

@@ -170,13 +170,14 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     libraries: ["@gatewright/crd-types", "yaml"],
   },
   check: {
-    folders: ["ir", "lib", "modules", "store", "kubernetes", "source", "gatewayapi", "xds", "overview"],
+    folders: ["filters", "ir", "lib", "modules", "store", "kubernetes", "source", "gatewayapi", "xds", "overview"],
     libraries: ["@gatewright/crd-types"],
   },
   import: {
     folders: [
       "check",
       "envoy",
+      "filters",
       "gatewayapi",
       "identity",
       "ir",

@@ -20,7 +20,7 @@ export const releasedPaths: Readonly<Record<string, string>> = {
   "gatewayapi/attach": "gatewayapi/attach/index",
   "gatewayapi/backends": "compat/gatewayapi-backends",
   "gatewayapi/extensions": "gatewayapi/extensions/index",
-  "gatewayapi/filters": "gatewayapi/filters/index",
+  "gatewayapi/filters": "compat/gatewayapi-filters",
   "gatewayapi/filters/forms": "compat/gatewayapi-filters-forms",
   "gatewayapi/gateway": "compat/gatewayapi-gateway",
   "gatewayapi/mesh": "gatewayapi/mesh/index",

@@ -4,10 +4,9 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { createPrivateKey, createPublicKey } from "node:crypto";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import path from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { parse } from "yaml";
-import { extensionFilterNames } from "../../operator/src/core/ir/index.ts";
+import { extensionFilterNames } from "../../operator/src/filters/index.ts";
 import { charts, imageName, loadImage } from "../conformance/installation.ts";
 import { findChromium, launchBrowser, openTab, visit } from "../dashboard/support/browser.ts";
 import { allowingClass, badTemplate, filterRef, httpFilter } from "../e2e/support/filters.ts";
@@ -16,6 +15,7 @@ import { pkiFiles } from "../lab/pki.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { backend, gateway, httpListener, meshConfig, route, systemNamespace } from "./support/manifests.ts";
+import path from "node:path";
 
 describe("the dashboard in a cluster", function () {
   this.timeout(15 * 60_000);

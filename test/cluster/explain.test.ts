@@ -2,15 +2,15 @@
 import assert from "node:assert/strict";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import path from "node:path";
 import { parse } from "yaml";
+import { extensionFilterNames } from "../../operator/src/filters/index.ts";
 import type { RequestExplanation } from "../../operator/src/inspect/explain/index.ts";
-import { extensionFilterNames } from "../../operator/src/core/ir/index.ts";
 import { charts, imageName, loadImage } from "../conformance/installation.ts";
 import { allowingClass, badTemplate, filterRef, httpFilter } from "../e2e/support/filters.ts";
 import { openLab } from "../lab/index.ts";
 import { until } from "../lab/testing/until.ts";
 import { backend, gateway, httpListener, meshConfig, route } from "./support/manifests.ts";
+import path from "node:path";
 
 describe("explain in a cluster", function () {
   this.timeout(10 * 60_000);

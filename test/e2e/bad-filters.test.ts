@@ -1,6 +1,6 @@
 // No webhook guards standalone mode, so every kind of bad HTTPFilter gets as far as one that a cluster has stored earlier.
 import assert from "node:assert/strict";
-import { extensionFilterNames } from "../../operator/src/core/ir/index.ts";
+import { extensionFilterNames } from "../../operator/src/filters/index.ts";
 import { goodCases, refusedCases } from "../../operator/src/xds/extension/testing/cases.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { runCli } from "../../operator/src/commands/cli/index.ts";
-import { extensionFilterNames } from "../../operator/src/core/ir/index.ts";
+import { extensionFilterNames } from "../../operator/src/filters/index.ts";
 import { captureIo } from "../support/capture-io.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { extension, extensionClass, greeting } from "../support/extension-manifests.ts";

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createServer } from "node:http2";
 import { buffer } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
-import { extensionFilterNames, routeChoosingExtensionFilters } from "../../operator/src/core/ir/index.ts";
+import { extensionFilterNames, traitsOfName } from "../../operator/src/filters/index.ts";
 import { blocksOf } from "../docs/examples.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually, send } from "../support/http-client.ts";
@@ -15,7 +15,7 @@ import { type Standalone, startStandalone } from "./support/standalone.ts";
 
 const filters = extensionFilterNames.map((filter) => {
   const page = filter.slice(filter.lastIndexOf(".") + 1);
-  const places = routeChoosingExtensionFilters.includes(filter) ? ["rule"] : ["rule", "service"];
+  const places = traitsOfName(filter).choosesRouteAnew ? ["rule"] : ["rule", "service"];
   return { page, name: page.replaceAll("_", "-"), places };
 });
 

@@ -191,6 +191,13 @@ describe("HTTPFilters on a Gateway, with real traffic", function () {
     }
   });
 
+  it("can ask that server for a Service instead, whichever route leads there", async () => {
+    const forwardAuth = { backendRef: { name: "asker", port: 80 } };
+    await write(filter("ask", { targetRefs: [{ name: "app" }], forwardAuth }));
+    await answer([401, 401, 200], { authorization: "no" });
+    await answer([200, 200, 200]);
+  });
+
   it("count the requests of all listeners in one limit", async () => {
     await write(
       filter("limit", { ...onGateway(), localRateLimit: { requests: 20, per: "1h" } }),

@@ -3,10 +3,9 @@ import { readdirSync, readFileSync } from "node:fs";
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { parseAllDocuments } from "yaml";
+import { extensionFilterNames, knownReplays } from "../../operator/src/filters/index.ts";
 import type { Criterion, QuestionOptions, Tables } from "../../operator/src/inspect/explain/index.ts";
-import { filterReplays } from "../../operator/src/inspect/explain/replay/filters.ts";
 import { createTranslation } from "../../operator/src/gatewayapi/index.ts";
-import { extensionFilterNames } from "../../operator/src/core/ir/index.ts";
 import { checkExtension, createXdsTables } from "../../operator/src/xds/index.ts";
 import { filterRef } from "../e2e/support/filters.ts";
 import { httpGateway, joinDocuments, service } from "../e2e/support/manifests.ts";
@@ -326,7 +325,7 @@ describe("explain", () => {
 describe("explain knows all that translation sends to Envoy:", () => {
   it("each filter that an HTTPFilter can name", () => {
     assert.deepEqual(
-      extensionFilterNames.filter((name) => !filterReplays.has(name.replace("envoy.filters.http.", ""))),
+      extensionFilterNames.filter((name) => !knownReplays.has(name.replace("envoy.filters.http.", ""))),
       [],
     );
   });

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import type { ConfigMap, Secret } from "@gatewright/crd-types/core/v1";
 import type { ReferenceGrant } from "@gatewright/crd-types/gateway/v1beta1";
+import { isEnvoyFilter } from "../../operator/src/filters/index.ts";
 import { createFilters } from "../../operator/src/gatewayapi/filters/index.ts";
 import { createGrants } from "../../operator/src/gatewayapi/refs/index.ts";
 import { describeProblems } from "../../operator/src/gatewayapi/problem.ts";
@@ -72,7 +73,7 @@ function translate(spec: HTTPFilterSpec, ...grants: readonly ReferenceGrant[]) {
 
 function wire(spec: HTTPFilterSpec) {
   const view = translate(spec);
-  assert.ok(view.kind === "valid", JSON.stringify(view));
+  assert.ok(view.kind === "valid" && isEnvoyFilter(view), JSON.stringify(view));
   return { filter: view.filter, type: view.config.typeUrl, bytes: Buffer.from(view.config.value).toString("base64") };
 }
 

@@ -1,24 +1,17 @@
 // `npm run golden` writes the index of docs/filters, and each page down to its example, from the table of filters.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
+import { type Traits, traitsOfName } from "../../operator/src/filters/index.ts";
 import { envoyVersion } from "../../operator/src/serve/envoy/index.ts";
-import {
-  changingExtensionFilters,
-  defaultExtensionFilters,
-  guardFilters,
-  instantExtensionFilters,
-  routeChoosingExtensionFilters,
-} from "../../operator/src/core/ir/index.ts";
 import { type KnownFilter, knownFilters, unavailableFilters } from "../../operator/src/xds/extension/index.ts";
 
 const short = (name: string) => name.slice(name.lastIndexOf(".") + 1);
 const pageOf = (name: string) => new URL(`../../docs/filters/${name}.md`, import.meta.url);
-const among = (names: readonly string[], name: string) => (names.includes(name) ? "yes" : "no");
+const yesIf = (holds: boolean | undefined) => (holds ? "yes" : "no");
 
-function onService(name: string): string {
-  if (routeChoosingExtensionFilters.includes(name))
-    return "not supported, nor on a backendRef; on a rule it runs first";
-  const isLast = changingExtensionFilters.includes(name) && short(name) !== "cors";
+function onService(traits: Traits): string {
+  if (traits.choosesRouteAnew) return "not supported, nor on a backendRef; on a rule it runs first";
+  const isLast = traits.changesMessages && !traits.hasOwnEntry;
   return `runs ${isLast ? "after" : "before"} the filters of the rule`;
 }
 
@@ -29,10 +22,10 @@ const facts = ({ name, does, reason, perRoute }: KnownFilter) => `# ${short(name
 | | |
 |---|---|
 | \`@type\` of the opaque form | \`type.googleapis.com/${perRoute.typeName}\` |
-| [allowed by default](../httpfilter.md#allowed-filters) | ${among(defaultExtensionFilters, name)}: ${reason} |
-| [guard](../httpfilter.md#invalid-filters) | ${among(guardFilters, name)} |
-| [on a Service](../httpfilter.md#order) | ${onService(name)} |
-| [may wait](../httpfilter.md#number-of-filters) | ${instantExtensionFilters.includes(name) ? "no" : "yes"} |
+| [allowed by default](../httpfilter.md#allowed-filters) | ${yesIf(knownFilters.get(name)?.byDefault)}: ${reason} |
+| [guard](../httpfilter.md#invalid-filters) | ${yesIf(traitsOfName(name).isGuard)} |
+| [on a Service](../httpfilter.md#order) | ${onService(traitsOfName(name))} |
+| [may wait](../httpfilter.md#number-of-filters) | ${traitsOfName(name).isInstant ? "no" : "yes"} |
 
 `;
 
@@ -42,7 +35,7 @@ Every HTTP filter of Envoy ${envoyVersion}, and whether an [HTTPFilter](../httpf
 
 | filter | what it does | allowed by default |
 |---|---|---|
-${[...knownFilters.values()].map(({ name, does }) => `| [${short(name)}](${short(name)}.md) | ${does} | ${among(defaultExtensionFilters, name)} |`).join("\n")}
+${[...knownFilters.values()].map(({ name, does }) => `| [${short(name)}](${short(name)}.md) | ${does} | ${yesIf(knownFilters.get(name)?.byDefault)} |`).join("\n")}
 
 ## Not available
 

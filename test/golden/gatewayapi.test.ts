@@ -1,6 +1,7 @@
 // Objects in (`gatewayapi/*.in.yaml`, and beside them a document of `kind: Case`), IR and statuses out (`gatewayapi/*.out.yaml`).
 import assert from "node:assert/strict";
 import { type Ir, nodesConfiguration, parseListenerKey, type RouteAction } from "../../operator/src/core/ir/index.ts";
+import { isEnvoyFilter } from "../../operator/src/filters/index.ts";
 import { createXdsTables, staticConfig } from "../../operator/src/xds/index.ts";
 import { brokenRules } from "../support/envoy-rules.ts";
 import { refusedByEnvoy, type StaticConfig } from "../support/envoy-validate.ts";
@@ -136,7 +137,7 @@ const hasExtensions = ({ virtualHosts }: Ir): boolean =>
     const { routes = [], filters = [] } = virtualHosts.get(key) ?? {};
     return (
       routes.some(({ extensions, action }) => extensions.length > 0 || hasFilters(action)) ||
-      filters.some(({ kind }) => kind === "extension")
+      filters.some(isEnvoyFilter)
     );
   });
 

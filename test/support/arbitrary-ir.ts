@@ -20,6 +20,7 @@ import type {
   VirtualHost,
 } from "../../operator/src/core/ir/index.ts";
 import { isHeaderValue, isToken } from "../../operator/src/core/lib/index.ts";
+import { refuseAll } from "../../operator/src/filters/index.ts";
 import type { IrFragment } from "./ir-fragment.ts";
 
 // Random IRs, valid and invalid, with any user strings that have the syntax that translation ensures.
@@ -198,22 +199,26 @@ const extensions = fc.oneof(
 
 const externalAuth: fc.Arbitrary<RequestFilter> = record(
   {
-    kind: fc.constant("external-auth" as const),
     protocol: fc.constantFrom("http" as const, "grpc" as const),
     cluster: fc.constantFrom(...clusterNames),
-    authority: fc.constant("who.team-a.svc"),
     pathPrefix: fc.constantFrom("/", "/ask", "/%20"),
     requestHeaders: fc.array(token, { maxLength: 3 }),
     responseHeaders: fc.array(token, { maxLength: 3 }),
     maxBodyBytes: fc.constantFrom(1, 2 ** 31 - 1),
   },
-  ["kind", "protocol", "cluster", "authority", "requestHeaders", "responseHeaders"],
-);
+  ["protocol", "cluster", "requestHeaders", "responseHeaders"],
+).map(({ cluster, ...config }) => ({
+  filter: "externalAuth",
+  config,
+  servers: [{ cluster, authority: "who.team-a.svc" }],
+}));
 
-const session: fc.Arbitrary<RequestFilter> = fc.constantFrom(
-  { kind: "session" as const, carrier: "header" as const, name: "x-session" },
-  { kind: "session" as const, carrier: "cookie" as const, name: "session", path: "/", lifetimeSeconds: 1 },
-);
+const session: fc.Arbitrary<RequestFilter> = fc
+  .constantFrom(
+    { kind: "session" as const, carrier: "header" as const, name: "x-session" },
+    { kind: "session" as const, carrier: "cookie" as const, name: "session", path: "/", lifetimeSeconds: 1 },
+  )
+  .map((config) => ({ filter: "sessionPersistence", config }));
 
 const route: fc.Arbitrary<Route> = record(
   {
@@ -224,7 +229,7 @@ const route: fc.Arbitrary<Route> = record(
     requestHeaders: headerChange,
     responseHeaders: headerChange,
     cors,
-    filters: fc.uniqueArray(fc.oneof(externalAuth, session), { selector: ({ kind }) => kind, minLength: 1 }),
+    filters: fc.uniqueArray(fc.oneof(externalAuth, session), { selector: ({ filter }) => filter, minLength: 1 }),
     extensions,
   },
   ["name", "origin", "match", "action", "extensions"],
@@ -233,9 +238,9 @@ const route: fc.Arbitrary<Route> = record(
 const requestFilter: fc.Arbitrary<RequestFilter> = fc.oneof(
   {
     weight: 3,
-    arbitrary: fc.constantFrom(...known, ...unknown).map((each) => ({ kind: "extension" as const, ...each })),
+    arbitrary: fc.constantFrom(...known, ...unknown),
   },
-  fc.constant({ kind: "respond" as const, status: 500 }),
+  fc.constant(refuseAll),
   externalAuth,
 );
 const virtualHosts: fc.Arbitrary<readonly VirtualHost[]> = fc.uniqueArray(

@@ -41,7 +41,7 @@ export function listenerWithFilter(filter: string, config: ExtensionConfig): Sta
   };
   const layout = currentLayout({ proxy: "infra/gw", routeTable: "test", host: "*", routes: [route] });
   const all = {
-    ...layout.listener([{ kind: "extension", filter, config, origin }]).configs,
+    ...layout.listener([{ filter, config, origin }]).configs,
     ...earlierLayout.route(route, []).configs,
   };
   const configs = Object.entries(all).map(([name, any]) => [name, messageToJson(AnySchema, any)]);

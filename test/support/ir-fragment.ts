@@ -1,4 +1,4 @@
-import { fromJson, type JsonObject } from "@bufbuild/protobuf";
+import { fromJsonString } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import {
   type Cluster,
@@ -19,7 +19,7 @@ import {
 } from "../../operator/src/core/ir/index.ts";
 import { createClusterUses } from "../../operator/src/gatewayapi/gateway/index.ts";
 import { clusterNamesOf, serversAskedBy } from "../../operator/src/gatewayapi/routes/index.ts";
-import { deepEqual, type Graph, Sensitive, type Source } from "../../operator/src/core/lib/index.ts";
+import { deepEqual, type Graph, isFields, Sensitive, type Source } from "../../operator/src/core/lib/index.ts";
 import { protoRegistry } from "../../operator/src/xds/proto/index.ts";
 
 /** The IR as plain lists, from which keys and uses are derived. */
@@ -101,7 +101,7 @@ export function parseIrFragment(json: IrFragment): IrFragment {
     ...host,
     routes: host.routes.map((route) => ({
       ...route,
-      extensions: route.extensions.map((entry) => ({ ...entry, config: extensionConfig(entry.config) })),
+      extensions: route.extensions.map(parseFilter),
     })),
     ...(host.filters && { filters: host.filters.map(parseFilter) }),
   }));
@@ -113,11 +113,10 @@ export function parseIrFragment(json: IrFragment): IrFragment {
   };
 }
 
-const parseFilter = (filter: RequestFilter): RequestFilter =>
-  filter.kind === "extension" ? { ...filter, config: extensionConfig(filter.config) } : filter;
+const parseFilter = <F extends RequestFilter>(filter: F): F =>
+  isFields(filter.config) && "@type" in filter.config ? { ...filter, config: extensionConfig(filter.config) } : filter;
 
-function extensionConfig(config: ExtensionConfig | JsonObject): ExtensionConfig {
-  if (!("@type" in config)) throw new Error("the configuration of an extension needs its @type");
-  const any = fromJson(AnySchema, { ...config }, { registry: protoRegistry() });
+function extensionConfig(config: unknown): ExtensionConfig {
+  const any = fromJsonString(AnySchema, JSON.stringify(config), { registry: protoRegistry() });
   return { typeUrl: any.typeUrl, value: any.value };
 }

@@ -10,3 +10,8 @@ export const resolveFile = (name: string): string => {
   const folder = dirname(require.resolve(`${types}/package.json`));
   return `${pathToFileURL(folder).href}/src/generated${name.slice(types.length)}`;
 };
+
+declare const __dirname: string;
+
+/** Replaces `import.meta.dirname`, by which filters find their Lua scripts. The build copies those beside the bundle. */
+export const kitFolder = `${__dirname}/filters/kit`;

@@ -1,6 +1,7 @@
 import { maxWaitingOfService, type Origin, type RequestFilter } from "../core/ir/index.ts";
 
 export * from "../core/ir/index.ts";
+export * from "./ir-filters.ts";
 
 /** @deprecated Virtual hosts carry the filters of their listener. */
 export type ListenerFilters = { readonly hostname?: string; readonly filters: readonly RequestFilter[] };

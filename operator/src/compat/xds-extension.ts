@@ -18,6 +18,7 @@ export type {
   ExtensionProblemReason,
   ExtensionSpec,
 } from "../core/ir/index.ts";
+export type { Traits as Placement } from "../filters/index.ts";
 export * from "../xds/extension/index.ts";
 
 const neutral = new Map([

@@ -13,6 +13,8 @@ import {
   type NamedFilter,
   switchedOn,
 } from "../xds/filters/index.ts";
+import { buildRequestFilter as build } from "../xds/filters/index.ts";
+import { currentFilterOf } from "./ir-filters.ts";
 
 export * from "../xds/filters/index.ts";
 
@@ -40,3 +42,8 @@ export const openBackendPlaces = open([...earlierSlots.first, ...earlierSlots.la
 
 export const limitsOf = (host: VirtualHost, layout: Layout = earlierLayout): readonly Limit[] =>
   limitsInLayout(host, layout);
+
+/** Also accepts a filter in the shape of earlier releases. */
+export const buildRequestFilter = (
+  filter: Parameters<typeof currentFilterOf>[0] & { readonly kind?: string },
+): ReturnType<typeof build> => build(currentFilterOf(filter));

@@ -4,6 +4,7 @@ import { createXdsTables as createTables, type XdsTables } from "../xds/index.ts
 import type { NeutralConfig } from "./xds-filters.ts";
 
 export * from "../xds/index.ts";
+export { buildRequestFilter } from "./xds-filters.ts";
 export type { NeutralConfig };
 
 /** @deprecated Has no effect: the filter chain has no entry for each filter. */

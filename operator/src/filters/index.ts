@@ -1,2 +1,6 @@
+export { maxPageBytes } from "./error-pages/index.ts";
+export type { ExternalAuth } from "./external-auth/index.ts";
 export * from "./kit/index.ts";
-export * from "./list.ts";
+export { externalAuth, respond, sessionPersistence } from "./list.ts";
+export * from "./lookup.ts";
+export { buildRespond, refuseAll } from "./respond/index.ts";

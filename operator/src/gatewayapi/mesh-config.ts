@@ -1,6 +1,6 @@
 import { type MeshConfig, MeshConfigReasonInvalid } from "@gatewright/crd-types/config/v1";
-import { extensionFilterNames } from "../core/ir/index.ts";
 import { formatProblem, type Table } from "../core/lib/index.ts";
+import { extensionFilterNames } from "../filters/index.ts";
 import type { Refusal } from "./inputs.ts";
 import { listed } from "./messages.ts";
 import { joinProblems, type Problem } from "./problem.ts";

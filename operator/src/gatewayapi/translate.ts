@@ -93,6 +93,7 @@ import {
   createRules,
   createVirtualHosts,
   type RouteTables,
+  serversAskedBy,
 } from "./routes/index.ts";
 import { createStatuses } from "./status/index.ts";
 import { createAuthorities } from "./trust/index.ts";
@@ -379,6 +380,10 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
   const routeClusters = createRouteClusters(graph, gatewaySide, rules);
   const { clusters, endpoints } = createClusters(graph, store, backends, routeClusters, [
     extensions.callouts.clusters,
+    // The mesh applies the filters of a Service also to routes that do not have it as a backend.
+    graph.index("clustersOfServiceFilters", serviceFilters, ({ filters: all }) =>
+      serversAskedBy(all.flatMap(({ extension }) => extension ?? [])),
+    ),
     graph.index("clustersOfListeners", gatewaySide.listenerClusters, (names) => names),
   ]);
   // Hosts come last: they join the rules of all routes with the listeners that these are attached to.

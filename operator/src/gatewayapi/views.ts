@@ -6,17 +6,15 @@ import type {
   ClientValidation,
   Cluster,
   ConfigurationKey,
-  ErrorPages,
-  ExtensionConfig,
-  ForwardAuth,
   GatewayKey,
   PathChange,
   ProxyPort,
   RequestFilter,
   Route,
+  Server,
   TcpProxy,
-  UdpProxy,
   TlsParameters,
+  UdpProxy,
 } from "../core/ir/index.ts";
 import type { Table } from "../core/lib/index.ts";
 import type { Problem } from "./problem.ts";
@@ -271,12 +269,7 @@ export type FilterNeed = {
   readonly key: string;
 };
 
-/** A filter that calls a server, before its cluster is known. */
-export type CallingFilter = Omit<ForwardAuth, "cluster"> | Omit<ErrorPages, "cluster">;
-
-/** A typed form that has no opaque form: a setting of the route, or a filter of our own. */
-export type BuiltIn = RuleSetting | { readonly form: "errorPages" | "forwardAuth"; readonly filter: CallingFilter };
-
+/** A typed form that is no filter in the chain, but a setting of the route. */
 export type RuleSetting =
   | { readonly form: "moduleOverride"; readonly name: string; readonly namespace?: string; readonly config: string }
   | { readonly form: "pathRewrite"; readonly path: PathChange }
@@ -288,12 +281,13 @@ export type FilterView =
       readonly kind: "valid";
       readonly filter: string;
       readonly scope: "route" | "chain";
-      readonly config: ExtensionConfig;
+      readonly config: unknown;
+      /** The servers that it calls, each with the key of its backend. Never empty. */
+      readonly servers?: readonly (Server & { readonly backend: string })[];
       /** A typed form, which cannot express anything unsafe and needs no entry in the allow-list. */
       readonly typed?: true;
     }
-  /** `server` is the `formatBackendKey` of what it calls. */
-  | { readonly kind: "built-in"; readonly builtIn: BuiltIn; readonly server?: string }
+  | { readonly kind: "built-in"; readonly builtIn: RuleSetting }
   | { readonly kind: "invalid"; readonly reason: string; readonly problems: readonly Omit<Problem, "reason">[] };
 
 /** The status that we want for an object. By `<kind> <object key>`. */

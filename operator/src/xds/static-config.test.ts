@@ -87,7 +87,6 @@ describe("staticConfig()", () => {
 
 it("staticConfig() has filters of listeners in their order", () => {
   const filter = (name: string): RequestFilter => ({
-    kind: "extension",
     filter: "envoy.filters.http.header_to_metadata",
     origin: { kind: "HTTPFilter", namespace: "infra", name },
     config: {

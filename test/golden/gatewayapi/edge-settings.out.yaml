@@ -54,21 +54,35 @@ virtualHosts:
               weight: 1
           mirrors: []
         filters:
-          - kind: error-pages
-            path: /
-            headers: {}
-            timeoutMs: 5000
-            statuses:
-              - 403
-            cluster: team-a/app|81
-          - kind: forward-auth
-            path: /
-            headers: {}
-            timeoutMs: 5000
-            method: GET
-            responseHeaders: []
-            signInUrl: /start?rd={url}
-            cluster: team-a/app|81
+          - filter: errorPages
+            config:
+              path: /
+              headers: {}
+              timeoutMs: 5000
+              statuses:
+                - 403
+            servers:
+              - cluster: team-a/app|81
+                authority: app.team-a.svc
+            origin:
+              kind: HTTPFilter
+              namespace: team-a
+              name: pages
+          - filter: forwardAuth
+            config:
+              path: /
+              headers: {}
+              timeoutMs: 5000
+              method: GET
+              responseHeaders: []
+              signInUrl: /start?rd={url}
+            servers:
+              - cluster: team-a/app|81
+                authority: app.team-a.svc
+            origin:
+              kind: HTTPFilter
+              namespace: team-a
+              name: login
         extensions: []
       - name: team-a/app/0/0
         origin:

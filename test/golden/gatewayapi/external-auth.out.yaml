@@ -84,12 +84,14 @@ virtualHosts:
           host: example.org
           status: 302
         filters:
-          - kind: external-auth
-            protocol: grpc
-            cluster: team-a/who|80|h2c+tls
-            authority: who.team-a.svc
-            requestHeaders: []
-            responseHeaders: []
+          - filter: externalAuth
+            config:
+              protocol: grpc
+              requestHeaders: []
+              responseHeaders: []
+            servers:
+              - cluster: team-a/who|80|h2c+tls
+                authority: who.team-a.svc
         extensions: []
       - name: team-a/asking/3/0
         origin:
@@ -126,16 +128,18 @@ virtualHosts:
               weight: 1
           mirrors: []
         filters:
-          - kind: external-auth
-            protocol: http
-            cluster: team-a/who|80|tls
-            authority: who.team-a.svc
-            pathPrefix: /ask
-            requestHeaders:
-              - x-tenant
-            responseHeaders:
-              - x-user
-            maxBodyBytes: 1000
+          - filter: externalAuth
+            config:
+              protocol: http
+              pathPrefix: /ask
+              requestHeaders:
+                - x-tenant
+              responseHeaders:
+                - x-user
+              maxBodyBytes: 1000
+            servers:
+              - cluster: team-a/who|80|tls
+                authority: who.team-a.svc
         extensions: []
       - name: team-a/asking/1/0
         origin:
@@ -156,12 +160,14 @@ virtualHosts:
               weight: 1
           mirrors: []
         filters:
-          - kind: external-auth
-            protocol: grpc
-            cluster: team-a/who|80|h2c+tls
-            authority: who.team-a.svc
-            requestHeaders: []
-            responseHeaders: []
+          - filter: externalAuth
+            config:
+              protocol: grpc
+              requestHeaders: []
+              responseHeaders: []
+            servers:
+              - cluster: team-a/who|80|h2c+tls
+                authority: who.team-a.svc
         extensions: []
 virtualHostsOf:
   team-a/gw|80:

@@ -51,15 +51,21 @@ virtualHosts:
     host: "*"
     routes: []
     filters:
-      - kind: error-pages
-        path: /
-        headers: {}
-        timeoutMs: 5000
-        statuses:
-          - 403
-        cluster: edge/pages|80
-      - kind: extension
-        filter: envoy.filters.http.rbac
+      - filter: errorPages
+        config:
+          path: /
+          headers: {}
+          timeoutMs: 5000
+          statuses:
+            - 403
+        servers:
+          - cluster: edge/pages|80
+            authority: pages.edge.svc
+        origin:
+          kind: HTTPFilter
+          namespace: edge
+          name: c-pages
+      - filter: envoy.filters.http.rbac
         config:
           typeUrl: envoy.filters.http.rbac
           value: '{"@type":"type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBACPerRoute","rbac":{"rules":{"action":"DENY","policies":{"admin":{"principals":[{"any":true}],"permissions":[{"orRules":{"rules":[{"urlPath":{"path":{"exact":"/admin"}}},{"urlPath":{"path":{"prefix":"/admin/"}}}]}}]}}}}}'
@@ -67,8 +73,7 @@ virtualHosts:
           kind: HTTPFilter
           namespace: edge
           name: b-guard
-      - kind: extension
-        filter: envoy.filters.http.header_mutation
+      - filter: envoy.filters.http.header_mutation
         config:
           typeUrl: envoy.filters.http.header_mutation
           value: '{"@type":"type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutationPerRoute","mutations":{"requestMutations":[{"remove":"x-debug"}]}}'
@@ -82,16 +87,18 @@ virtualHosts:
     host: opaque.io
     routes: []
     filters:
-      - kind: respond
-        status: 500
+      - filter: respond
+        config:
+          status: 500
   edge/web|80/outside.io:
     proxy: edge/web
     routeTable: edge/web|80
     host: outside.io
     routes: []
     filters:
-      - kind: respond
-        status: 500
+      - filter: respond
+        config:
+          status: 500
 virtualHostsOf:
   edge/web|80:
     - edge/web|80/*

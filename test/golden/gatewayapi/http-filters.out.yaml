@@ -121,8 +121,7 @@ virtualHosts:
               filters:
                 first: []
                 last:
-                  - kind: extension
-                    filter: envoy.filters.http.header_mutation
+                  - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
                       value: '{"@type":"type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutationPerRoute"}'
@@ -130,8 +129,7 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: stamp
-                  - kind: extension
-                    filter: envoy.filters.http.header_mutation
+                  - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
                       value: '{"@type":"fine"}'
@@ -144,8 +142,7 @@ virtualHosts:
               filters:
                 first: []
                 last:
-                  - kind: extension
-                    filter: envoy.filters.http.header_mutation
+                  - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
                       value: '{"@type":"fine"}'
@@ -191,8 +188,7 @@ virtualHosts:
               filters:
                 first: []
                 last:
-                  - kind: extension
-                    filter: envoy.filters.http.header_mutation
+                  - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
                       value: '{"@type":"fine"}'
@@ -259,8 +255,7 @@ virtualHosts:
               filters:
                 first: []
                 last:
-                  - kind: extension
-                    filter: envoy.filters.http.header_mutation
+                  - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
                       value: '{"@type":"fine"}'
@@ -290,8 +285,7 @@ virtualHosts:
               filters:
                 first: []
                 last:
-                  - kind: extension
-                    filter: envoy.filters.http.header_mutation
+                  - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
                       value: '{"@type":"fine"}'

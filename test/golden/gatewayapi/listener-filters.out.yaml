@@ -167,8 +167,9 @@ virtualHosts:
     host: "*.refused.io"
     routes: []
     filters:
-      - kind: respond
-        status: 500
+      - filter: respond
+        config:
+          status: 500
   infra/bad|80/a.example.com:
     proxy: infra/bad
     routeTable: infra/bad|80
@@ -234,8 +235,9 @@ virtualHosts:
               namespace: infra
               name: silver
     filters:
-      - kind: respond
-        status: 500
+      - filter: respond
+        config:
+          status: 500
   infra/bad|80/b.example.com:
     proxy: infra/bad
     routeTable: infra/bad|80
@@ -274,16 +276,18 @@ virtualHosts:
     host: forbidden.io
     routes: []
     filters:
-      - kind: respond
-        status: 500
+      - filter: respond
+        config:
+          status: 500
   infra/bad|80/misnamed.io:
     proxy: infra/bad
     routeTable: infra/bad|80
     host: misnamed.io
     routes: []
     filters:
-      - kind: respond
-        status: 500
+      - filter: respond
+        config:
+          status: 500
   infra/bad|80/missing.io:
     proxy: infra/bad
     routeTable: infra/bad|80
@@ -317,16 +321,18 @@ virtualHosts:
               namespace: infra
               name: silver
     filters:
-      - kind: respond
-        status: 500
+      - filter: respond
+        config:
+          status: 500
   infra/bad|80/no-backend.io:
     proxy: infra/bad
     routeTable: infra/bad|80
     host: no-backend.io
     routes: []
     filters:
-      - kind: respond
-        status: 500
+      - filter: respond
+        config:
+          status: 500
   infra/bad|80/served.io:
     proxy: infra/bad
     routeTable: infra/bad|80
@@ -365,8 +371,9 @@ virtualHosts:
     host: wrong-kind.io
     routes: []
     filters:
-      - kind: respond
-        status: 500
+      - filter: respond
+        config:
+          status: 500
   infra/bad|8080/a.example.com:
     proxy: infra/bad
     routeTable: infra/bad|8080
@@ -400,8 +407,9 @@ virtualHosts:
               namespace: infra
               name: silver
     filters:
-      - kind: respond
-        status: 500
+      - filter: respond
+        config:
+          status: 500
   infra/bad|8080/a.refused.io:
     proxy: infra/bad
     routeTable: infra/bad|8080
@@ -435,8 +443,9 @@ virtualHosts:
               namespace: infra
               name: silver
     filters:
-      - kind: respond
-        status: 500
+      - filter: respond
+        config:
+          status: 500
   infra/bad|8080/b.example.com:
     proxy: infra/bad
     routeTable: infra/bad|8080
@@ -470,8 +479,9 @@ virtualHosts:
               namespace: infra
               name: silver
     filters:
-      - kind: respond
-        status: 500
+      - filter: respond
+        config:
+          status: 500
   infra/bad|8080/missing.io:
     proxy: infra/bad
     routeTable: infra/bad|8080
@@ -505,8 +515,9 @@ virtualHosts:
               namespace: infra
               name: silver
     filters:
-      - kind: respond
-        status: 500
+      - filter: respond
+        config:
+          status: 500
   infra/bad|8080/served.io:
     proxy: infra/bad
     routeTable: infra/bad|8080
@@ -540,28 +551,30 @@ virtualHosts:
               namespace: infra
               name: silver
     filters:
-      - kind: respond
-        status: 500
+      - filter: respond
+        config:
+          status: 500
   infra/good|443|secure/secure.example.com:
     proxy: infra/good
     routeTable: infra/good|443|secure
     host: secure.example.com
     routes: []
     filters:
-      - kind: external-auth
-        protocol: grpc
-        cluster: auth/asker|9000|h2c+tls|infra/client
-        authority: asker.auth.svc
-        requestHeaders: []
-        responseHeaders: []
+      - filter: externalAuth
+        config:
+          protocol: grpc
+          requestHeaders: []
+          responseHeaders: []
+        servers:
+          - cluster: auth/asker|9000|h2c+tls|infra/client
+            authority: asker.auth.svc
   infra/good|80/*.example.com:
     proxy: infra/good
     routeTable: infra/good|80
     host: "*.example.com"
     routes: []
     filters:
-      - kind: extension
-        filter: envoy.filters.http.header_mutation
+      - filter: envoy.filters.http.header_mutation
         config:
           typeUrl: envoy.filters.http.header_mutation
           value: '{"@type":"type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutationPerRoute","mutations":{"requestMutations":[{"append":{"header":{"key":"x-tenant","value":"gold"}}}]}}'
@@ -569,18 +582,19 @@ virtualHosts:
           kind: HTTPFilter
           namespace: infra
           name: gold
-      - kind: external-auth
-        protocol: http
-        cluster: infra/asker|80
-        authority: asker.infra.svc
-        pathPrefix: /ask
-        requestHeaders:
-          - x-tenant
-        responseHeaders:
-          - x-user
-        maxBodyBytes: 1000
-      - kind: extension
-        filter: envoy.filters.http.header_mutation
+      - filter: externalAuth
+        config:
+          protocol: http
+          pathPrefix: /ask
+          requestHeaders:
+            - x-tenant
+          responseHeaders:
+            - x-user
+          maxBodyBytes: 1000
+        servers:
+          - cluster: infra/asker|80
+            authority: asker.infra.svc
+      - filter: envoy.filters.http.header_mutation
         config:
           typeUrl: envoy.filters.http.header_mutation
           value: '{"@type":"type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutationPerRoute","mutations":{"requestMutations":[{"append":{"header":{"key":"x-tenant","value":"silver"}}}]}}'
@@ -653,8 +667,7 @@ virtualHosts:
               namespace: infra
               name: silver
     filters:
-      - kind: extension
-        filter: envoy.filters.http.header_mutation
+      - filter: envoy.filters.http.header_mutation
         config:
           typeUrl: envoy.filters.http.header_mutation
           value: '{"@type":"type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutationPerRoute","mutations":{"requestMutations":[{"append":{"header":{"key":"x-tenant","value":"gold"}}}]}}'
@@ -662,18 +675,19 @@ virtualHosts:
           kind: HTTPFilter
           namespace: infra
           name: gold
-      - kind: external-auth
-        protocol: http
-        cluster: infra/asker|80
-        authority: asker.infra.svc
-        pathPrefix: /ask
-        requestHeaders:
-          - x-tenant
-        responseHeaders:
-          - x-user
-        maxBodyBytes: 1000
-      - kind: extension
-        filter: envoy.filters.http.header_mutation
+      - filter: externalAuth
+        config:
+          protocol: http
+          pathPrefix: /ask
+          requestHeaders:
+            - x-tenant
+          responseHeaders:
+            - x-user
+          maxBodyBytes: 1000
+        servers:
+          - cluster: infra/asker|80
+            authority: asker.infra.svc
+      - filter: envoy.filters.http.header_mutation
         config:
           typeUrl: envoy.filters.http.header_mutation
           value: '{"@type":"type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutationPerRoute","mutations":{"requestMutations":[{"append":{"header":{"key":"x-tenant","value":"silver"}}}]}}'
@@ -847,16 +861,16 @@ virtualHosts:
     host: forbidden.io
     routes: []
     filters:
-      - kind: respond
-        status: 500
+      - filter: respond
+        config:
+          status: 500
   infra/sets|80/good.io:
     proxy: infra/sets
     routeTable: infra/sets|80
     host: good.io
     routes: []
     filters:
-      - kind: extension
-        filter: envoy.filters.http.header_mutation
+      - filter: envoy.filters.http.header_mutation
         config:
           typeUrl: envoy.filters.http.header_mutation
           value: '{"@type":"type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutationPerRoute","mutations":{"requestMutations":[{"append":{"header":{"key":"x-tenant","value":"gold"}}}]}}'

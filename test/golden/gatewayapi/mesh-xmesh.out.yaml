@@ -123,8 +123,7 @@ virtualHosts:
               filters:
                 first: []
                 last:
-                  - kind: extension
-                    filter: envoy.filters.http.header_mutation
+                  - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
                       value: '{"@type":"type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutationPerRoute","mutations":{"requestMutations":[{"remove":"x-debug"}]}}'
@@ -159,8 +158,7 @@ virtualHosts:
               filters:
                 first: []
                 last:
-                  - kind: extension
-                    filter: envoy.filters.http.header_mutation
+                  - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
                       value: '{"@type":"type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutationPerRoute","mutations":{"requestMutations":[{"remove":"x-debug"}]}}'
@@ -195,8 +193,7 @@ virtualHosts:
               filters:
                 first: []
                 last:
-                  - kind: extension
-                    filter: envoy.filters.http.header_mutation
+                  - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
                       value: '{"@type":"type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutationPerRoute","mutations":{"requestMutations":[{"remove":"x-debug"}]}}'

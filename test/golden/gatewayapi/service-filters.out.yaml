@@ -82,8 +82,7 @@ virtualHosts:
               weight: 1
               filters:
                 first:
-                  - kind: extension
-                    filter: envoy.filters.http.csrf
+                  - filter: envoy.filters.http.csrf
                     config:
                       typeUrl: envoy.filters.http.csrf
                       value: '{"@type":"fine"}'
@@ -116,8 +115,7 @@ virtualHosts:
               weight: 1
               filters:
                 first:
-                  - kind: extension
-                    filter: envoy.filters.http.csrf
+                  - filter: envoy.filters.http.csrf
                     config:
                       typeUrl: envoy.filters.http.csrf
                       value: '{"@type":"fine"}'
@@ -147,8 +145,7 @@ virtualHosts:
               weight: 1
               filters:
                 first:
-                  - kind: extension
-                    filter: envoy.filters.http.csrf
+                  - filter: envoy.filters.http.csrf
                     config:
                       typeUrl: envoy.filters.http.csrf
                       value: '{"@type":"fine"}'
@@ -156,8 +153,7 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: older
-                  - kind: extension
-                    filter: envoy.filters.http.header_to_metadata
+                  - filter: envoy.filters.http.header_to_metadata
                     config:
                       typeUrl: envoy.filters.http.header_to_metadata
                       value: '{"@type":"type.googleapis.com/envoy.extensions.filters.http.header_to_metadata.v3.Config","requestRules":[{"header":"x-tenant","onHeaderPresent":{"metadataNamespace":"envoy.lb","key":"tenant","type":"STRING"}}]}'
@@ -165,8 +161,7 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: tenant
-                  - kind: extension
-                    filter: envoy.filters.http.rbac
+                  - filter: envoy.filters.http.rbac
                     config:
                       typeUrl: envoy.filters.http.rbac
                       value: '{"@type":"fine"}'
@@ -175,8 +170,7 @@ virtualHosts:
                       namespace: team-a
                       name: admins
                 last:
-                  - kind: extension
-                    filter: envoy.filters.http.header_mutation
+                  - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
                       value: '{"@type":"fine"}'
@@ -205,8 +199,7 @@ virtualHosts:
               weight: 1
               filters:
                 first:
-                  - kind: extension
-                    filter: envoy.filters.http.csrf
+                  - filter: envoy.filters.http.csrf
                     config:
                       typeUrl: envoy.filters.http.csrf
                       value: '{"@type":"fine"}'
@@ -214,8 +207,7 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: older
-                  - kind: extension
-                    filter: envoy.filters.http.header_to_metadata
+                  - filter: envoy.filters.http.header_to_metadata
                     config:
                       typeUrl: envoy.filters.http.header_to_metadata
                       value: '{"@type":"type.googleapis.com/envoy.extensions.filters.http.header_to_metadata.v3.Config","requestRules":[{"header":"x-tenant","onHeaderPresent":{"metadataNamespace":"envoy.lb","key":"tenant","type":"STRING"}}]}'
@@ -224,8 +216,7 @@ virtualHosts:
                       namespace: team-a
                       name: tenant
                 last:
-                  - kind: extension
-                    filter: envoy.filters.http.header_mutation
+                  - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
                       value: '{"@type":"fine"}'
@@ -237,8 +228,7 @@ virtualHosts:
               weight: 1
               filters:
                 first:
-                  - kind: extension
-                    filter: envoy.filters.http.csrf
+                  - filter: envoy.filters.http.csrf
                     config:
                       typeUrl: envoy.filters.http.csrf
                       value: '{"@type":"fine"}'
@@ -294,8 +284,7 @@ virtualHosts:
               weight: 1
               filters:
                 first:
-                  - kind: extension
-                    filter: envoy.filters.http.csrf
+                  - filter: envoy.filters.http.csrf
                     config:
                       typeUrl: envoy.filters.http.csrf
                       value: '{"@type":"fine"}'
@@ -328,8 +317,7 @@ virtualHosts:
               weight: 1
               filters:
                 first:
-                  - kind: extension
-                    filter: envoy.filters.http.csrf
+                  - filter: envoy.filters.http.csrf
                     config:
                       typeUrl: envoy.filters.http.csrf
                       value: '{"@type":"fine"}'
@@ -375,8 +363,7 @@ virtualHosts:
               weight: 1
               filters:
                 first:
-                  - kind: extension
-                    filter: envoy.filters.http.csrf
+                  - filter: envoy.filters.http.csrf
                     config:
                       typeUrl: envoy.filters.http.csrf
                       value: '{"@type":"fine"}'
@@ -384,8 +371,7 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: older
-                  - kind: extension
-                    filter: envoy.filters.http.header_to_metadata
+                  - filter: envoy.filters.http.header_to_metadata
                     config:
                       typeUrl: envoy.filters.http.header_to_metadata
                       value: '{"@type":"type.googleapis.com/envoy.extensions.filters.http.header_to_metadata.v3.Config","requestRules":[{"header":"x-tenant","onHeaderPresent":{"metadataNamespace":"envoy.lb","key":"tenant","type":"STRING"}}]}'
@@ -398,8 +384,7 @@ virtualHosts:
               weight: 1
               filters:
                 first:
-                  - kind: extension
-                    filter: envoy.filters.http.csrf
+                  - filter: envoy.filters.http.csrf
                     config:
                       typeUrl: envoy.filters.http.csrf
                       value: '{"@type":"fine"}'

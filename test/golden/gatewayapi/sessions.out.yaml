@@ -54,9 +54,11 @@ virtualHosts:
               weight: 1
           mirrors: []
         filters:
-          - kind: session
-            carrier: header
-            name: x-session
+          - filter: sessionPersistence
+            config:
+              kind: session
+              carrier: header
+              name: x-session
         extensions: []
   team-a/gw|80/http.example.com:
     proxy: team-a/gw
@@ -82,11 +84,13 @@ virtualHosts:
               weight: 1
           mirrors: []
         filters:
-          - kind: session
-            carrier: cookie
-            name: kept
-            path: /permanent
-            lifetimeSeconds: 61
+          - filter: sessionPersistence
+            config:
+              kind: session
+              carrier: cookie
+              name: kept
+              path: /permanent
+              lifetimeSeconds: 61
         extensions: []
       - name: team-a/sessions/0/0
         origin:
@@ -107,10 +111,12 @@ virtualHosts:
               weight: 1
           mirrors: []
         filters:
-          - kind: session
-            carrier: cookie
-            name: gatewright-16e2edb37f6fe752
-            path: /
+          - filter: sessionPersistence
+            config:
+              kind: session
+              carrier: cookie
+              name: gatewright-16e2edb37f6fe752
+              path: /
         extensions: []
   team-a/gw|80/several.example.com:
     proxy: team-a/gw
@@ -155,10 +161,12 @@ virtualHosts:
             weight: 1
             total: 2
         filters:
-          - kind: session
-            carrier: cookie
-            name: drained
-            path: /
+          - filter: sessionPersistence
+            config:
+              kind: session
+              carrier: cookie
+              name: drained
+              path: /
         extensions: []
       - name: team-a/several/0/0
         origin:
@@ -182,10 +190,12 @@ virtualHosts:
             attempts: 2
             statusCodes: []
         filters:
-          - kind: session
-            carrier: cookie
-            name: shared
-            path: /
+          - filter: sessionPersistence
+            config:
+              kind: session
+              carrier: cookie
+              name: shared
+              path: /
         extensions: []
       - name: team-a/several/3/0
         origin:

@@ -16,22 +16,15 @@ ir:
       routeTable: infra/gw|80
       host: "*.example.com"
       filters:
-        - kind: extension
-          filter: envoy.filters.http.header_mutation
+        - filter: envoy.filters.http.header_mutation
           origin: { kind: HTTPFilter, namespace: infra, name: gold }
           config:
             "@type": type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutationPerRoute
             mutations: { request_mutations: [{ append: { header: { key: x-tenant, value: gold } } }] }
-        - kind: external-auth
-          protocol: http
-          cluster: infra/asker|80
-          authority: asker.infra.svc
-          pathPrefix: /ask
-          requestHeaders: [x-tenant]
-          responseHeaders: [x-user]
-          maxBodyBytes: 1000
-        - kind: extension
-          filter: envoy.filters.http.rbac
+        - filter: externalAuth
+          servers: [{ cluster: "infra/asker|80", authority: asker.infra.svc }]
+          config: { protocol: http, pathPrefix: /ask, requestHeaders: [x-tenant], responseHeaders: [x-user], maxBodyBytes: 1000 }
+        - filter: envoy.filters.http.rbac
           origin: { kind: HTTPFilter, namespace: infra, name: nothing }
           config: { "@type": type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBACPerRoute }
       routes:
@@ -45,18 +38,15 @@ ir:
               origin: { kind: HTTPFilter, namespace: infra, name: small }
               config: { "@type": type.googleapis.com/envoy.extensions.filters.http.buffer.v3.BufferPerRoute, buffer: { max_request_bytes: 10 } }
     - { proxy: infra/gw, routeTable: infra/gw|80, host: a.example.com, routes: [] }
-    - { proxy: infra/gw, routeTable: infra/gw|80, host: "*.b.example.com", routes: [], filters: [{ kind: respond, status: 500 }] }
+    - { proxy: infra/gw, routeTable: infra/gw|80, host: "*.b.example.com", routes: [], filters: [{ filter: respond, config: { status: 500 } }] }
     - proxy: infra/gw
       routeTable: infra/gw|80
       host: "*"
       routes: []
       filters:
-        - kind: external-auth
-          protocol: grpc
-          cluster: infra/asker|9000|h2c
-          authority: asker.infra.svc
-          requestHeaders: []
-          responseHeaders: []
+        - filter: externalAuth
+          servers: [{ cluster: "infra/asker|9000|h2c", authority: asker.infra.svc }]
+          config: { protocol: grpc, requestHeaders: [], responseHeaders: [] }
   clusters:
     - { name: infra/asker|80, origin: { kind: Service, namespace: infra, name: asker }, endpoints: { kind: eds }, protocol: http1, connectTimeoutMs: 10000 }
     - { name: infra/asker|9000|h2c, origin: { kind: Service, namespace: infra, name: asker }, endpoints: { kind: eds }, protocol: http2, connectTimeoutMs: 10000 }

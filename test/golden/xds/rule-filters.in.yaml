@@ -11,12 +11,9 @@ ir:
           match: { path: { kind: prefix, value: / }, headers: [], queryParams: [] }
           action: { kind: respond, status: 200 }
           filters:
-            - kind: external-auth
-              protocol: http
-              cluster: infra/asker|80
-              authority: asker.infra.svc
-              requestHeaders: []
-              responseHeaders: [x-user]
+            - filter: externalAuth
+              servers: [{ cluster: "infra/asker|80", authority: asker.infra.svc }]
+              config: { protocol: http, requestHeaders: [], responseHeaders: [x-user] }
           extensions:
             - filter: envoy.filters.http.rbac
               origin: { kind: HTTPFilter, namespace: infra, name: guard }
@@ -28,19 +25,19 @@ ir:
           origin: { kind: HTTPRoute, namespace: infra, name: app }
           match: { path: { kind: prefix, value: /sessions }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: infra/asker|80, weight: 1 }], mirrors: [] }
-          filters: [{ kind: session, carrier: cookie, name: kept, path: /sessions, lifetimeSeconds: 60 }]
+          filters: [{ filter: sessionPersistence, config: { kind: session, carrier: cookie, name: kept, path: /sessions, lifetimeSeconds: 60 } }]
           extensions: []
         - name: infra/app/2/0
           origin: { kind: HTTPRoute, namespace: infra, name: app }
           match: { path: { kind: prefix, value: /split }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: infra/app|split|weighted, weight: 3 }], failing: { weight: 1, total: 4 }, mirrors: [] }
-          filters: [{ kind: session, carrier: cookie, name: split, path: / }]
+          filters: [{ filter: sessionPersistence, config: { kind: session, carrier: cookie, name: split, path: / } }]
           extensions: []
         - name: infra/app/3/0
           origin: { kind: HTTPRoute, namespace: infra, name: app }
           match: { path: { kind: prefix, value: /drained }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: infra/app|split|weighted, weight: 0 }], failing: { weight: 1, total: 1 }, mirrors: [] }
-          filters: [{ kind: session, carrier: header, name: x-session }]
+          filters: [{ filter: sessionPersistence, config: { kind: session, carrier: header, name: x-session } }]
           extensions: []
   endpoints:
     - cluster: infra/app|split|weighted

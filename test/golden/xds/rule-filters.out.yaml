@@ -143,7 +143,6 @@ virtualHost:
                             "@type": type.googleapis.com/envoy.extensions.filters.http.lua.v3.Lua
                             default_source_code:
                               inline_string: |
-                                
                                 local namespace = "envoy.filters.http.ext_authz"
 
                                 function envoy_on_request(handle)

@@ -100,7 +100,7 @@ type HTTPFilterSpec struct {
 	// +optional
 	ErrorPages *ErrorPages `json:"errorPages,omitempty"`
 
-	// ForwardAuth asks an HTTP server, such as oauth2-proxy, about each request. It is for rules, listeners and Gateways.
+	// ForwardAuth asks an HTTP server, such as oauth2-proxy, about each request.
 	//
 	// +optional
 	ForwardAuth *ForwardAuth `json:"forwardAuth,omitempty"`

@@ -42,21 +42,6 @@ export type {
   ExtensionVerdict,
 } from "./extension-check.ts";
 export {
-  authenticationFilters,
-  changingExtensionFilters,
-  defaultExtensionFilters,
-  type ExtensionFilterName,
-  accessGuards,
-  extensionFilterNames,
-  guardFilters,
-  instantExtensionFilters,
-  restrictingFilters,
-  rateLimitFilters,
-  reselectingExtensionFilters,
-  routeChoosingExtensionFilters,
-} from "./extension-filter.ts";
-export { countedFor } from "./limit.ts";
-export {
   type CapturedConnections,
   capturedListenerKey,
   capturedMetadata,
@@ -107,16 +92,13 @@ export type {
 export type { PathMatch, RouteMatch, ValueMatch } from "./route-match.ts";
 export {
   type BackendFilters,
-  type ExternalAuth,
-  keepsPath,
   maxWaitingOfService,
-  mayWait,
   type RequestFilter,
+  type Server,
   type SessionPersistence,
 } from "./request-filter.ts";
 export type { TlsCertificate } from "./secret.ts";
 export type { Ir } from "./tables.ts";
-export type { ErrorPages, ForwardAuth } from "./server-filters.ts";
 export { tlsCiphers, type TlsParameters, type TlsVersion, tlsVersions } from "./tls-parameters.ts";
 export type { HashSource, HealthCheck, TrafficPolicy } from "./traffic-policy.ts";
 export {

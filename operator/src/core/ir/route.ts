@@ -1,4 +1,3 @@
-import type { ExtensionConfig } from "./extension-config.ts";
 import type { ConfigurationKey } from "./configuration.ts";
 import type { CorsPolicy } from "./cors.ts";
 import type { HeaderChange } from "./header-change.ts";
@@ -44,21 +43,11 @@ export type Route = {
   readonly cors?: CorsPolicy;
   /** Run in this order, before the extensions. Never empty. */
   readonly filters?: readonly RequestFilter[];
-  /** Configuration of extension filters for this route. */
+  /** The HTTPFilters whose order the class decides. */
   readonly extensions: readonly RouteExtension[];
   /** Never empty. */
   readonly overrides?: readonly ModuleOverride[];
 };
 
-export type RouteExtension = {
-  /** Envoy's filter name, for example `envoy.filters.http.header_to_metadata`. */
-  readonly filter: string;
-  readonly config: ExtensionConfig;
-  /** Set for limits: those with the same counter count together. */
-  readonly counter?: string;
-  /** Set for a rate limit: the filters of the logins that are written after it. */
-  readonly precedes?: readonly string[];
-  /** It runs before TrafficExtensions of phase AUTHZ. */
-  readonly isEarly?: true;
-  readonly origin: Origin;
-};
+/** The filter of an HTTPFilter. */
+export type RouteExtension = RequestFilter & { readonly origin: Origin };

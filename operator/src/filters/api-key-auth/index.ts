@@ -33,6 +33,8 @@ export const apiKeyAuth = envoyFilter({
   name: "envoy.filters.http.api_key_auth",
   does: "requires one of the listed API keys, and can tell the backend whose key it is",
   reason: "can only refuse requests",
+  byDefault: true,
+  traits: { isInstant: true, isGuard: true, authenticates: true },
   perRoute: ApiKeyAuthSchema,
   checks: [
     checkEach(ApiKeyAuthSchema, ({ credentials, keySources }, report) => {

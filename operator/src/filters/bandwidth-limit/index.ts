@@ -10,6 +10,8 @@ export const bandwidthLimit = envoyFilter({
   name: "envoy.filters.http.bandwidth_limit",
   does: "slows requests, responses or both down to a number of KiB a second",
   reason: "slows only the rule that names it",
+  byDefault: true,
+  traits: { keepsPath: true, isLimit: true, restricts: true },
   perRoute: BandwidthLimitSchema,
   checks: [
     checkEach(BandwidthLimitSchema, ({ limitKbps, enableMode, responseTrailerPrefix }, report) => {

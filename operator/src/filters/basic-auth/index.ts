@@ -26,6 +26,8 @@ export const basicAuth = envoyFilter({
   name: "envoy.filters.http.basic_auth",
   does: "asks for a user name and a password (RFC 7617)",
   reason: "can only refuse requests",
+  byDefault: true,
+  traits: { isInstant: true, isGuard: true, authenticates: true },
   perRoute: BasicAuthSchema,
   checks: [checkEach(BasicAuthSchema, checkBasicAuth)],
   form,

@@ -7,9 +7,10 @@ export const bodySizeLimit = envoyFilter({
   name: "envoy.filters.http.body_size_limit",
   does: "answers 413 to requests with a body that is too long, without holding bodies back",
   reason: "can only refuse requests",
+  byDefault: true,
+  traits: { keepsPath: true, isGuard: true, limitsBody: true },
   perRoute: BodySizeLimitSchema,
   prepare: ({ maxRequestBytes }) => ({ maxBodyBytes: Number(maxRequestBytes ?? Infinity) }),
-  limitsBody: true,
   form,
   replay: (config, request) =>
     limitsBody(request, `the body has more than ${unpack(BodySizeLimitSchema, config).maxRequestBytes} bytes`),

@@ -11,6 +11,12 @@ export const buffer = envoyFilter({
   name: "envoy.filters.http.buffer",
   does: "waits for the whole body of a request before the backend gets any of it",
   reason: "a route may make the proxy hold large bodies in memory",
+  traits: {
+    keepsPath: true,
+    limitsBody: true,
+    // It does not count what has come while another filter waited, and a body beyond that filter's buffer would never be read to its end.
+    waitsFirst: true,
+  },
   perRoute: BufferPerRouteSchema,
   prepare: ({ override }) => {
     // Envoy's buffer filter has no no-op configuration.
@@ -20,9 +26,6 @@ export const buffer = envoyFilter({
       maxBodyBytes: override.value.maxRequestBytes ?? Infinity,
     };
   },
-  limitsBody: true,
-  // It does not count what has come while another filter waited, and a body beyond that filter's buffer would never be read to its end.
-  waitsFirst: true,
   isInOldChains: true,
   replay: (_, request) => limitsBody(request, "the body is too large"),
 });

@@ -10,6 +10,8 @@ export const cdnLoop = envoyFilter({
   name: "envoy.filters.http.cdn_loop",
   does: "answers 502 to requests that have come through here before (RFC 8586)",
   reason: "can only refuse requests",
+  byDefault: true,
+  traits: { isInstant: true, restricts: true },
   perRoute: CdnLoopConfigSchema,
   checks: [
     checkEach(CdnLoopConfigSchema, ({ cdnId }, report) => {

@@ -23,6 +23,8 @@ export const compressor = envoyFilter({
   name: "envoy.filters.http.compressor",
   does: "compresses responses, requests or both",
   reason: "changes nothing but how a body is encoded",
+  byDefault: true,
+  traits: { keepsPath: true, changesMessages: true, isRepeatable: true },
   perRoute: CompressorSchema,
   prepare: prepareCompressor,
   checks: [

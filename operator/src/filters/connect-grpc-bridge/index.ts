@@ -6,6 +6,7 @@ export const connectGrpcBridge = envoyFilter({
   name: "envoy.filters.http.connect_grpc_bridge",
   does: "lets clients of the Connect protocol call gRPC backends",
   reason: unfinished,
+  traits: { changesMessages: true, isBridge: true },
   perRoute: ConnectGrpcBridgeSchema,
   replay: converts,
 });

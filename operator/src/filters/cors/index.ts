@@ -25,9 +25,9 @@ export const cors = envoyFilter({
   name: "envoy.filters.http.cors",
   does: "answers CORS preflights and adds CORS headers, also for GRPCRoutes and Services",
   reason: "does what the filter CORS of an HTTPRoute does",
+  byDefault: true,
+  traits: { isInstant: true, changesMessages: true, hasOwnEntry: true, variesByOrigin: true },
   perRoute: CorsPolicySchema,
-  hasOwnEntry: true,
-  variesByOrigin: true,
   checks: [
     checkEach(CorsPolicySchema, ({ allowMethods, allowHeaders, exposeHeaders, maxAge }, report) =>
       checkHeaderValues(

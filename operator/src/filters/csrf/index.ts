@@ -6,6 +6,8 @@ export const csrf = envoyFilter({
   name: "envoy.filters.http.csrf",
   does: "refuses requests that change something and come from a page of another site",
   reason: "can only refuse requests",
+  byDefault: true,
+  traits: { isInstant: true, isGuard: true },
   perRoute: CsrfPolicySchema,
   isInOldChains: true,
   replay: (_, { method }) =>

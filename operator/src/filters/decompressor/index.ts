@@ -7,6 +7,7 @@ export const decompressor = envoyFilter({
   name: "envoy.filters.http.decompressor",
   does: "decompresses requests, responses or both",
   reason: "a small body may become a very large one",
+  traits: { keepsPath: true, changesMessages: true },
   perRoute: DecompressorSchema,
   checks: [
     checkEach(ZstdDecompressorSchema, ({ dictionaries }, report) => {

@@ -28,6 +28,7 @@ export const fault = envoyFilter({
   name: "envoy.filters.http.fault",
   does: "delays or aborts a share of requests, to test how clients take it",
   reason: "a route may make the proxy hold many requests for long, and let clients ask for it",
+  traits: { keepsPath: true, restricts: true },
   perRoute: HTTPFaultSchema,
   isInOldChains: true,
   replay,

@@ -6,6 +6,8 @@ export const grpcHttp1Bridge = envoyFilter({
   name: "envoy.filters.http.grpc_http1_bridge",
   does: "lets clients that speak HTTP/1.1 make unary gRPC calls",
   reason: "changes only the form of calls",
+  byDefault: true,
+  traits: { changesMessages: true, isBridge: true },
   perRoute: GrpcHttp1BridgeSchema,
   replay: converts,
 });

@@ -6,6 +6,8 @@ export const grpcHttp1ReverseBridge = envoyFilter({
   name: "envoy.filters.http.grpc_http1_reverse_bridge",
   does: "lets gRPC clients call backends that speak plain HTTP",
   reason: "changes only the form of calls",
+  byDefault: true,
+  traits: { changesMessages: true, isBridge: true },
   perRoute: FilterConfigSchema,
   checks: [
     checkEach(FilterConfigSchema, ({ contentType }, report) =>

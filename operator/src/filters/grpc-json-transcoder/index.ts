@@ -40,6 +40,7 @@ export const grpcJsonTranscoder = envoyFilter({
   name: "envoy.filters.http.grpc_json_transcoder",
   does: "turns REST requests with JSON into gRPC calls, as google.api.http annotations say",
   reason: "holds whole messages, and the description of all services, in memory",
+  traits: { restricts: true, changesMessages: true },
   perRoute: GrpcJsonTranscoderSchema,
   checks: [checkEach(GrpcJsonTranscoderSchema, checkTranscoder)],
   replay: converts,

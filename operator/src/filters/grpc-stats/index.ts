@@ -6,6 +6,8 @@ export const grpcStats = envoyFilter({
   name: "envoy.filters.http.grpc_stats",
   does: "counts gRPC calls and messages in Envoy's statistics",
   reason: "only counts",
+  byDefault: true,
+  traits: { isInstant: true },
   perRoute: FilterConfigSchema,
   checks: [
     checkEach(FilterConfigSchema, ({ perMethodStatSpecifier: methods }, report) => {

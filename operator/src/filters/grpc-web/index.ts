@@ -6,6 +6,8 @@ export const grpcWeb = envoyFilter({
   name: "envoy.filters.http.grpc_web",
   does: "lets browsers call gRPC backends with gRPC-Web",
   reason: "changes only the form of calls",
+  byDefault: true,
+  traits: { changesMessages: true },
   perRoute: GrpcWebSchema,
   replay: (config, request, isSecret) =>
     headerOf(request, "content-type").startsWith("application/grpc-web") ? converts(config, request, isSecret) : {},

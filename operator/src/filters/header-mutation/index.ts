@@ -31,6 +31,8 @@ export const headerMutation = envoyFilter({
   name: "envoy.filters.http.header_mutation",
   does: "sets, adds and removes headers of requests and responses, and query parameters",
   reason: "changes headers and query parameters as a route may",
+  byDefault: true,
+  traits: { isInstant: true, changesMessages: true },
   perRoute: HeaderMutationPerRouteSchema,
   prepare: prepareHeaderMutation,
   isInOldChains: true,

@@ -14,6 +14,8 @@ export const headerToMetadata = envoyFilter({
   name: "envoy.filters.http.header_to_metadata",
   does: "copies headers and cookies to metadata, for access logs and other filters",
   reason: "writes metadata of its own request only",
+  byDefault: true,
+  traits: { isInstant: true },
   perRoute: HeaderToMetadataSchema,
   isInOldChains: true,
   checks: headerToMetadataChecks,

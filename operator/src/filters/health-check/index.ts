@@ -11,6 +11,7 @@ export const healthCheck = envoyFilter({
   name: "envoy.filters.http.health_check",
   does: "answers health checks of load balancers, with 503 while the proxy drains",
   reason: "a route could answer the health checks of load balancers",
+  traits: { isInstant: true, restricts: true },
   perRoute: HealthCheckSchema,
   checks: [
     checkEach(HealthCheckSchema, (config, report) => {

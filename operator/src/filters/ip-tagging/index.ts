@@ -14,6 +14,8 @@ export const ipTagging = envoyFilter({
   name: "envoy.filters.http.ip_tagging",
   does: "tells the backend in a header to which of the named networks the client belongs",
   reason: "changes one header of its own requests",
+  byDefault: true,
+  traits: { isInstant: true, choosesRouteAnew: true },
   perRoute: IPTaggingSchema,
   checks: [
     checkEach(IPTagging_IPTagSchema, ({ ipTagName }, report) => checkHeaderValues({ ip_tag_name: ipTagName }, report)),

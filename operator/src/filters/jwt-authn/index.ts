@@ -29,6 +29,8 @@ export const jwtAuthn = envoyFilter({
   name: "envoy.filters.http.jwt_authn",
   does: "requires a valid JSON Web Token, and can tell the backend what it claims",
   reason: "can only refuse requests",
+  byDefault: true,
+  traits: { isInstant: true, isGuard: true, authenticates: true },
   perRoute: JwtAuthenticationSchema,
   prepare: prepareJwt,
   checks: jwtChecks,

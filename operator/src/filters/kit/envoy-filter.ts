@@ -1,22 +1,27 @@
 import { type DescMessage, fromBinary, type JsonObject, type MessageShape } from "@bufbuild/protobuf";
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
+import type { ExtensionConfig } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import type { FilterReplay } from "../../core/replay/index.ts";
+import { type FilterReplay, passes } from "../../core/replay/index.ts";
+import { normalizeSchemes, replayAuthScheme } from "./auth-scheme.ts";
 import type { MessageCheck } from "./checks.ts";
-import type { Placement, Prepared } from "./prepared.ts";
-import { authorsPath, type StatedForm, type TypedForm } from "./typed-form.ts";
+import type { Filter, NamedFilter } from "./filter.ts";
+import { removeForgedHeaders } from "./identity-headers.ts";
+import type { Prepared } from "./prepared.ts";
+import { preservingQuery, replayQueryMutation } from "./query.ts";
+import { type TypedForm, typedForm } from "./typed-form.ts";
+import { skippingUnknownLength } from "./unknown-length.ts";
 
 /** A filter whose configuration we know how to check. */
-export type KnownFilter = Placement & {
-  readonly name: string;
+export type KnownFilter = Filter<ExtensionConfig> & {
+  /** An HTTPFilter may name it where the administrator has set no list. */
+  readonly byDefault?: true;
   /** The only message type that an HTTPFilter may use. Envoy ignores another type, or rejects the route table. */
   readonly perRoute: DescMessage;
   /** Converts the per-route `config` to the filter's own configuration. The filter must not change the request's host. */
   readonly prepare: (config: Uint8Array) => Prepared;
   /** Older releases had a chain entry for this filter, which reads its per-route configuration too. */
   readonly isInOldChains: boolean;
-  /** It makes responses depend on the header `Origin`, without telling caches. */
-  readonly variesByOrigin?: true;
   /** For the documentation. */
   readonly does: string;
   /** Why it may be named by default, or why an administrator has to allow it. */
@@ -25,62 +30,77 @@ export type KnownFilter = Placement & {
   readonly checks: readonly MessageCheck[];
   /** Messages that may be packed into the configuration. */
   readonly nested: readonly string[];
-  /** Its typed form, if it has one. */
-  readonly form?: { readonly field: string; readonly read: (spec: HTTPFilterSpec) => StatedForm | undefined };
-  /** What `explain` says of its own configuration. */
-  readonly replay: FilterReplay;
   /** Replaces the passwords and keys in its own configuration by placeholders that Envoy still accepts. */
   readonly redact?: (config: JsonObject) => JsonObject;
 };
 
 type Definition<Desc extends DescMessage, Field extends keyof HTTPFilterSpec> = Pick<
   KnownFilter,
-  "name" | "does" | "reason" | "replay"
+  "name" | "does" | "reason" | "traits"
 > &
   Partial<Omit<KnownFilter, "perRoute" | "prepare" | "form">> & {
     readonly perRoute: Desc;
     /** It may change `config`, which is also the filter's own configuration unless it returns another. */
     readonly prepare?: (config: MessageShape<Desc>) => Partial<Prepared>;
     readonly form?: TypedForm<Field>;
+    /** What `explain` says of its own configuration. */
+    readonly replay: FilterReplay;
   };
 
 /** Defines a filter that an HTTPFilter can configure with a message of Envoy's API. */
 export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFilterSpec>({
   prepare,
   form,
+  replay,
   ...rest
 }: Definition<Desc, Field>): KnownFilter {
-  const { name: filter, perRoute } = rest;
+  const { name, perRoute, traits } = rest;
+  function prepared(bytes: Uint8Array): Prepared {
+    const config = fromBinary(perRoute, bytes);
+    const parts = prepare?.(config);
+    return { ...parts, typedConfig: parts?.typedConfig ?? packAny<DescMessage>(perRoute, config) };
+  }
   return {
     isInOldChains: false,
     checks: [],
     nested: [],
     ...rest,
-    prepare: (bytes) => {
-      const config = fromBinary(perRoute, bytes);
-      const prepared = prepare?.(config);
-      return { ...prepared, typedConfig: prepared?.typedConfig ?? packAny<DescMessage>(perRoute, config) };
+    prepare: prepared,
+    ...(form && { form: typedForm(form) }),
+    build: ({ config }) => ({
+      filters: withHelpers(name, prepared(config.value)),
+      ...(traits.limitsBody && { forUpgrades: [] }),
+    }),
+    headersOf: ({ value }) => {
+      const { identityHeaders, changedHeaders = [] } = prepared(value);
+      // A filter that depends on a header has its name somewhere in its configuration.
+      const text = Buffer.from(value).toString("latin1").toLowerCase();
+      return {
+        writes: [...(identityHeaders?.sets ?? []), ...changedHeaders].map((header) => header.toLowerCase()),
+        reads: (header) => (header === "authorization" && traits.authenticates === true) || text.includes(header),
+      };
     },
-    ...(form && { form: { field: form.field, read: (spec) => readForm(filter, form, spec) } }),
+    replays: { [name.replace("envoy.filters.http.", "")]: replay, ...rest.replays },
   };
 }
 
-function readForm<Field extends keyof HTTPFilterSpec>(
-  filter: string,
-  form: TypedForm<Field>,
-  whole: HTTPFilterSpec,
-): StatedForm | undefined {
-  const { field, config, problem, places, names } = form;
-  const spec = whole[field];
-  if (spec === undefined || spec === null) return undefined;
-  return {
-    field,
-    filter,
-    problem: problem?.(spec),
-    specOf: (values) => ({ filter, typedConfig: config(spec, values) }),
-    authorsPath: (path) => authorsPath(path, field, places, names?.(spec)),
-  };
+function withHelpers(name: string, prepared: Prepared): readonly NamedFilter[] {
+  const { identityHeaders, schemes, needsLength } = prepared;
+  const own = preservingQuery(name, prepared);
+  return [
+    ...(identityHeaders ? removeForgedHeaders(identityHeaders) : []),
+    ...normalizeSchemes(schemes),
+    ...(needsLength ? skippingUnknownLength(own) : own),
+  ];
 }
+
+/** For the scripts that `withHelpers` adds. */
+export const helperReplays: Filter["replays"] = {
+  auth_scheme: replayAuthScheme,
+  query_credentials: passes,
+  query_mutation: replayQueryMutation,
+  unknown_length: passes,
+};
 
 /** A reason to keep a filter off the default allow-list. */
 export const unfinished = "is work in progress in Envoy";

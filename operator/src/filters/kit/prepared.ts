@@ -24,15 +24,5 @@ export type Prepared = {
   readonly queryMutations?: readonly KeyValueMutation[];
 };
 
-/** What decides where in the chain a filter runs. */
-export type Placement = {
-  /** Envoy reads its configuration only under the name of the chain's own entry, so it takes no place. */
-  readonly hasOwnEntry?: true;
-  /** Upgrades skip it: Envoy takes all that a client sends after one for the body of its request. */
-  readonly limitsBody?: true;
-  /** It must run before other filters that make the request wait. */
-  readonly waitsFirst?: true;
-};
-
 /** The metadata key under which `rbac` finds a token's claims. */
 export const claimsKey = "claims";

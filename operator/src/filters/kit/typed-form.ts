@@ -1,4 +1,5 @@
 import type { HTTPFilterSpec, KeyReference, SecretReference } from "@gatewright/crd-types/config/v1";
+import type { BackendObjectReference } from "@gatewright/crd-types/gateway/v1";
 import type { ExtensionSpec } from "../../core/ir/index.ts";
 
 /** Reads the data that an HTTPFilter refers to. Unavailable data is recorded as a problem, and returned empty. */
@@ -12,13 +13,29 @@ export type ValueReader = {
 /** A wrong value. `field` is relative to its form. */
 export type FormProblem = { readonly field: string; readonly message: string };
 
+/** A server that a filter calls. */
+export type ServerRef = {
+  /** Relative to its form. */
+  readonly field: string;
+  readonly ref: BackendObjectReference;
+  /** Default: `http`. */
+  readonly transport?: "http" | "grpc";
+  /** Clients get its responses, past any guard of its own. */
+  readonly isForClients?: true;
+};
+
 /** A typed form of an HTTPFilter: a field of its spec for one purpose. */
-export type TypedForm<Field extends keyof HTTPFilterSpec, Spec = NonNullable<HTTPFilterSpec[Field]>> = {
+export type TypedForm<
+  Field extends keyof HTTPFilterSpec,
+  Config = object,
+  Spec = NonNullable<HTTPFilterSpec[Field]>,
+> = {
   readonly field: Field;
   /** Finds what neither the schema nor Envoy's rules can explain. */
   readonly problem?: (spec: Spec) => FormProblem | undefined;
-  /** Builds Envoy's configuration. */
-  readonly config: (spec: Spec, values: ValueReader) => object;
+  /** Builds the configuration: for one of Envoy's filters, its message as JSON. */
+  readonly config: (spec: Spec, values: ValueReader) => Config;
+  readonly servers?: (spec: Spec) => readonly ServerRef[];
   /**
    * Maps paths in Envoy's configuration to the user's fields; the longest prefix wins. `[]` matches any index or key. Other paths map to
    * the whole form.
@@ -31,7 +48,7 @@ export type TypedForm<Field extends keyof HTTPFilterSpec, Spec = NonNullable<HTT
 const step = /^(?:\.?([A-Za-z@_]+)|\[(\d+|"(?:[^"\\]|\\.)*")\])/;
 
 /** `typedConfig.requestRules[1].header` with `{ "requestRules[]": "rules[]" }` and `headerToMetadata`: `headerToMetadata.rules[1]`. */
-export function authorsPath(
+function authorsPath(
   path: string,
   field: string,
   places: Readonly<Record<string, string>> = {},
@@ -64,10 +81,39 @@ function indexOf(key: string, names: readonly string[] = []): string {
 export type StatedForm = {
   /** The field of the spec. */
   readonly field: string;
-  /** The filter of Envoy that it configures. */
+  /** The filter that it configures. */
   readonly filter: string;
   readonly problem: FormProblem | undefined;
+  readonly servers: readonly ServerRef[];
   readonly specOf: (values: ValueReader) => ExtensionSpec;
   /** Maps a path in Envoy's configuration to the field that the user wrote. */
   readonly authorsPath: (path: string) => string;
 };
+
+/** A `TypedForm` of any field. */
+export type Form = {
+  readonly field: string;
+  readonly read: (filter: string, spec: HTTPFilterSpec) => StatedForm | undefined;
+};
+
+export const typedForm = <Field extends keyof HTTPFilterSpec, Config>({
+  field,
+  config,
+  problem,
+  servers,
+  places,
+  names,
+}: TypedForm<Field, Config>): Form => ({
+  field,
+  read: (filter, { [field]: spec }) =>
+    spec === undefined || spec === null
+      ? undefined
+      : {
+          field,
+          filter,
+          problem: problem?.(spec),
+          servers: servers?.(spec) ?? [],
+          specOf: (values) => ({ filter, typedConfig: config(spec, values) }),
+          authorsPath: (path) => authorsPath(path, field, places, names?.(spec)),
+        },
+});

@@ -8,6 +8,8 @@ export const localRatelimit = envoyFilter({
   name: "envoy.filters.http.local_ratelimit",
   does: "answers 429 to requests beyond a number in a time",
   reason: "can only refuse requests",
+  byDefault: true,
+  traits: { keepsPath: true, isLimit: true, isGuard: true },
   perRoute: LocalRateLimitSchema,
   checks: rateLimitChecks,
   form,

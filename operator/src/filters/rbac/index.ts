@@ -13,6 +13,8 @@ export const rbac = envoyFilter({
   name: "envoy.filters.http.rbac",
   does: "allows or denies requests by client, path, header, address and more",
   reason: "can only refuse requests",
+  byDefault: true,
+  traits: { isInstant: true, isGuard: true },
   perRoute: RBACPerRouteSchema,
   prepare: ({ rbac: config }) => {
     if (config !== undefined) coverRbacPaths(config);

@@ -21,6 +21,8 @@ export const setFilterState = envoyFilter({
   name: "envoy.filters.http.set_filter_state",
   does: "keeps a text with the request, for access logs and other filters",
   reason: "writes texts with names of its own, none that Envoy acts on",
+  byDefault: true,
+  traits: { isInstant: true },
   perRoute: SetFilterStateSchema,
   checks: [
     checkEach(SetFilterStateSchema, ({ clearRouteCache, onRequestHeaders }, report) => {

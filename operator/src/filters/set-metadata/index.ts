@@ -6,6 +6,8 @@ export const setMetadata = envoyFilter({
   name: "envoy.filters.http.set_metadata",
   does: "adds fixed metadata to requests, for access logs and other filters",
   reason: "writes metadata of its own request only",
+  byDefault: true,
+  traits: { isInstant: true },
   perRoute: SetMetadataSchema,
   checks: [
     checkEach(SetMetadataSchema, ({ metadata, value }, report) => {

@@ -1,6 +1,7 @@
 import { HTTPSProtocolType } from "@gatewright/crd-types/gateway/v1";
 import { virtualHostKey } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { traitsOf } from "../../filters/index.ts";
 import type { ListenerGroup, ListenerView } from "../views.ts";
 import { isHttp } from "./kinds.ts";
 import { anyHost } from "./hostnames.ts";
@@ -67,7 +68,7 @@ function reservedBy({
   filters = [],
 }: ListenerView): readonly string[] {
   // Requests for unknown hosts get error pages only in a virtual host.
-  const needsHost = hostname !== anyHost || filters.some(({ kind }) => kind === "error-pages");
+  const needsHost = hostname !== anyHost || filters.some((filter) => traitsOf(filter).replacesResponses);
   return (programmable || closesHost) && isHttp(protocol) && needsHost && routeTable !== undefined
     ? [virtualHostKey(routeTable, hostname)]
     : [];

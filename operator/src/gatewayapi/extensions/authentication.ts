@@ -1,11 +1,5 @@
-import {
-  authenticationFilters,
-  instantExtensionFilters,
-  type RequestFilter,
-  reselectingExtensionFilters,
-  type Route,
-  type RouteExtension,
-} from "../../core/ir/index.ts";
+import type { RequestFilter, Route } from "../../core/ir/index.ts";
+import { isLoginServer, reselectsRoute, traitsOf } from "../../filters/index.ts";
 
 /**
  * Marks the filters that authenticate a route's requests before extensions of phase AUTHZ. A rule's filters never
@@ -19,23 +13,19 @@ export function withEarlyAuthentication(route: Route): Route {
     );
     return { ...route, action: { ...action, backends } };
   }
-  const asksServer = filters.some(({ kind }) => kind === "external-auth" || kind === "forward-auth");
-  return asksServer || !extensions.some(authenticates) ? route : { ...route, extensions: mark(extensions) };
+  return filters.some(isLoginServer) || !extensions.some(authenticates)
+    ? route
+    : { ...route, extensions: mark(extensions) };
 }
 
-type Filter = RequestFilter | RouteExtension;
-
-const isOneOf = (names: readonly string[], each: Filter): boolean => "filter" in each && names.includes(each.filter);
-
-const authenticates = (filter: Filter): boolean => isOneOf(authenticationFilters, filter);
+const authenticates = (filter: RequestFilter): boolean => traitsOf(filter).authenticates === true;
 
 /** Earlier filters that can share their slot move too, since they may prepare the credentials. So does a limit that must precede them. */
-function mark<F extends Filter>(filters: readonly F[]): readonly F[] {
+function mark<F extends RequestFilter>(filters: readonly F[]): readonly F[] {
+  if (filters.some(isLoginServer)) return filters;
   const last = filters.findLastIndex(authenticates);
   return filters.map((filter, at) =>
-    at <= last &&
-    ("precedes" in filter ||
-      (isOneOf(instantExtensionFilters, filter) && !isOneOf(reselectingExtensionFilters, filter)))
+    at <= last && ("precedes" in filter || (traitsOf(filter).isInstant && !reselectsRoute(traitsOf(filter))))
       ? { ...filter, isEarly: true }
       : filter,
   );

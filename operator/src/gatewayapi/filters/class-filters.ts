@@ -1,6 +1,6 @@
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
-import { defaultExtensionFilters, extensionFilterNames } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { defaultExtensionFilters, extensionFilterNames } from "../../filters/index.ts";
 import { describeClass } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import type { ClassFilters, ClassView, FilterNeed } from "../views.ts";

@@ -1,14 +1,14 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { unreadFieldsOf } from "../../core/store/index.ts";
-import { extensionFilterNames } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { extensionFilterNames, knownFilters } from "../../filters/index.ts";
 import { type Grants, overrideProblem, refusalOf } from "../refs/index.ts";
 import { type BackendReader, createBackendReader } from "../backends/index.ts";
 import type { ExtensionCheck, Inputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import type { FilterView } from "../views.ts";
 import { parseForm } from "./form.ts";
-import { createServerCheck, serverKeyOf } from "./servers.ts";
+import { createServerResolver } from "./servers.ts";
 import { createValueReader, type ValueNotes } from "./values.ts";
 
 /**
@@ -22,7 +22,7 @@ export function createFilters(
   readBackend: BackendReader = createBackendReader(graph, inputs.store, noPolicies),
 ): Table<FilterView> {
   const { store, quarantine, checkExtension } = inputs;
-  const serverProblem = createServerCheck(graph, store, grants, readBackend);
+  const serversOf = createServerResolver(graph, store, grants, readBackend);
   return graph.derive<FilterView>("filters", {
     keysOf: [store.objects.HTTPFilter],
     compute: (key) => {
@@ -35,11 +35,10 @@ export function createFilters(
         return invalid("Rejected", { message: `Envoy rejected the configuration: ${refusal}` });
       const values = createValueReader(store.objects, grants, filter.metadata.namespace ?? "");
       const view = translateFilter(filter, checkExtension, values);
-      if (view.kind !== "built-in") return view;
-      const problem = serverProblem(filter) ?? extensionProblem(filter, inputs, grants);
-      if (problem !== undefined) return invalid(problem.reason, problem);
-      const server = serverKeyOf(filter);
-      return server === undefined ? view : { ...view, server };
+      if (view.kind === "invalid") return view;
+      const servers = extensionProblem(filter, inputs, grants) ?? serversOf(filter);
+      if ("reason" in servers) return invalid(servers.reason, servers);
+      return servers.length === 0 ? view : { ...view, servers };
     },
     equal: deepEqual,
   });
@@ -73,12 +72,14 @@ export function translateFilter({ spec }: HTTPFilter, check: ExtensionCheck, val
     return invalid(lost.reason, ...values.problems.map(({ field, subject, message }) => ({ field, subject, message })));
   if (form.kind === "problem") return invalid("Invalid", { field: form.field, message: form.message });
   if (form.kind === "built-in") return form;
+  const { filter, typedConfig } = form.spec;
+  const valid = { kind: "valid", filter, scope: form.scope, ...(form.typed && { typed: true as const }) } as const;
+  if (form.typed && !knownFilters.has(filter)) return { ...valid, config: typedConfig };
   const verdict = check(form.spec, extensionFilterNames);
   if (verdict.kind === "invalid") {
     const reason = verdict.problems.some((problem) => problem.reason === "NotAllowed") ? "NotAllowed" : "Invalid";
     const at = (path: string) => `spec.${form.authorsPath(path)}`;
     return invalid(reason, ...verdict.problems.map(({ path, message }) => ({ field: at(path), message })));
   }
-  const { filter } = form.spec;
-  return { kind: "valid", filter, scope: form.scope, config: verdict.config, ...(form.typed && { typed: true }) };
+  return { ...valid, config: verdict.config };
 }

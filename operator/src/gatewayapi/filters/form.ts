@@ -1,7 +1,7 @@
 import type { HTTPFilterSpec, TargetRef } from "@gatewright/crd-types/config/v1";
 import type { ExtensionSpec } from "../../core/ir/index.ts";
-import { typedFormFields, typedForms, type ValueReader } from "../../filters/index.ts";
-import type { BuiltIn } from "../views.ts";
+import { traitsOfName, typedFormFields, typedForms, type ValueReader } from "../../filters/index.ts";
+import type { RuleSetting } from "../views.ts";
 import { builtInFields, builtInFieldsOf, translateBuiltIn } from "./built-in.ts";
 import { withValues } from "./values-from.ts";
 
@@ -16,7 +16,7 @@ export type Form =
       /** Maps a path in `spec` to the field that the user wrote. */
       readonly authorsPath: (path: string) => string;
     }
-  | { readonly kind: "built-in"; readonly builtIn: BuiltIn }
+  | { readonly kind: "built-in"; readonly builtIn: RuleSetting }
   | { readonly kind: "problem"; readonly field: string; readonly message: string };
 
 const scopes: ReadonlyMap<string, "route" | "chain"> = new Map([
@@ -37,7 +37,7 @@ export const isService = ({ group = "", kind = "Service" }: Partial<TargetRef>):
 /** Undefined for an unknown scope, which a file may contain. */
 export const scopeOf = ({ scope = "route" }: HTTPFilterSpec): "route" | "chain" | undefined => scopes.get(scope);
 
-/** The filter of Envoy that it configures, valid or not, or the name of its built-in form. */
+/** The filter that it configures, valid or not, or the name of its setting. */
 export const filterNameOf = (spec: HTTPFilterSpec): string | undefined =>
   spec.filter ?? typedForms(spec)[0]?.filter ?? builtInFieldsOf(spec)[0];
 
@@ -56,6 +56,8 @@ function parseTyped(stated: HTTPFilterSpec, scope: "route" | "chain", values: Va
   const [typed] = forms;
   if (typed === undefined) return parseBuiltIn(stated);
   if (typed.problem !== undefined) return problem(`spec.${typed.field}.${typed.problem.field}`, typed.problem.message);
+  if (traitsOfName(typed.filter).replacesResponses && stated.targetRefs?.some(isService))
+    return problem("spec.targetRefs", `Services do not support ${typed.field}; refer to the filter from a rule`);
   return { kind: "form", spec: typed.specOf(values), scope, typed: true, authorsPath: typed.authorsPath };
 }
 
@@ -63,11 +65,8 @@ function parseBuiltIn(stated: HTTPFilterSpec): Form | undefined {
   const builtIn = translateBuiltIn(stated);
   if (builtIn === undefined) return undefined;
   if ("message" in builtIn) return problem(`spec.${builtIn.field}`, builtIn.message);
-  const { targetRefs = [] } = stated;
-  if (!("filter" in builtIn) && targetRefs.length > 0)
-    return problem("spec.targetRefs", `${builtIn.form} cannot have targets; refer to the filter from a rule`);
-  return targetRefs.some(isService)
-    ? problem("spec.targetRefs", `Services do not support ${builtIn.form}; refer to the filter from a rule`)
+  return (stated.targetRefs ?? []).length > 0
+    ? problem("spec.targetRefs", `${builtIn.form} cannot have targets; refer to the filter from a rule`)
     : { kind: "built-in", builtIn };
 }
 

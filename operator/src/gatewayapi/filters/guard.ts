@@ -1,20 +1,32 @@
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { schemas } from "@gatewright/crd-types/schemas";
-import { guardFilters } from "../../core/ir/index.ts";
+import { type Traits, traitsOfName, typedForms } from "../../filters/index.ts";
 import { filterNameOf } from "./form.ts";
 
 const knownFields = Object.keys(schemas.HTTPFilter.properties?.["spec"]?.properties ?? {});
 
+/** Guards of Envoy that an HTTPFilter cannot name. One that does so is invalid, and must not leave open what it should guard. */
+export const otherGuards = ["ext_authz", "ext_proc", "oauth2", "ratelimit", "rate_limit_quota"].map(
+  (name) => `envoy.filters.http.${name}`,
+);
+
 const packageOfType = /envoy\.extensions\.filters\.http\.(\w+)\./i;
 
 /**
- * Whether an HTTPFilter is meant to refuse or authenticate requests, valid or not. Also looks at the configuration, because the filter's
+ * Whether an HTTPFilter is meant to be a certain kind of guard, valid or not. Also looks at the configuration, because the filter's
  * name may be misspelled. A form of another release may be a guard.
  */
-export function isMeantToGuard(spec: HTTPFilterSpec, guards: readonly string[] = guardFilters): boolean {
-  if (spec.forwardAuth !== undefined || Object.keys(spec).some((field) => !knownFields.includes(field))) return true;
+export function isMeantTo(does: (traits: Traits) => boolean, spec: HTTPFilterSpec): boolean {
+  if (Object.keys(spec).some((field) => !knownFields.includes(field))) return true;
   const type: unknown = spec.typedConfig?.["@type"];
   const filter = filterNameOf(spec) ?? "";
   const configured = packageOfType.exec(typeof type === "string" ? type : "")?.[1] ?? "";
-  return [filter.trim(), `envoy.filters.http.${configured}`].some((name) => guards.includes(name.toLowerCase()));
+  const names = [
+    ...typedForms(spec).map((form) => form.filter),
+    ...[filter.trim(), `envoy.filters.http.${configured}`].map((name) => name.toLowerCase()),
+  ];
+  return names.some((name) => does(otherGuards.includes(name) ? { isGuard: true } : traitsOfName(name)));
 }
+
+/** Whether it is meant to refuse or authenticate requests. */
+export const isMeantToGuard = (spec: HTTPFilterSpec): boolean => isMeantTo(({ isGuard }) => isGuard === true, spec);

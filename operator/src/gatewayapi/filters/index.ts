@@ -17,4 +17,5 @@ export { judgeFilter } from "./judge.ts";
 export type { ClassFilters, FilterNeed } from "../views.ts";
 export { dataRefsOf } from "./data-refs.ts";
 export type { RuleSetting } from "../views.ts";
-export { createFilterServers, serverKeyOf } from "./servers.ts";
+export { createFilterServers, serverAt, serverKeysOf } from "./servers.ts";
+export { countedFor, requestFilterOf } from "./request-filter.ts";

@@ -1,5 +1,6 @@
 import type { HTTPFilter, ValueFrom } from "@gatewright/crd-types/config/v1";
 import type { ExtensionConfig } from "../../core/ir/index.ts";
+import { isEnvoyFilter } from "../../filters/index.ts";
 import type { ExtensionCheck } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import { chainConflicts } from "./chain-conflicts.ts";
@@ -31,7 +32,7 @@ export function judgeFilter(filter: HTTPFilter, check: ExtensionCheck, older: re
   return {
     problems: [...ofConfig, ...ofTargets, misplacement(filter) ?? []].flat(),
     warnings: isWithoutTarget ? [] : strange,
-    ...(view.kind === "valid" && { config: view.config }),
+    ...(view.kind === "valid" && isEnvoyFilter(view) && { config: view.config }),
   };
 }
 

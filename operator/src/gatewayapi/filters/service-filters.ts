@@ -1,19 +1,14 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { Service } from "@gatewright/crd-types/core/v1";
-import {
-  countedFor,
-  guardFilters,
-  instantExtensionFilters,
-  maxWaitingOfService,
-  routeChoosingExtensionFilters,
-  type RouteExtension,
-} from "../../core/ir/index.ts";
+import { maxWaitingOfService, type RouteExtension } from "../../core/ir/index.ts";
 import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
+import { traitsOf } from "../../filters/index.ts";
 import { createdAt } from "../created-at.ts";
 import type { FilterNeed, FilterView } from "../views.ts";
 import { chainConflict, hasChainScope } from "./chain-conflicts.ts";
 import { isMeantToGuard } from "./guard.ts";
+import { countedFor, requestFilterOf } from "./request-filter.ts";
 import { type FilterTarget, targetsOf } from "./targets.ts";
 
 /** An HTTPFilter that applies to all requests to a Service, through any route. */
@@ -26,6 +21,8 @@ export type ServiceFilter = {
   readonly isGuard: boolean;
   /** Undefined: it is invalid. */
   readonly extension?: RouteExtension;
+  /** The keys of the backends that it calls. */
+  readonly backends?: readonly string[];
   readonly need?: FilterNeed;
 };
 
@@ -118,8 +115,7 @@ const noRoomForGuard = `${noRoom}; requests are answered 500, since this filter 
 
 const isChain = ({ object }: Stated): boolean => hasChainScope(object);
 
-const mayHoldBack = ({ view }: Stated): boolean =>
-  view.kind === "valid" && !instantExtensionFilters.includes(view.filter);
+const mayHoldBack = ({ view }: Stated): boolean => view.kind === "valid" && !traitsOf(view).isInstant;
 
 const sharesPort = ({ ports: left }: Stated, { ports: right }: Stated): boolean =>
   left === undefined || right === undefined || left.some((port) => right.includes(port));
@@ -132,18 +128,14 @@ function serviceFilter(
   const ports = names?.flatMap((name) => service?.spec?.ports?.find((port) => port.name === name)?.port ?? []);
   const place = { key, ...(ports !== undefined && { ports }) };
   if (view.kind !== "valid") return isMeantToGuard(object.spec) ? [{ ...place, isGuard: true }] : [];
-  const { filter, config, typed } = view;
-  if (routeChoosingExtensionFilters.includes(filter)) return [];
-  const { namespace = "", name = "" } = object.metadata;
+  const { filter, servers, typed } = view;
+  if (traitsOf(view).choosesRouteAnew) return [];
   return [
     {
       ...place,
-      isGuard: guardFilters.includes(filter),
-      extension: countedFor(`Service ${serviceKey}`, {
-        filter,
-        config,
-        origin: { kind: "HTTPFilter", namespace, name },
-      }),
+      isGuard: traitsOf(view).isGuard === true,
+      extension: countedFor(`Service ${serviceKey}`, requestFilterOf(key, view)),
+      ...(servers && { backends: servers.map(({ backend }) => backend) }),
       ...(typed !== true && { need: { filter, key } }),
     },
   ];

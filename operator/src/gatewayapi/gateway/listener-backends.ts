@@ -2,7 +2,7 @@ import type { Gateway, Listener, ListenerEntry } from "@gatewright/crd-types/gat
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { backendKeyOf, type BackendReader, type BackendView, createBackends, presenting } from "../backends/index.ts";
-import { serverKeyOf } from "../filters/index.ts";
+import { serverKeysOf } from "../filters/index.ts";
 import { backendsCalledBy, serversAskedBy } from "../routes/index.ts";
 import type { GatewaySide, ListenerGroup } from "../views.ts";
 import { filtersOf } from "./listener-filters.ts";
@@ -22,7 +22,7 @@ export function createListenerBackends(
   read: BackendReader,
 ): ListenerBackends {
   const listenerBackendKeys = [
-    graph.index("backendsOfFilter", objects.HTTPFilter, (filter) => [serverKeyOf(filter) ?? []].flat()),
+    graph.index("backendsOfFilter", objects.HTTPFilter, serverKeysOf),
     graph.index("backendsOfGateway", own, ({ metadata, spec }) => keysIn(spec.listeners, metadata.namespace)),
     graph.index("backendsOfListenerSet", objects.ListenerSet, ({ metadata, spec }) =>
       keysIn(spec.listeners, metadata.namespace),

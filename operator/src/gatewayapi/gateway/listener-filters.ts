@@ -9,13 +9,14 @@ import {
   ListenerReasonUnsupportedValue,
   type LocalObjectReference,
 } from "@gatewright/crd-types/gateway/v1";
-import { countedFor, type RequestFilter } from "../../core/ir/index.ts";
+import type { RequestFilter } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
+import { refuseAll } from "../../filters/index.ts";
 import { isHttp } from "../attach/index.ts";
 import type { BackendView } from "../backends/index.ts";
 import { joinProblems, type Problem } from "../problem.ts";
-import { type ClassFilters, disallowance } from "../filters/index.ts";
+import { type ClassFilters, countedFor, disallowance } from "../filters/index.ts";
 import { type ListenerParentKind, parentKey } from "../listener-parents.ts";
 import type { Grants } from "../refs/index.ts";
 import {
@@ -103,7 +104,7 @@ export function checkListenerFilters(
   const unresolved = joinProblems(checked.flatMap((each) => (each.kind === "unresolved" ? [each.problem] : [])));
   const isBlocked = (refusal ?? unresolved) !== undefined;
   return {
-    requests: isBlocked ? refuseAll : requests,
+    requests: isBlocked ? [refuseAll] : requests,
     ...(isBlocked && { blocked: true }),
     ...(lists.flat().some(isOwnGuard) && { hasOwnGuard: true }),
     ...(outcomes.length > 0 && { attached: outcomes }),
@@ -114,11 +115,9 @@ export function checkListenerFilters(
 
 /** With a problem, the listener rejects all requests. */
 export const blockedBy = (refusal: Problem | undefined, filters: CheckedFilters): CheckedFilters =>
-  refusal === undefined ? filters : { ...filters, requests: refuseAll, blocked: true, refusal };
+  refusal === undefined ? filters : { ...filters, requests: [refuseAll], blocked: true, refusal };
 
 const none: CheckedFilters = { requests: [] };
-
-const refuseAll: readonly RequestFilter[] = [{ kind: "respond", status: 500 }];
 
 type Checked =
   | { readonly kind: "filter"; readonly filter: RequestFilter }
@@ -156,9 +155,8 @@ function checkExtension(ref: LocalObjectReference, at: string, context: Context)
 function usable(target: FoundFilter, counter: string, { allowed }: Context): RequestFilter | Problem {
   if (target.kind === "setting")
     return { reason: invalidFilter, message: `${target.form} is supported on rules, not on listeners` };
-  if (target.kind === "call") return target.filter;
   const problem = target.need && disallowance(target.need, allowed());
-  return problem ?? { kind: "extension", ...countedFor(counter, target.extension) };
+  return problem ?? countedFor(counter, target.extension);
 }
 
 type CheckedAttached = AttachedFilter & { readonly filter?: RequestFilter; readonly problem?: Problem };
@@ -206,7 +204,7 @@ function unfollowed({ reason, subject, message }: Unresolved, at: string): Check
 
 function checkExternalAuth(auth: HTTPExternalAuthFilter, at: string, references: References): Checked {
   const filter = translateExternalAuth(auth, references);
-  if (filter.kind === "external-auth") return { kind: "filter", filter };
+  if (filter.kind === "filter") return filter;
   if (filter.kind === "unresolved") return unfollowed(filter, `${at}.backendRef`);
   const { field, message, isUnknown } = filter;
   return refused(`${at}.${field}`, message, isUnknown && ListenerReasonUnsupportedValue);

@@ -1,11 +1,7 @@
 import { ConsumerRoutePolicyAllow, type MeshConfig, MeshFailureModeClosed } from "@gatewright/crd-types/config/v1";
-import {
-  type CapturedConnections,
-  defaultExtensionFilters,
-  type GatewayKey,
-  nodesConfiguration,
-} from "../../core/ir/index.ts";
+import { type CapturedConnections, type GatewayKey, nodesConfiguration } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { defaultExtensionFilters } from "../../filters/index.ts";
 import type { ClassFilters } from "../filters/index.ts";
 import type { ClassView } from "../views.ts";
 import type { XMeshView } from "./xmeshes.ts";

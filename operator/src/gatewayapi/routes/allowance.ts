@@ -1,12 +1,6 @@
-import {
-  changingExtensionFilters,
-  type RequestFilter,
-  type Route,
-  type RouteAction,
-  routeChoosingExtensionFilters,
-  type RouteExtension,
-} from "../../core/ir/index.ts";
+import type { RequestFilter, Route, RouteAction } from "../../core/ir/index.ts";
 import { compareText } from "../../core/lib/index.ts";
+import { isLoginServer, traitsOf } from "../../filters/index.ts";
 import { describeProblem, type Problem } from "../problem.ts";
 import { type ClassFilters, disallowance } from "../filters/index.ts";
 import { listed } from "../messages.ts";
@@ -82,25 +76,22 @@ function actionWhere(action: RouteAction, { missing, order, kind }: ActionPlace)
 
 /**
  * Unlisted filters come last, sorted by name. Filters that make Envoy select the route again come first, because they
- * must see the unchanged request. A rate limit stays before the logins that are written after it.
+ * must see the unchanged request; then those that ask a server who the client is. A rate limit stays before the logins that are written after it.
  */
-function inOrder<F extends RouteExtension | RequestFilter>(
-  filters: readonly F[],
-  order: readonly string[],
-): readonly F[] {
+function inOrder<F extends RequestFilter>(filters: readonly F[], order: readonly string[]): readonly F[] {
   const sorted = filters.toSorted(
     (left, right) =>
-      Number(choosesRoute(right)) - Number(choosesRoute(left)) ||
-      placeIn(order, nameOf(left)) - placeIn(order, nameOf(right)) ||
-      compareText(nameOf(left), nameOf(right)),
+      rankOf(left) - rankOf(right) ||
+      placeIn(order, left.filter) - placeIn(order, right.filter) ||
+      compareText(left.filter, right.filter),
   );
   const limit = sorted.find((filter) => loginsAfter(filter).length > 0);
   if (limit === undefined) return sorted;
-  const place = sorted.findIndex((filter) => filter === limit || loginsAfter(limit).includes(nameOf(filter)));
+  const place = sorted.findIndex((filter) => filter === limit || loginsAfter(limit).includes(filter.filter));
   return sorted.filter((filter) => filter !== limit).toSpliced(place, 0, limit);
 }
 
-const loginsAfter = (filter: RouteExtension | RequestFilter) => ("precedes" in filter && filter.precedes) || [];
+const loginsAfter = (filter: RequestFilter) => filter.precedes ?? [];
 
 /** For a list that nobody has written. Error pages and CORS come first: they also apply to the responses of guards. Changes come last. */
 export const inUnwrittenOrder = (
@@ -109,14 +100,15 @@ export const inUnwrittenOrder = (
 ): readonly RequestFilter[] => inOrder(filters, order).toSorted((left, right) => groupOf(left) - groupOf(right));
 
 function groupOf(filter: RequestFilter): number {
-  if (filter.kind === "error-pages" || nameOf(filter) === "envoy.filters.http.cors") return 0;
-  return changingExtensionFilters.includes(nameOf(filter)) ? 2 : 1;
+  const { replacesResponses, variesByOrigin, changesMessages } = traitsOf(filter);
+  if (replacesResponses ?? variesByOrigin) return 0;
+  return changesMessages ? 2 : 1;
 }
 
-const choosesRoute = (filter: RouteExtension | RequestFilter): boolean =>
-  routeChoosingExtensionFilters.includes(nameOf(filter));
-
-const nameOf = (filter: RouteExtension | RequestFilter): string => ("filter" in filter ? filter.filter : "");
+function rankOf(filter: RequestFilter): number {
+  if (traitsOf(filter).choosesRouteAnew) return 0;
+  return isLoginServer(filter) ? 1 : 2;
+}
 
 const placeIn = (order: readonly string[], name: string): number => {
   const place = order.indexOf(name);

@@ -1,9 +1,5 @@
-import {
-  type BackendFilters,
-  changingExtensionFilters,
-  type ForwardAction,
-  type RequestFilter,
-} from "../../core/ir/index.ts";
+import type { BackendFilters, ForwardAction, RequestFilter } from "../../core/ir/index.ts";
+import { traitsOf } from "../../filters/index.ts";
 import type { ServiceFilter } from "../filters/index.ts";
 import type { Problem } from "../problem.ts";
 import type { RuleNeed } from "../views.ts";
@@ -23,11 +19,11 @@ export function translateBackendFilters(
   field: string,
 ): TranslatedBackendFilters {
   const first: RequestFilter[] = [];
-  const last: RequestFilter[] = extensions.map((extension) => ({ kind: "extension", ...extension }));
+  const last: RequestFilter[] = [...extensions];
   for (const { extension } of owners) {
     if (extension === undefined) continue;
-    const place = changingExtensionFilters.includes(extension.filter) ? last : first;
-    place.push({ kind: "extension", ...extension });
+    const place = traitsOf(extension).changesMessages ? last : first;
+    place.push(extension);
   }
   return {
     ...(first.length + last.length > 0 && { filters: { first, last } }),
@@ -59,8 +55,7 @@ export function withoutFilters(
   unavailable: Unavailable,
 ): ForwardAction | Unavailable {
   const missed = (filter: RequestFilter, costs: RuleNeed["costs"]): boolean =>
-    filter.kind === "extension" &&
-    missing.some((need) => need.costs === costs && need.key === `${filter.origin.namespace}/${filter.origin.name}`);
+    missing.some((need) => need.costs === costs && need.key === `${filter.origin?.namespace}/${filter.origin?.name}`);
   const served = action.backends.filter(({ filters }) => !allOf(filters).some((filter) => missed(filter, "backend")));
   if (served.length === 0) return unavailable;
   const weightOf = (backends: ForwardAction["backends"]) => backends.reduce((sum, { weight }) => sum + weight, 0);

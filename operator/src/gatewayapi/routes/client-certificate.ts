@@ -2,23 +2,26 @@ import type { RequestFilter, Route, WeightedBackend } from "../../core/ir/index.
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { type NamedClusters, presenting } from "../backends/index.ts";
 import type { GatewaySide, RulesView } from "../views.ts";
+import { mapLists } from "./backend-filters.ts";
 
 // A Gateway may present a client certificate to backends, which takes a separate cluster. Rules are independent of
 // Gateways, so they name the plain cluster, and it is replaced when a rule is attached to a Gateway.
 
 /** A route for a proxy that presents this certificate to backends. */
 export function presentingRoute(route: Route, certificate: string | undefined): Route {
-  const { action, filters } = route;
+  const { action, filters, extensions } = route;
   if (certificate === undefined) return route;
-  const present = <T extends Pick<WeightedBackend, "cluster" | "upgradeClusters">>(target: T): T => ({
+  const present = <T extends Pick<WeightedBackend, "cluster" | "upgradeClusters" | "filters">>(target: T): T => ({
     ...target,
     cluster: presenting(target.cluster, certificate),
     ...(target.upgradeClusters && {
       upgradeClusters: target.upgradeClusters.map((name) => presenting(name, certificate)),
     }),
+    ...(target.filters && mapLists(target.filters, (list) => presentingFilters(list, certificate))),
   });
   return {
     ...route,
+    extensions: presentingFilters(extensions, certificate),
     ...(filters && { filters: presentingFilters(filters, certificate) }),
     ...(action.kind === "forward" && {
       action: { ...action, backends: action.backends.map(present), mirrors: action.mirrors.map(present) },
@@ -27,12 +30,17 @@ export function presentingRoute(route: Route, certificate: string | undefined): 
 }
 
 /** The same for filters, of a route or a listener. */
-export const presentingFilters = (
-  filters: readonly RequestFilter[],
+export const presentingFilters = <F extends RequestFilter>(
+  filters: readonly F[],
   certificate: string | undefined,
-): readonly RequestFilter[] =>
+): readonly F[] =>
   filters.map((filter) =>
-    "cluster" in filter ? { ...filter, cluster: presenting(filter.cluster, certificate) } : filter,
+    filter.servers
+      ? {
+          ...filter,
+          servers: filter.servers.map((server) => ({ ...server, cluster: presenting(server.cluster, certificate) })),
+        }
+      : filter,
   );
 
 /** The clusters that each route uses at its Gateways, by `routeKey`. */

@@ -1,6 +1,8 @@
 import type { HTTPExternalAuthFilter } from "@gatewright/crd-types/gateway/v1";
-import type { ExternalAuth } from "../../core/ir/index.ts";
+import type { RequestFilter } from "../../core/ir/index.ts";
 import { controlHeaders, isToken } from "../../core/lib/index.ts";
+import { externalAuth, type ExternalAuth } from "../../filters/index.ts";
+import { serverAt } from "../filters/index.ts";
 import { type References, transportOfAuth, type Unresolved } from "./references.ts";
 
 /** `field` is relative to the filter. */
@@ -24,7 +26,7 @@ const pathSyntax = /^(?:[-A-Za-z0-9/._~!$&'()*+,;=:@]|%[0-9a-fA-F]{2})+$/;
 export function translateExternalAuth(
   auth: HTTPExternalAuthFilter,
   references: References,
-): ExternalAuth | RefusedAuth | Unresolved {
+): { readonly kind: "filter"; readonly filter: RequestFilter } | RefusedAuth | Unresolved {
   const { protocol, backendRef, forwardBody, http = {}, grpc = {} } = auth;
   if (protocol !== "HTTP" && protocol !== "GRPC")
     return { ...refused("protocol", `${JSON.stringify(protocol)} is not supported`), isUnknown: true };
@@ -40,17 +42,14 @@ export function translateExternalAuth(
 
   const target = references.backend(backendRef, transport);
   if (target.kind === "unresolved") return target;
-  const { namespace, name } = target.cluster.origin;
-  return {
-    kind: "external-auth",
+  const config: ExternalAuth = {
     protocol: transport,
-    cluster: target.cluster.name,
-    authority: `${name}.${namespace}.svc`,
     ...(path !== "" && { pathPrefix: path.startsWith("/") ? path : `/${path}` }),
     requestHeaders: allowedHeaders.map((header) => header.toLowerCase()),
     responseHeaders: allowedResponseHeaders.map((header) => header.toLowerCase()),
     ...(maxBodyBytes > 0 && { maxBodyBytes }),
   };
+  return { kind: "filter", filter: { filter: externalAuth.name, config, servers: [serverAt(target.cluster)] } };
 }
 
 function validateNames(

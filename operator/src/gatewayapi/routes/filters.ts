@@ -1,19 +1,17 @@
 import type { HTTPRouteFilter, HTTPRouteMatch } from "@gatewright/crd-types/gateway/v1";
 import {
-  authenticationFilters,
   type CorsPolicy,
   type HeaderChange,
   type Mirror,
   type PathChange,
-  rateLimitFilters,
   type RedirectAction,
   type RequestFilter,
-  routeChoosingExtensionFilters,
   extensionName,
   type ModuleOverride,
-  countedFor,
   type RouteExtension,
 } from "../../core/ir/index.ts";
+import { isLoginServer, isRateLimit, traitsOf } from "../../filters/index.ts";
+import { countedFor } from "../filters/index.ts";
 import type { RuleNeed } from "../views.ts";
 import { translateCors } from "./cors.ts";
 import { translateExternalAuth } from "./external-auth.ts";
@@ -22,7 +20,7 @@ import { isPreciseHostname } from "../../core/lib/index.ts";
 import { translateMirror } from "./mirror.ts";
 import { translatePathChange } from "./path-change.ts";
 import { translateRedirect } from "./redirect.ts";
-import type { FoundBuiltIn, References } from "./references.ts";
+import type { FoundSetting, References } from "./references.ts";
 import type { RuleReport } from "./report.ts";
 
 /** The translated filters of a rule or backend. They run in Envoy's order, not in theirs. */
@@ -99,7 +97,7 @@ export function translateFilters(filters: readonly HTTPRouteFilter[], field: str
     if (level === "rule") applyToRule(filter, at, draft, context);
     else applyToBackend(filter, at, draft, context);
   }
-  if (seen.has("CORS") && draft.extensions.some(({ filter }) => filter === "envoy.filters.http.cors"))
+  if (seen.has("CORS") && draft.extensions.some((filter) => traitsOf(filter).variesByOrigin))
     report.refuse(
       field,
       "CORS and an HTTPFilter for envoy.filters.http.cors cannot be combined",
@@ -152,7 +150,7 @@ function authorize(
   { report, references }: FilterContext,
 ): void {
   const filter = translateExternalAuth(externalAuth, references);
-  if (filter.kind === "external-auth") askServer(draft, filter);
+  if (filter.kind === "filter") askServer(draft, filter.filter);
   else if (filter.kind === "refused") report.refuse(`${at}.${filter.field}`, filter.message);
   else {
     draft.blocked = true;
@@ -174,49 +172,41 @@ function extend(
     return;
   }
   if (target.kind !== "extension") {
-    applyBuiltIn(target, `${at}.extensionRef`, draft, context);
+    applySetting(target, `${at}.extensionRef`, draft, context);
     return;
   }
   const { extension } = target;
-  if (level === "backend" && routeChoosingExtensionFilters.includes(extension.filter))
+  const { choosesRouteAnew, replacesResponses, isRepeatable, authenticates } = traitsOf(extension);
+  if (level === "backend" && (choosesRouteAnew ?? replacesResponses))
     report.refuse(`${at}.extensionRef`, `${extension.filter} is supported on rules, not on backends`);
-  const twin = [...draft.requests.filter((each) => each.kind === "extension"), ...draft.extensions].find(
-    ({ filter }) => filter === extension.filter,
-  );
+  if (replacesResponses) return void draft.requests.unshift(extension);
+  if (level === "rule" && isLoginServer(extension)) return askServer(draft, extension);
+  const twin = [...draft.requests, ...draft.extensions].find(({ filter }) => filter === extension.filter);
   // Envoy keeps one configuration per filter and route, and dropping one of two might drop a guard. Compressors, one
   // per encoding, negotiate which of them acts.
-  if (twin !== undefined && twin.filter !== "envoy.filters.http.compressor")
+  if (twin !== undefined && !isRepeatable)
     report.refuse(
       `${at}.extensionRef`,
-      `HTTPFilters ${twin.origin.name} and ${extension.origin.name} both configure ${extension.filter}, which ${level === "rule" ? "a rule" : "a backend"} can configure only once`,
+      `HTTPFilters ${twin.origin?.name} and ${extension.origin.name} both configure ${extension.filter}, which ${level === "rule" ? "a rule" : "a backend"} can configure only once`,
       "IncompatibleFilters",
     );
-  if (authenticationFilters.includes(extension.filter))
+  if (authenticates)
     draft.extensions = draft.extensions.map((each) =>
-      isRateLimit(each) ? { ...each, precedes: [...(each.precedes ?? []), extension.filter] } : each,
+      isRateLimit(traitsOf(each)) ? { ...each, precedes: [...(each.precedes ?? []), extension.filter] } : each,
     );
   draft.extensions.push(countedFor(`${context.rule} ${at}`, extension));
   if (target.need !== undefined) draft.needs.push({ ...target.need, at: report.place(`${at}.extensionRef`) });
 }
 
-const isRateLimit = ({ filter }: RouteExtension): boolean => rateLimitFilters.includes(filter);
-
 /** Servers are asked before extensions run. A rate limit that is written before a login stays before it, and so counts failed attempts. */
 function askServer(draft: Draft, login: RequestFilter): void {
-  draft.requests.push(
-    ...draft.extensions.filter(isRateLimit).map((limit) => ({ kind: "extension" as const, ...limit })),
-    login,
-  );
-  draft.extensions = draft.extensions.filter((each) => !isRateLimit(each));
+  draft.requests.push(...draft.extensions.filter((each) => isRateLimit(traitsOf(each))), login);
+  draft.extensions = draft.extensions.filter((each) => !isRateLimit(traitsOf(each)));
 }
 
-function applyBuiltIn(target: FoundBuiltIn, at: string, draft: Draft, { report, level }: FilterContext): void {
+function applySetting(target: FoundSetting, at: string, draft: Draft, { report, level }: FilterContext): void {
   if (level === "backend") report.refuse(at, `${target.form} is supported on rules, not on backends`);
-  else if (target.kind === "call") {
-    // Error pages come first, so that they see the responses of all other filters.
-    if (target.filter.kind === "error-pages") draft.requests.unshift(target.filter);
-    else askServer(draft, target.filter);
-  } else if (target.form === "pathRewrite") setPath(draft, target.path, at, report);
+  else if (target.form === "pathRewrite") setPath(draft, target.path, at, report);
   else if (target.form === "moduleOverride") addOverride(draft, target, at, report);
   else if (draft.idleTimeoutMs === undefined) draft.idleTimeoutMs = target.timeoutMs;
   else report.refuse(at, "idleTimeout cannot be repeated", "IncompatibleFilters");
@@ -224,7 +214,7 @@ function applyBuiltIn(target: FoundBuiltIn, at: string, draft: Draft, { report, 
 
 function addOverride(
   draft: Draft,
-  target: FoundBuiltIn & { kind: "setting"; form: "moduleOverride" },
+  target: FoundSetting & { form: "moduleOverride" },
   at: string,
   report: RuleReport,
 ): void {

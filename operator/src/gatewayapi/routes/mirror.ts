@@ -1,5 +1,6 @@
 import type { HTTPRequestMirrorFilter } from "@gatewright/crd-types/gateway/v1";
-import { accessGuards, type Mirror } from "../../core/ir/index.ts";
+import type { Mirror } from "../../core/ir/index.ts";
+import { restrictsAccess, traitsOf } from "../../filters/index.ts";
 import type { References } from "./references.ts";
 import type { RuleReport } from "./report.ts";
 
@@ -22,7 +23,7 @@ export function translateMirror(
     return undefined;
   }
   const guard = target.filters?.find(({ isGuard, extension }) =>
-    extension ? accessGuards.includes(extension.filter) : isGuard,
+    extension ? restrictsAccess(traitsOf(extension)) : isGuard,
   )?.key;
   // Mirrored requests bypass filters, so anyone who may refer to a Service could reach it unguarded.
   if (guard !== undefined) {

@@ -4,7 +4,7 @@ import type {
   HTTPRouteFilter,
   LocalObjectReference,
 } from "@gatewright/crd-types/gateway/v1";
-import type { Cluster, RequestFilter, RouteExtension } from "../../core/ir/index.ts";
+import type { Cluster, Origin, RouteExtension } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
 import {
@@ -18,7 +18,13 @@ import {
   type Unresolved,
 } from "../backends/index.ts";
 import { describeProblems, type Subject } from "../problem.ts";
-import type { FilterNeed, RuleSetting, ServiceFilter, ServiceFilters } from "../filters/index.ts";
+import {
+  type FilterNeed,
+  requestFilterOf,
+  type RuleSetting,
+  type ServiceFilter,
+  type ServiceFilters,
+} from "../filters/index.ts";
 import type { Grants } from "../refs/index.ts";
 import type { ListenerParentKind } from "../listener-parents.ts";
 import type { RouteKindName, RouteObject } from "../route-objects.ts";
@@ -34,11 +40,9 @@ export type FoundBackend = {
 };
 
 export type FoundFilter =
-  { readonly kind: "extension"; readonly extension: RouteExtension; readonly need?: FilterNeed } | FoundBuiltIn;
+  { readonly kind: "extension"; readonly extension: RouteExtension; readonly need?: FilterNeed } | FoundSetting;
 
-export type FoundBuiltIn =
-  | ({ readonly kind: "setting"; readonly origin: RouteExtension["origin"] } & RuleSetting)
-  | { readonly kind: "call"; readonly form: string; readonly filter: RequestFilter };
+export type FoundSetting = { readonly kind: "setting"; readonly origin: Origin } & RuleSetting;
 
 /** Resolves the references of one route, or of one object that defines listeners. */
 export type References = {
@@ -77,16 +81,13 @@ export function createReferences(
   const from = { group: "gateway.networking.k8s.io", kind: ownerKind, namespace };
   const resolve = createResolver(from, grants, (key) => backends.get(key));
 
-  function resolveBuiltIn(
-    { builtIn, server = "" }: FilterView & { kind: "built-in" },
-    origin: RouteExtension["origin"],
-  ): FoundBuiltIn | Unresolved {
-    if (!("filter" in builtIn)) return { kind: "setting", origin, ...builtIn };
-    const backend = backends.get(server);
-    if (backend === undefined) return unresolved("BackendNotFound", `the server of ${builtIn.form} does not exist`);
-    if (backend.kind === "invalid") return unresolved(backend.reason, backend.message, backend.subject);
+  /** Notes the cluster of a filter's server, or returns why the referrer cannot use it. */
+  function noteServer(key: string): readonly Unresolved[] {
+    const backend = backends.get(key);
+    if (backend === undefined) return [unresolved("BackendNotFound", "the server of a filter does not exist")];
+    if (backend.kind === "invalid") return [{ ...backend, kind: "unresolved" }];
     clusters.set(backend.cluster.name, backend.cluster);
-    return { kind: "call", form: builtIn.form, filter: { ...builtIn.filter, cluster: backend.cluster.name } };
+    return [];
   }
 
   function resolveFilter(key: string): FoundFilter | Unresolved {
@@ -100,14 +101,20 @@ export function createReferences(
         `HTTPFilter ${key} cannot be used: ${describeProblems(filter.problems)}`,
         subject("invalid"),
       );
-    const [home = "", name = ""] = key.split("/");
-    const origin = { kind: "HTTPFilter", namespace: home, name };
-    if (filter.kind === "built-in") return resolveBuiltIn(filter, origin);
-    return {
-      kind: "extension",
-      extension: { filter: filter.filter, config: filter.config, origin },
-      ...(filter.typed !== true && { need: { filter: filter.filter, key } }),
-    };
+    if (filter.kind === "built-in")
+      return {
+        kind: "setting",
+        origin: { kind: "HTTPFilter", namespace, name: key.slice(key.indexOf("/") + 1) },
+        ...filter.builtIn,
+      };
+    const [denied] = filter.servers?.flatMap(({ backend }) => noteServer(backend)) ?? [];
+    return (
+      denied ?? {
+        kind: "extension",
+        extension: requestFilterOf(key, filter),
+        ...(filter.typed !== true && { need: { filter: filter.filter, key } }),
+      }
+    );
   }
 
   return {
@@ -120,7 +127,8 @@ export function createReferences(
       } = target;
       clusters.set(cluster.name, cluster);
       const attached = serviceFilters?.get(key)?.filters.filter(({ ports }) => ports?.includes(port) ?? true) ?? [];
-      return { kind: "cluster", cluster, ...(attached.length > 0 && { filters: attached }) };
+      const [denied] = attached.flatMap((filter) => filter.backends ?? []).flatMap(noteServer);
+      return denied ?? { kind: "cluster", cluster, ...(attached.length > 0 && { filters: attached }) };
     },
 
     filter: ({ group, kind, name }) => {
@@ -174,15 +182,14 @@ export const backendsCalledBy = ({ requestMirror, externalAuth }: CallingFilter)
   ...(externalAuth === undefined ? [] : [{ ref: externalAuth.backendRef, transport: transportOfAuth(externalAuth) }]),
 ];
 
-type BackendRule = {
-  readonly backendRefs?: readonly BackendObjectReference[];
-  readonly filters?: readonly (CallingFilter & Pick<HTTPRouteFilter, "extensionRef">)[];
-};
+type Filtering = { readonly filters?: readonly (CallingFilter & Pick<HTTPRouteFilter, "extensionRef">)[] };
+
+type BackendRule = Filtering & { readonly backendRefs?: readonly (BackendObjectReference & Filtering)[] };
 
 /** Keys of the backends that a route refers to, permitted or not, each once. */
 export function backendKeysOf(
   { kind, object: { metadata, spec } }: RouteObject,
-  servers: Table<string>,
+  servers: Pick<Table<readonly string[]>, "get">,
 ): readonly string[] {
   const rules: readonly BackendRule[] = spec.rules ?? [];
   const calls = rules.flatMap(({ backendRefs = [], filters = [] }): readonly BackendCall[] => [
@@ -195,7 +202,7 @@ export function backendKeysOf(
     ),
   );
   const called = rules
-    .flatMap(({ filters = [] }) => filters)
+    .flatMap((rule) => [rule, ...(rule.backendRefs ?? [])].flatMap(({ filters = [] }) => filters))
     .flatMap(
       ({ extensionRef }) => (extensionRef && servers.get(objectKey(metadata.namespace ?? "", extensionRef.name))) ?? [],
     );

@@ -127,7 +127,7 @@ describe("translateRule()", () => {
       const { routes, invalid } = translate(rule);
       assert.deepEqual(invalid, []);
       assert.deepEqual(
-        routes[0]?.filters?.map((filter) => "cluster" in filter && filter.cluster),
+        routes[0]?.filters?.map((filter) => filter.servers?.[0]?.cluster),
         ["n/who|80"],
       );
     }
@@ -257,7 +257,7 @@ describe("translateRule()", () => {
         {
           cluster: "n/app|80",
           weight: 1,
-          filters: { first: [], last: [{ kind: "extension", ...extension("f") }] },
+          filters: { first: [], last: [extension("f")] },
         },
         { cluster: "n/app|80", weight: 1 },
       ]));

@@ -1,6 +1,7 @@
 import type { HTTPRouteMatch, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import type { Origin, Route, RouteAction, SessionPersistence } from "../../core/ir/index.ts";
 import { trimmed } from "../../core/lib/index.ts";
+import { sessionPersistence } from "../../filters/index.ts";
 import type { RankedRoute, RuleView, WeightedCluster } from "../views.ts";
 import { type Filters, translateFilters } from "./filters.ts";
 import { translateForward } from "./forward.ts";
@@ -106,7 +107,9 @@ const treat = (
   session: SessionPersistence | undefined,
 ): Treatment => ({
   action,
-  ...((session ?? requests[0]) && { filters: [...requests, ...(session ? [session] : [])] }),
+  ...((session ?? requests[0]) && {
+    filters: [...requests, ...(session ? [{ filter: sessionPersistence.name, config: session }] : [])],
+  }),
   extensions,
   ...(overrides && { overrides }),
   ...(requestHeaders !== undefined && { requestHeaders }),

@@ -5,8 +5,9 @@ import {
   HTTPFilterReasonNotAllowed,
 } from "@gatewright/crd-types/config/v1";
 import type { Service } from "@gatewright/crd-types/core/v1";
-import { defaultExtensionFilters, nodesConfiguration } from "../../core/ir/index.ts";
+import { nodesConfiguration } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
+import { defaultExtensionFilters } from "../../filters/index.ts";
 import { isFalse, isTrue, observedAt, problemsIn } from "../conditions.ts";
 import {
   type ClassFilters,

@@ -93,7 +93,7 @@ rejects("typed forms", (spec: object) => [ours("HTTPFilter", spec)], [
   [auth({ backendRef: { name: "lost", port: 80 } }), "backendRef: Service shop/lost"],
   [auth({ backendRef: { name: "app", port: 81 } }), "backendRef: Service shop/app has no port 81"],
   [auth({ backendRef: { ...backendRef, namespace: "other" } }), "backendRef: no ReferenceGrant"],
-  [{ ...auth({}), targetRefs: [{ name: "app" }] }, "targetRefs: Services do not support forwardAuth"],
+  [{ ...pages({}), targetRefs: [{ name: "app" }] }, "targetRefs: Services do not support errorPages"],
   [pages({ statuses: [200] }), "statuses[0]: "],
   [pages({ setHeaders: [{ name: "Content-Length", value: "1" }] }), "setHeaders[0].name: "],
 ]);
@@ -123,8 +123,8 @@ rejects(
       "idleTimeout is supported on rules, not on listeners",
     ],
     [
-      [auth({}), gateway(), route({ backendRefs: [{ ...backendRef, filters: [ref] }] })],
-      "forwardAuth is supported on rules, not on backends",
+      [pages({}), gateway(), route({ backendRefs: [{ ...backendRef, filters: [ref] }] })],
+      "errorPages is supported on rules, not on backends",
     ],
     [[pages({}), guard], "an HTTPFilter guards Service shop/app"],
   ],

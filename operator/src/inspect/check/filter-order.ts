@@ -1,24 +1,27 @@
 // The filters of a rule run in a fixed order: docs/httpfilter.md#order. This finds the pairs for which that is not what was written.
 import type { HTTPRouteFilter } from "@gatewright/crd-types/gateway/v1";
-import { accessGuards, authenticationFilters, rateLimitFilters, type RequestFilter } from "../../core/ir/index.ts";
-import { objectKey } from "../../core/store/index.ts";
+import type { RequestFilter } from "../../core/ir/index.ts";
+import {
+  externalAuth as authFilter,
+  type HeaderUse,
+  headersOf,
+  isRateLimit,
+  restrictsAccess,
+  traitsOf,
+} from "../../filters/index.ts";
 import { parseRouteKey, routeWhere } from "../../gatewayapi/index.ts";
-import { filtersOfRule, knownFilters } from "../../xds/index.ts";
-import { namespaceOf } from "../overview/index.ts";
+import { filtersOfRule } from "../../xds/index.ts";
 import type { Reporter } from "./reporter.ts";
 import type { Translated } from "./translate.ts";
 
-type Traits = {
+/** `turn` is its position in the order in which filters run. */
+type Written = Partial<HeaderUse> & {
+  readonly title: string;
+  readonly turn: number;
+  readonly index: number;
   readonly isGuard?: boolean;
   readonly isRateLimit?: boolean;
-  /** The request headers that it changes, in lower case. */
-  readonly writes?: readonly string[];
-  /** Whether it may depend on a request header. */
-  readonly reads?: (header: string) => boolean;
 };
-
-/** `turn` is its position in the order in which filters run. */
-type Written = Traits & { readonly title: string; readonly turn: number; readonly index: number };
 
 export function tellFilterOrder(translated: Translated, reporter: Reporter): void {
   for (const routeKey of translated.attachments.keys()) {
@@ -26,9 +29,7 @@ export function tellFilterOrder(translated: Translated, reporter: Reporter): voi
     if (kind !== "HTTPRoute" && kind !== "GRPCRoute") continue;
     for (const [index, { filters = [] }] of (translated.store.objects[kind].get(key)?.spec.rules ?? []).entries()) {
       const orders = filters.length < 2 ? [] : runningOrders(translated, routeKey, kind, index);
-      const asksServer = (name: string) =>
-        translated.store.objects.HTTPFilter.get(objectKey(namespaceOf(key), name))?.spec.forwardAuth !== undefined;
-      const found = orders.flatMap((running) => [...surprises(asWritten(filters, running, asksServer))]);
+      const found = orders.flatMap((running) => [...surprises(asWritten(filters, running))]);
       for (const { at, message } of new Map(found.map((each) => [each.message, each])).values())
         reporter.tell({
           kind,
@@ -85,13 +86,7 @@ function effectOfSwap(first: Written, second: Written): string | undefined {
 type Stated = Pick<HTTPRouteFilter, "requestHeaderModifier" | "extensionRef"> &
   Partial<Pick<HTTPRouteFilter, "externalAuth">>;
 
-function asWritten(
-  filters: readonly Stated[],
-  running: readonly RequestFilter[],
-  asksServer: (name: string) => boolean,
-): readonly Written[] {
-  // These keep their order among themselves.
-  const servers = running.filter(({ kind }) => kind === "external-auth" || kind === "forward-auth").values();
+function asWritten(filters: readonly Stated[], running: readonly RequestFilter[]): readonly Written[] {
   return filters.flatMap(({ requestHeaderModifier, externalAuth, extensionRef }, index): Written | [] => {
     if (requestHeaderModifier !== undefined) {
       const { set = [], add = [], remove = [] } = requestHeaderModifier;
@@ -99,37 +94,18 @@ function asWritten(
       return { title: "RequestHeaderModifier", turn: Infinity, index, writes };
     }
     const name = extensionRef?.name ?? "";
-    const filter =
-      externalAuth !== undefined || asksServer(name)
-        ? servers.next().value
-        : running.find((each) => each.kind === "extension" && each.origin.name === name);
-    const title = externalAuth === undefined ? `HTTPFilter ${name}` : "ExternalAuth";
-    return filter === undefined ? [] : { title, turn: running.indexOf(filter), index, ...traitsOf(filter) };
-  });
-}
-
-function traitsOf(filter: RequestFilter): Traits {
-  if (filter.kind === "forward-auth") return { isGuard: true, writes: filter.responseHeaders, reads: () => true };
-  if (filter.kind === "external-auth") {
-    const { protocol, requestHeaders, responseHeaders } = filter;
-    const getsAll = protocol === "grpc" && requestHeaders.length === 0;
+    const filter = running.find((each) =>
+      externalAuth === undefined ? each.origin?.name === name : each.filter === authFilter.name,
+    );
+    if (filter === undefined) return [];
+    const traits = traitsOf(filter);
     return {
-      isGuard: true,
-      writes: responseHeaders,
-      reads: (header) => getsAll || [...requestHeaders, "authorization"].includes(header),
+      title: externalAuth === undefined ? `HTTPFilter ${name}` : "ExternalAuth",
+      turn: running.indexOf(filter),
+      index,
+      isGuard: restrictsAccess(traits),
+      isRateLimit: isRateLimit(traits),
+      ...headersOf(filter),
     };
-  }
-  if (filter.kind !== "extension") return {};
-  const { value } = filter.config;
-  const { identityHeaders, changedHeaders = [] } = knownFilters.get(filter.filter)?.prepare(value) ?? {};
-  const writes = [...(identityHeaders?.sets ?? []), ...changedHeaders].map((name) => name.toLowerCase());
-  // A filter that depends on a header has its name somewhere in its configuration.
-  const text = Buffer.from(value).toString("latin1").toLowerCase();
-  return {
-    isGuard: accessGuards.includes(filter.filter),
-    isRateLimit: rateLimitFilters.includes(filter.filter),
-    writes,
-    reads: (header) =>
-      (header === "authorization" && authenticationFilters.includes(filter.filter)) || text.includes(header),
-  };
+  });
 }

@@ -1,5 +1,6 @@
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { parseExtensionName, type RequestFilter } from "../../core/ir/index.ts";
+import { respond } from "../../filters/index.ts";
 import { buildRequestFilter } from "../../xds/index.ts";
 import { clusterTitle } from "./backends.ts";
 import { type Context, isVisible, nameOf, type Ref, refOf, sourceOf } from "./context.ts";
@@ -14,11 +15,9 @@ export type FilterSources = {
   readonly tell: (draft: Draft, event: Event) => void;
 };
 
-/** Gatewright adds these in support of other filters. */
+/** Gatewright adds it in support of other filters. */
 const isAuxiliary = (name: string, source: RequestFilter | undefined): boolean =>
-  ["set_filter_state", "auth_scheme", "error_page_body", "hop_headers", "query_credentials", "unknown_length"].includes(
-    name,
-  ) && !(source?.kind === "extension" && source.filter.endsWith(name));
+  name === "set_filter_state" && source?.filter.endsWith(name) !== true;
 
 /** Traces the filters that Envoy is sent back to their objects. `holder` is the listener or rule that has them. */
 export function traceFilters(context: Context, filters: readonly RequestFilter[], holder: Ref): FilterSources {
@@ -29,8 +28,7 @@ export function traceFilters(context: Context, filters: readonly RequestFilter[]
     built
       .filter(({ config }) => config?.typeUrl === typeUrl && Buffer.from(config.value ?? []).equals(value))
       .map(({ filter }) => filter);
-  const objectOf = (filter: RequestFilter | undefined): Ref =>
-    filter && "origin" in filter ? refOf(filter.origin) : holder;
+  const objectOf = (filter: RequestFilter | undefined): Ref => (filter?.origin ? refOf(filter.origin) : holder);
   const hasSecrets = (ref: Ref) =>
     !isVisible(context, ref) ||
     (ref !== holder &&
@@ -53,10 +51,10 @@ export function traceFilters(context: Context, filters: readonly RequestFilter[]
             : nameOf(context, ref),
         });
       if (event.on !== undefined) return addEvent(draft, event);
-      const text = filter?.kind === "respond" ? "an invalid filter blocks all requests" : event.text;
+      const text = filter?.filter === respond.name ? "an invalid filter blocks all requests" : event.text;
       const parts = [
         ref !== holder && nameOf(context, ref),
-        filter && "cluster" in filter && `asks ${clusterTitle(context, filter.cluster)}`,
+        ...(filter?.servers ?? []).map(({ cluster }) => `asks ${clusterTitle(context, cluster)}`),
         text,
       ];
       addEvent(draft, { ...event, text: parts.filter(Boolean).join(", ") }, sourceOf(context, ref));

@@ -29,8 +29,7 @@ function fixture(
   for (const { origin, extensions } of routes)
     for (const { kind, namespace, name } of [origin, ...extensions.map((extension) => extension.origin)])
       contents.set(`${kind} ${namespace}/${name}`, "1");
-  for (const filter of filters)
-    if (filter.kind === "extension") contents.set(`HTTPFilter team-a/${filter.origin.name}`, "1");
+  for (const filter of filters) if (filter.origin) contents.set(`HTTPFilter team-a/${filter.origin.name}`, "1");
   const host: VirtualHost = { proxy: "team-a/gw", routeTable: "team-a/gw|80", host: "*", routes, filters };
   const held = () =>
     new Set([...contents.keys()].filter((suspect) => refusals.get(suspect)?.content === contents.get(suspect)));
@@ -96,7 +95,7 @@ describe("createQuarantine()", () => {
     const [extension] = route("r", "of-listener").extensions;
     assert.ok(extension !== undefined);
     const isBad = (suspect: string, content: string) => suspect === "HTTPFilter team-a/of-listener" && content === "2";
-    const it = fixture([route("good", "fine")], isBad, [{ kind: "extension", ...extension }]);
+    const it = fixture([route("good", "fine")], isBad, [extension]);
     it.converge();
     it.contents.set("HTTPFilter team-a/of-listener", "2");
     it.converge();

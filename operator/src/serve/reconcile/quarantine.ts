@@ -220,9 +220,7 @@ export function createQuarantine(table: Source<Refusal>, view: QuarantineView, l
 
 /** The HTTPFilters of a virtual host's routes, of their backends, and of its listener. */
 const filtersOf = ({ routes, filters = [] }: VirtualHost): readonly Origin[] =>
-  [...routes.flatMap(filtersOfRoute), ...filters].flatMap((filter) =>
-    filter.kind === "extension" ? filter.origin : [],
-  );
+  [...routes.flatMap(filtersOfRoute), ...filters].flatMap(({ origin }) => origin ?? []);
 
 const codeOrigin = ({ origin, code }: TrafficExtension): readonly Origin[] =>
   code.kind === "lua" || "file" in code ? [origin] : [];

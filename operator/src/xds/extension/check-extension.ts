@@ -1,12 +1,7 @@
 import type { DescMessage, Message } from "@bufbuild/protobuf";
-import {
-  defaultExtensionFilters,
-  type ExtensionProblem,
-  type ExtensionSpec,
-  type ExtensionVerdict,
-} from "../../core/ir/index.ts";
+import type { ExtensionProblem, ExtensionSpec, ExtensionVerdict } from "../../core/ir/index.ts";
 import { more, nearestName } from "../../core/lib/index.ts";
-import { type KnownFilter, knownFilters } from "../../filters/index.ts";
+import { defaultExtensionFilters, type KnownFilter, knownFilters } from "../../filters/index.ts";
 import { encode, typeUrl } from "../proto/index.ts";
 import { validateMessage } from "../validate/index.ts";
 import { ignoredFields } from "./ignored-fields.ts";

@@ -11,10 +11,10 @@ import {
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { ConfigSchema as SetMetadataSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_metadata/v3/set_metadata_pb";
 import type { TokenBucket } from "@gatewright/crd-types/proto/envoy/type/v3/token_bucket_pb";
+import type { NamedFilter } from "../../filters/index.ts";
 import type { Init } from "../init.ts";
 import { packAny } from "../proto/index.ts";
 import { contentVersion } from "../version.ts";
-import type { NamedFilter } from "./chain.ts";
 import type { Step } from "./steps.ts";
 
 /** The name of the filters that a route runs for a backstop. That of the backstop itself starts with it. */

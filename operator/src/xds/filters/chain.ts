@@ -1,17 +1,14 @@
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { FilterConfigSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import type { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_filter_state/v3/set_filter_state_pb";
 import type { HttpFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import type { HttpConnectionManager } from "../../core/ir/index.ts";
+import type { NamedFilter } from "../../filters/index.ts";
 import type { Init } from "../init.ts";
 import { packAny } from "../proto/index.ts";
 import type { Limit } from "./limits.ts";
 
 export type HttpFilterInit = Init<typeof HttpFilterSchema>;
-
-/** A filter with its name in Envoy, for a list or a slot. */
-export type NamedFilter = Init<typeof TypedExtensionConfigSchema>;
 
 /**
  * Gives the chain entries of one row of the order table. They must not depend on routes, HTTPFilters or filters of

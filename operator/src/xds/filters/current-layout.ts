@@ -1,14 +1,15 @@
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_metadata/v3/set_metadata_pb";
-import { type BackendFilters, keepsPath, type Route, type VirtualHost } from "../../core/ir/index.ts";
+import type { BackendFilters, Route, VirtualHost } from "../../core/ir/index.ts";
 import { packAny } from "../proto/index.ts";
-import { doNothing, merged, type NamedFilter } from "./chain.ts";
+import { doNothing, merged } from "./chain.ts";
 import { chooseRoute, type Layout, ownEntries } from "./layout.ts";
-import { buildRespond } from "./respond.ts";
+import { buildRespond, type NamedFilter } from "../../filters/index.ts";
 import { inLists, inSlots, listenerSection, routeSection } from "./sections.ts";
 import {
   backendFiltersOf,
   filtersOfRoute,
   filtersOfRule,
+  keepsPath,
   type Step,
   stepsOf,
   stepsOfListener,

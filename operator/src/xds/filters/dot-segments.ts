@@ -1,5 +1,5 @@
 import type { ChainBuilder } from "./chain.ts";
-import { buildRespond } from "./respond.ts";
+import { buildRespond } from "../../filters/index.ts";
 
 export const dotSegmentsFilter = "gatewright.dot-segments";
 

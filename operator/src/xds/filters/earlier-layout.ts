@@ -2,9 +2,9 @@
 // today's routes in the form that such a chain reads. docs/adr/0038-earlier-chains-keep-their-tables.md
 import { type BackendFilters, type RequestFilter } from "../../core/ir/index.ts";
 import { knownFilters } from "../extension/index.ts";
-import { merged, type NamedFilter, type Placed } from "./chain.ts";
+import { merged, type Placed } from "./chain.ts";
 import { chooseRoute, type Layout, ownEntries } from "./layout.ts";
-import { buildRespond } from "./respond.ts";
+import { buildRespond, type NamedFilter } from "../../filters/index.ts";
 import { fillSlots, groupsOf } from "./slots.ts";
 import { filtersOfRule, type Step, stepsOf } from "./steps.ts";
 
@@ -45,8 +45,7 @@ export const earlierBackend = ({ first, last }: BackendFilters): Placed =>
   merged(fill(earlierSlots.first.slice(needsEarlyPlace(first) ? 0 : 2), first), fill(earlierSlots.last, last));
 
 /** The chain of release 0.1 has an entry for each filter instead of slots. */
-const hasEntry = (filter: RequestFilter): boolean =>
-  filter.kind === "extension" && knownFilters.get(filter.filter)?.isInOldChains === true;
+const hasEntry = (filter: RequestFilter): boolean => knownFilters.get(filter.filter)?.isInOldChains === true;
 
 export const earlierLayout: Layout = {
   listener: earlierListener,

@@ -1,6 +1,6 @@
-export { type FilterConfigs, type NamedFilter, switchedOn } from "./chain.ts";
+export { type FilterConfigs, switchedOn } from "./chain.ts";
 export { dotSegmentsFilter } from "./dot-segments.ts";
-export { formatFilterState, setFilterState } from "./filter-state.ts";
+export { formatFilterState, setFilterState } from "../../filters/index.ts";
 export { type Limit, tableLimits } from "./limits.ts";
 export { corsFilter, routerFilter } from "./names.ts";
 export { buildHttpFilters } from "./order.ts";
@@ -18,8 +18,9 @@ export {
 export { hasLimits, type Layout, limitsOf } from "./layout.ts";
 export { withoutUnusedSlots } from "./sections.ts";
 export { backendFiltersOf, filtersOfBackends, filtersOfRoute, filtersOfRule } from "./steps.ts";
-export { maxPageBytes } from "./error-pages.ts";
-export { buildRequestFilter } from "./request-filters.ts";
-export { buildRespond } from "./respond.ts";
+export { maxPageBytes } from "../../filters/index.ts";
+export { buildRequestFilter } from "./steps.ts";
+export { buildRespond } from "../../filters/index.ts";
 export { stageName } from "./stages.ts";
 export { upgradeTypes } from "./upgrades.ts";
+export type { NamedFilter } from "../../filters/index.ts";

@@ -2,8 +2,9 @@ import { create } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_filter_state/v3/set_filter_state_pb";
 import type { BackendFilters, RequestFilter, Route, VirtualHost } from "../../core/ir/index.ts";
+import { isEnvoyFilter, type NamedFilter } from "../../filters/index.ts";
 import { packAny } from "../proto/index.ts";
-import type { FilterConfigs, NamedFilter, Placed } from "./chain.ts";
+import type { FilterConfigs, Placed } from "./chain.ts";
 import type { Limit } from "./limits.ts";
 import { backendFiltersOf, filtersOfRoute, hasOwnEntry } from "./steps.ts";
 
@@ -28,7 +29,7 @@ export type Layout = {
 export const hasLimits = ({ filters = [], routes }: VirtualHost): boolean =>
   [...filters, ...routes.flatMap(filtersOfRoute)].some(isLimit);
 
-const isLimit = (filter: RequestFilter): boolean => filter.kind === "extension" && filter.counter !== undefined;
+const isLimit = (filter: RequestFilter): boolean => filter.counter !== undefined;
 
 /** The limits that a virtual host selects, which its route table must have. What runs first does not move them. */
 export const limitsOf = ({ filters = [], routes }: VirtualHost, layout: Layout): readonly Limit[] =>
@@ -47,7 +48,7 @@ export const limitsOf = ({ filters = [], routes }: VirtualHost, layout: Layout):
 export const ownEntries = (filters: readonly RequestFilter[], isIncluded = hasOwnEntry): Placed => ({
   configs: Object.fromEntries(
     filters.flatMap((filter) =>
-      filter.kind === "extension" && isIncluded(filter) ? [[filter.filter, create(AnySchema, filter.config)]] : [],
+      isEnvoyFilter(filter) && isIncluded(filter) ? [[filter.filter, create(AnySchema, filter.config)]] : [],
     ),
   ),
   limits: [],

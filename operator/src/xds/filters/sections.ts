@@ -7,6 +7,7 @@ import {
   FilterChainConfigPerRouteSchema,
   FilterChainConfigSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
+import type { NamedFilter } from "../../filters/index.ts";
 import { packAny } from "../proto/index.ts";
 import { buildBackstop, splitAtBackstop } from "./backstop.ts";
 import {
@@ -15,7 +16,6 @@ import {
   doNothing,
   type FilterConfigs,
   merged,
-  type NamedFilter,
   type Placed,
   switchedOn,
 } from "./chain.ts";

@@ -7,9 +7,9 @@ import {
   ExecuteFilterActionSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/composite/v3/composite_pb";
 import { packAny } from "../proto/index.ts";
-import { doNothing, type NamedFilter, type Placed, switchedOn } from "./chain.ts";
+import { doNothing, type Placed, switchedOn } from "./chain.ts";
 import { recordKey, recordOf, whenRecorded } from "./early.ts";
-import { setFilterState } from "./filter-state.ts";
+import { type NamedFilter, setFilterState } from "../../filters/index.ts";
 import type { Step } from "./steps.ts";
 import { forUpgrades } from "./upgrades.ts";
 

@@ -1,11 +1,6 @@
-import { type BackendFilters, mayWait, type Origin, type RequestFilter, type Route } from "../../core/ir/index.ts";
-import { knownFilters, type Placement } from "../extension/index.ts";
-import type { NamedFilter } from "./chain.ts";
+import { type BackendFilters, type Origin, type RequestFilter, type Route } from "../../core/ir/index.ts";
 import { corsStep } from "./cors.ts";
-import { buildErrorPageBody } from "./error-pages.ts";
-import { afterExternalAuth, askServer } from "./external-auth.ts";
-import { removeForgedHeaders } from "./identity-headers.ts";
-import { buildRequestFilter } from "./request-filters.ts";
+import { buildFilter, type NamedFilter, traitsOf } from "../../filters/index.ts";
 
 /** Envoy's filters that run together, with what a list or a slot must know of them. */
 export type Step = {
@@ -29,48 +24,35 @@ export const stepsOfListener = (filters: readonly RequestFilter[]): readonly Ste
   inRunningOrder(filters).flatMap((filter) => (hasOwnEntry(filter) ? corsStep : stepsOfFilter(filter)));
 
 function stepsOfFilter(filter: RequestFilter): readonly Step[] {
-  const step: Step = { filters: buildRequestFilter(filter), ...(mayWait(filter) && { waits: true }) };
-  switch (filter.kind) {
-    case "extension": {
-      const { counter, origin, isEarly } = filter;
-      return [
-        {
-          ...step,
-          ...(treatsUpgradesApart(filter) && { forUpgrades: [] }),
-          ...(counter !== undefined && { limit: { counter, origin } }),
-          ...(isEarly && { early: origin }),
-        },
-      ];
-    }
-    case "external-auth": {
-      const { maxBodyBytes: _, ...withoutBody } = filter;
-      return [
-        { filters: removeForgedHeaders({ sets: filter.responseHeaders, reads: filter.requestHeaders }) },
-        {
-          filters: askServer(filter),
-          waits: true,
-          ...(treatsUpgradesApart(filter) && { forUpgrades: askServer(withoutBody) }),
-        },
-        { filters: afterExternalAuth(filter) },
-      ];
-    }
-    case "error-pages":
-      return [{ filters: [buildErrorPageBody()] }, step];
-    default:
-      return [step];
-  }
+  const { before, after, ...built } = buildFilter(filter);
+  const { counter, origin, isEarly } = filter;
+  const step: Step = {
+    ...built,
+    ...(mayWait(filter) && { waits: true }),
+    ...(origin && counter !== undefined && { limit: { counter, origin } }),
+    ...(origin && isEarly && { early: origin }),
+  };
+  return [...(before ? [{ filters: before }] : []), step, ...(after ? [{ filters: after }] : [])];
 }
 
-const placementOf = (filter: RequestFilter): Placement =>
-  (filter.kind === "extension" && knownFilters.get(filter.filter)) || {};
+/** The filters of Envoy that speak for it. */
+export function buildRequestFilter(filter: RequestFilter): readonly NamedFilter[] {
+  const { filters, after = [] } = buildFilter(filter);
+  return [...filters, ...after];
+}
 
-export const hasOwnEntry = (filter: RequestFilter): boolean => placementOf(filter).hasOwnEntry === true;
+const mayWait = (filter: RequestFilter): boolean => traitsOf(filter).isInstant !== true;
+
+/** Whether a request is sure to leave it with the same path and method. */
+export const keepsPath = (filter: RequestFilter): boolean => !mayWait(filter) || traitsOf(filter).keepsPath === true;
+
+export const hasOwnEntry = (filter: RequestFilter): boolean => traitsOf(filter).hasOwnEntry === true;
 
 /** Envoy takes all that a client sends after an upgrade for the body of its request, and a client sends nothing before the 101. */
 export const treatsUpgradesApart = (filter: RequestFilter): boolean =>
-  placementOf(filter).limitsBody === true || (filter.kind === "external-auth" && filter.maxBodyBytes !== undefined);
+  (traitsOf(filter).limitsBody ?? traitsOf(filter).readsBody) === true;
 
-const waitsFirst = (filter: RequestFilter): boolean => placementOf(filter).waitsFirst === true;
+const waitsFirst = (filter: RequestFilter): boolean => traitsOf(filter).waitsFirst === true;
 
 function inRunningOrder(filters: readonly RequestFilter[]): readonly RequestFilter[] {
   const waiting = filters.findIndex((filter) => mayWait(filter) && !waitsFirst(filter));
@@ -81,7 +63,7 @@ function inRunningOrder(filters: readonly RequestFilter[]): readonly RequestFilt
 
 export const filtersOfRule = ({ filters = [], extensions }: Route): readonly RequestFilter[] => [
   ...filters,
-  ...extensions.map((extension) => ({ kind: "extension" as const, ...extension })),
+  ...extensions,
 ];
 
 /** For each backend. */

@@ -5,8 +5,7 @@ import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensio
 import type { StringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import type { CorsPolicy, RequestFilter } from "../../core/ir/index.ts";
 import { escapeRegex } from "../../core/lib/index.ts";
-import { knownFilters } from "../extension/index.ts";
-import type { NamedFilter } from "../filters/chain.ts";
+import { isEnvoyFilter, type NamedFilter, traitsOf } from "../../filters/index.ts";
 import { corsFilter } from "../filters/names.ts";
 import { packAny } from "../proto/index.ts";
 import type { Init } from "../init.ts";
@@ -34,12 +33,11 @@ export function corsConfig(policy: CorsPolicy): Any {
  */
 export const varyByOrigin = { header: { key: "vary", value: "Origin" } };
 
-export const variesByOrigin = (filter: RequestFilter): boolean =>
-  filter.kind === "extension" && knownFilters.get(filter.filter)?.variesByOrigin === true;
+export const variesByOrigin = (filter: RequestFilter): boolean => traitsOf(filter).variesByOrigin === true;
 
 /** Whether it is a CORS policy that does not allow credentials. */
 export function forbidsCredentials(filter: RequestFilter): boolean {
-  if (filter.kind !== "extension" || filter.filter !== corsFilter) return false;
+  if (!isEnvoyFilter(filter) || filter.filter !== corsFilter) return false;
   const { allowCredentials, filterEnabled } = fromBinary(CorsPolicySchema, filter.config.value);
   return allowCredentials !== true && filterEnabled?.defaultValue?.numerator !== 0;
 }

@@ -1,4 +1,5 @@
 import type { VirtualHost } from "../../core/ir/index.ts";
+import { traitsOf } from "../../filters/index.ts";
 import { maxPageBytes } from "../filters/index.ts";
 import type { RouteInit } from "./route-init.ts";
 
@@ -7,7 +8,9 @@ import type { RouteInit } from "./route-init.ts";
  * one, and get a body instead.
  */
 export function withRoomForPages(host: VirtualHost, routes: readonly RouteInit[]): RouteInit[] {
-  const hasPages = [host, ...host.routes].some(({ filters }) => filters?.some(({ kind }) => kind === "error-pages"));
+  const hasPages = [host, ...host.routes].some(({ filters }) =>
+    filters?.some((filter) => traitsOf(filter).replacesResponses),
+  );
   return hasPages ? routes.map(withRoom) : [...routes];
 }
 

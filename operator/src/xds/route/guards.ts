@@ -1,4 +1,5 @@
-import { type RequestFilter, restrictingFilters, type Route } from "../../core/ir/index.ts";
+import type { RequestFilter, Route } from "../../core/ir/index.ts";
+import { isEnvoyFilter, traitsOf } from "../../filters/index.ts";
 import { knownFilters } from "../extension/index.ts";
 import { filtersOfBackends, filtersOfRule } from "../filters/index.ts";
 
@@ -40,20 +41,12 @@ export function guardsOf(route: Route, overridden: readonly string[]): Guards {
 }
 
 function identify(filter: RequestFilter): readonly Guard[] {
-  switch (filter.kind) {
-    case "extension": {
-      const known = knownFilters.get(filter.filter);
-      if (known?.limitsBody) return [known.prepare(filter.config.value).maxBodyBytes ?? []].flat();
-      return restrictingFilters.includes(filter.filter) ? [`${filter.origin.namespace}/${filter.origin.name}`] : [];
-    }
-    case "external-auth":
-    case "forward-auth":
-    case "respond":
-      return [JSON.stringify(filter)];
-    case "error-pages":
-    case "session":
-      return [];
-  }
+  const { isGuard, restricts, limitsBody } = traitsOf(filter);
+  if (limitsBody && isEnvoyFilter(filter))
+    return [knownFilters.get(filter.filter)?.prepare(filter.config.value).maxBodyBytes ?? []].flat();
+  if (!(isGuard ?? restricts)) return [];
+  const { origin } = filter;
+  return [origin ? `${origin.namespace}/${origin.name}` : JSON.stringify(filter)];
 }
 
 /** A quick test that spares most hosts the others. */

@@ -1,6 +1,7 @@
 // Some filters make Envoy select the route again. The request may then match another rule, whose guards, and those of its Service, would
 // not run. So a route with such a filter stores its name with the request, and a copy of it, before all routes, matches that name.
-import { reselectingExtensionFilters, type Route } from "../../core/ir/index.ts";
+import type { Route } from "../../core/ir/index.ts";
+import { reselectsRoute, traitsOf } from "../../filters/index.ts";
 import { filtersOfRule, type NamedFilter, setFilterState } from "../filters/index.ts";
 import { buildMatch } from "./match.ts";
 import type { RouteInit } from "./route-init.ts";
@@ -11,8 +12,8 @@ const pinOf = ({ origin, name }: Route): string => `${prefix}${origin.kind} ${na
 
 function needsPin(route: Route): boolean {
   const backends = route.action.kind === "forward" ? route.action.backends : [];
-  return [...filtersOfRule(route), ...backends.flatMap(({ filters }) => filters?.last ?? [])].some(
-    (filter) => filter.kind === "extension" && reselectingExtensionFilters.includes(filter.filter),
+  return [...filtersOfRule(route), ...backends.flatMap(({ filters }) => filters?.last ?? [])].some((filter) =>
+    reselectsRoute(traitsOf(filter)),
   );
 }
 

@@ -128,7 +128,7 @@ const lacksCredentials = (route: Route): boolean =>
   route.cors?.allowCredentials === false || filtersOfRoute(route).some(forbidsCredentials);
 
 const denialFilters = (route: Route) =>
-  lacksCredentials(route) && filtersOfRoute(route).some((filter) => "cluster" in filter)
+  lacksCredentials(route) && filtersOfRoute(route).some(({ servers }) => servers !== undefined)
     ? [removeCredentialsHeader]
     : [];
 

@@ -1,4 +1,5 @@
 import type { Route } from "../../core/ir/index.ts";
+import { isOf, sessionPersistence } from "../../filters/index.ts";
 import { buildForward, type ShareConfigs } from "./forward.ts";
 import { buildMatch, ofSession } from "./match.ts";
 import type { RouteInit } from "./route-init.ts";
@@ -9,7 +10,7 @@ import type { RouteInit } from "./route-init.ts";
  */
 export function sessionRoutes(built: RouteInit, route: Route, ofShare: ShareConfigs): readonly RouteInit[] {
   const { action, filters = [] } = route;
-  const session = filters.find((filter) => filter.kind === "session");
+  const session = filters.find((filter) => isOf(sessionPersistence, filter))?.config;
   if (session === undefined || action.kind !== "forward" || action.failing === undefined) return [];
   const { failing: _, ...served } = action;
   // Envoy rejects weights that add up to 0. Rules with sessions have one cluster, so any other weight will do.

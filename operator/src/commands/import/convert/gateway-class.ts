@@ -1,6 +1,6 @@
 // The settings of the controller as a whole. They get a GatewayClass of their own, so that other Gateways do not change.
 import type { ClientPolicy, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
-import { defaultExtensionFilters } from "../../../core/ir/index.ts";
+import { defaultExtensionFilters } from "../../../filters/index.ts";
 import { dig, textsOf } from "../input/objects.ts";
 import { type Controller, isOn, trustedRanges } from "../nginx/controller.ts";
 import { usualIdleSeconds } from "../nginx/settings.ts";

@@ -10,22 +10,23 @@ import {
   FilterChainConfigPerRouteSchema,
   FilterChainConfigSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
+import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
 import type { HttpFilter } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { FilterStateInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
 import { HttpRequestHeaderMatchInputSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/http_inputs_pb";
+import { knownReplays } from "../../../filters/index.ts";
 import { backstopFilter, dotSegmentsFilter, knownFilters, unreadableAddress } from "../../../xds/index.ts";
 import type { LocalResponse } from "../explanation.ts";
-import { filterReplays } from "./filters.ts";
 import {
   CannotSay,
   type Event,
+  type FilterReplay,
   headerOf,
   holds,
   type Request,
   selectAction,
   unpack,
 } from "../../../core/replay/index.ts";
-import { scriptNameOf } from "./scripts.ts";
 import { readFilter, type Sent } from "./sent.ts";
 
 /** A weighted cluster, route, virtual host or route table. */
@@ -41,6 +42,22 @@ export type ChainRun = {
   /** The CORS filter ignores routes that redirect or respond. */
   readonly isForwarded: boolean;
 };
+
+/** Undefined for other filters and for users' scripts. */
+function scriptNameOf(config: Any): string | undefined {
+  const lua = holds(LuaSchema, config) ? unpack(LuaSchema, config) : undefined;
+  return lua?.sharedVmId === "gatewright" ? lua.statPrefix : undefined;
+}
+
+const program: FilterReplay = (_, request) => {
+  request.unsettled.add("*");
+  return {
+    text: "runs a program; the following holds if it passes the request on unchanged",
+    branches: [{ on: "program", text: "anything else, if the program changes or answers the request" }],
+  };
+};
+
+const filterReplays = new Map([...knownReplays, ["dynamic_modules", program], ["lua", program], ["wasm", program]]);
 
 export const filterNameOf = (config: Any): string =>
   scriptNameOf(config) ?? /\.filters\.http\.(\w+)\./.exec(config.typeUrl)?.[1] ?? config.typeUrl;
@@ -63,6 +80,8 @@ export function runFilters(entries: readonly HttpFilter[], run: ChainRun): Local
         run.events.push({ label: "path", text: "has a dot segment with parameters, which backends may resolve" });
         return response;
       }
+      // A script that only supports another filter has nothing to say.
+      if (text === undefined) continue;
       run.events.push(
         { label: "filter", text: `${name}: ${text}`, filter, name: instance },
         ...branches.map((branch) => ({ label: "or", filter, name: instance, ...branch })),

@@ -5,11 +5,12 @@ import {
   KeyValueAppend_KeyValueAppendAction as Action,
   type KeyValueMutation,
 } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
-import { textOf } from "../../core/lib/index.ts";
-import type { Prepared } from "../extension/index.ts";
-import type { NamedFilter } from "./chain.ts";
+import { fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
+import { type FilterReplay, splitPair, splitPath, unknownValue } from "../../core/replay/index.ts";
 import { formatFilterState } from "./filter-state.ts";
-import { buildScript } from "./script.ts";
+import type { NamedFilter } from "./filter.ts";
+import type { Prepared } from "./prepared.ts";
+import { buildScript, contextOf, luaFiles } from "./script.ts";
 
 /** The filter, and the scripts that leave other parameters as the client sent them. */
 export const preservingQuery = (
@@ -54,30 +55,24 @@ function mutating(mutations: readonly KeyValueMutation[]): readonly NamedFilter[
   return [...values, buildScript("query_mutation", source, { edits })];
 }
 
-const source = `
-local function percent(char) return string.format("%%%02X", char:byte()) end
-local function character(code) return string.char(tonumber(code, 16)) end
-local function encode(text) return (text:gsub("[^%w*._-]", percent)) end
-local function name_of(pair) return (pair:match("^[^=]*"):gsub("%+", " "):gsub("%%(%x%x)", character)) end
+const source = luaFiles("kit/query.lua");
 
-local function apply(edit, query, state)
-  local kept, adds = {}, edit.addsIfAbsent
-  for pair in query:gmatch("[^&]+") do
-    local is_named = name_of(pair) == edit.name
-    if is_named then adds = edit.addsIfPresent end
-    if not (is_named and edit.removes) then table.insert(kept, pair) end
-  end
-  if adds then table.insert(kept, encode(edit.name) .. "=" .. encode(state:get(edit.state) or "")) end
-  return table.concat(kept, "&")
-end
+export const replayQueryMutation: FilterReplay = (config, request, isSecret) => {
+  const { path, query: sent } = splitPath(request.path);
+  let pairs = sent.slice(1).split("&").filter(Boolean);
+  for (const edit of listOf(contextOf(config)["edits"])) {
+    const { name, state, removes, addsIfPresent, addsIfAbsent } = fieldsOf(edit);
+    const others = pairs.filter((pair) => decode(splitPair(pair)[0]) !== name);
+    const adds = others.length < pairs.length ? addsIfPresent : addsIfAbsent;
+    const value = isSecret ? unknownValue : (request.filterState.get(textOf(state)) ?? "");
+    if (removes) pairs = others;
+    if (adds) pairs.push(`${encode(textOf(name))}=${value === unknownValue ? value : encode(value)}`);
+  }
+  const query = pairs.length === 0 ? "" : `?${pairs.join("&")}`;
+  request.path = path + query;
+  return { text: query === sent ? "changes no parameter" : `changes the query to ${query || "none"}` };
+};
 
-function envoy_on_request(handle)
-  local headers, context, state = handle:headers(), handle:filterContext(), handle:streamInfo():filterState()
-  local current, key = headers:get(":path"), context:get("original")
-  local original = key and state:get(key)
-  if original == current then return end
-  local path, query = (original or current):match("^([^?]*)%??(.*)$")
-  for _, edit in ipairs(context:get("edits")) do query = apply(edit, query, state) end
-  headers:replace(":path", query == "" and path or path .. "?" .. query)
-end
-`;
+const decode = (text: string): string => new URLSearchParams(`=${text}`).get("") ?? "";
+
+const encode = (value: string): string => new URLSearchParams([["", value]]).toString().slice(1).replaceAll("+", "%20");

@@ -1,16 +1,6 @@
-import type { ForwardAuth } from "../../core/ir/index.ts";
-import { framingHeaders } from "../../core/lib/index.ts";
-import type { NamedFilter } from "./chain.ts";
-import { buildScript, serverCallSource } from "./script.ts";
-
-/** Envoy's `ext_authz` accepts only 200, and cannot redirect: docs/adr/0024-edge-settings.md. */
-export const buildForwardAuth = ({ responseHeaders, ...auth }: ForwardAuth): NamedFilter =>
-  buildScript("forward_auth", source, { ...auth, responseHeaders: [...responseHeaders] });
-
-// Envoy lets a request pass if a script fails, so all of the decision is within pcall. Many backends read `_` in a header's name as `-`.
-const source = `${serverCallSource}
+-- Envoy lets a request pass if a script fails, so all of the decision is within pcall. Many backends read `_` in a header's name as `-`.
+-- `hop` is the set of headers that belong to a connection.
 local namespace = "gatewright.forward_auth"
-local hop = {${[...framingHeaders, "expect"].map((name) => `["${name}"] = true`).join(", ")}}
 
 local function end_to_end(headers, connection)
   local copy, named = {}, {}
@@ -85,4 +75,3 @@ function envoy_on_response(handle)
   for _, cookie in ipairs(cookies) do handle:headers():add("set-cookie", cookie) end
   metadata:set(namespace, "cookies", false)
 end
-`;

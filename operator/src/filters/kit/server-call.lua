@@ -1,29 +1,5 @@
-import type { JsonObject } from "@bufbuild/protobuf";
-import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
-import { packAny } from "../proto/index.ts";
-import type { NamedFilter } from "./chain.ts";
-
-/**
- * Runs a fixed Lua script. Users' values are data in `context`, never code, so all routes share one VM for each script.
- * https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/lua_filter
- */
-export const buildScript = (name: string, source: string, context: JsonObject = {}): NamedFilter => ({
-  name: `gatewright.${name}`,
-  typedConfig: packAny(LuaSchema, {
-    defaultSourceCode: { specifier: { case: "inlineString", value: source } },
-    filterContext: context,
-    sharedVmId: "gatewright",
-    statPrefix: name,
-    // With changed headers a request could match another rule, whose guards it has not passed.
-    clearRouteCache: false,
-  }),
-});
-
-/**
- * Lua functions for scripts whose context is a `ServerCall`. A header that a response has several times is a list. Objects from `handle`
- * are invalid after `call`.
- */
-export const serverCallSource = `
+-- Functions for scripts whose context is a `ServerCall` and a cluster. A header that a response has several times is a list.
+-- Objects from `handle` are invalid after `call`.
 local function variables_of(headers)
   local scheme = headers:get("x-forwarded-proto") or headers:get(":scheme")
   local host, path = headers:get(":authority"), headers:get(":path")
@@ -47,4 +23,3 @@ local function call(handle, context, headers, variables)
   local options = {timeout_ms = context:get("timeoutMs"), return_duplicate_headers = true, send_xff = false}
   return handle:httpCall(context:get("cluster"), headers, nil, options)
 end
-`;

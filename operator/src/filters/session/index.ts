@@ -3,14 +3,14 @@ import { StatefulSessionSchema } from "@gatewright/crd-types/proto/envoy/extensi
 import { CookieBasedSessionStateSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/stateful_session/cookie/v3/cookie_pb";
 import { HeaderBasedSessionStateSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/stateful_session/header/v3/header_pb";
 import type { SessionPersistence } from "../../core/ir/index.ts";
-import { packAny } from "../proto/index.ts";
-import type { NamedFilter } from "./chain.ts";
+import { packAny } from "../../core/proto/index.ts";
+import type { Filter, NamedFilter } from "../kit/index.ts";
 
 /**
  * If the endpoint is gone, the session moves to another one.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/stateful_session_filter
  */
-export const buildSession = (session: SessionPersistence): NamedFilter => ({
+const buildSession = (session: SessionPersistence): NamedFilter => ({
   name: "envoy.filters.http.stateful_session",
   typedConfig: packAny(StatefulSessionSchema, {
     sessionState: { name: `envoy.http.stateful_session.${session.carrier}`, typedConfig: stateOf(session) },
@@ -26,3 +26,10 @@ function stateOf(session: SessionPersistence) {
   const attributes = /^__(?:secure|host|http)-/i.test(name) ? [{ name: "Secure" }] : [];
   return packAny(CookieBasedSessionStateSchema, { cookie: { name, path, attributes, ...ttl } });
 }
+
+export const sessionPersistence: Filter<SessionPersistence> = {
+  name: "sessionPersistence",
+  traits: { isInstant: true },
+  build: ({ config }) => ({ filters: [buildSession(config)] }),
+  replays: { stateful_session: () => ({ text: "keeps a session on its endpoint" }) },
+};

@@ -1,11 +1,11 @@
 // Envoy's compressor takes every response of unknown length. To make it skip one, the response claims to be empty while it passes.
 import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
-import { packAny } from "../proto/index.ts";
-import type { NamedFilter } from "./chain.ts";
-import { buildScript } from "./script.ts";
+import { packAny } from "../../core/proto/index.ts";
+import type { NamedFilter } from "./filter.ts";
+import { buildScript, luaFiles } from "./script.ts";
 
-/** A spelling of 0 that tells the claim from a backend's header. */
+/** A spelling of 0 that tells the claim from a backend's header. The script knows it too. */
 const claimed = "000";
 
 /** Responses pass these from last to first. */
@@ -21,9 +21,4 @@ export function skippingUnknownLength(compressor: readonly NamedFilter[]): reado
   ];
 }
 
-const source = `
-function envoy_on_response(handle)
-  local headers = handle:headers()
-  if headers:get("content-length") == "${claimed}" then headers:remove("content-length") end
-end
-`;
+const source = luaFiles("kit/unknown-length.lua");

@@ -1,6 +1,6 @@
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_filter_state/v3/set_filter_state_pb";
-import { packAny } from "../proto/index.ts";
-import type { NamedFilter } from "./chain.ts";
+import { packAny } from "../../core/proto/index.ts";
+import type { NamedFilter } from "./filter.ts";
 
 /** Stores a text with the request. `key` must begin with `gatewright.`, which HTTPFilters cannot write. */
 export const setFilterState = (key: string, text: string): NamedFilter =>

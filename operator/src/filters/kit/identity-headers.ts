@@ -1,9 +1,10 @@
 // Guards tell the backend in headers who the client is. A client must not be able to send these itself.
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import { framingHeaders } from "../../core/lib/index.ts";
-import { type IdentityHeaders, removeSpellings, spellingsOf } from "../extension/index.ts";
-import { packAny } from "../proto/index.ts";
-import type { NamedFilter } from "./chain.ts";
+import { packAny } from "../../core/proto/index.ts";
+import type { NamedFilter } from "./filter.ts";
+import type { IdentityHeaders } from "./prepared.ts";
+import { removeSpellings, spellingsOf } from "./spellings.ts";
 
 /** Runs before the guard. */
 export function removeForgedHeaders({ sets, reads }: IdentityHeaders): readonly NamedFilter[] {

@@ -6,22 +6,53 @@ import { BodySizeLimitSchema } from "@gatewright/crd-types/proto/envoy/extension
 import { ExtAuthzSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_authz/v3/ext_authz_pb";
 import type { ListStringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import { StatusCode } from "@gatewright/crd-types/proto/envoy/type/v3/http_status_pb";
-import type { ExternalAuth } from "../../core/ir/index.ts";
+import type { Server } from "../../core/ir/index.ts";
 import { controlHeaders } from "../../core/lib/index.ts";
-import type { Init } from "../init.ts";
-import { packAny } from "../proto/index.ts";
-import type { NamedFilter } from "./chain.ts";
-import { buildScript } from "./script.ts";
+import { type Init, packAny } from "../../core/proto/index.ts";
+import { passes } from "../../core/replay/index.ts";
+import { buildScript, type Filter, luaFiles, type NamedFilter, removeForgedHeaders, serverOf } from "../kit/index.ts";
+import { replayExternalAuth } from "./replay.ts";
+
+/** An external server authorizes each request and can add headers. If it does not respond, the client gets 503. */
+export type ExternalAuth = {
+  readonly protocol: "http" | "grpc";
+  /** For `http`: prepended to the request's path. Starts with `/`. */
+  readonly pathPrefix?: string;
+  /** Lowercase names of the headers to send. For `http`, in addition to the standard ones. For `grpc`, empty means all. */
+  readonly requestHeaders: readonly string[];
+  /** For `http`: lowercase names of the headers to copy from the server's response to the request. */
+  readonly responseHeaders: readonly string[];
+  /** Also sends the body, up to this size; larger requests get 413. Greater than 0. */
+  readonly maxBodyBytes?: number;
+};
 
 /** The timeout for the authorization server. */
 const timeout = durationFromMs(5_000);
 
-export const buildExternalAuth = (auth: ExternalAuth): readonly NamedFilter[] => [
-  ...askServer(auth),
-  ...afterExternalAuth(auth),
-];
+/** The Gateway API's filter of this type: https://gateway-api.sigs.k8s.io/geps/gep-1494/ */
+export const externalAuth: Filter<ExternalAuth> = {
+  name: "externalAuth",
+  traits: { isGuard: true, authenticates: true },
+  traitsFor: ({ maxBodyBytes }) => ({ ...externalAuth.traits, ...(maxBodyBytes !== undefined && { readsBody: true }) }),
+  build: (filter) => {
+    const auth = { ...filter.config, ...serverOf(filter) };
+    const { maxBodyBytes, ...withoutBody } = auth;
+    return {
+      before: removeForgedHeaders({ sets: auth.responseHeaders, reads: auth.requestHeaders }),
+      filters: askServer(auth),
+      ...(maxBodyBytes !== undefined && { forUpgrades: askServer(withoutBody) }),
+      after: afterExternalAuth(auth),
+    };
+  },
+  headersOf: ({ protocol, requestHeaders, responseHeaders }) => ({
+    writes: responseHeaders,
+    reads: (header) =>
+      (protocol === "grpc" && requestHeaders.length === 0) || [...requestHeaders, "authorization"].includes(header),
+  }),
+  replays: { ext_authz: replayExternalAuth, hop_headers: passes },
+};
 
-export const askServer = (auth: ExternalAuth): readonly NamedFilter[] => [...limitBody(auth), buildExtAuthz(auth)];
+const askServer = (auth: ExternalAuth & Server): readonly NamedFilter[] => [...limitBody(auth), buildExtAuthz(auth)];
 
 /** `ext_authz` does not refuse a larger body that has arrived while an earlier filter waited: it sends the server only its start. */
 function limitBody({ maxBodyBytes }: ExternalAuth): readonly NamedFilter[] {
@@ -30,28 +61,14 @@ function limitBody({ maxBodyBytes }: ExternalAuth): readonly NamedFilter[] {
   return [{ name: "envoy.filters.http.body_size_limit", typedConfig }];
 }
 
+const hopSource = luaFiles("external-auth/hop-headers.lua");
+
 /** The filters that run when the server has answered. `ext_authz` copies a header even if the server's `Connection` names it. */
-export const afterExternalAuth = ({ responseHeaders }: ExternalAuth): readonly NamedFilter[] =>
+const afterExternalAuth = ({ responseHeaders }: ExternalAuth): readonly NamedFilter[] =>
   responseHeaders.length === 0 ? [] : [buildScript("hop_headers", hopSource, { copied: [...responseHeaders] })];
 
-const hopSource = `
-local namespace = "envoy.filters.http.ext_authz"
-
-function envoy_on_request(handle)
-  local metadata = handle:streamInfo():dynamicMetadata()
-  local connection = (metadata:get(namespace) or {}).connection
-  if type(connection) ~= "string" then return end
-  metadata:set(namespace, "connection", false)
-  for named in connection:lower():gmatch("[^,%s]+") do
-    for _, name in ipairs(handle:filterContext():get("copied")) do
-      if name == named then handle:headers():remove(name) end
-    end
-  end
-end
-`;
-
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/ext_authz_filter */
-function buildExtAuthz(auth: ExternalAuth): NamedFilter {
+function buildExtAuthz(auth: ExternalAuth & Server): NamedFilter {
   const { requestHeaders, maxBodyBytes } = auth;
   const typedConfig = packAny(ExtAuthzSchema, {
     services: servicesOf(auth),
@@ -71,7 +88,7 @@ function buildExtAuthz(auth: ExternalAuth): NamedFilter {
   return { name: "envoy.filters.http.ext_authz", typedConfig };
 }
 
-function servicesOf(auth: ExternalAuth): NonNullable<Init<typeof ExtAuthzSchema>["services"]> {
+function servicesOf(auth: ExternalAuth & Server): NonNullable<Init<typeof ExtAuthzSchema>["services"]> {
   const { cluster, authority, pathPrefix, responseHeaders } = auth;
   if (auth.protocol === "grpc")
     return {

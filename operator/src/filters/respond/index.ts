@@ -1,8 +1,8 @@
 import { HTTPFaultSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/fault/v3/fault_pb";
 import { FractionalPercent_DenominatorType } from "@gatewright/crd-types/proto/envoy/type/v3/percent_pb";
-import type { Init } from "../init.ts";
-import { packAny } from "../proto/index.ts";
-import type { NamedFilter } from "./chain.ts";
+import type { RequestFilter } from "../../core/ir/index.ts";
+import { type Init, packAny } from "../../core/proto/index.ts";
+import type { Filter, NamedFilter } from "../kit/index.ts";
 
 /** Answers every request that has all of `headers`. */
 export const buildRespond = (
@@ -18,3 +18,13 @@ export const buildRespond = (
     },
   }),
 });
+
+/** Stands in for filters that cannot be used. */
+export const respond: Filter<{ readonly status: number }> = {
+  name: "respond",
+  traits: { isInstant: true, isGuard: true },
+  build: ({ config }) => ({ filters: [buildRespond(config)] }),
+  replays: {},
+};
+
+export const refuseAll: RequestFilter = { filter: respond.name, config: { status: 500 } };

@@ -1,7 +1,7 @@
 import type { PathRewrite } from "@gatewright/crd-types/config/v1";
-import { maxRegexProgramSize, type PathChange } from "../../../core/ir/index.ts";
-import { isAbsolutePath, normalPathRegex, parseRegex, regexProblem } from "../../../core/lib/index.ts";
-import type { FormProblem } from "../../../filters/index.ts";
+import { maxRegexProgramSize, type PathChange } from "../../core/ir/index.ts";
+import { isAbsolutePath, normalPathRegex, parseRegex, regexProblem } from "../../core/lib/index.ts";
+import type { FormProblem } from "../../filters/index.ts";
 
 const reference = /\$(.?)/g;
 

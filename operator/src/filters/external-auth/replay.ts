@@ -1,6 +1,5 @@
-// Credentials are never verified here: `explain` must not tell anyone whether a password is right.
 import { ExtAuthzSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_authz/v3/ext_authz_pb";
-import { type FilterReplay, unpack } from "../../../core/replay/index.ts";
+import { type FilterReplay, unpack } from "../../core/replay/index.ts";
 
 export const replayExternalAuth: FilterReplay = (config, request) => {
   const { services, statusOnError, failureModeAllow } = unpack(ExtAuthzSchema, config);

@@ -1,0 +1,77 @@
+import { framingHeaders, listOf, textOf } from "../../core/lib/index.ts";
+import type { FilterReplay } from "../../core/replay/index.ts";
+import {
+  buildScript,
+  callOf,
+  callProblems,
+  contextOf,
+  type Filter,
+  luaFiles,
+  nameProblems,
+  requestVariables,
+  type ServerCall,
+  serverOf,
+  templateProblems,
+  typedForm,
+} from "../kit/index.ts";
+
+/** An HTTP server allows a request with any status of 2xx. */
+type ForwardAuth = ServerCall & {
+  readonly method: string;
+  /** In lower case. The backend gets them from the server, never from the client. */
+  readonly responseHeaders: readonly string[];
+  /** Replaces a 401 with a redirect. */
+  readonly signInUrl?: string;
+};
+
+const script = luaFiles("kit/server-call.lua", "forward-auth/ask.lua");
+const hop = [...framingHeaders, "expect"].map((name) => `["${name}"] = true`).join(", ");
+const source = () => `local hop = {${hop}}\n${script()}`;
+
+const replay: FilterReplay = (config, request) => {
+  const { responseHeaders, signInUrl } = contextOf(config);
+  const names = listOf(responseHeaders).map(textOf);
+  for (const name of request.headers.keys())
+    if (names.some((reserved) => reserved.replaceAll("_", "-") === name.replaceAll("_", "-")))
+      request.headers.delete(name);
+  for (const name of names) request.unsettled.add(name);
+  return {
+    text: `if the server answers 2xx, the request goes on${names.length > 0 ? ` with its ${names.join(", ")}` : ""}`,
+    branches: [
+      ...(signInUrl
+        ? [{ on: "server", status: 302, text: `302 to ${textOf(signInUrl)}, if the server answers 401` } as const]
+        : []),
+      { on: "server", text: `the server's response, if it is 3xx${signInUrl ? "" : ", 401"} or 403` },
+      { on: "server", status: 503, text: "503, if the server answers anything else or nothing" },
+    ],
+  };
+};
+
+/** Envoy's `ext_authz` accepts only 200, and cannot redirect: docs/adr/0024-edge-settings.md. */
+export const forwardAuth: Filter<ForwardAuth> = {
+  name: "forwardAuth",
+  traits: { keepsPath: true, isGuard: true, authenticates: true },
+  form: typedForm({
+    field: "forwardAuth",
+    problem: (auth) =>
+      [
+        ...callProblems(auth, []),
+        ...(auth.responseHeaders ?? []).flatMap((name, index) => nameProblems(name, `responseHeaders[${index}]`)),
+        ...templateProblems(auth.signInURL ?? "", "signInURL", requestVariables),
+      ][0],
+    servers: ({ backendRef }) => [{ field: "backendRef", ref: backendRef }],
+    config: ({ method = "GET", responseHeaders = [], signInURL, ...call }): ForwardAuth => ({
+      ...callOf(call),
+      method,
+      responseHeaders: [...new Set(responseHeaders.map((name) => name.toLowerCase()))],
+      ...(signInURL !== undefined && { signInUrl: signInURL }),
+    }),
+  }),
+  build: (filter) => {
+    const { config } = filter;
+    const context = { ...config, responseHeaders: [...config.responseHeaders], cluster: serverOf(filter).cluster };
+    return { filters: [buildScript("forward_auth", source, context)] };
+  },
+  headersOf: ({ responseHeaders }) => ({ writes: responseHeaders, reads: () => true }),
+  replays: { forward_auth: replay },
+};

@@ -1,0 +1,24 @@
+// The scheme of credentials has any case (https://www.rfc-editor.org/rfc/rfc9110#section-11.1), but Envoy's guards know one spelling.
+import { fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
+import type { FilterReplay } from "../../core/replay/index.ts";
+import type { NamedFilter } from "./filter.ts";
+import type { AuthScheme } from "./prepared.ts";
+import { buildScript, contextOf, luaFiles } from "./script.ts";
+
+/** Runs before the guard. */
+export function normalizeSchemes(all: readonly AuthScheme[] = []): readonly NamedFilter[] {
+  const schemes = [...new Map(all.map((each) => [`${each.header} ${each.scheme}`, each])).values()];
+  return schemes.length === 0 ? [] : [buildScript("auth_scheme", source, { schemes })];
+}
+
+const source = luaFiles("kit/auth-scheme.lua");
+
+export const replayAuthScheme: FilterReplay = (config, { headers }) => {
+  for (const entry of listOf(contextOf(config)["schemes"])) {
+    const { header, scheme } = fieldsOf(entry);
+    const [, sent = "", credentials] = /^(\S+)\s+(.*)$/.exec(headers.get(textOf(header))?.join(",") ?? "") ?? [];
+    if (sent.toLowerCase() === textOf(scheme).toLowerCase())
+      headers.set(textOf(header), [`${textOf(scheme)} ${credentials}`]);
+  }
+  return {};
+};

@@ -1,0 +1,49 @@
+import type { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
+import type { RequestFilter, Server } from "../../core/ir/index.ts";
+import type { Init } from "../../core/proto/index.ts";
+import type { FilterReplay } from "../../core/replay/index.ts";
+import type { Traits } from "./traits.ts";
+import type { Form } from "./typed-form.ts";
+
+/** A filter with its name in Envoy, for a list or a slot. */
+export type NamedFilter = Init<typeof TypedExtensionConfigSchema>;
+
+/** The filters of Envoy that do the work of one filter. */
+export type Built = {
+  /** Only the last of them may wait. */
+  readonly filters: readonly NamedFilter[];
+  /** Instant filters before and after those. */
+  readonly before?: readonly NamedFilter[];
+  readonly after?: readonly NamedFilter[];
+  /** Runs instead of `filters` for an upgrade, such as a WebSocket. Needs the trait `readsBody` or `limitsBody`. */
+  readonly forUpgrades?: readonly NamedFilter[];
+};
+
+/** The request headers that a filter changes, and whether it may depend on one. Names are in lower case. */
+export type HeaderUse = { readonly writes: readonly string[]; readonly reads: (header: string) => boolean };
+
+/** What a folder of `filters` exports. The functions are methods, so that filters with different configurations fit into one list. */
+export type Filter<Config = unknown> = {
+  /** `filter` in the IR. */
+  readonly name: string;
+  /** Those of every configuration. They also say what an invalid HTTPFilter was meant to do. */
+  readonly traits: Traits;
+  /** The traits of one configuration, where they differ. */
+  traitsFor?(config: Config): Traits;
+  /** Its typed form in an HTTPFilter, if it has one. */
+  readonly form?: Form;
+  build(filter: RequestFilter<Config>): Built;
+  /** Lets `check` warn where the order of filters matters. Default: it uses none. */
+  headersOf?(config: Config): HeaderUse;
+  /** What `explain` says of each Envoy filter that `build` adds: by its package below `envoy.extensions.filters.http`, or a script's name. */
+  readonly replays: Readonly<Record<string, FilterReplay>>;
+};
+
+export const isOf = <Config>({ name }: Filter<Config>, filter: RequestFilter): filter is RequestFilter<Config> =>
+  filter.filter === name;
+
+/** The first server of a filter. Translation gives it one for each reference of its form. */
+export function serverOf({ filter, servers: [server] = [] }: RequestFilter): Server {
+  if (server === undefined) throw new Error(`${filter} has no server`);
+  return server;
+}

@@ -1,0 +1,35 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { JsonObject } from "@bufbuild/protobuf";
+import type { Any } from "@bufbuild/protobuf/wkt";
+import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
+import { packAny } from "../../core/proto/index.ts";
+import { unpack } from "../../core/replay/index.ts";
+import type { NamedFilter } from "./filter.ts";
+
+/**
+ * Runs a fixed Lua script. Users' values are data in `context`, never code, so all routes share one VM for each script.
+ * https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/lua_filter
+ */
+export const buildScript = (name: string, source: () => string, context: JsonObject = {}): NamedFilter => ({
+  name: `gatewright.${name}`,
+  typedConfig: packAny(LuaSchema, {
+    defaultSourceCode: { specifier: { case: "inlineString", value: source() } },
+    filterContext: context,
+    sharedVmId: "gatewright",
+    statPrefix: name,
+    // With changed headers a request could match another rule, whose guards it has not passed.
+    clearRouteCache: false,
+  }),
+});
+
+/** The text of these files below `filters`, without their comments, which Envoy would get with each route. They are read on first use. */
+export function luaFiles(...files: readonly string[]): () => string {
+  const read = (file: string) =>
+    readFileSync(join(import.meta.dirname, "..", file), "utf8").replaceAll(/^ *--.*\n/gm, "");
+  let source: string | undefined;
+  return () => (source ??= files.map(read).join("\n"));
+}
+
+/** The values that `buildScript` gave a script. */
+export const contextOf = (config: Any): JsonObject => unpack(LuaSchema, config).filterContext ?? {};

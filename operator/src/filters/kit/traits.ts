@@ -1,0 +1,47 @@
+/** All that translation and the filter chain know of a filter. They never decide by its name. */
+export type Traits = {
+  /** It never holds back a request or a response, but passes it on or answers it at once. */
+  readonly isInstant?: true;
+  /** It may wait, but never changes the path or the method. No instant filter does. */
+  readonly keepsPath?: true;
+  /** It refuses or authenticates requests. Where its configuration is invalid, what it should guard is not served. */
+  readonly isGuard?: true;
+  /** It is no guard, but can be configured to reject or throttle requests. */
+  readonly restricts?: true;
+  /** It verifies credentials. */
+  readonly authenticates?: true;
+  /** It counts across requests, so all routes of a rule must share one instance. That takes a slot of its own: it is never instant. */
+  readonly isLimit?: true;
+  /** It changes what the backend or the client gets. */
+  readonly changesMessages?: true;
+  /**
+   * It makes Envoy select the route again. So it must run before anything has changed the request, and not for a single backend: the request
+   * could go to another one, past the filters of that.
+   */
+  readonly choosesRouteAnew?: true;
+  /** It converts the protocol of a request, and makes Envoy select the route again afterwards. */
+  readonly isBridge?: true;
+  /** Envoy reads its configuration only under the name of the chain's own entry, so it takes no place. */
+  readonly hasOwnEntry?: true;
+  /** Upgrades skip it: Envoy takes all that a client sends after one for the body of its request. */
+  readonly limitsBody?: true;
+  /** It must run before other filters that make the request wait. */
+  readonly waitsFirst?: true;
+  /** It waits for the body, so upgrades need another configuration. */
+  readonly readsBody?: true;
+  /** It makes responses depend on the header `Origin`, without telling caches. */
+  readonly variesByOrigin?: true;
+  /** It replaces the bodies of responses, also those of all other filters. So it runs first, and not for a single backend. */
+  readonly replacesResponses?: true;
+  /** A rule may have several. */
+  readonly isRepeatable?: true;
+};
+
+/** It lets only some clients through. A body limit keeps no client out. */
+export const restrictsAccess = ({ isGuard, limitsBody }: Traits): boolean => isGuard === true && limitsBody !== true;
+
+export const isRateLimit = ({ isLimit, isGuard }: Traits): boolean => isLimit === true && isGuard === true;
+
+/** Envoy selects the route again after it. */
+export const reselectsRoute = ({ choosesRouteAnew, isBridge }: Traits): boolean =>
+  (choosesRouteAnew ?? isBridge) === true;

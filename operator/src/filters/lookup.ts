@@ -1,0 +1,66 @@
+import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
+import type { ExtensionConfig, RequestFilter } from "../core/ir/index.ts";
+import { compareText } from "../core/lib/index.ts";
+import type { FilterReplay } from "../core/replay/index.ts";
+import {
+  type Built,
+  type Filter,
+  type HeaderUse,
+  helperReplays,
+  type KnownFilter,
+  type StatedForm,
+  type Traits,
+} from "./kit/index.ts";
+import { refuseAll } from "./respond/index.ts";
+import * as list from "./list.ts";
+
+const all: readonly Filter[] = Object.values(list);
+
+const byName = new Map(all.map((filter) => [filter.name, filter]));
+
+/**
+ * The filters of Envoy that an HTTPFilter can name. A mesh may allow any subset, including those that are off by default. It cannot allow
+ * others, because nothing would validate their configuration; `xds/extension/unavailable-filters.ts` gives the reason for each.
+ */
+export const knownFilters: ReadonlyMap<string, KnownFilter> = new Map(
+  all
+    .filter((filter): filter is KnownFilter => "perRoute" in filter)
+    .map((filter) => [filter.name, filter] as const)
+    .toSorted(([left], [right]) => compareText(left, right)),
+);
+
+export const extensionFilterNames: readonly string[] = [...knownFilters.keys()];
+
+export const defaultExtensionFilters = extensionFilterNames.filter((name) => knownFilters.get(name)?.byDefault);
+
+/** Whether it is one of Envoy's, with a message of Envoy's API as its configuration. */
+export const isEnvoyFilter = (filter: RequestFilter): filter is RequestFilter<ExtensionConfig> =>
+  knownFilters.has(filter.filter);
+
+/** Those of every configuration, valid or not. */
+export const traitsOfName = (name: string): Traits => byName.get(name)?.traits ?? {};
+
+export const traitsOf = ({ filter, config }: RequestFilter): Traits =>
+  byName.get(filter)?.traitsFor?.(config) ?? traitsOfName(filter);
+
+export const headersOf = ({ filter, config }: RequestFilter): HeaderUse | undefined =>
+  byName.get(filter)?.headersOf?.(config);
+
+/** Translation rejects unknown filters. If one gets here, fail closed. */
+export const buildFilter = (filter: RequestFilter): Built =>
+  byName.get(filter.filter)?.build(filter) ?? buildFilter(refuseAll);
+
+/** At most one, unless the object bypassed schema validation. */
+export const typedForms = (spec: HTTPFilterSpec): readonly StatedForm[] =>
+  all.flatMap(({ name, form }) => form?.read(name, spec) ?? []);
+
+export const typedFormFields: readonly string[] = all.flatMap(({ form }) => form?.field ?? []).toSorted();
+
+/** By the package of a filter's configuration, below `envoy.extensions.filters.http`, or by the name of our script. */
+export const knownReplays: ReadonlyMap<string, FilterReplay> = new Map(
+  [helperReplays, ...all.map(({ replays }) => replays)].flatMap((each) => Object.entries(each)),
+);
+
+/** Whether it asks a server who the client is. That server must see the request as the client sent it. */
+export const isLoginServer = (filter: RequestFilter): boolean =>
+  filter.servers !== undefined && traitsOf(filter).authenticates === true;

@@ -1,0 +1,23 @@
+import type { RouteExtension } from "../../core/ir/index.ts";
+import { traitsOf } from "../../filters/index.ts";
+import type { FilterView } from "../views.ts";
+
+/** The filter of a valid HTTPFilter. */
+export function requestFilterOf(
+  key: string,
+  { filter, config, servers }: FilterView & { kind: "valid" },
+): RouteExtension {
+  const [namespace = "", name = ""] = key.split("/");
+  return {
+    filter,
+    config,
+    ...(servers && { servers: servers.map(({ cluster, authority }) => ({ cluster, authority })) }),
+    origin: { kind: "HTTPFilter", namespace, name },
+  };
+}
+
+/** Gives a limit one counter for all requests of `owner`: a rule, a backendRef, a Service, a listener or a Gateway. Others are unchanged. */
+export function countedFor(owner: string, extension: RouteExtension): RouteExtension {
+  const { namespace, name } = extension.origin;
+  return traitsOf(extension).isLimit ? { ...extension, counter: `${namespace}/${name} for ${owner}` } : extension;
+}
