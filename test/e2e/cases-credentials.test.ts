@@ -277,15 +277,21 @@ describe("credentials", function () {
 
     through("cors-external", cors(), externalAuth({}));
     through("cors-forward", cors(), filterRef("exchange"));
-    for (const name of ["cors-external", "cors-forward"])
+    atListener("cors-listener", filterRef("opaque-cors"), externalAuth({}));
+    listener("cors-above", { protocol: "HTTP", tls: undefined, filters: { requests: [filterRef("opaque-cors")] } });
+    through("cors-above", externalAuth({}));
+    for (const name of ["cors-external", "cors-forward", "cors-listener", "cors-above"])
       it(`does not let an authorization server allow credentials: ${name}`, async () => {
         const { status: code, headers } = await ask(name, "/", { headers: { ...origin, authorization: "no" } });
         assert.deepEqual([code, headers[allowed]], [403, undefined]);
       });
 
     through("cors-credentials", cors({ allowCredentials: true }));
+    listener("cors-below", { protocol: "HTTP", tls: undefined, filters: { requests: [filterRef("opaque-cors")] } });
+    through("cors-below", cors({ allowCredentials: true }));
     it("allows credentials if the filter does, and leaves rules without a filter alone", async () => {
-      assert.equal((await ask("cors-credentials", "/", { headers: origin })).headers[allowed], "true");
+      for (const name of ["cors-credentials", "cors-below"])
+        assert.equal((await ask(name, "/", { headers: origin })).headers[allowed], "true", name);
       assert.equal((await ask("app", `/?header=${allowed}:true`, { headers: origin })).headers[allowed], "true");
     });
 

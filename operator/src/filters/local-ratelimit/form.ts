@@ -1,5 +1,5 @@
 import type { PerClientLimit } from "@gatewright/crd-types/config/v1";
-import { parseRanges } from "../../core/ir/index.ts";
+import { parseRanges, withMappedRanges } from "../../core/ir/index.ts";
 import { parseDurationMs } from "../../core/lib/index.ts";
 import type { TypedForm } from "../kit/index.ts";
 
@@ -43,7 +43,10 @@ const endless = { maxTokens: 4_294_967_295, tokensPerFill: 4_294_967_295, fillIn
 
 function bucketsOfClients(tokenBucket: object, { exempt = [] }: PerClientLimit): object {
   const key = "remote_address";
-  const ranges = parseRanges(exempt).map((range) => ({ addressPrefix: range.address, prefixLen: range.prefixLength }));
+  const ranges = withMappedRanges(parseRanges(exempt)).map((range) => ({
+    addressPrefix: range.address,
+    prefixLen: range.prefixLength,
+  }));
   const remoteAddressMatch = {
     descriptorKey: key,
     descriptorValue: "%DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%",

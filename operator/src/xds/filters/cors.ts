@@ -1,5 +1,6 @@
 import { CorsSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/cors/v3/cors_pb";
 import { packAny } from "../proto/index.ts";
+import { removeCredentialsHeader } from "../route/cors.ts";
 import { type ChainBuilder, disabledEntry } from "./chain.ts";
 import { corsFilter } from "./names.ts";
 
@@ -8,5 +9,5 @@ const typedConfig = packAny(CorsSchema, {});
 /** Disabled except on routes with a policy. */
 export const corsEntry: ChainBuilder = () => [disabledEntry(corsFilter, typedConfig)];
 
-/** The same filter for a list. By its name it finds the same policy. */
-export const corsStep = { filters: [{ name: corsFilter, typedConfig }] };
+/** The same filter for a list. By its name it finds the same policy, and only that policy allows credentials. */
+export const corsStep = { filters: [{ name: corsFilter, typedConfig }, removeCredentialsHeader] };

@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { type Route, type VirtualHost, virtualHostName } from "../../core/ir/index.ts";
 import { currentLayout, earlierLayout, type Layout, withoutUnusedSlots } from "../filters/index.ts";
-import { credentialsHeader, forbidsCredentials, variesByOrigin, varyByOrigin } from "./cors.ts";
+import { variesByOrigin, varyByOrigin } from "./cors.ts";
 import { type Build, encodeResource, type ProblemDetail, type XdsProblem } from "../resource.ts";
 import { withRoomForPages } from "./error-pages.ts";
 import { reroutingMetadata } from "../traffic-extension/index.ts";
@@ -42,7 +42,6 @@ function assemble(name: string, host: VirtualHost, routes: readonly RouteInit[],
     routes: withRoomForPages(host, filtered.routes),
     typedPerFilterConfig: { ...init.typedPerFilterConfig, ...filtered.typedPerFilterConfig },
     responseHeadersToAdd: host.filters?.some(variesByOrigin) ? [varyByOrigin] : [],
-    responseHeadersToRemove: host.filters?.some(forbidsCredentials) ? [credentialsHeader] : [],
   });
 }
 
