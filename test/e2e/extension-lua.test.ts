@@ -108,6 +108,19 @@ describe("a TrafficExtension with Lua", function () {
       await gateway.product.outputWhen((text) => text.includes(line));
   });
 
+  it("is not Programmed for a Service, because standalone mode has no mesh", async () => {
+    const teams = { trafficExtensions: { luaNamespaces: ["team-a"] } };
+    await gateway.configure({ ...teams, mesh: { enabled: true } });
+    await gateway.apply(
+      extension("mesh", { targetRefs: [{ kind: "Service", name: "app" }], ...greeting("") }, "team-a"),
+    );
+    assert.match(
+      await gateway.reports("mesh", "Programmed=False", { namespace: "team-a" }),
+      /standalone mode has no mesh/,
+    );
+    await gateway.configure({});
+  });
+
   it("applies to open connections when it is added, changed and removed", async () => {
     const connections = [openHttp1(gateway.target), openHttp2(gateway.target)];
     try {

@@ -70,6 +70,7 @@ export async function startSession(options: SessionOptions): Promise<Session> {
     if (!existsSync(adsPath)) await ads.listen(`unix:${adsPath}`);
   });
   const reconciler = createReconciler({ logger, settings, checkExtension, publisher: ads, modules });
+  reconciler.countMeshNodes({ kind: "none", message: "standalone mode has no mesh" });
   const board = createBoard(rowContext(reconciler, () => fleet, options.place));
   const display = options.display(board);
   const feed = createBoardFeed({ board, statusOf: reconciler.statuses.get, show: display.show });
