@@ -57,6 +57,29 @@ describe("an edit of an extension that guards", function () {
     assert.deepEqual(await gateway.edit(setupOf({ mark: "x-blue" }, { form: "listener", mark: "x-red" })), none);
   });
 
+  it("changes no answer if a module with an override takes the place of a filter", async () => {
+    await gateway.edit(setupOf({ form: "rule" }));
+    assert.deepEqual(await gateway.edit(setupOf({ form: "override" })), none);
+  });
+
+  it("changes no answer if a plugin is renamed together with a change of routes", async () => {
+    await gateway.edit(setupOf({ form: "wasm" }));
+    assert.deepEqual(await gateway.edit({ ...setupOf({ form: "wasm", alias: "b" }), routes: "two" }), none);
+  });
+
+  it("applies to a listener that was removed before the edit, and returns", async () => {
+    const guards: readonly Partial<Guard>[] = [
+      {},
+      { form: "module", phase: "STATS", mark: "x-blue" },
+      { form: "override", phase: "AUTHZ", mark: "x-green" },
+    ];
+    const earlier = setupOf({ form: "none" }, { form: "none" }, { ...guards[2], build: 1 });
+    await gateway.edit({ ...earlier, hasSecondListener: true });
+    await gateway.edit(setupOf());
+    await gateway.edit(setupOf(...guards));
+    assert.deepEqual(await gateway.edit({ ...setupOf(...guards), hasSecondListener: true }), none);
+  });
+
   it("keeps the filter that it replaces while its code is fetched, and then fails closed", async () => {
     await gateway.edit(setupOf({ form: "listener", mark: "x-green" }));
     const isClosed = async () => {

@@ -253,7 +253,7 @@ for (const delivery of ["Mirror", "Agent"] as const)
         "/",
         (answer) => {
           const { "x-greeting": greeting, "x-greeting-config": config } = answer.headers;
-          return accept(answer) || (greeting !== undefined && config !== '{"of":"route"}');
+          return accept(answer) || (answer.status !== 403 && greeting !== undefined && config !== '{"of":"route"}');
         },
         { withinMs: 30_000 },
       ).then((answer) => assert.ok(accept(answer), JSON.stringify(answer.headers)));

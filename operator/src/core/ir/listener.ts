@@ -24,8 +24,8 @@ export type Listener = {
   readonly captures?: CapturedConnections;
   /** For all its filter chains, in the order in which they run. Never empty. */
   readonly extensions?: readonly TrafficExtension[];
-  /** The code of an extension is being fetched. `guard`: other changes wait for it, which they do only briefly. */
-  readonly awaits?: "guard" | "code";
+  /** The code of an extension is being fetched. Other changes wait for it only `briefly`. */
+  readonly awaits?: "briefly" | "long";
 };
 
 export type Binding = {

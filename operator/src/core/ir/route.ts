@@ -28,7 +28,7 @@ export type VirtualHost = {
   readonly filters?: readonly RequestFilter[];
   /** Its listener has TrafficExtensions, which may select another route. `early`: some run before the filters of rules. */
   readonly rerouting?: "early" | "late";
-  /** The dynamic modules of its listener that can read overrides. Set only if one of its routes has an override. */
+  /** The dynamic modules that its routes override. Never empty. */
   readonly modules?: readonly Pick<ModuleOverride, "extension" | "builds">[];
 };
 

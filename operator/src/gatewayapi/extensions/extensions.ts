@@ -52,7 +52,7 @@ export function createExtensions(graph: Graph, inputs: Inputs, sources: SiteSour
         each.download === "first" ? standInFor(each, key, listener, inputs) : [each.extension],
       );
       const awaited = own.filter(({ download }) => download !== undefined);
-      const awaits = awaited.some((each) => each.isGuard && !isSlow(each, inputs)) ? "guard" : "code";
+      const awaits = awaited.every((each) => isSlow(each, inputs)) ? "long" : "briefly";
       return { ...listener, ...(extensions.length > 0 && { extensions }), ...(awaited.length > 0 && { awaits }) };
     },
     extendHost: createHostExtender(graph, { sites, running, envoyFilters, patching: patching.bySite }),

@@ -45,12 +45,15 @@ export function createHostExtender(
     if (all === undefined || extensions.length === 0) return host;
     const patches = all.patches.filter(({ match }) => matchesHost(match, host.host, port));
     const routes = host.routes.map((route) => withOverrides(route, extensions, patches));
-    const hasOverrides = routes.some(({ overrides }) => overrides?.some(({ builds }) => builds.length > 0));
+    const overridden = new Set(routes.flatMap(({ overrides = [] }) => overrides.map(({ extension }) => extension)));
+    const modules = extensions.flatMap(({ name, builds }) =>
+      overridden.has(name) && builds.length > 0 ? [{ extension: name, builds }] : [],
+    );
     return {
       ...host,
       rerouting: extensions.some(({ stage }) => stage !== "last") ? "early" : "late",
       routes: extensions.some(({ stage }) => stage === "authz") ? routes.map(withEarlyAuthentication) : routes,
-      ...(hasOverrides && { modules: extensions.map(({ name, builds }) => ({ extension: name, builds })) }),
+      ...(modules.length > 0 && { modules }),
     };
   };
 }

@@ -18,7 +18,9 @@ export const resourceTypes = [
  * The steps in which a rollout sends a change. Resources come before those that refer to them:
  *
  * - `make`: clusters, endpoints and secrets. It ends when Envoy has answered and its new clusters have endpoints.
- * - `listen`: filter configurations, listeners, and new route tables. This and later steps end with Envoy's answers.
+ * - `extend`: filter configurations. A listener that returns while its old connections drain opens at once, with those that Envoy still has.
+ *   This and later steps end with Envoy's answers.
+ * - `listen`: listeners and new route tables.
  * - `route`: changes of existing route tables.
  * - `host`: virtual hosts.
  *
@@ -27,7 +29,7 @@ export const resourceTypes = [
  *
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/api-docs/xds_protocol#eventual-consistency-considerations
  */
-export const steps = ["make", "listen", "route", "host"] as const;
+export const steps = ["make", "extend", "listen", "route", "host"] as const;
 
 export type Step = (typeof steps)[number];
 
@@ -58,7 +60,7 @@ export const traits: Readonly<Record<ResourceType, Traits>> = {
     wildcard: false,
     goneEndsWaiting: true,
   }),
-  extension: row(`${discovery}.core.v3.TypedExtensionConfig`, "listen", { wildcard: false, goneEndsWaiting: false }),
+  extension: row(`${discovery}.core.v3.TypedExtensionConfig`, "extend", { wildcard: false, goneEndsWaiting: false }),
   listener: row(`${discovery}.listener.v3.Listener`, "listen", { wildcard: true, goneEndsWaiting: true }),
   route: row(`${discovery}.route.v3.RouteConfiguration`, "route", { wildcard: false, goneEndsWaiting: false }),
   virtualHost: row(`${discovery}.route.v3.VirtualHost`, "host", { wildcard: true, goneEndsWaiting: true }),

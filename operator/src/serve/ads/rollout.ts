@@ -64,7 +64,7 @@ const startRollout = (start: Pick<Rollout, "isFirst" | "contents" | "unused">): 
 /**
  * Sends changes to a client in an order that never breaks traffic ("make before break").
  *
- * Clusters, endpoints and secrets are sent at once. When the client has them, the other changes follow step by step: listeners, route
+ * Clusters, endpoints and secrets are sent at once. When the client has them, the other changes follow step by step: filters, listeners, route
  * tables, virtual hosts; unused clusters are removed last. Changes published meanwhile wait for the next rollout, which takes the
  * latest state. So each rollout is consistent, and frequent changes cannot starve it.
  *

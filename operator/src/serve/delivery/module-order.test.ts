@@ -24,7 +24,7 @@ const table = (...modules: string[]) => withFacts("route", "r", { modules });
 
 function subscribed(...names: string[]): Scripted {
   const client = new Scripted("delta", new Ground(), createModuleOrder);
-  client.publish(...names.map((name) => filter(name, "one")), set("listener", "l"), table());
+  client.publish(...names.map((name) => filter(name, "m@1")), set("listener", "l"), table());
   client.ask("extension", { subscribe: names });
   assert.deepEqual(client.take(), ["extension a"]);
   return client;
@@ -93,42 +93,40 @@ describe("The order of modules and routes", () => {
     const client = subscribed("a");
     client.ask("route", { subscribe: ["r"] });
     client.ask("listener");
-    assert.deepEqual(acceptAll(client), ["listener l"], "a new listener gets its routes after its modules");
+    assert.deepEqual(client.take(), [], "listeners and routes follow the filters");
     client.ack("extension");
-    assert.deepEqual(acceptAll(client), ["route r"]);
+    assert.deepEqual(acceptAll(client), ["listener l", "route r"]);
     return client;
   }
 
   it("puts a new build after the routes that configure it", () => {
     const client = serving();
-    client.publish(filter("a", "two"), table("one", "two"));
+    client.publish(filter("a", "m@2"), table("m@1", "m@2"));
     assert.deepEqual(acceptAll(client), ["route r", "extension a"]);
   });
 
   it("keeps a new build back while those routes are rejected, for three seconds", () => {
     for (const isRepaired of [true, false]) {
       const client = serving();
-      client.publish(filter("a", "two"), table("one", "two"));
+      client.publish(filter("a", "m@2"), table("m@1", "m@2"));
       assert.deepEqual(client.take(), ["route r"]);
       client.nack("route");
       assert.deepEqual(client.take(), []);
-      if (isRepaired) client.publish(table("two"));
+      if (isRepaired) client.publish(table("m@2"));
       else client.ground.clock.advance(3_000);
       assert.deepEqual(acceptAll(client), [...(isRepaired ? ["route r"] : []), "extension a"]);
     }
   });
 
-  it("puts a new build after the routes that close what the old one has overridden", () => {
+  it("puts a new module before the routes that configure it", () => {
     const client = serving();
-    client.publish(filter("a", "m@1"), table("m@1"));
-    acceptAll(client);
-    client.publish(filter("a", "m@2"), table());
-    assert.deepEqual(acceptAll(client), ["route r", "extension a"]);
+    client.publish(filter("a", "m@1", "new@1"), table("new@1"));
+    assert.deepEqual(acceptAll(client), ["extension a", "route r"]);
   });
 
   it("puts a new build after its routes when the client reconnects", () => {
     const client = new Scripted("delta", new Ground(), createModuleOrder);
-    client.publish(filter("a", "two"), table("two"));
+    client.publish(filter("a", "m@2"), table("m@2"));
     client.ask("extension", { subscribe: ["a"], has: { a: "old" } });
     client.ask("route", { subscribe: ["r"], has: { r: "old" } });
     assert.deepEqual(acceptAll(client), ["route r", "extension a"]);
@@ -136,13 +134,13 @@ describe("The order of modules and routes", () => {
 
   it("puts other changes of filters before the routes", () => {
     const client = serving();
-    client.publish(filter("a", "two"), table("other"));
+    client.publish(filter("a", "m@2"), table("other"));
     assert.deepEqual(acceptAll(client), ["extension a", "route r"]);
   });
 
   it("puts a listener after its network guard", () => {
     const client = serving();
-    client.publish(filter("a", "two"), withFacts("listener", "l", { guards: ["a"] }));
+    client.publish(filter("a", "m@2"), withFacts("listener", "l", { guards: ["a"] }));
     assert.deepEqual(client.take(), ["extension a"]);
     client.ack("extension");
     assert.deepEqual(client.take(), ["listener l"]);

@@ -25,7 +25,7 @@ const patienceMs = 3_000;
 export function createModuleOrder(stream: PolicyStream): Policy {
   /** By type and name. */
   const retries = new Map<string, Retry>();
-  /** The modules in the filters and route tables that the client runs, by type and name. */
+  /** The modules in each filter that the client is known to run. */
   const running = new Map<string, readonly string[]>();
   /** Why the client rejected the last version of a filter. */
   const errors = new Map<string, string>();
@@ -36,18 +36,18 @@ export function createModuleOrder(stream: PolicyStream): Policy {
   const postponed = () => retries.values().filter(({ type, resource }) => stream.lacks(type, resource.name));
   const lacksModules = () => stream.lacking("extension").some(({ facts }) => facts?.modules !== undefined);
 
-  /** By the client's routes, or by their next version. */
-  const isOverridden = (extensions: ReadonlySet<string>) =>
-    stream
-      .published("route")
-      .flatMap(({ name, facts }) => [facts?.modules ?? [], running.get(`route ${name}`) ?? []].flat())
-      .some((build) => extensions.has(withoutBuildSuffix(build)));
+  const isOverridden = (build: string) =>
+    stream.published("route").some(({ facts }) => facts?.modules?.includes(build));
 
-  /** Other changes precede the routes, so that a module keeps its overrides until it is removed. */
+  /** Other changes precede the routes: a new guard may replace one of theirs. What it replaces in its stage stays until they have arrived. */
   function followsRoutes({ name, version, facts }: Resource): boolean {
-    const added = facts?.modules?.filter((build) => !running.get(`extension ${name}`)?.includes(build)) ?? [];
+    const before = running.get(name);
+    const isNewBuild = (build: string) =>
+      before === undefined ||
+      (!before.includes(build) && before.some((old) => withoutBuildSuffix(old) === withoutBuildSuffix(build)));
+    const added = facts?.modules?.filter(isNewBuild) ?? [];
     if (added.length === 0 || stream.awaits("extension", name)) return false;
-    if (!waits.has(name) && !isOverridden(new Set(added.map(withoutBuildSuffix)))) return false;
+    if (!waits.has(name) && !added.some(isOverridden)) return false;
     if (hasRoutes()) return false;
     if (waits.get(name)?.version !== version) {
       waits.get(name)?.cancel();
@@ -64,6 +64,12 @@ export function createModuleOrder(stream: PolicyStream): Policy {
     (["route", "virtualHost"] as const).every((type) =>
       stream.lacking(type).every(({ name }) => stream.awaits(type, name)),
     );
+
+  /** A removed listener that returns opens at once, so its filters must not wait for its routes. */
+  function forgetRemoved(): void {
+    const published = new Set(stream.published("extension").map(({ name }) => name));
+    for (const name of running.keys()) if (!published.has(name)) running.set(name, []);
+  }
 
   function awaitsGuard({ facts }: Resource, had = ""): boolean {
     if (facts?.guards === undefined) return false;
@@ -99,15 +105,14 @@ export function createModuleOrder(stream: PolicyStream): Policy {
       for (const resource of resources) retry(type, resource);
       return true;
     },
-    answered: (type, { name, facts }, isAccepted) => {
+    answered: (type, { name, facts, isDraining }, isAccepted) => {
+      if (isDraining) forgetRemoved();
       if (retries.size > 0) {
         retries.get(`${type} ${name}`)?.cancel();
         retries.delete(`${type} ${name}`);
       }
-      if (!isAccepted || (type !== "extension" && type !== "route")) return;
-      if (facts?.modules) running.set(`${type} ${name}`, facts.modules);
-      else running.delete(`${type} ${name}`);
-      if (type === "route") return;
+      if (!isAccepted || type !== "extension") return;
+      running.set(name, facts?.modules ?? []);
       errors.delete(name);
       waits.get(name)?.cancel();
       waits.delete(name);

@@ -29,6 +29,15 @@ export type ModuleRecord = Pick<ReadyModule, "sha256" | "acceptsRouteConfig" | "
 const ordersOf = ({ current, previous, replaced }: Slot): readonly Order[] =>
   [current, previous ?? [], replaced].flat();
 
+const isSameKind = ({ wanted: left }: Order, { wanted: right }: Order): boolean =>
+  left.request.kind === right.request.kind && left.request.use === right.request.use;
+
+/** Whether the next slot serves the old one's code to all of its proxies. */
+const isSucceededBy = ({ current }: Slot, next: Slot | undefined): boolean =>
+  next !== undefined &&
+  isSameKind(current, next.current) &&
+  (current.wanted.proxies ?? []).every((proxy) => next.current.wanted.proxies?.includes(proxy));
+
 /** A route table with overrides keeps each of these builds loaded. */
 const maxReplaced = { usual: 2, stuck: 8 };
 
@@ -44,6 +53,8 @@ export class Orders {
   readonly #roster: Roster;
   readonly #afterSwitch: (action: () => void) => void;
   #slots = new Map<string, Slot>();
+  /** Of extensions that were deleted or have moved. Their stages keep them for a moment: docs/adr/0045-guards-overlap-during-an-edit.md */
+  readonly #leaving = new Set<Slot>();
   #byProxy = new Map<string, Map<string, Order>>();
   #records: ReadonlyMap<string, ModuleRecord> = new Map();
 
@@ -56,7 +67,18 @@ export class Orders {
 
   /** The caller then calls `sync`. */
   want(modules: ReadonlyMap<string, WantedModule>): void {
+    const before = this.#slots;
     this.#slots = new Map([...modules].map(([key, wanted]) => [key, this.#nextSlot(key, wanted)]));
+    for (const [key, old] of before) if (!isSucceededBy(old, this.#slots.get(key))) this.#keepLeaving(old);
+  }
+
+  #keepLeaving(old: Slot): void {
+    const served = ordersOf(old).filter((order) => this.#usable(order, old));
+    const [current, ...replaced] = served;
+    if (current === undefined) return;
+    const slot = { ...old, current, previous: undefined, replaced };
+    this.#leaving.add(slot);
+    this.#afterSwitch(() => this.#leaving.delete(slot));
   }
 
   #nextSlot(key: string, wanted: WantedModule): Slot {
@@ -66,8 +88,7 @@ export class Orders {
       return { current, previous: undefined, replaced: [], versions: [wanted.policy.envoyVersion] };
     const serving = this.#usable(old.current, old) ? old.current : old.previous;
     // Code for another kind of filter cannot stand in.
-    const fits = ({ id, wanted: { request } }: Order) =>
-      id !== current.id && request.kind === wanted.request.kind && request.use === wanted.request.use;
+    const fits = (order: Order) => order.id !== current.id && isSameKind(order, current);
     const replaced = old.replaced.filter(fits);
     if (replaced[0] !== undefined && replaced[0] !== old.replaced[0]) this.#expire(replaced[0]);
     return { current, previous: serving && fits(serving) ? serving : undefined, replaced, versions: old.versions };
@@ -77,7 +98,8 @@ export class Orders {
   sync(): void {
     const builds = new Map<string, WantedModule>();
     this.#byProxy = new Map();
-    for (const slot of this.#slots.values()) {
+    // Leaving orders come first, so that none stands in for a wanted one.
+    for (const slot of [...this.#leaving, ...this.#slots.values()]) {
       const { proxies = [] } = slot.current.wanted;
       const reported = new Set(proxies.flatMap((proxy) => this.#roster.versions(proxy)));
       if (reported.size > 0) slot.versions = this.#nextVersions(slot, reported);
@@ -86,12 +108,17 @@ export class Orders {
         const { id, wanted } = order;
         for (const envoyVersion of slot.versions)
           builds.set(buildKey(id, envoyVersion), { ...wanted, policy: { ...wanted.policy, envoyVersion } });
-        const marked = { ...order, isReplaced: slot.replaced.includes(order) };
-        for (const proxy of proxies)
-          this.#byProxy.set(proxy, (this.#byProxy.get(proxy) ?? new Map<string, Order>()).set(id, marked));
+        const marked = { ...order, isReplaced: this.#leaving.has(slot) || slot.replaced.includes(order) };
+        for (const proxy of proxies) {
+          const own = this.#byProxy.get(proxy) ?? new Map<string, Order>();
+          own.delete(id);
+          this.#byProxy.set(proxy, own.set(id, marked));
+        }
       }
     }
     this.#store.want(builds);
+    // A file that another extension uses is ready at once.
+    if (this.#slots.values().some((slot) => slot.previous && this.#usable(slot.current, slot))) this.sync();
   }
 
   #retirePrevious(slot: Slot): void {

@@ -10,8 +10,8 @@ export type Edit = {
   readonly next: Extensions;
   /** Nothing else is on its way to the listener's Envoys. */
   readonly isAlone: boolean;
-  /** Whether routes configure the extension both before and after the edit. Their table then owns its instances, and changes them at once. */
-  readonly isOverridden: (extension: TrafficExtension) => boolean;
+  /** When routes configure the extension. `throughout`: their table owns its instances, and changes them at once. */
+  readonly overridden: (extension: TrafficExtension) => "never" | "before" | "after" | "throughout";
   readonly isRejected: (extension: TrafficExtension) => boolean;
 };
 
@@ -24,18 +24,17 @@ const hasSameName = (left: TrafficExtension, right: TrafficExtension): boolean =
 const versionOf = (extension: TrafficExtension, extensions: Extensions): TrafficExtension | undefined =>
   extensions.find((each) => each.stage === extension.stage && hasSameName(each, extension));
 
-const isGuard = ({ stage, network }: TrafficExtension): boolean => network?.isGuard ?? stage !== "last";
-
 /** What a listener runs until its Envoys have applied an edit: `next`, and what may refuse requests that a part of the edit will refuse. */
 export function withLeaving(edit: Edit): Extensions {
-  const { before, isAlone, isOverridden, isRejected } = edit;
+  const { before, isAlone, overridden, isRejected } = edit;
   const next = isAlone ? edit.next : withEarlierBuilds(edit);
   const leaving = without(before, next).filter((old) => {
     if (old.code.kind === "allow" || old.code.kind === "pending") return false;
     const edited = versionOf(old, next);
     if (edited === undefined) return true;
     if (old.stage === "network" || isRejected(old)) return false;
-    return edited.code.kind !== old.code.kind || (isGuard(old) && !isOverridden(old));
+    if (edited.code.kind !== old.code.kind) return true;
+    return overridden(old) === "never" ? old.stage !== "last" : overridden(old) !== "throughout";
   });
   const coming = without(next, before);
   // Envoy updates a stage at once.
@@ -49,29 +48,20 @@ export function withLeaving(edit: Edit): Extensions {
     for (const old of own(before))
       if (leaving.includes(old)) merged.splice(at++, 0, old);
       else at = merged.findIndex((each) => deepEqual(each, old)) + 1 || at;
-    if (stage === "network" || deepEqual(merged, own(before))) return merged;
-    return merged.map((each) => (isStillServed(each, next) ? each : standInFor(each)));
+    return merged;
   });
 }
 
 /** A new build with overrides makes its stage wait for the routes. So it comes later if the stage has other news, which must precede them. */
-function withEarlierBuilds({ before, next, isOverridden }: Edit): Extensions {
+function withEarlierBuilds({ before, next, overridden }: Edit): Extensions {
   const earlierOf = (extension: TrafficExtension) => {
     const old = versionOf(extension, before);
-    return extension.code.kind === "native" && old?.code.kind === "native" && isOverridden(old) ? old : undefined;
+    return extension.code.kind === "native" &&
+      old?.code.kind === "native" &&
+      ["after", "throughout"].includes(overridden(old))
+      ? old
+      : undefined;
   };
   const others = without(next, before).filter((each) => earlierOf(each) === undefined);
   return next.map((each) => (others.some(({ stage }) => stage === each.stage) && earlierOf(each)) || each);
 }
-
-/** Envoy loads all modules of a changed stage again, but the operator serves only those that an extension asks for. */
-const isStillServed = (extension: TrafficExtension, next: Extensions): boolean =>
-  !("file" in extension.code) ||
-  next.some(
-    (each) => each.stage !== "network" && hasSameName(each, extension) && each.code.kind === extension.code.kind,
-  );
-
-const standInFor = (extension: TrafficExtension): TrafficExtension => ({
-  ...extension,
-  code: { kind: isGuard(extension) ? "deny" : "allow" },
-});

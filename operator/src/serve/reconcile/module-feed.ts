@@ -11,7 +11,7 @@ export type ModuleFeed = {
   readonly close: () => void;
 };
 
-/** How long a new listener waits for a download, and other changes for that of a guard. */
+/** How long a new listener and other changes wait for a download. */
 const patienceMs = 2_000;
 
 type ModuleInputs = { readonly states: Source<ReadonlyMap<string, ModuleState>>; readonly slow: Source<true> };

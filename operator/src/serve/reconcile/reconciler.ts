@@ -196,6 +196,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     { ir, xds, overlapping },
     {
       barrier: publisher?.barrier,
+      isPublished: (proxy) => publishedProxies.has(proxy),
       unapplied: unappliedExtensions,
       isRejected: (key) => refusedAnywhere.objects.get(`TrafficExtension ${key}`) !== undefined,
       clock: options.clock ?? systemClock,
@@ -227,6 +228,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
   const changedProblems = xds.problems.watch();
   const listeners = new Set<(round: Round) => void>();
   const removed = new Set<ConfigurationKey>();
+  const publishedProxies = new Set<ConfigurationKey>();
   const heldBack = new Map<ConfigurationKey, readonly ResourceChange[]>();
   const inbox = createInbox(store);
   let sequence = 0;
@@ -344,14 +346,21 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
       }
     }
     for (const proxy of heldBack.keys()) byProxy.set(proxy, byProxy.get(proxy) ?? []);
-    for (const [proxy, changes] of byProxy) publisher?.publish(proxy, dueOf(proxy, changes));
+    for (const [proxy, changes] of byProxy) {
+      publisher?.publish(proxy, dueOf(proxy, changes));
+      publishedProxies.add(proxy);
+    }
     // Last, since a publication for a removed proxy would create it again.
-    for (const proxy of removed) publisher?.remove(proxy);
+    for (const proxy of removed) {
+      publisher?.remove(proxy);
+      publishedProxies.delete(proxy);
+      heldBack.delete(proxy);
+    }
     removed.clear();
     return [...byProxy.keys()];
   }
 
-  /** While a guard is fetched, only endpoints go on: the same edit may have added what it guards, or removed another guard. */
+  /** While code is fetched, only endpoints go on: the same edit may have added what it guards, or removed another guard. */
   function dueOf(proxy: ConfigurationKey, changes: readonly ResourceChange[]): readonly ResourceChange[] {
     const earlier = heldBack.get(proxy);
     if (earlier === undefined && !transitions.isHeld(proxy)) return changes;

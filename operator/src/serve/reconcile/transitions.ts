@@ -37,7 +37,7 @@ type RouteChanges = {
 export type Transitions = {
   /** Call it when the graph has settled. Returns whether it must settle again. */
   readonly sync: () => boolean;
-  /** Whether the changes of a configuration wait for the code of a guard. */
+  /** Whether the changes of a configuration wait for the code of an extension. */
   readonly isHeld: (proxy: ConfigurationKey) => boolean;
   /** Call it after each publication. */
   readonly published: () => void;
@@ -50,6 +50,7 @@ type Options = {
   readonly barrier: Publisher["barrier"];
   /** Filled with the keys of the TrafficExtensions that some Envoy has yet to apply. */
   readonly unapplied: Source<true>;
+  readonly isPublished: (proxy: ConfigurationKey) => boolean;
   readonly isRejected: (key: string) => boolean;
   readonly clock: Clock;
   readonly enqueue: (action: () => void) => void;
@@ -79,16 +80,14 @@ export function createServedListeners(graph: Graph, listeners: Table<Listener>) 
 export function createTransitions(
   graph: Graph,
   { ir, xds, overlapping }: { readonly ir: Ir; readonly xds: XdsTables; readonly overlapping: Source<Extensions> },
-  { barrier, unapplied, isRejected, clock, enqueue }: Options,
+  { barrier, isPublished, unapplied, isRejected, clock, enqueue }: Options,
 ): Transitions {
   if (barrier === undefined)
     return { sync: () => false, isHeld: () => false, published: () => {}, answered: () => {}, close: () => {} };
   const changedListeners = ir.listeners.watch();
   const changedRoutes = [xds.route.watch(), xds.virtualHost.watch()];
-  const overriding = graph.index("hosts by overridden extension", ir.virtualHosts, ({ proxy, modules, routes }) =>
-    (modules ? routes : []).flatMap(({ overrides = [] }) =>
-      overrides.flatMap(({ extension, builds }) => (builds.length > 0 ? [useKey(proxy, extension)] : [])),
-    ),
+  const overriding = graph.index("hosts by overridden extension", ir.virtualHosts, ({ proxy, modules = [] }) =>
+    modules.map(({ extension }) => useKey(proxy, extension)),
   );
   const overridden = graph.derive("overridden extensions", { keysOf: [overriding], compute: () => true });
   const changedOverridden = overridden.watch();
@@ -99,16 +98,17 @@ export function createTransitions(
   let held = new Set<ConfigurationKey>();
   let cancelCheck: (() => void) | undefined;
 
-  function begin(key: string, last: Listener, listener: Listener, changes: RouteChanges): void {
+  function begin(key: string, last: Extensions, listener: Listener, changes: RouteChanges): void {
     const { proxy, extensions: next = [], awaits } = listener;
-    const before = overlapping.get(key) ?? last.extensions ?? [];
+    const before = overlapping.get(key) ?? last;
     const extensions = withLeaving({
       before,
       next,
       isAlone: !changes.concern(proxy) && awaits === undefined && !held.has(proxy) && barrier?.(proxy)() === true,
-      isOverridden: ({ origin }) => {
+      overridden: ({ origin }) => {
         const use = useKey(proxy, extensionName(origin));
-        return overridden.get(use) === true && !changes.overridden.has(use);
+        if (changes.overridden.has(use)) return overridden.get(use) ? "after" : "before";
+        return overridden.get(use) ? "throughout" : "never";
       },
       isRejected: (extension) => isRejected(keyOf(extension)),
     });
@@ -120,7 +120,7 @@ export function createTransitions(
   function finish(key: string, transition: Transition, changes: RouteChanges): void {
     const listener = known.get(key);
     const { extensions: next = [], awaits } = listener ?? {};
-    if (listener && without(next, overlapping.get(key) ?? next).length > 0) begin(key, listener, listener, changes);
+    if (listener && without(next, overlapping.get(key) ?? next).length > 0) begin(key, next, listener, changes);
     else if (awaits === undefined) end(key);
     else running.set(key, { ...transition, coming: new Set() });
   }
@@ -151,14 +151,16 @@ export function createTransitions(
         continue;
       }
       known.set(key, listener);
-      if (last === undefined || (last.awaits === listener.awaits && deepEqual(last.extensions, listener.extensions)))
-        continue;
-      begin(key, last, listener, changes);
+      // Envoy opens a listener that returns with the stages that it had. A first publication must be complete, and cannot wait.
+      const isEdit = last
+        ? last.awaits !== listener.awaits || !deepEqual(last.extensions, listener.extensions)
+        : listener.awaits === "briefly" && isPublished(listener.proxy);
+      if (isEdit) begin(key, last?.extensions ?? [], listener, changes);
     }
     for (const [key, transition] of finished) if (running.get(key) === transition) finish(key, transition, changes);
     finished.clear();
     if (!wasRunning && running.size === 0) return false;
-    held = new Set([...running].flatMap(([key, { proxy }]) => (known.get(key)?.awaits === "guard" ? [proxy] : [])));
+    held = new Set([...running].flatMap(([key, { proxy }]) => (known.get(key)?.awaits === "briefly" ? [proxy] : [])));
     const coming = new Set(running.values().flatMap((transition) => transition.coming));
     for (const key of coming.union(new Set(unapplied.keys()))) unapplied.set(key, coming.has(key) || undefined);
     return true;
