@@ -201,7 +201,7 @@ function describeMesh(): void {
     for (const [namespace, mark] of Object.entries({ blog: /x-route: consumer/, shop: /x-route: producer/ })) {
       const response = await matches(curl(namespace), mark);
       assert.equal(/^IP=(.*)$/m.exec(response)?.[1], await field(namespace, "pod/client", ".status.podIP")());
-      await matches(field(namespace, "httproute/cart", ".status.parents[*].conditions[*].status"), /^True True$/);
+      await matches(field(namespace, "httproute/cart", ".status.parents[*].conditions[*].status"), /^True True True$/);
     }
   });
 
@@ -261,7 +261,7 @@ function describeMesh(): void {
   it("passes TLS through to the backend of a TLSRoute", async () => {
     await apply("shop", passedThrough);
     await matches(curl("blog", "https://front.shop/"), /ServicePort=8443/);
-    await matches(field("shop", "tlsroute/front", ".status.parents[*].conditions[*].status"), /^True True$/);
+    await matches(field("shop", "tlsroute/front", ".status.parents[*].conditions[*].status"), /^True True True$/);
     await kubectl("shop", "delete", "tlsroute/front");
   });
 

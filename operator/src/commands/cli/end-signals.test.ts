@@ -14,7 +14,7 @@ const endWhileLoading = (signal: string) => `data:text/javascript,
   import { registerHooks } from "node:module";
   registerHooks({
     resolve(specifier, context, next) {
-      if (specifier === "./cli/index.ts") process.kill(process.pid, "${signal}");
+      if (specifier === "./commands/cli/index.ts") process.kill(process.pid, "${signal}");
       return next(specifier, context);
     },
   });`;
