@@ -46,6 +46,8 @@ export const traitsOf = ({ filter, config }: RequestFilter): Traits =>
 export const headersOf = ({ filter, config }: RequestFilter): HeaderUse | undefined =>
   byName.get(filter)?.headersOf?.(config);
 
+export const canBuild = (name: string): boolean => byName.has(name);
+
 /** Translation rejects unknown filters. If one gets here, fail closed. */
 export const buildFilter = (filter: RequestFilter): Built =>
   byName.get(filter.filter)?.build(filter) ?? buildFilter(refuseAll);

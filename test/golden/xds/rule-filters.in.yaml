@@ -26,7 +26,8 @@ ir:
           match: { path: { kind: prefix, value: /sessions }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: infra/asker|80, weight: 1 }], mirrors: [] }
           filters: [{ filter: sessionPersistence, config: { kind: session, carrier: cookie, name: kept, path: /sessions, lifetimeSeconds: 60 } }]
-          extensions: []
+          # One of our own filters, in the order of the class.
+          extensions: [{ filter: respond, config: { status: 403 }, origin: { kind: HTTPFilter, namespace: infra, name: own } }]
         - name: infra/app/2/0
           origin: { kind: HTTPRoute, namespace: infra, name: app }
           match: { path: { kind: prefix, value: /split }, headers: [], queryParams: [] }

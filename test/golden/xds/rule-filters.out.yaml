@@ -191,6 +191,13 @@ virtualHost:
                           name: kept
                           ttl: 60s
                           path: /sessions
+                - name: envoy.filters.http.fault
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
+                    abort:
+                      http_status: 403
+                      percentage:
+                        numerator: 100
         name: infra/app/1/0
         request_body_buffer_limit: "262144"
       - match:

@@ -1,5 +1,5 @@
 import type { BackendFilters, HeaderChange, Route } from "../../core/ir/index.ts";
-import { knownFilters } from "../extension/index.ts";
+import { canBuild } from "../../filters/index.ts";
 import { corsFilter, type FilterConfigs, filtersOfRoute, type Layout } from "../filters/index.ts";
 import type { ProblemDetail } from "../resource.ts";
 import { buildOverrides } from "../traffic-extension/index.ts";
@@ -88,7 +88,7 @@ export function codeViolations(route: Route, layout: Layout): readonly ProblemDe
     return name === undefined ? [] : [{ path, message: `Envoy does not let the header ${name} be changed` }];
   });
   // A filter without a chain entry would not run, and it might be a guard.
-  const filters = route.extensions.filter(({ filter }) => !knownFilters.has(filter));
+  const filters = route.extensions.filter(({ filter }) => !canBuild(filter));
   return [
     ...matchViolations(route.match),
     ...headers,
