@@ -43,7 +43,7 @@ export const releasedPaths: Readonly<Record<string, string>> = {
   node: "commands/node/index",
   operator: "commands/operator/index",
   overview: "inspect/overview/index",
-  reconcile: "serve/reconcile/index",
+  reconcile: "compat/reconcile",
   source: "cluster/source/index",
   "source/checks": "cluster/source/checks/index",
   "source/files": "cluster/source/files/index",

@@ -1,5 +1,5 @@
 export * from "../serve/ads/index.ts";
-export { awaitedFiles } from "../core/lib/index.ts";
+export { awaitedFiles, type Verdict } from "./lib.ts";
 
 type Encoded = { readonly body: Uint8Array };
 

@@ -39,7 +39,8 @@ export type ResourceChange = {
 };
 
 /** Envoy's answer to resources that it was sent, or has from an earlier connection. */
-export type Verdict = {
+export type Answer = {
+  /** `refused` stands for a rejection, Envoy's NACK. */
   readonly kind: "accepted" | "refused";
   /** The key of the Envoy's configuration. */
   readonly proxy: string;

@@ -20,12 +20,12 @@ function search(bisection: Bisection, client: Client): { sent: string[][]; culpr
     if (client(names, accepted)) {
       for (const name of names) accepted.add(name);
       bisection.accepted();
-    } else bisection.refused(`no ${names.join()}`);
+    } else bisection.rejected(`no ${names.join()}`);
   }
   return { sent, culprits: namesOf(bisection.culprits.map(({ resource }) => resource)), accepted };
 }
 
-const refusing =
+const rejecting =
   (...bad: string[]): Client =>
   (group) =>
     !group.some((name) => bad.includes(name));
@@ -35,7 +35,7 @@ const never = (): boolean => false;
 describe("Bisection", () => {
   it("needs two responses if the error names the bad resource", () => {
     const bisection = new Bisection(named("a", "b", "c", "d"), "Error adding/updating cluster(s) c: no", never);
-    assert.deepEqual(search(bisection, refusing("c")), {
+    assert.deepEqual(search(bisection, rejecting("c")), {
       sent: [["a", "b", "d"], ["c"]],
       culprits: ["c"],
       accepted: new Set(["a", "b", "d"]),
@@ -44,17 +44,17 @@ describe("Bisection", () => {
 
   it("still finds the bad resource if the error names good ones", () => {
     const bisection = new Bisection(named("a", "b", "c", "d"), "something about a", never);
-    assert.deepEqual(search(bisection, refusing("d")).culprits, ["d"]);
+    assert.deepEqual(search(bisection, rejecting("d")).culprits, ["d"]);
   });
 
   it("first suspects resources that no client has accepted before", () => {
     const bisection = new Bisection(named("a", "b", "c", "d"), "no", ({ name }) => name !== "c");
-    assert.deepEqual(search(bisection, refusing("c")).sent, [["a", "b", "d"], ["c"]]);
+    assert.deepEqual(search(bisection, rejecting("c")).sent, [["a", "b", "d"], ["c"]]);
   });
 
   it("handles responses in which all resources are bad, or none", () => {
-    assert.deepEqual(search(new Bisection(named("a", "b"), "no", never), refusing("a", "b")).culprits, ["a", "b"]);
-    assert.deepEqual(search(new Bisection(named("a", "b"), "no", never), refusing()).culprits, []);
+    assert.deepEqual(search(new Bisection(named("a", "b"), "no", never), rejecting("a", "b")).culprits, ["a", "b"]);
+    assert.deepEqual(search(new Bisection(named("a", "b"), "no", never), rejecting()).culprits, []);
   });
 
   it("retries a resource that was rejected only because of the order", () => {
@@ -71,7 +71,7 @@ describe("Bisection", () => {
     const bisection = new Bisection(named("a", "b"), "no", never);
     bisection.skipped();
     assert.deepEqual(namesOf(bisection.group ?? []), ["b"]);
-    bisection.refused("because");
+    bisection.rejected("because");
     assert.equal(bisection.group, undefined);
     assert.deepEqual(
       bisection.culprits.map(({ message }) => message),
@@ -91,7 +91,7 @@ describe("Bisection", () => {
         ({ size, bad }) => {
           const names = Array.from({ length: size }, (_, index) => `host-${index}`);
           const culprits = bad.map((index) => `host-${index}`);
-          const result = search(new Bisection(named(...names), "no", never), refusing(...culprits));
+          const result = search(new Bisection(named(...names), "no", never), rejecting(...culprits));
           assert.deepEqual(result.culprits.toSorted(), culprits.toSorted());
           assert.equal(result.accepted.size, size - culprits.length);
           assert.ok(

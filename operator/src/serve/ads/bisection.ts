@@ -21,8 +21,8 @@ export class Bisection {
   #accepted = 0;
   readonly #retried = new Set<string>();
 
-  constructor(refused: readonly Resource[], message: string, isProven: (resource: Resource) => boolean) {
-    this.#queue = firstGroups(refused, message, isProven);
+  constructor(rejected: readonly Resource[], message: string, isProven: (resource: Resource) => boolean) {
+    this.#queue = firstGroups(rejected, message, isProven);
   }
 
   /** The resources to send next; undefined when the search is over. */
@@ -36,7 +36,7 @@ export class Bisection {
     this.#reconsider();
   }
 
-  refused(message: string): void {
+  rejected(message: string): void {
     const group = this.#queue.shift() ?? [];
     const [only, ...others] = group;
     if (others.length > 0) this.#queue.unshift(...halves(group));
@@ -68,18 +68,18 @@ export class Bisection {
 }
 
 function firstGroups(
-  refused: readonly Resource[],
+  rejected: readonly Resource[],
   message: string,
   isProven: (resource: Resource) => boolean,
 ): (readonly Resource[])[] {
   const text = message.slice(0, maxText);
-  const named = refused.filter((resource) => mentions(text, resource.name));
+  const named = rejected.filter((resource) => mentions(text, resource.name));
   // Resources that the error names are sent last, one by one: if the error is right, the search takes two responses.
-  if (named.length > 0 && named.length <= maxMentioned && named.length < refused.length)
-    return [refused.filter((resource) => !named.includes(resource)), ...named.map((resource) => [resource])];
-  const proven = refused.filter(isProven);
-  if (proven.length === 0 || proven.length === refused.length) return halves(refused);
-  return [proven, ...halves(refused.filter((resource) => !isProven(resource)))];
+  if (named.length > 0 && named.length <= maxMentioned && named.length < rejected.length)
+    return [rejected.filter((resource) => !named.includes(resource)), ...named.map((resource) => [resource])];
+  const proven = rejected.filter(isProven);
+  if (proven.length === 0 || proven.length === rejected.length) return halves(rejected);
+  return [proven, ...halves(rejected.filter((resource) => !isProven(resource)))];
 }
 
 function halves(group: readonly Resource[]): (readonly Resource[])[] {

@@ -7,7 +7,7 @@ import { freePort } from "../../../../test/support/free-port.ts";
 import { eventually, send, startLoad } from "../../../../test/support/http-client.ts";
 import { type RunningEnvoy, runEnvoy } from "../../../../test/support/running-envoy.ts";
 import { silentLogger } from "../../core/lib/index.ts";
-import type { ResourceChange, Verdict } from "./resource.ts";
+import type { ResourceChange, Answer } from "./resource.ts";
 import { resourceTypes } from "./resource-types.ts";
 import { type AdsServer, createAdsServer } from "./server.ts";
 import {
@@ -36,7 +36,7 @@ describe("a real Envoy", function () {
   let one: EchoBackend;
   let two: EchoBackend;
   let port: number;
-  let verdicts: Verdict[];
+  let answers: Answer[];
 
   before(async () => {
     one = await startEchoBackend("one");
@@ -64,8 +64,8 @@ describe("a real Envoy", function () {
 
   async function startServer(): Promise<void> {
     server = createAdsServer({ logger: silentLogger, graceMs: 100 });
-    verdicts = [];
-    server.onVerdict((verdict) => verdicts.push(verdict));
+    answers = [];
+    server.onVerdict((answer) => answers.push(answer));
     await server.listen(`unix:${socketPath}`);
   }
 
@@ -73,8 +73,8 @@ describe("a real Envoy", function () {
     envoy = await runEnvoy(bootstrap(socketPath, proxy, protocol));
   }
 
-  const saidOf = (change: ResourceChange): Verdict["kind"] | undefined =>
-    verdicts.findLast(
+  const saidOf = (change: ResourceChange): Answer["kind"] | undefined =>
+    answers.findLast(
       ({ type, resources }) =>
         type === change.type && resources.some(({ version }) => version === change.resource?.version),
     )?.kind;
@@ -223,7 +223,7 @@ describe("a real Envoy", function () {
     const bad = routeTable("t", host("a", "one", [name]), host("b", "one", [name]));
     await publish(bad, edsCluster("two"), endpoints("two", two.port));
     assert.equal(saidOf(bad), "refused");
-    assert.match(verdicts.at(-1)?.message ?? "", /Only unique values for domains are permitted/);
+    assert.match(answers.at(-1)?.message ?? "", /Only unique values for domains are permitted/);
     const { responses } = server.counters.types.route;
     for (let round = 0; round < 5; round++) await publish(endpoints("two", two.port, one.port + round));
     assert.equal(server.counters.types.route.responses, responses, "not again");
@@ -267,7 +267,7 @@ describe("a real Envoy", function () {
     const taken = httpListener("taken", one.port, "t");
     await publish(taken);
     assert.equal(saidOf(taken), "refused");
-    assert.doesNotMatch(verdicts.map(({ message }) => message).join(), /goo\.gle|connect_timeout/);
+    assert.doesNotMatch(answers.map(({ message }) => message).join(), /goo\.gle|connect_timeout/);
   });
 
   it("drains a removed listener, whose connections keep their routes", async () => {
@@ -276,12 +276,12 @@ describe("a real Envoy", function () {
     await startEnvoy();
     await servedBy("one");
     await publish(...world.map(gone));
-    const refuses = () =>
+    const rejects = () =>
       send(target(), "/").then(
         () => false,
         (error: NodeJS.ErrnoException) => error.code === "ECONNREFUSED",
       );
-    while (!(await refuses()));
+    while (!(await rejects()));
     await until(() => server.counters.types.cluster.removals === 1);
     assert.equal(server.counters.types.route.removals, 0, "Envoy drops the route table by itself");
   });

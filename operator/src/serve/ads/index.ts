@@ -15,7 +15,7 @@ export type { Node } from "./request-decoding.ts";
 export { methodPaths } from "./service.ts";
 export { removeStaleSocket } from "./unix-socket.ts";
 export type { AdsCounters, TypeCounters } from "./counters.ts";
-export type { Resource, ResourceChange, Verdict } from "./resource.ts";
+export type { Resource, ResourceChange, Answer } from "./resource.ts";
 export { resourceTypes, type ResourceType } from "./resource-types.ts";
 export {
   type AdsClient,

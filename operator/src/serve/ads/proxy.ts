@@ -1,7 +1,7 @@
 import { Fanout } from "./fanout.ts";
 import { Publications } from "./publications.ts";
-import { type Refusal, Refusals } from "./refusals.ts";
-import type { Resource, ResourceChange, Verdict } from "./resource.ts";
+import { type Rejection, Rejections } from "./rejections.ts";
+import type { Resource, ResourceChange, Answer } from "./resource.ts";
 import type { ResourceType } from "./resource-types.ts";
 import type { Searches } from "./searches.ts";
 import { Snapshot } from "./snapshot.ts";
@@ -12,7 +12,7 @@ import { Tailoring } from "./tailoring.ts";
 export class Proxy {
   readonly key: string;
   readonly snapshot = new Snapshot();
-  readonly refusals = new Refusals();
+  readonly rejections = new Rejections();
   readonly fanout: Fanout;
   readonly searches: Searches;
   readonly publications = new Publications();
@@ -26,27 +26,27 @@ export class Proxy {
   }
 
   /**
-   * Applies changes; the caller then runs the streams. Returns undefined if nothing changed, otherwise the verdicts on
+   * Applies changes; the caller then runs the streams. Returns undefined if nothing changed, otherwise the answers for
    * content that was rejected before: it is not sent again, so no client will report it.
    */
-  apply(changes: readonly ResourceChange[]): readonly Verdict[] | undefined {
+  apply(changes: readonly ResourceChange[]): readonly Answer[] | undefined {
     const first = !this.snapshot.published;
     const applied = this.snapshot.apply(changes);
     if (applied.length === 0 && !first) return undefined;
     this.publications.add(applied);
-    return applied.flatMap(({ type, after }): Verdict[] => {
-      const refusal = after && this.refusals.get(type, after);
-      return refusal === undefined ? [] : [this.#verdict(refusal)];
+    return applied.flatMap(({ type, after }): Answer[] => {
+      const rejection = after && this.rejections.get(type, after);
+      return rejection === undefined ? [] : [this.#answer(rejection)];
     });
   }
 
   /** Records that a client rejected a resource. Returns undefined if that was known. */
-  refuse(type: ResourceType, resource: Resource, message: string): Verdict | undefined {
-    if (this.refusals.has(type, resource)) return undefined;
+  reject(type: ResourceType, resource: Resource, message: string): Answer | undefined {
+    if (this.rejections.has(type, resource)) return undefined;
     // Other clients may have accepted it.
     for (const stream of this.streams) stream.reconsider(type, resource.name);
-    this.refusals.add(type, resource, message);
-    return this.#verdict({ type, name: resource.name, version: resource.version, message });
+    this.rejections.add(type, resource, message);
+    return this.#answer({ type, name: resource.name, version: resource.version, message });
   }
 
   /**
@@ -54,7 +54,7 @@ export class Proxy {
    * when a port is in use on one node only.
    */
   accept(type: ResourceType, resources: readonly Resource[]): readonly Resource[] {
-    return this.refusals.size === 0 ? [] : resources.filter((resource) => this.#pardon(type, resource));
+    return this.rejections.size === 0 ? [] : resources.filter((resource) => this.#pardon(type, resource));
   }
 
   /** Forgets that the current content of a resource was rejected. */
@@ -64,20 +64,20 @@ export class Proxy {
   }
 
   /** The resources whose current content is rejected. */
-  rejected(): readonly Refusal[] {
-    return [...this.refusals.all()].filter(
+  rejected(): readonly Rejection[] {
+    return [...this.rejections.all()].filter(
       ({ type, name, version }) => this.snapshot.get(type, name)?.version === version,
     );
   }
 
   #pardon(type: ResourceType, resource: Resource): boolean {
-    if (!this.refusals.has(type, resource)) return false;
+    if (!this.rejections.has(type, resource)) return false;
     for (const stream of this.streams) stream.reconsider(type, resource.name);
-    this.refusals.forget(type, resource);
+    this.rejections.forget(type, resource);
     return true;
   }
 
-  #verdict({ type, name, version, message }: Refusal): Verdict {
+  #answer({ type, name, version, message }: Rejection): Answer {
     return { kind: "refused", proxy: this.key, type, resources: [{ name, version }], message };
   }
 }

@@ -1,6 +1,6 @@
 import type { Resource, ResourceType } from "../../core/lib/index.ts";
 
-export type { Resource, ResourceChange, Verdict } from "../../core/lib/index.ts";
+export type { Resource, ResourceChange, Answer } from "../../core/lib/index.ts";
 
 /** A change of a resource's version. */
 export type AppliedChange = {

@@ -43,14 +43,14 @@ describe("several clients that reject the same response", () => {
     for (const other of others) assert.deepEqual(other.take(), [], "it waits");
     assert.ok(searcher);
     answer(searcher, "c7");
-    assert.deepEqual(searcher.refused, ["cluster c7"]);
+    assert.deepEqual(searcher.rejected, ["cluster c7"]);
     for (const other of others) {
       const [all, ...more] = other.take();
       assert.deepEqual(more, []);
       assert.equal(all?.split(" ").length, clusters.length, "all but the bad cluster, at once");
       other.ack("cluster");
       assert.deepEqual(other.take(), []);
-      assert.deepEqual(other.refused, []);
+      assert.deepEqual(other.rejected, []);
     }
   });
 
@@ -64,7 +64,7 @@ describe("several clients that reject the same response", () => {
     assert.equal(sent(other, "c7"), 1);
     other.nack("cluster", "no name is given");
     answer(other, "c7");
-    assert.deepEqual(other.refused, ["cluster c7"]);
+    assert.deepEqual(other.rejected, ["cluster c7"]);
   });
 
   it("do not wait for a client that has disconnected", () => {
@@ -75,7 +75,7 @@ describe("several clients that reject the same response", () => {
     for (const client of clients) client.take();
     gone.stream.close();
     answer(other, "c7");
-    assert.deepEqual(other.refused, ["cluster c7"]);
+    assert.deepEqual(other.rejected, ["cluster c7"]);
   });
 
   it("get newer content after the search", () => {
@@ -89,6 +89,6 @@ describe("several clients that reject the same response", () => {
     const responses = other.take();
     assert.equal(responses.length, 1);
     assert.ok(responses[0]?.split(" ").includes("new"));
-    assert.deepEqual(other.refused, []);
+    assert.deepEqual(other.rejected, []);
   });
 });

@@ -7,7 +7,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { systemClock } from "../../core/lib/index.ts";
-import type { Verdict } from "./resource.ts";
+import type { Answer } from "./resource.ts";
 import { traits } from "./resource-types.ts";
 import { type AdsServer, type AdsServerOptions, createAdsServer, type ConnectionEvent } from "./server.ts";
 import { makeResource } from "./testing/content.ts";
@@ -56,7 +56,7 @@ describe("the ADS server", () => {
   let folder: string;
   let address: string;
   let server: AdsServer;
-  let verdicts: Verdict[];
+  let answers: Answer[];
   let connections: ConnectionEvent[];
   const clock = createManualClock();
   const recorder = createRecorder();
@@ -64,9 +64,9 @@ describe("the ADS server", () => {
 
   async function start(options: Partial<AdsServerOptions> = {}): Promise<void> {
     server = createAdsServer({ logger: recorder.logger, clock, ...options });
-    verdicts = [];
+    answers = [];
     connections = [];
-    server.onVerdict((verdict) => verdicts.push(verdict));
+    server.onVerdict((answer) => answers.push(answer));
     server.onConnection((event) => connections.push(event));
     await server.listen(address);
   }
@@ -118,9 +118,9 @@ describe("the ADS server", () => {
       assert.deepEqual(connections, [
         { kind: "connected", proxy: node.cluster, nodeId: node.id, protocol, streams: 1 },
       ]);
-      await until(() => verdicts.length === 5);
+      await until(() => answers.length === 5);
       assert.deepEqual(
-        verdicts.map(({ kind, proxy, type, resources }) => [
+        answers.map(({ kind, proxy, type, resources }) => [
           kind,
           proxy,
           type,
@@ -179,7 +179,7 @@ describe("the ADS server", () => {
   for (const [what, expected] of [
     ["reads nothing", "cut"],
     ["never answers", "kept"],
-    ["refuses all", "kept"],
+    ["rejects all", "kept"],
   ] as const)
     it(`serves other clients beside one that ${what}, and limits what it keeps for it`, async () => {
       await start({ clock: systemClock, limits: { maxBytesUnderWay: 1024, slowMs: 50, stuckMs: 3_000 } });
@@ -191,9 +191,9 @@ describe("the ADS server", () => {
       let sends = 0;
       const bad = new Wire(relay.address, "delta", (bytes) => {
         sends++;
-        if (what !== "refuses all") return;
+        if (what !== "rejects all") return;
         const { nonce } = decodeResponse("delta", bytes);
-        bad.call.write(encodeRequest({ ...clusterRequest, nonce, error: "it refuses all" }, undefined));
+        bad.call.write(encodeRequest({ ...clusterRequest, nonce, error: "it rejects all" }, undefined));
       });
       wires.push(bad);
       bad.call.write(firstRequest);
@@ -269,7 +269,7 @@ describe("the ADS server", () => {
     await until(() => envoys.every(complete));
     server.publish(node.cluster, [set("route", "t", { name: "t", clusters: ["a"], edition: 2 })]);
     await until(() => server.counters.types.route.acks === 10);
-    const told = verdicts.flatMap(({ type, resources }) =>
+    const told = answers.flatMap(({ type, resources }) =>
       resources.map(({ name, version }) => `${type} ${name} ${version}`),
     );
     assert.equal(told.length, 5);
@@ -285,16 +285,16 @@ describe("the ADS server", () => {
     ]);
     const envoy = new FakeEnvoy("delta");
     const wire = connect(envoy);
-    const refused = () => verdicts.filter(({ kind }) => kind === "refused");
-    await until(() => refused().length === 1 && complete(envoy) && envoy.config.listener.has("m"));
+    const rejected = () => answers.filter(({ kind }) => kind === "refused");
+    await until(() => rejected().length === 1 && complete(envoy) && envoy.config.listener.has("m"));
     const version = versionOf("listener", "bad", { bad: true });
-    assert.deepEqual(refused(), [
+    assert.deepEqual(rejected(), [
       {
         kind: "refused",
         proxy: node.cluster,
         type: "listener",
         resources: [{ name: "bad", version }],
-        message: "refused listener: it is bad",
+        message: "rejected listener: it is bad",
       },
     ]);
     assert.deepEqual(recorder.lines("warn"), ["Envoy rejected a resource; it is not sent again until it changes"]);
@@ -311,10 +311,10 @@ describe("the ADS server", () => {
     server.publish(node.cluster, [set("listener", "bad", { route: "t" })]);
     await until(() => envoy.config.listener.has("bad"));
     server.publish(node.cluster, [set("listener", "bad", { bad: true })]);
-    await until(() => refused().length === 2);
+    await until(() => rejected().length === 2);
     assert.equal(sends(), sent, "content that was rejected before is not sent to be rejected again");
     server.retry(node.cluster, "listener", "bad");
-    await until(() => refused().length === 3);
+    await until(() => rejected().length === 3);
     assert.equal(sends(), (sent ?? 0) + 1);
     assert.equal(server.counters.types.listener.refused, 2);
   });
@@ -439,9 +439,9 @@ describe("the ADS server", () => {
       node,
     );
     assert.ok(request.length > 4 * 1024 * 1024);
-    let answers = 0;
-    open(() => answers++).call.write(request);
-    await until(() => answers === 1);
+    let replies = 0;
+    open(() => replies++).call.write(request);
+    await until(() => replies === 1);
     assert.equal(server.counters.types.listener.removals, 100_000);
   });
 

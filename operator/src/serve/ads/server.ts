@@ -19,10 +19,10 @@ import {
 import { Outflow } from "./outflow.ts";
 import type { Policy, PolicyStream } from "./policy.ts";
 import { nameAndVersion, Proxy } from "./proxy.ts";
-import type { Refusal } from "./refusals.ts";
+import type { Rejection } from "./rejections.ts";
 import type { Relay, RelayClient } from "./relay.ts";
 import type { Node } from "./request-decoding.ts";
-import type { ResourceChange, Verdict } from "./resource.ts";
+import type { ResourceChange, Answer } from "./resource.ts";
 import { Searches } from "./searches.ts";
 import type { ResourceType } from "./resource-types.ts";
 import { methodPaths } from "./service.ts";
@@ -92,7 +92,7 @@ export type AdsClient = {
   /** It has answered every response, and none is pending. */
   readonly isCurrent: boolean;
   /** What it does not get, because a client of its proxy has rejected it. */
-  readonly rejected: readonly Refusal[];
+  readonly rejected: readonly Rejection[];
 };
 
 export type AdsServer = {
@@ -104,8 +104,8 @@ export type AdsServer = {
   readonly remove: (proxy: string) => void;
   /** Sends a rejected resource again, if the cause was outside of it, such as a port in use. */
   readonly retry: (proxy: string, type: ResourceType, name: string) => void;
-  /** Calls `listener` asynchronously with every verdict of a client. Returns a function that unsubscribes. */
-  readonly onVerdict: (listener: (verdict: Verdict) => void) => () => void;
+  /** Calls `listener` asynchronously with every answer of a client. Returns a function that unsubscribes. */
+  readonly onVerdict: (listener: (answer: Answer) => void) => () => void;
   /** Returns a function that tells whether the proxy's clients have answered for all that is published now. */
   readonly barrier: (proxy: string) => () => boolean;
   readonly tableSubscriptions: TableSubscriptions;
@@ -139,7 +139,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
   const connections = new Map<Stream, Connection>();
   const identities = new WeakMap<Stream, Pick<AdsClient, "nodeId" | "address">>();
   const counters = createCounters();
-  const verdictListeners = new Set<(verdict: Verdict) => void>();
+  const answerListeners = new Set<(answer: Answer) => void>();
   const tableListeners = new Set<Parameters<TableSubscriptions["onUnknown"]>[0]>();
   const connectionListeners = new Set<(event: ConnectionEvent) => void>();
   const limits = { ...defaultLimits, ...options.limits };
@@ -201,7 +201,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
     return new Stream({
       protocol,
       snapshot: proxy.snapshot,
-      refusals: proxy.refusals,
+      rejections: proxy.rejections,
       searches: proxy.searches,
       publications: proxy.publications.open(),
       clock,
@@ -216,7 +216,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
         // Each version is reported once: a thousand clients accept it, and each report costs as much as a translation.
         const told = new Set([...news, ...proxy.accept(type, resources)]);
         if (told.size === 0) return;
-        tell(verdictListeners, {
+        tell(answerListeners, {
           kind: "accepted",
           proxy: proxy.key,
           type,
@@ -225,20 +225,20 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
         });
       },
       onUnknownTable: (name) => tell(tableListeners, { proxy: proxy.key, name }),
-      onRejected: (type, message) => {
+      onNack: (type, message) => {
         counters.types[type].nacks++;
         own.debug({ type, envoy: rejectionMessage(message) }, "Envoy rejected a response");
       },
-      onRefused: (type, resource, words) => {
+      onRejected: (type, resource, words) => {
         const message = rejectionMessage(words);
-        const verdict = proxy.refuse(type, resource, message);
-        if (verdict === undefined) return;
+        const answer = proxy.reject(type, resource, message);
+        if (answer === undefined) return;
         counters.types[type].refused++;
         own.warn(
           { type, resource: resource.name, version: resource.version, envoy: message },
           "Envoy rejected a resource; it is not sent again until it changes",
         );
-        tell(verdictListeners, verdict);
+        tell(answerListeners, answer);
         // Other clients of the proxy may be waiting for this result.
         queueMicrotask(() => takeTurns(proxy));
       },
@@ -323,7 +323,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       const known = proxy.apply(changes);
       if (known === undefined) return logger.debug({ proxy: key }, "sending nothing: the publication has no changes");
       takeTurns(proxy);
-      for (const verdict of known) tell(verdictListeners, verdict);
+      for (const answer of known) tell(answerListeners, answer);
     },
     tailor: (key, nodeId, tailor) => {
       const proxy = proxyOf(key);
@@ -344,7 +344,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       proxy.retry(type, name);
       takeTurns(proxy);
     },
-    onVerdict: (listener) => subscribe(verdictListeners, listener),
+    onVerdict: (listener) => subscribe(answerListeners, listener),
     barrier: (key) => {
       const barriers = [...(proxies.get(key)?.streams ?? [])].map((stream) => stream.barrier());
       return () => barriers.every((isPassed) => isPassed());

@@ -281,7 +281,7 @@ function check(loopback: Loopback, published: ReadonlyMap<string, [ResourceType,
       [],
     );
   // A client that rejects new content keeps the old, and the clusters that it needs.
-  if (loopback.refused.some((one) => !one.startsWith("cluster "))) return;
+  if (loopback.rejected.some((one) => !one.startsWith("cluster "))) return;
   for (const type of resourceTypes)
     for (const name of envoy.config[type].keys())
       if (type !== "endpoint" && type !== "route" && !envoy.strays.has(`${type} ${name}`))

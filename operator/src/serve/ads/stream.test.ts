@@ -394,7 +394,7 @@ describe("rejected content", () => {
     client.publish(set("route", "t", { bad: true }));
     client.nack("route");
     assert.deepEqual(client.take(), ["route t"]);
-    assert.deepEqual(client.refused, ["route t"]);
+    assert.deepEqual(client.rejected, ["route t"]);
     client.publish(set("cluster", "b"));
     client.ack("cluster");
     client.ground.clock.advance(10 * graceMs);
@@ -412,7 +412,7 @@ describe("rejected content", () => {
     assert.deepEqual(client.take(), ["cluster c"]);
     client.nack("cluster", "Error adding/updating cluster(s) c: no");
     assert.deepEqual(client.take(), ["route t"], "nor other types");
-    assert.deepEqual(client.refused, ["cluster c"]);
+    assert.deepEqual(client.rejected, ["cluster c"]);
   });
 
   it("leaves unknown what the client applied with it, so that a change back is sent", () => {
@@ -422,7 +422,7 @@ describe("rejected content", () => {
     client.nack("cluster", "Error adding/updating cluster(s) bad: no");
     client.nack("cluster", "Error adding/updating cluster(s) bad: no");
     assert.deepEqual(client.take(), ["cluster a bad", "endpoint a", "cluster bad", "cluster a"]);
-    assert.deepEqual(client.refused, ["cluster bad"]);
+    assert.deepEqual(client.rejected, ["cluster bad"]);
   });
 
   it("is replaced by newer content during the search", () => {
@@ -437,7 +437,7 @@ describe("rejected content", () => {
     assert.deepEqual(client.take(), ["cluster b"]);
     client.ack("cluster");
     assert.deepEqual(client.take(), []);
-    assert.deepEqual(client.refused, []);
+    assert.deepEqual(client.rejected, []);
   });
 
   it("is not sent after a reconnect; a new client gets the last accepted version", () => {
@@ -469,7 +469,7 @@ describe("rejected content", () => {
     client.nack("endpoint");
     client.ask("route", { subscribe: ["r"] });
     client.nack("route");
-    assert.deepEqual(client.refused, ["endpoint e", "route r"]);
+    assert.deepEqual(client.rejected, ["endpoint e", "route r"]);
 
     const anew = new Scripted("delta", client.ground);
     anew.ask("endpoint", { subscribe: ["e", "fine"] });
@@ -482,7 +482,7 @@ describe("rejected content", () => {
     anew.nack("route");
     anew.publish(set("route", "fine", { edition: 2 }));
     assert.deepEqual(anew.take(), ["route fine"]);
-    assert.deepEqual(anew.refused, []);
+    assert.deepEqual(anew.rejected, []);
   });
 
   it("is not replaced by an older listener, whose route table may be gone", () => {
@@ -761,7 +761,7 @@ describe("state of the world", () => {
     client.take();
     client.publish(set("cluster", "d"));
     assert.deepEqual(client.take(), ["cluster a b c d"]);
-    assert.deepEqual(client.refused, ["cluster a"]);
+    assert.deepEqual(client.rejected, ["cluster a"]);
   });
 
   it("does not support VHDS", () => {

@@ -4,7 +4,7 @@ import { awaiting, type Have } from "./have.ts";
 import { HostDiscovery } from "./host-discovery.ts";
 import type { Policy, PolicyStream } from "./policy.ts";
 import type { PublicationReader } from "./publications.ts";
-import type { Refusals } from "./refusals.ts";
+import type { Rejections } from "./rejections.ts";
 import type { DeltaRequest, SotwRequest } from "./request.ts";
 import type { AppliedChange, Resource } from "./resource.ts";
 import { perType, resourceTypes, type ResourceType, traits, typeOfUrl } from "./resource-types.ts";
@@ -22,7 +22,7 @@ export type Protocol = "delta" | "sotw";
 export type StreamOptions = {
   readonly protocol: Protocol;
   readonly snapshot: Snapshot;
-  readonly refusals: Refusals;
+  readonly rejections: Rejections;
   readonly searches: Searches;
   /** Changes published from now on, already applied to the snapshot. */
   readonly publications: PublicationReader;
@@ -38,11 +38,11 @@ export type StreamOptions = {
   /** `news` are the resources that no client of the proxy had accepted before. */
   readonly onAccepted: (type: ResourceType, resources: readonly Resource[], news: readonly Resource[]) => void;
   /** The client rejected a response; which of its resources is bad may not be known yet. */
-  readonly onRejected: (type: ResourceType, message: string) => void;
+  readonly onNack: (type: ResourceType, message: string) => void;
   /** The client has connected with a route table that is not published. */
   readonly onUnknownTable?: (name: string) => void;
   /** This resource is the one that the client rejects. */
-  readonly onRefused: (type: ResourceType, resource: Resource, message: string) => void;
+  readonly onRejected: (type: ResourceType, resource: Resource, message: string) => void;
 };
 
 type Request = DeltaRequest | SotwRequest;
@@ -66,9 +66,9 @@ export class Stream {
 
   constructor(options: StreamOptions) {
     this.#options = options;
-    const { snapshot, refusals, logger } = options;
+    const { snapshot, rejections, logger } = options;
     const clock = this.#upToDate(options.clock);
-    const view = new View(snapshot, refusals);
+    const view = new View(snapshot, rejections);
     const sessions = perType((type) => this.#session(type, view));
     const warming = new Warming(view, sessions.endpoint);
     const rollouts = new Rollouts(
@@ -108,7 +108,8 @@ export class Stream {
 
   #lacking(type: ResourceType, name: string): readonly Resource[] {
     const resource = this.#options.snapshot.get(type, name);
-    const isDue = resource && this.#parts.sessions[type].lacks(resource) && !this.#options.refusals.has(type, resource);
+    const isDue =
+      resource && this.#parts.sessions[type].lacks(resource) && !this.#options.rejections.has(type, resource);
     return isDue ? [resource] : [];
   }
 
@@ -125,7 +126,7 @@ export class Stream {
   }
 
   #session(type: ResourceType, view: View): TypeSession {
-    const { snapshot, refusals, searches, protocol } = this.#options;
+    const { snapshot, rejections, searches, protocol } = this.#options;
     return new TypeSession({
       type,
       form: formOf(protocol, type),
@@ -133,8 +134,8 @@ export class Stream {
       names: () => view.names(type),
       contentOf: (name, version) => view.contentOf(type, name, version),
       isProven: (resource) => snapshot.isProven(type, resource),
-      isRefused: (resource) => refusals.has(type, resource),
-      onRefused: (resource, message) => this.#refused(type, resource, message),
+      isRejected: (resource) => rejections.has(type, resource),
+      onRejected: (resource, message) => this.#rejected(type, resource, message),
       searches,
     });
   }
@@ -333,8 +334,8 @@ export class Stream {
 
   /** Whether the client rejected a new version and still runs the old one, which may need the removed clusters. */
   #runsOldContent(): boolean {
-    const { snapshot, refusals } = this.#options;
-    for (const { type, name, version } of refusals.all())
+    const { snapshot, rejections } = this.#options;
+    for (const { type, name, version } of rejections.all())
       if (
         traits[type].step !== "make" &&
         snapshot.get(type, name)?.version === version &&
@@ -360,10 +361,10 @@ export class Stream {
     if (error !== undefined) {
       const mayRetry = this.#canWait(type) && session.resourcesUnderWay().length > 0;
       if (mayRetry && this.#policy?.postpones(type, session.resourcesUnderWay(), error)) return session.postponed();
-      this.#options.onRejected(type, error);
+      this.#options.onNack(type, error);
       // Some of these clusters may be sent again, others never.
       if (type === "cluster") for (const name of session.underWay()) this.#parts.warming.done(name);
-      session.refused(error);
+      session.rejected(error);
       return;
     }
     const { hosts, warming } = this.#parts;
@@ -382,11 +383,11 @@ export class Stream {
     this.#options.onAccepted(type, resources, news);
   }
 
-  #refused(type: ResourceType, resource: Resource, message: string): void {
+  #rejected(type: ResourceType, resource: Resource, message: string): void {
     this.#policy?.answered(type, resource, false);
     // A cluster stops waiting for endpoints that were rejected.
     if (type === "endpoint") this.#parts.warming.done(resource.name);
-    this.#options.onRefused(type, resource, message);
+    this.#options.onRejected(type, resource, message);
   }
 
   #expect(type: ResourceType): void {

@@ -7,7 +7,7 @@ export type Tailor = (listener: Resource) => Resource;
 
 /**
  * Variants of listeners for single clients of a proxy, by node ID. They are made when a response is sent and never stored: rollouts and
- * verdicts go by the shared listener.
+ * answers go by the shared listener.
  */
 export class Tailoring {
   readonly #tailors = new Map<string, Tailor>();

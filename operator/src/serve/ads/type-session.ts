@@ -29,9 +29,9 @@ export type TypeSessionOptions = {
   /** The resource of a version, if it is still known. */
   readonly contentOf: (name: string, version: string) => Resource | undefined;
   readonly isProven: (resource: Resource) => boolean;
-  readonly isRefused: (resource: Resource) => boolean;
+  readonly isRejected: (resource: Resource) => boolean;
   /** The client rejects this resource, and no other of its response. */
-  readonly onRefused: (resource: Resource, message: string) => void;
+  readonly onRejected: (resource: Resource, message: string) => void;
   readonly searches: Pick<Searches, "running" | "begin">;
 };
 
@@ -213,13 +213,13 @@ export class TypeSession {
   }
 
   /** The client rejected the response. */
-  refused(message: string): void {
+  rejected(message: string): void {
     const resources = this.resourcesUnderWay();
-    this.#land((item) => this.#hasAfterRefusal(item, resources.length));
+    this.#land((item) => this.#hasAfterRejection(item, resources.length));
     const [only, ...others] = resources;
-    if (this.#bisection !== undefined) this.#bisection.refused(message);
+    if (this.#bisection !== undefined) this.#bisection.rejected(message);
     else if (others.length > 0) this.#find(resources, message);
-    else if (only !== undefined) this.#options.onRefused(only, message);
+    else if (only !== undefined) this.#options.onRejected(only, message);
     this.#settle();
   }
 
@@ -228,7 +228,7 @@ export class TypeSession {
     // Envoy remembers a rejected filter, or runs its fail strategy. So it needs the old version again if the change is undone.
     const isFilter = this.#options.type === "extension";
     const count = this.resourcesUnderWay().length;
-    this.#land((item) => (isFilter ? uncertain : this.#hasAfterRefusal(item, count)));
+    this.#land((item) => (isFilter ? uncertain : this.#hasAfterRejection(item, count)));
     this.#bisection?.skipped();
     this.#settle();
   }
@@ -277,7 +277,7 @@ export class TypeSession {
     return items;
   }
 
-  #hasAfterRefusal({ name, resource, had }: Item, resources: number): Have {
+  #hasAfterRejection({ name, resource, had }: Item, resources: number): Have {
     // After a rejection Envoy stops waiting for the resource.
     const before = had === awaiting || had === toldAbsent ? absent : had;
     // A removal that was rejected on its own is not repeated.
@@ -292,7 +292,7 @@ export class TypeSession {
     if (this.#bisection !== undefined && this.#bisection.group === undefined) {
       const { culprits } = this.#bisection;
       this.#bisection = undefined;
-      for (const { resource, message } of culprits) this.#options.onRefused(resource, message);
+      for (const { resource, message } of culprits) this.#options.onRejected(resource, message);
       this.#search?.end();
       this.#search = undefined;
     }
@@ -314,9 +314,9 @@ export class TypeSession {
 
   /** A resource that was rejected before, or that goes alone, is sent last and alone. */
   #apart(items: Item[]): Item[] {
-    const { isRefused } = this.#options;
+    const { isRejected } = this.#options;
     const others = items.filter(
-      ({ resource }) => resource === undefined || !(isRefused(resource) || resource.isSentAlone),
+      ({ resource }) => resource === undefined || !(isRejected(resource) || resource.isSentAlone),
     );
     this.#isPartial = items.length > 1 && items.some(({ resource }) => resource?.isSentAlone);
     return others.length > 0 ? others : items.slice(0, 1);

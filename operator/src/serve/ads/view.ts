@@ -1,14 +1,14 @@
 import { type Have, absent, toldAbsent, uncertain, awaiting } from "./have.ts";
-import type { Refusals } from "./refusals.ts";
+import type { Rejections } from "./rejections.ts";
 import type { Resource } from "./resource.ts";
 import { perType, type ResourceType, traits } from "./resource-types.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /**
  * What the client should have of a resource: a version of it, or `nothing`; `later` if a rollout has yet to send it;
- * `refused` if the client rejects it and there is no earlier version.
+ * `rejected` if the client rejects it and there is no earlier version.
  */
-export type Shown = Resource | "nothing" | "later" | "refused";
+export type Shown = Resource | "nothing" | "later" | "rejected";
 
 /** What to do about a resource: send this version, report it as `gone`, or `leave` the client what it has. */
 export type Desired = Resource | "gone" | "leave";
@@ -19,13 +19,13 @@ export type Desired = Resource | "gone" | "leave";
  */
 export class View {
   readonly #snapshot: Snapshot;
-  readonly #refusals: Refusals;
+  readonly #rejections: Rejections;
   /** What hidden changes show instead of the snapshot's content; undefined: whatever the client has. */
   readonly #hidden = perType(() => new Map<string, Resource | undefined>());
 
-  constructor(snapshot: Snapshot, refusals: Refusals) {
+  constructor(snapshot: Snapshot, rejections: Rejections) {
     this.#snapshot = snapshot;
-    this.#refusals = refusals;
+    this.#rejections = rejections;
   }
 
   isHidden(type: ResourceType, name: string): boolean {
@@ -56,8 +56,8 @@ export class View {
     resource: Resource | undefined,
     good = resource && this.#snapshot.goodOf(type, resource.name),
   ): Resource | undefined {
-    if (resource === undefined || !this.#refusals.has(type, resource)) return resource;
-    return good === undefined || this.#refusals.has(type, good) ? undefined : good;
+    if (resource === undefined || !this.#rejections.has(type, resource)) return resource;
+    return good === undefined || this.#rejections.has(type, good) ? undefined : good;
   }
 
   shown(type: ResourceType, name: string): Shown {
@@ -65,7 +65,7 @@ export class View {
     const hidden = hiddenOfType.size > 0 && hiddenOfType.has(name);
     const resource = hidden ? hiddenOfType.get(name) : this.#snapshot.get(type, name);
     if (resource === undefined) return hidden ? "later" : "nothing";
-    return this.given(type, resource) ?? "refused";
+    return this.given(type, resource) ?? "rejected";
   }
 
   desired(type: ResourceType, name: string, have: Have): Desired {
@@ -73,7 +73,7 @@ export class View {
     switch (shown) {
       case "later":
         return "leave";
-      case "refused":
+      case "rejected":
         if (have === awaiting || (have === toldAbsent && !traits[type].goneEndsWaiting))
           return this.#wayOut(type, name);
         return "leave";

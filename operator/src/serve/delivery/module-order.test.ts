@@ -52,7 +52,7 @@ describe("A filter that is rejected for a download", () => {
     }
     client.ack("extension");
     client.ground.clock.advance(60_000);
-    assert.deepEqual([client.take(), client.refused], [[], []]);
+    assert.deepEqual([client.take(), client.rejected], [[], []]);
   });
 
   it("holds up no other filter and no listener", () => {
@@ -84,7 +84,7 @@ describe("A filter that is rejected for a download", () => {
     const client = subscribed("a");
     client.nack("extension", "no");
     client.ground.clock.advance(60_000);
-    assert.deepEqual([client.take(), client.refused], [[], ["extension a"]]);
+    assert.deepEqual([client.take(), client.rejected], [[], ["extension a"]]);
   });
 });
 

@@ -83,7 +83,7 @@ function open() {
     listeners: () => [...ir.listeners.keys()],
     logs: () => [...ir.listeners.keys()].map((key) => JSON.stringify(ir.listeners.get(key)?.accessLog?.format)),
     logPaths: () => [...ir.listeners.keys()].map((key) => ir.listeners.get(key)?.accessLog?.path),
-    refuse: async (key: string, content: string) => {
+    reject: async (key: string, content: string) => {
       reconciler.adopt("another", [{ of: "object", key, content, message: "unable to open file" }]);
       await reconciler.settled();
     },
@@ -155,7 +155,7 @@ describe("createReconciler(): parameters that become invalid", () => {
   it("parameters that Envoy rejects are not applied", async () => {
     await world.apply(classOf("mesh"), meshConfig("envoy:a", 'a", path: "/nowhere/a.log'), gateway("gw"));
     assert.deepEqual(world.logPaths(), ["/nowhere/a.log"]);
-    await world.refuse(`MeshConfig ${rootNamespace}/mesh`, "1");
+    await world.reject(`MeshConfig ${rootNamespace}/mesh`, "1");
     assert.deepEqual(world.logPaths(), ["stdout"]);
     await world.remove("MeshConfig", `${rootNamespace}/mesh`);
     assert.deepEqual(world.logPaths(), ["stdout"]);

@@ -1,5 +1,5 @@
 import type { ConfigurationKey } from "../../core/ir/index.ts";
-import type { ResourceChange, ResourceType, TableSubscriptions, Verdict } from "../../core/lib/index.ts";
+import type { ResourceChange, ResourceType, TableSubscriptions, Answer } from "../../core/lib/index.ts";
 
 /** The interface to the xDS server. `ads` implements it without depending on this folder. */
 export type Publisher = {
@@ -10,7 +10,7 @@ export type Publisher = {
   /** Sends a rejected resource again if the cause was outside of it, such as a port in use. */
   readonly retry: (proxy: ConfigurationKey, type: ResourceType, name: string) => void;
   /** Calls `listener` for every answer of an Envoy. Returns a function that unsubscribes. */
-  readonly onVerdict: (listener: (verdict: Verdict) => void) => () => void;
+  readonly onVerdict: (listener: (answer: Answer) => void) => () => void;
   /** Returns a function that tells whether the connected Envoys have applied all that is published now. Without it, guards do not overlap. */
   readonly barrier?: (proxy: ConfigurationKey) => () => boolean;
   /** Without it, removed route tables are not kept up to date for draining connections. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Refusal } from "../../gatewayapi/index.ts";
 import type { Route, VirtualHost } from "../../core/ir/index.ts";
-import { createGraph, silentLogger, type Verdict } from "../../core/lib/index.ts";
+import { createGraph, silentLogger, type Answer } from "../../core/lib/index.ts";
 import { createQuarantine } from "./quarantine.ts";
 
 const routeOf = (kind: string, name: string, ...filters: string[]): Route => ({
@@ -24,7 +24,7 @@ function fixture(
   isBad: (suspect: string, content: string) => boolean,
   filters: VirtualHost["filters"] = [],
 ) {
-  const refusals = createGraph().source<Refusal>("quarantine");
+  const rejections = createGraph().source<Refusal>("quarantine");
   const contents = new Map<string, string>();
   for (const { origin, extensions } of routes)
     for (const { kind, namespace, name } of [origin, ...extensions.map((extension) => extension.origin)])
@@ -32,10 +32,10 @@ function fixture(
   for (const filter of filters) if (filter.origin) contents.set(`HTTPFilter team-a/${filter.origin.name}`, "1");
   const host: VirtualHost = { proxy: "team-a/gw", routeTable: "team-a/gw|80", host: "*", routes, filters };
   const held = () =>
-    new Set([...contents.keys()].filter((suspect) => refusals.get(suspect)?.content === contents.get(suspect)));
+    new Set([...contents.keys()].filter((suspect) => rejections.get(suspect)?.content === contents.get(suspect)));
   const version = () => JSON.stringify([...contents].filter(([suspect]) => !held().has(suspect)));
   const quarantine = createQuarantine(
-    refusals,
+    rejections,
     {
       virtualHostsIn: (_, resource) => (resource.version === version() ? [host] : []),
       publishedVersion: version,
@@ -44,7 +44,7 @@ function fixture(
     silentLogger,
   );
   let known: string | undefined;
-  let refused = 0;
+  let rejected = 0;
   /** Sends new versions to Envoy and judges its answers until nothing changes. */
   function converge(): void {
     for (let again = true; again; ) {
@@ -55,15 +55,15 @@ function fixture(
         ? "refused"
         : "accepted";
       if (kind === "accepted") known = sent;
-      else refused++;
-      const verdict: Verdict = {
+      else rejected++;
+      const answer: Answer = {
         kind,
         proxy: "team-a/gw",
         type: "route",
         resources: [{ name: "team-a/gw|80", version: sent }],
         message: kind === "refused" ? "no" : "",
       };
-      again = quarantine.judge(verdict) || again;
+      again = quarantine.judge(answer) || again;
     }
   }
   return {
@@ -71,8 +71,8 @@ function fixture(
     contents,
     held,
     converge,
-    refusals: () => refused,
-    message: (suspect: string) => refusals.get(suspect)?.message,
+    rejections: () => rejected,
+    message: (suspect: string) => rejections.get(suspect)?.message,
   };
 }
 
@@ -83,12 +83,12 @@ describe("createQuarantine()", () => {
       (suspect, content) => suspect === "HTTPFilter team-a/bad" && content === "2",
     );
     it.converge();
-    assert.equal(it.refusals(), 0);
+    assert.equal(it.rejections(), 0);
     it.contents.set("HTTPFilter team-a/bad", "2");
     it.converge();
     assert.deepEqual([...it.held()], ["HTTPFilter team-a/bad"]);
     assert.equal(it.message("HTTPFilter team-a/bad"), "no");
-    assert.equal(it.refusals(), 1);
+    assert.equal(it.rejections(), 1);
   });
 
   it("quarantines an HTTPFilter of the listener, which is part of the virtual host but of no route", () => {
@@ -110,7 +110,7 @@ describe("createQuarantine()", () => {
     );
     it.converge();
     assert.deepEqual(it.held(), new Set(["HTTPFilter team-a/f7", "HTTPFilter team-a/f13"]));
-    assert.ok(it.refusals() < 20, `${it.refusals()} rejections`);
+    assert.ok(it.rejections() < 20, `${it.rejections()} rejections`);
   });
 
   it("suspects the routes if no filter is suspicious", () => {
@@ -141,7 +141,7 @@ describe("createQuarantine()", () => {
     assert.equal(it.quarantine.forget(["HTTPFilter team-a/bad"]), true);
     it.converge();
     assert.equal(it.held().size, 0);
-    assert.equal(it.refusals(), 1);
+    assert.equal(it.rejections(), 1);
   });
 
   it("does not suspect objects that an Envoy has accepted", () => {
@@ -150,6 +150,6 @@ describe("createQuarantine()", () => {
     it.contents.set("HTTPFilter team-a/new", "2");
     it.converge();
     assert.deepEqual([...it.held()], ["HTTPFilter team-a/new"]);
-    assert.equal(it.refusals(), 1);
+    assert.equal(it.rejections(), 1);
   });
 });

@@ -1,6 +1,6 @@
 import { quarantineKey, type Refusal } from "../../gatewayapi/index.ts";
 import type { Origin, TrafficExtension, VirtualHost } from "../../core/ir/index.ts";
-import { type Logger, type Source, type Verdict } from "../../core/lib/index.ts";
+import { type Logger, type Source, type Answer } from "../../core/lib/index.ts";
 import { filtersOfRoute } from "../../xds/index.ts";
 import { createSearch, type Search } from "./search.ts";
 
@@ -9,29 +9,29 @@ export type QuarantineView = {
   /**
    * The virtual hosts in a resource of type `route` or `virtualHost`; none if another version has been published since.
    */
-  readonly virtualHostsIn: (verdict: Verdict, resource: Verdict["resources"][number]) => readonly VirtualHost[];
+  readonly virtualHostsIn: (answer: Answer, resource: Answer["resources"][number]) => readonly VirtualHost[];
   /** The HTTPFilters of the limits in a resource of type `route`, by its name. Default: none. */
   readonly limitsIn?: (name: string) => readonly Origin[];
   /** The TrafficExtensions in a resource of type `extension`. Default: none. */
   readonly extensionsIn?: (proxy: string, name: string) => readonly TrafficExtension[];
   /** The last published version of a resource, or undefined if there is none. */
-  readonly publishedVersion: (proxy: string, type: Verdict["type"], name: string) => string | undefined;
+  readonly publishedVersion: (proxy: string, type: Answer["type"], name: string) => string | undefined;
   /** The `metadata.generation` of an object, or undefined if it was deleted. By `quarantineKey`. */
   readonly contentOf: (suspect: string) => string | undefined;
   /** Whether the object is left out already because Envoys of another replica reject it. Default: never. */
-  readonly isRefusedElsewhere?: (suspect: string) => boolean;
+  readonly isRejectedElsewhere?: (suspect: string) => boolean;
 };
 
 export type Quarantine = {
   /** Processes Envoy's answer. Returns true if the quarantine has changed, so that the loop must run again. */
-  readonly judge: (verdict: Verdict) => boolean;
+  readonly judge: (answer: Answer) => boolean;
   /**
    * Call it after each publication. Envoy does not answer a trial whose resource equals the version that it accepted
    * last, so that trial has passed. Returns true as `judge` does.
    */
   readonly published: () => boolean;
   /** Forgets a resource that no proxy needs any more. */
-  readonly gone: (resource: Pick<Verdict, "proxy" | "type"> & { readonly name: string }) => void;
+  readonly gone: (resource: Pick<Answer, "proxy" | "type"> & { readonly name: string }) => void;
   /** Call it when objects have changed: they get another chance. Returns true if one of them was in quarantine. */
   readonly forget: (changed: Iterable<string>) => boolean;
   /** Gives objects another chance although they have not changed. */
@@ -47,7 +47,7 @@ type Running = {
   readonly search: Search;
   readonly suspects: readonly string[];
   readonly message: string;
-  readonly verdict: Verdict;
+  readonly answer: Answer;
   readonly name: string;
 };
 
@@ -66,9 +66,9 @@ export function createQuarantine(table: Source<Refusal>, view: QuarantineView, l
   /** The last accepted version of each resource, by the same key. */
   const acceptedVersions = new Map<string, string>();
 
-  const searchKey = ({ proxy, type }: Pick<Verdict, "proxy" | "type">, name: string) => `${proxy} ${type} ${name}`;
+  const searchKey = ({ proxy, type }: Pick<Answer, "proxy" | "type">, name: string) => `${proxy} ${type} ${name}`;
 
-  const isHeld = (suspect: string) => table.get(suspect) !== undefined || view.isRefusedElsewhere?.(suspect) === true;
+  const isHeld = (suspect: string) => table.get(suspect) !== undefined || view.isRejectedElsewhere?.(suspect) === true;
 
   const isSought = (suspect: string) => searches.values().some(({ search }) => search.held.has(suspect));
 
@@ -84,15 +84,15 @@ export function createQuarantine(table: Source<Refusal>, view: QuarantineView, l
   }
 
   /** The objects that a resource was made from. Undefined if another version has been published since. */
-  function suspectsOf(verdict: Verdict, resource: Verdict["resources"][number]) {
-    if (verdict.type === "extension") {
-      if (view.publishedVersion(verdict.proxy, verdict.type, resource.name) !== resource.version) return undefined;
-      const code = keysOf((view.extensionsIn?.(verdict.proxy, resource.name) ?? []).flatMap(codeOrigin));
+  function suspectsOf(answer: Answer, resource: Answer["resources"][number]) {
+    if (answer.type === "extension") {
+      if (view.publishedVersion(answer.proxy, answer.type, resource.name) !== resource.version) return undefined;
+      const code = keysOf((view.extensionsIn?.(answer.proxy, resource.name) ?? []).flatMap(codeOrigin));
       return { filters: code, routes: [], code };
     }
-    const hosts = view.virtualHostsIn(verdict, resource);
+    const hosts = view.virtualHostsIn(answer, resource);
     const isTable =
-      verdict.type === "route" && view.publishedVersion(verdict.proxy, "route", resource.name) === resource.version;
+      answer.type === "route" && view.publishedVersion(answer.proxy, "route", resource.name) === resource.version;
     if (hosts.length === 0 && !isTable) return undefined;
     const limits = isTable ? (view.limitsIn?.(resource.name) ?? []) : [];
     const overrides = hosts.flatMap(overridesOf);
@@ -103,15 +103,15 @@ export function createQuarantine(table: Source<Refusal>, view: QuarantineView, l
     };
   }
 
-  function accepted(verdict: Verdict): boolean {
+  function accepted(answer: Answer): boolean {
     let changed = false;
-    for (const resource of verdict.resources) {
-      const suspects = suspectsOf(verdict, resource);
+    for (const resource of answer.resources) {
+      const suspects = suspectsOf(answer, resource);
       for (const suspect of suspects ? [...suspects.filters, ...suspects.routes] : []) {
         const content = view.contentOf(suspect);
         if (content !== undefined && !isHeld(suspect)) proven.set(suspect, content);
       }
-      const key = searchKey(verdict, resource.name);
+      const key = searchKey(answer, resource.name);
       acceptedVersions.set(key, resource.version);
       const running = searches.get(key);
       if (running === undefined || suspects === undefined) continue;
@@ -128,22 +128,22 @@ export function createQuarantine(table: Source<Refusal>, view: QuarantineView, l
     if (!running.search.active()) searches.delete(key);
   }
 
-  function refused(verdict: Verdict): boolean {
+  function rejected(answer: Answer): boolean {
     let changed = false;
-    for (const resource of verdict.resources) {
-      const key = searchKey(verdict, resource.name);
+    for (const resource of answer.resources) {
+      const key = searchKey(answer, resource.name);
       const running = searches.get(key);
       if (running !== undefined) {
         const before = [...running.search.held];
         const culprit = running.search.failed();
         follow(running, before);
         if (culprit !== undefined)
-          logger.warn({ proxy: verdict.proxy, object: culprit, envoy: verdict.message }, isLeftOut);
+          logger.warn({ proxy: answer.proxy, object: culprit, envoy: answer.message }, isLeftOut);
         if (!running.search.active()) searches.delete(key);
         changed = true;
         continue;
       }
-      const found = suspectsOf(verdict, resource);
+      const found = suspectsOf(answer, resource);
       if (found === undefined) continue;
       const { filters, routes, code } = found;
       // Another rejected resource has the same filter, which is held back already: this one will be published again
@@ -153,22 +153,22 @@ export function createQuarantine(table: Source<Refusal>, view: QuarantineView, l
       const suspects = unproven(filters) ?? unproven(routes) ?? code;
       if (suspects.length === 0) {
         logger.error(
-          { proxy: verdict.proxy, type: verdict.type, resource: resource.name, envoy: verdict.message },
+          { proxy: answer.proxy, type: answer.type, resource: resource.name, envoy: answer.message },
           "Envoy rejects a resource, and no single object is the cause",
         );
         continue;
       }
       // Listeners share extensions. A second search would release suspects during the trials of the first.
       if (
-        verdict.type === "extension" &&
+        answer.type === "extension" &&
         searches.values().some((other) => suspects.every((each) => other.suspects.includes(each)))
       )
         continue;
       const search = createSearch(suspects);
-      const started = { search, suspects, message: verdict.message, verdict, name: resource.name };
+      const started = { search, suspects, message: answer.message, answer, name: resource.name };
       follow(started, []);
       logger.warn(
-        { proxy: verdict.proxy, objects: suspects, envoy: verdict.message },
+        { proxy: answer.proxy, objects: suspects, envoy: answer.message },
         suspects.length === 1 ? isLeftOut : "Envoy rejects the configuration of one of these objects; searching for it",
       );
       if (suspects.length > 1) searches.set(key, started);
@@ -183,14 +183,14 @@ export function createQuarantine(table: Source<Refusal>, view: QuarantineView, l
   }
 
   return {
-    judge: (verdict) => {
-      if (verdict.type !== "route" && verdict.type !== "virtualHost" && verdict.type !== "extension") return false;
-      return verdict.kind === "accepted" ? accepted(verdict) : refused(verdict);
+    judge: (answer) => {
+      if (answer.type !== "route" && answer.type !== "virtualHost" && answer.type !== "extension") return false;
+      return answer.kind === "accepted" ? accepted(answer) : rejected(answer);
     },
     published: () => {
       let changed = false;
       for (const [key, running] of searches) {
-        const version = view.publishedVersion(running.verdict.proxy, running.verdict.type, running.name);
+        const version = view.publishedVersion(running.answer.proxy, running.answer.type, running.name);
         if (version === undefined) searches.delete(key);
         else if (version === acceptedVersions.get(key)) pass(key, running);
         else continue;

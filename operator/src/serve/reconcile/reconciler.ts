@@ -35,7 +35,7 @@ import {
   type ResourceType,
   systemClock,
   type Table,
-  type Verdict,
+  type Answer,
 } from "../../core/lib/index.ts";
 import type { ModuleState, ModuleStore } from "../../modules/index.ts";
 import {
@@ -49,13 +49,13 @@ import {
 import { createXdsTables, resourceTypes, type XdsTables } from "../../xds/index.ts";
 import { createDrainingTables } from "./draining-tables.ts";
 import { createInEffect } from "./in-effect.ts";
-import { createListenerVerdicts } from "./listener-verdicts.ts";
+import { createListenerAnswers } from "./listener-answers.ts";
 import { createInbox } from "./inbox.ts";
 import { createLoop, type Lane } from "./loop.ts";
 import { createModuleFeed } from "./module-feed.ts";
 import type { Publisher } from "./publisher.ts";
 import { createQuarantine } from "./quarantine.ts";
-import { createRefusals, type SharedRefusal } from "./refusals.ts";
+import { createRejections, type SharedRefusal } from "./rejections.ts";
 import { createRemovedTables } from "./removed-tables.ts";
 import { createServedListeners, createTransitions } from "./transitions.ts";
 import { createTime } from "./time.ts";
@@ -113,7 +113,7 @@ export type Reconciler = {
   /** What connected Envoys reject, to be shared with other replicas. Excludes objects whose search is still running. */
   readonly refusals: () => readonly SharedRefusal[];
   /** Sets everything that the Envoys of another replica reject; undefined if the replica has ended. */
-  readonly adopt: (replica: string, refusals: readonly SharedRefusal[] | undefined) => void;
+  readonly adopt: (replica: string, rejections: readonly SharedRefusal[] | undefined) => void;
   /** Takes over the quarantined objects of a replica that has ended; they stay left out until they change. */
   readonly inherit: (replica: string) => void;
   /** Resolves when everything so far is translated and published. */
@@ -162,7 +162,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
   const moduleStates = graph.source<ReadonlyMap<string, ModuleState>>("moduleStates", deepEqual);
   const slowModules = graph.source<true>("slowModules");
   const unappliedExtensions = graph.source<true>("unappliedExtensions");
-  const { own: refused, all: refusedAnywhere, ...shared } = createRefusals(graph, contentOfSuspect);
+  const { own: rejected, all: rejectedAnywhere, ...shared } = createRejections(graph, contentOfSuspect);
   const unavailable = graph.source<Unavailability>("unavailable", deepEqual);
   const invalidObjects = graph.source<true>("invalidObjects");
   const meshNodes = graph.source<MeshNodes>("meshNodes", deepEqual);
@@ -172,9 +172,9 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     store,
     placements,
     proxyStates,
-    refusedListeners: refusedAnywhere.listeners,
-    refusedClusters: refusedAnywhere.clusters,
-    quarantine: refusedAnywhere.objects,
+    refusedListeners: rejectedAnywhere.listeners,
+    refusedClusters: rejectedAnywhere.clusters,
+    quarantine: rejectedAnywhere.objects,
     checkExtension: options.checkExtension,
     settings: options.settings,
     clock: time.table,
@@ -198,7 +198,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
       barrier: publisher?.barrier,
       isPublished: (proxy) => publishedProxies.has(proxy),
       unapplied: unappliedExtensions,
-      isRejected: (key) => refusedAnywhere.objects.get(`TrafficExtension ${key}`) !== undefined,
+      isRejected: (key) => rejectedAnywhere.objects.get(`TrafficExtension ${key}`) !== undefined,
       clock: options.clock ?? systemClock,
       enqueue,
     },
@@ -234,7 +234,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
   let sequence = 0;
 
   const quarantine = createQuarantine(
-    refused.objects,
+    rejected.objects,
     {
       virtualHostsIn: ({ proxy, type }, { name, version }) =>
         publishedVersion(proxy, type, name) === version ? virtualHostsOf(type, name) : [],
@@ -242,15 +242,15 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
       limitsIn: (name) => xds.limitsIn(routeTableKeyOf(name)).map(({ origin }) => origin),
       publishedVersion,
       contentOf: contentOfSuspect,
-      isRefusedElsewhere: shared.isRefusedElsewhere,
+      isRejectedElsewhere: shared.isRejectedElsewhere,
     },
     logger,
   );
 
   const listenersByName = graph.index("listeners by name", ir.listeners, ({ proxy, name }) => [useKey(proxy, name)]);
-  const listenerVerdicts = createListenerVerdicts({
-    refused: refused.listeners,
-    quarantine: refused.objects,
+  const listenerAnswers = createListenerAnswers({
+    rejected: rejected.listeners,
+    quarantine: rejected.objects,
     find: (proxy, name) => {
       const [key] = listenersByName.get(useKey(proxy, name)) ?? [];
       const listener = key === undefined ? undefined : ir.listeners.get(key);
@@ -373,39 +373,39 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     return due;
   }
 
-  function onVerdict(verdict: Verdict): void {
+  function onAnswer(answer: Answer): void {
     // Judging reads tables, which must not happen between the slices of a round.
     loop.between(() => {
-      if (verdict.type === "extension" && verdict.kind === "accepted") listenerVerdicts.retryAll(verdict.proxy);
-      if (judgeOf(verdict.type)(verdict)) loop.wake();
-      transitions.answered(verdict.proxy, verdict.kind === "refused");
+      if (answer.type === "extension" && answer.kind === "accepted") listenerAnswers.retryAll(answer.proxy);
+      if (judgeOf(answer.type)(answer)) loop.wake();
+      transitions.answered(answer.proxy, answer.kind === "refused");
     });
   }
 
-  function judgeOf(type: ResourceType): (verdict: Verdict) => boolean {
-    if (type === "listener") return listenerVerdicts.judge;
+  function judgeOf(type: ResourceType): (answer: Answer) => boolean {
+    if (type === "listener") return listenerAnswers.judge;
     return type === "cluster" ? judgeClusters : quarantine.judge;
   }
 
   /**
-   * All configurations share a cluster of the same name, so one verdict applies to all until another one replaces it.
+   * All configurations share a cluster of the same name, so one answer applies to all until another one replaces it.
    */
-  function judgeClusters({ kind, proxy, resources, message }: Verdict): boolean {
+  function judgeClusters({ kind, proxy, resources, message }: Answer): boolean {
     let changed = false;
     for (const { name, version } of resources) {
       const words = kind === "refused" ? message : undefined;
-      changed ||= refused.clusters.get(name)?.message !== words;
-      refused.clusters.set(name, words === undefined ? undefined : { message: words, content: version, proxy });
+      changed ||= rejected.clusters.get(name)?.message !== words;
+      rejected.clusters.set(name, words === undefined ? undefined : { message: words, content: version, proxy });
     }
     return changed;
   }
 
-  const stopVerdicts = publisher?.onVerdict(onVerdict);
+  const stopAnswers = publisher?.onVerdict(onAnswer);
 
   return {
     store,
     translation,
-    quarantined: refusedAnywhere.objects,
+    quarantined: rejectedAnywhere.objects,
     // The next round starts in a later turn of the event loop.
     read: (look) => new Promise<void>((resolve) => loop.between(resolve)).then(look),
     ir,
@@ -452,7 +452,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
         object: (key) => !quarantine.isSought(key),
         cluster: (name, { proxy, content }) => content === publishedVersion(proxy, "cluster", name),
       }),
-    adopt: (replica, refusals) => enqueue(() => shared.adopt(replica, refusals)),
+    adopt: (replica, rejections) => enqueue(() => shared.adopt(replica, rejections)),
     inherit: (replica) => enqueue(() => shared.inherit(replica)),
     settled: loop.settled,
     onRound: (listener) => {
@@ -461,10 +461,10 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     },
     computations: graph.computations,
     close: async () => {
-      stopVerdicts?.();
+      stopAnswers?.();
       moduleFeed?.close();
       transitions.close();
-      listenerVerdicts.close();
+      listenerAnswers.close();
       time.close();
       await loop.stop();
       removedTables.close();

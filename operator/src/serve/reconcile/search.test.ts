@@ -9,20 +9,20 @@ import { createSearch } from "./search.ts";
 function play(suspects: readonly string[], culprits: ReadonlySet<string>) {
   const search = createSearch(suspects);
   const firstHeld = new Set(search.held);
-  let refusals = 0;
+  let rejections = 0;
   while (search.active()) {
     const spoiled = suspects.some((suspect) => culprits.has(suspect) && !search.held.has(suspect));
     if (spoiled) {
-      refusals++;
+      rejections++;
       search.failed();
     } else search.passed();
   }
-  return { held: search.held, firstHeld, refusals };
+  return { held: search.held, firstHeld, rejections };
 }
 
 describe("createSearch()", () => {
   it("holds back a single suspect without a trial", () => {
-    assert.deepEqual(play(["a"], new Set(["a"])), { held: new Set(["a"]), firstHeld: new Set(["a"]), refusals: 0 });
+    assert.deepEqual(play(["a"], new Set(["a"])), { held: new Set(["a"]), firstHeld: new Set(["a"]), rejections: 0 });
   });
 
   it("holds back everything before the first trial", () => {
@@ -34,9 +34,9 @@ describe("createSearch()", () => {
     fc.assert(
       fc.property(suspects, fc.infiniteStream(fc.boolean()), (all, coin) => {
         const culprits = new Set(all.filter(() => coin.next().value));
-        const { held, refusals } = play(all, culprits);
+        const { held, rejections } = play(all, culprits);
         assert.deepEqual(new Set(held), culprits);
-        assert.ok(refusals <= 2 * culprits.size * (Math.ceil(Math.log2(all.length)) + 1), `${refusals} refusals`);
+        assert.ok(rejections <= 2 * culprits.size * (Math.ceil(Math.log2(all.length)) + 1), `${rejections} rejections`);
       }),
     );
   });

@@ -193,7 +193,7 @@ export class FakeEnvoy {
         this.#allowRepeat(type, name);
       this.#interest[type].waiting.clear();
     }
-    const error = bad.length === 0 ? undefined : `refused ${type}: ${bad.map(({ name }) => hint(name)).join(", ")}`;
+    const error = bad.length === 0 ? undefined : `rejected ${type}: ${bad.map(({ name }) => hint(name)).join(", ")}`;
     this.#fresh = false;
     const answer = () => this.#answer(type, nonce, error);
     if (type === "cluster") this.#heldAnswers.push(answer);

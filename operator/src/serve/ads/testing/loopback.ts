@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { silentLogger } from "../../../core/lib/index.ts";
 import { Publications } from "../publications.ts";
-import { Refusals } from "../refusals.ts";
+import { Rejections } from "../rejections.ts";
 import type { DeltaRequest, SotwRequest } from "../request.ts";
 import type { Resource, ResourceChange } from "../resource.ts";
 import type { ResourceType } from "../resource-types.ts";
@@ -18,11 +18,11 @@ export const graceMs = 5_000;
 /** A snapshot, a stream and a fake Envoy; the test delivers their messages one by one. */
 export class Loopback {
   readonly snapshot = new Snapshot();
-  readonly refusals = new Refusals();
+  readonly rejections = new Rejections();
   readonly clock = createManualClock();
   readonly envoy: FakeEnvoy;
   readonly accepted: string[] = [];
-  readonly refused: string[] = [];
+  readonly rejected: string[] = [];
   readonly toClient: WireResponse[] = [];
   readonly toServer: (DeltaRequest | SotwRequest)[] = [];
   #stream: Stream | undefined;
@@ -50,11 +50,11 @@ export class Loopback {
 
   connect(): void {
     this.disconnect();
-    const { snapshot, refusals, clock } = this;
+    const { snapshot, rejections, clock } = this;
     this.#stream = new Stream({
       protocol: this.envoy.protocol,
       snapshot,
-      refusals,
+      rejections,
       searches: new Searches(clock, this.#stepTimeoutMs, () => undefined),
       publications: this.#publications.open(),
       clock,
@@ -63,12 +63,12 @@ export class Loopback {
       stepTimeoutMs: this.#stepTimeoutMs,
       deliver: (draft) => this.#deliver(draft),
       onAccepted: (type, resources) => this.accepted.push(...resources.map((one) => spell(type, one))),
-      onRejected: () => undefined,
-      onRefused: (type, resource, message) => {
-        if (refusals.has(type, resource)) return;
+      onNack: () => undefined,
+      onRejected: (type, resource, message) => {
+        if (rejections.has(type, resource)) return;
         this.#stream?.reconsider(type, resource.name);
-        refusals.add(type, resource, message);
-        this.refused.push(spell(type, resource));
+        rejections.add(type, resource, message);
+        this.rejected.push(spell(type, resource));
       },
     });
     this.envoy.connect((request) => this.toServer.push(request));
@@ -126,13 +126,13 @@ export class Loopback {
 
   #deliver({ type, form, resources, removed }: Draft): string {
     for (const resource of resources) {
-      if (!this.refusals.has(type, resource)) continue;
+      if (!this.rejections.has(type, resource)) continue;
       // A client that subscribes to a route table must get one, even if it will reject it: once, and in a response of
       // its own.
       const asked = this.#asked.get(resource.name) ?? 0;
       assert.ok(
         type === "route" && resources.length === 1 && asked > 0,
-        `${resource.name} was sent after it was refused`,
+        `${resource.name} was sent after it was rejected`,
       );
       this.#asked.set(resource.name, asked - 1);
     }

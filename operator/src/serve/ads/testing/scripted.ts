@@ -1,6 +1,6 @@
 import type { Logger } from "../../../core/lib/index.ts";
 import { Publications } from "../publications.ts";
-import { Refusals } from "../refusals.ts";
+import { Rejections } from "../rejections.ts";
 import type { Resource, ResourceChange } from "../resource.ts";
 import { type ResourceType, traits } from "../resource-types.ts";
 import { Searches } from "../searches.ts";
@@ -18,7 +18,7 @@ type Asking = { readonly subscribe?: string[]; readonly unsubscribe?: string[]; 
 /** The state that the streams of one proxy share. */
 export class Ground {
   readonly snapshot = new Snapshot();
-  readonly refusals = new Refusals();
+  readonly rejections = new Rejections();
   readonly clock = createManualClock();
   readonly publications = new Publications();
   readonly streams: Scripted[] = [];
@@ -33,10 +33,10 @@ export class Ground {
     for (const { stream } of this.streams) stream.run();
   }
 
-  refuse(type: ResourceType, resource: Resource, message: string): boolean {
-    if (this.refusals.has(type, resource)) return false;
+  reject(type: ResourceType, resource: Resource, message: string): boolean {
+    if (this.rejections.has(type, resource)) return false;
     for (const { stream } of this.streams) stream.reconsider(type, resource.name);
-    this.refusals.add(type, resource, message);
+    this.rejections.add(type, resource, message);
     return true;
   }
 
@@ -44,7 +44,7 @@ export class Ground {
     const resource = this.snapshot.get(type, name);
     if (resource === undefined) return;
     for (const { stream } of this.streams) stream.reconsider(type, name);
-    this.refusals.forget(type, resource);
+    this.rejections.forget(type, resource);
     this.run();
   }
 }
@@ -54,7 +54,7 @@ export class Scripted {
   /** Responses since the last `take`, in short form: `cluster a b -c`. */
   #sent: string[] = [];
   readonly reasons: string[] = [];
-  readonly refused: string[] = [];
+  readonly rejected: string[] = [];
   readonly ground: Ground;
   readonly stream: Stream;
   readonly #protocol: Protocol;
@@ -64,11 +64,11 @@ export class Scripted {
   constructor(protocol: Protocol = "delta", ground = new Ground(), openPolicy?: StreamOptions["openPolicy"]) {
     this.ground = ground;
     this.#protocol = protocol;
-    const { snapshot, refusals, searches, publications, clock } = ground;
+    const { snapshot, rejections, searches, publications, clock } = ground;
     this.stream = new Stream({
       protocol,
       snapshot,
-      refusals,
+      rejections,
       searches,
       publications: publications.open(),
       clock,
@@ -78,9 +78,9 @@ export class Scripted {
       stepTimeoutMs,
       deliver: (draft) => this.#deliver(draft),
       onAccepted: () => undefined,
-      onRejected: () => undefined,
-      onRefused: (type, resource, message) => {
-        if (ground.refuse(type, resource, message)) this.refused.push(`${type} ${resource.name}`);
+      onNack: () => undefined,
+      onRejected: (type, resource, message) => {
+        if (ground.reject(type, resource, message)) this.rejected.push(`${type} ${resource.name}`);
       },
     });
     ground.streams.push(this);

@@ -9,14 +9,14 @@ import { deepEqual, type Graph, type Source, type Table } from "../../core/lib/i
 export type SharedRefusal = Refusal & { readonly of: "listener" | "object" | "cluster"; readonly key: string };
 
 /** A cluster that an Envoy with this configuration rejected. */
-export type ClusterRefusal = Refusal & { readonly proxy: ConfigurationKey };
+export type ClusterRejection = Refusal & { readonly proxy: ConfigurationKey };
 
-export type Refusals = {
+export type Rejections = {
   /** What the Envoys that are connected to this replica reject. */
   readonly own: {
     readonly listeners: Source<Refusal>;
     readonly objects: Source<Refusal>;
-    readonly clusters: Source<ClusterRefusal>;
+    readonly clusters: Source<ClusterRejection>;
   };
   /** What any Envoy rejects, as long as it applies to the current version of the object. */
   readonly all: {
@@ -25,16 +25,16 @@ export type Refusals = {
     readonly clusters: Table<string>;
   };
   /** Whether Envoys of another replica reject the current version of this object. */
-  readonly isRefusedElsewhere: (object: string) => boolean;
+  readonly isRejectedElsewhere: (object: string) => boolean;
   /** This replica's own rejections that other replicas should know. */
   readonly ofOwn: (telling: Telling) => readonly SharedRefusal[];
   /**
-   * Sets whether an Envoy with this configuration is connected here. Verdicts on listeners and clusters end when the
+   * Sets whether an Envoy with this configuration is connected here. Rejections of listeners and clusters end when the
    * Envoy disconnects: its successor may connect to another replica and accept them. Default: true.
    */
   readonly attend: (proxy: ConfigurationKey, isHere: boolean) => void;
   /** Sets everything that the Envoys of another replica reject; undefined if the replica has ended. */
-  readonly adopt: (replica: string, refusals: readonly SharedRefusal[] | undefined) => void;
+  readonly adopt: (replica: string, rejections: readonly SharedRefusal[] | undefined) => void;
   /** Takes over the quarantined objects of a replica that has ended, as if Envoys of this one had rejected them. */
   readonly inherit: (replica: string) => void;
 };
@@ -42,23 +42,23 @@ export type Refusals = {
 /** Selects the rejections that other replicas should know. */
 export type Telling = {
   readonly object: (key: string) => boolean;
-  readonly cluster: (name: string, refusal: ClusterRefusal) => boolean;
+  readonly cluster: (name: string, rejection: ClusterRejection) => boolean;
 };
 
 /** The object whose version a rejected listener belongs to, by `quarantineKey`. */
 const ownerOfListener = (key: string): string => ownerOf(parseListenerKey(key).proxy);
 
 /** `contentOf` returns the current version of an object by `quarantineKey`; undefined if it was deleted. */
-export function createRefusals(graph: Graph, contentOf: (object: string) => string | undefined): Refusals {
+export function createRejections(graph: Graph, contentOf: (object: string) => string | undefined): Rejections {
   const own = {
-    listeners: graph.source<Refusal>("refusedListeners"),
+    listeners: graph.source<Refusal>("rejectedListeners"),
     objects: graph.source<Refusal>("quarantine", deepEqual),
-    clusters: graph.source<ClusterRefusal>("refusedClusters", deepEqual),
+    clusters: graph.source<ClusterRejection>("rejectedClusters", deepEqual),
   };
   const adopted = {
-    listener: graph.source<readonly Refusal[]>("listeners refused elsewhere", deepEqual),
-    object: graph.source<readonly Refusal[]>("objects refused elsewhere", deepEqual),
-    cluster: graph.source<readonly Refusal[]>("clusters refused elsewhere", deepEqual),
+    listener: graph.source<readonly Refusal[]>("listeners rejected elsewhere", deepEqual),
+    object: graph.source<readonly Refusal[]>("objects rejected elsewhere", deepEqual),
+    cluster: graph.source<readonly Refusal[]>("clusters rejected elsewhere", deepEqual),
   };
   /** Configurations without a connected Envoy here. */
   const away = graph.source<true>("proxies without Envoys");
@@ -67,12 +67,14 @@ export function createRefusals(graph: Graph, contentOf: (object: string) => stri
   const isPresent = (object: string, { content }: Refusal) => content === contentOf(object);
   const isHere = (proxy: ConfigurationKey) => away.get(proxy) === undefined;
 
-  function adopt(replica: string, refusals: readonly SharedRefusal[] | undefined): void {
+  function adopt(replica: string, rejections: readonly SharedRefusal[] | undefined): void {
     const before = byReplica.get(replica) ?? [];
-    if (refusals === undefined) byReplica.delete(replica);
-    else byReplica.set(replica, refusals);
-    for (const { of, key } of [...before, ...(refusals ?? [])]) {
-      const standing = [...byReplica.values()].flat().filter((refusal) => refusal.of === of && refusal.key === key);
+    if (rejections === undefined) byReplica.delete(replica);
+    else byReplica.set(replica, rejections);
+    for (const { of, key } of [...before, ...(rejections ?? [])]) {
+      const standing = [...byReplica.values()]
+        .flat()
+        .filter((rejection) => rejection.of === of && rejection.key === key);
       const words = standing.map(({ message, content }) => ({ message, content }));
       adopted[of].set(key, words.length === 0 ? undefined : words);
     }
@@ -87,46 +89,47 @@ export function createRefusals(graph: Graph, contentOf: (object: string) => stri
 
   const ownListener = (key: string) => (isHere(parseListenerKey(key).proxy) ? own.listeners.get(key) : undefined);
   const ownCluster = (name: string) => {
-    const refusal = own.clusters.get(name);
-    return refusal && isHere(refusal.proxy) ? refusal : undefined;
+    const rejection = own.clusters.get(name);
+    return rejection && isHere(rejection.proxy) ? rejection : undefined;
   };
 
   /** Replicas may be behind, so only rejections of the current version count. */
   const present = (object: string, mine: Refusal | undefined, others: readonly Refusal[] | undefined) =>
-    [mine ?? [], others ?? []].flat().find((refusal) => isPresent(object, refusal));
+    [mine ?? [], others ?? []].flat().find((rejection) => isPresent(object, rejection));
 
   return {
     own,
     all: {
-      listeners: graph.derive<Refusal>("refused listeners of all", {
+      listeners: graph.derive<Refusal>("rejected listeners of all", {
         keysOf: [own.listeners, adopted.listener],
         compute: (key) => present(ownerOfListener(key), ownListener(key), adopted.listener.get(key)),
         equal: deepEqual,
       }),
-      objects: graph.derive<Refusal>("refused objects of all", {
+      objects: graph.derive<Refusal>("rejected objects of all", {
         keysOf: [own.objects, adopted.object],
         compute: (key) => present(key, own.objects.get(key), adopted.object.get(key)),
         equal: deepEqual,
       }),
       // The replica that shares a cluster's rejection withdraws it when the cluster changes.
-      clusters: graph.derive<string>("refused clusters of all", {
+      clusters: graph.derive<string>("rejected clusters of all", {
         keysOf: [own.clusters, adopted.cluster],
         compute: (name) => (ownCluster(name) ?? adopted.cluster.get(name)?.[0])?.message,
       }),
     },
-    isRefusedElsewhere: (object) => adopted.object.get(object)?.some((refusal) => isPresent(object, refusal)) === true,
+    isRejectedElsewhere: (object) =>
+      adopted.object.get(object)?.some((rejection) => isPresent(object, rejection)) === true,
     ofOwn: (telling) => [
       ...entriesOf("listener", own.listeners.keys(), (key) => {
-        const refusal = ownListener(key);
-        return refusal && isPresent(ownerOfListener(key), refusal) ? refusal : undefined;
+        const rejection = ownListener(key);
+        return rejection && isPresent(ownerOfListener(key), rejection) ? rejection : undefined;
       }),
       ...entriesOf("object", own.objects.keys(), (key) => {
-        const refusal = own.objects.get(key);
-        return refusal && isPresent(key, refusal) && telling.object(key) ? refusal : undefined;
+        const rejection = own.objects.get(key);
+        return rejection && isPresent(key, rejection) && telling.object(key) ? rejection : undefined;
       }),
       ...entriesOf("cluster", own.clusters.keys(), (name) => {
-        const refusal = ownCluster(name);
-        return refusal && telling.cluster(name, refusal) ? refusal : undefined;
+        const rejection = ownCluster(name);
+        return rejection && telling.cluster(name, rejection) ? rejection : undefined;
       }),
     ],
     attend: (proxy, isNowHere) => away.set(proxy, isNowHere ? undefined : true),
@@ -138,10 +141,10 @@ export function createRefusals(graph: Graph, contentOf: (object: string) => stri
 function entriesOf(
   of: SharedRefusal["of"],
   keys: Iterable<string>,
-  refusalOf: (key: string) => Refusal | undefined,
+  rejectionOf: (key: string) => Refusal | undefined,
 ): readonly SharedRefusal[] {
   return [...keys].flatMap((key) => {
-    const refusal = refusalOf(key);
-    return refusal === undefined ? [] : [{ of, key, message: refusal.message, content: refusal.content }];
+    const rejection = rejectionOf(key);
+    return rejection === undefined ? [] : [{ of, key, message: rejection.message, content: rejection.content }];
   });
 }

@@ -2,9 +2,9 @@ import type { Resource } from "./resource.ts";
 import type { ResourceType } from "./resource-types.ts";
 
 /** Far more than a working proxy rejects. The oldest entries are dropped first. */
-const maxRefusals = 4096;
+const maxRejections = 4096;
 
-export type Refusal = {
+export type Rejection = {
   readonly type: ResourceType;
   readonly name: string;
   readonly version: string;
@@ -16,21 +16,21 @@ export type Refusal = {
  * What the clients of a proxy have rejected, by content. It is not sent again, even after a reconnect or when the
  * content comes back: rejecting a resource over and over can cost Envoy half a core.
  */
-export class Refusals {
-  readonly #byContent = new Map<string, Refusal>();
+export class Rejections {
+  readonly #byContent = new Map<string, Rejection>();
 
   get size(): number {
     return this.#byContent.size;
   }
 
-  all(): Iterable<Refusal> {
+  all(): Iterable<Rejection> {
     return this.#byContent.values();
   }
 
   add(type: ResourceType, { name, version }: Resource, message: string): void {
     this.#byContent.set(keyOf(type, name, version), { type, name, version, message });
     for (const oldest of this.#byContent.keys()) {
-      if (this.#byContent.size <= maxRefusals) break;
+      if (this.#byContent.size <= maxRejections) break;
       this.#byContent.delete(oldest);
     }
   }
@@ -39,7 +39,7 @@ export class Refusals {
     return this.get(type, resource) !== undefined;
   }
 
-  get(type: ResourceType, { name, version }: Resource): Refusal | undefined {
+  get(type: ResourceType, { name, version }: Resource): Rejection | undefined {
     return this.#byContent.size === 0 ? undefined : this.#byContent.get(keyOf(type, name, version));
   }
 

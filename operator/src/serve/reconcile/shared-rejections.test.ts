@@ -10,14 +10,14 @@ import {
 import { checkExtension, controllerName, placed, rootNamespace } from "../../../../test/support/translation.ts";
 import { silentLogger } from "../../core/lib/index.ts";
 import type { ResourceType } from "../../xds/index.ts";
-import { createReconciler, type Publisher, type Verdict } from "./index.ts";
+import { createReconciler, type Publisher, type Answer } from "./index.ts";
 
 const proxy = "team-a/gw";
 
 /** A replica of the operator with an Envoy that answers as the test says. */
 function createReplica() {
   const versions = new Map<ResourceType, Map<string, string>>();
-  const verdictListeners = new Set<(verdict: Verdict) => void>();
+  const answerListeners = new Set<(answer: Answer) => void>();
   const publisher: Publisher = {
     publish: (_, changes) => {
       for (const { type, name, resource } of changes) {
@@ -30,8 +30,8 @@ function createReplica() {
     remove: () => undefined,
     retry: () => undefined,
     onVerdict: (listener) => {
-      verdictListeners.add(listener);
-      return () => verdictListeners.delete(listener);
+      answerListeners.add(listener);
+      return () => answerListeners.delete(listener);
     },
   };
   const settings = { controllerName, rootNamespace };
@@ -49,9 +49,9 @@ function createReplica() {
       reconciler.apply(changesOf(yaml, generation));
       await reconciler.settled();
     },
-    say: async (kind: Verdict["kind"], type: ResourceType, message = "") => {
+    say: async (kind: Answer["kind"], type: ResourceType, message = "") => {
       const resources = [...(versions.get(type) ?? [])].map(([name, version]) => ({ name, version }));
-      for (const listener of verdictListeners) listener({ kind, proxy, type, resources, message });
+      for (const listener of answerListeners) listener({ kind, proxy, type, resources, message });
       await reconciler.settled();
     },
     statusOf: (key: string) => JSON.stringify(reconciler.statuses.get(key)?.status),
@@ -88,7 +88,7 @@ describe("createReconciler(): replicas", () => {
   });
 
   const bad = "HTTPRoute team-a/bad";
-  const refuseBad = async () => {
+  const rejectBad = async () => {
     await toBoth(route("bad"), 1);
     await follower.say("refused", "virtualHost", "no such thing");
     await tell();
@@ -99,7 +99,7 @@ describe("createReconciler(): replicas", () => {
   });
 
   it("report in the status what another replica's Envoys reject, and do not send it to their own", async () => {
-    await refuseBad();
+    await rejectBad();
     assert.deepEqual(follower.reconciler.refusals(), [
       { of: "object", key: bad, message: "no such thing", content: "1" },
     ]);
@@ -113,7 +113,7 @@ describe("createReconciler(): replicas", () => {
   });
 
   it("forget a rejection when the object changes, whichever replica notices first", async () => {
-    await refuseBad();
+    await rejectBad();
     await leader.apply(route("bad"), 2);
     assert.doesNotMatch(leader.statusOf(bad), /no such thing/);
     await tell();
@@ -133,7 +133,7 @@ describe("createReconciler(): replicas", () => {
   });
 
   it("forget a rejection when its replica ends, unless another one shares it", async () => {
-    await refuseBad();
+    await rejectBad();
     leader.reconciler.adopt("third", follower.reconciler.refusals());
     leader.reconciler.adopt("follower", undefined);
     await leader.reconciler.settled();
@@ -144,7 +144,7 @@ describe("createReconciler(): replicas", () => {
   });
 
   it("keep quarantining what a replica quarantined that has ended, and share that", async () => {
-    await refuseBad();
+    await rejectBad();
     const published = leader.served("virtualHost");
     const spared = [...(published ?? [])];
     leader.reconciler.inherit("follower");
@@ -161,7 +161,7 @@ describe("createReconciler(): replicas", () => {
   });
 
   it("take over neither outdated rejections nor those of listeners and clusters", async () => {
-    await refuseBad();
+    await rejectBad();
     await follower.say("refused", "listener", "cannot listen");
     await tell();
     await leader.apply(route("bad"), 2);
@@ -175,7 +175,7 @@ describe("createReconciler(): replicas", () => {
   });
 
   it("ignore rejections of earlier versions", async () => {
-    await refuseBad();
+    await rejectBad();
     const old = follower.reconciler.refusals();
     leader.reconciler.adopt("behind", old);
     await toBoth(route("bad"), 2);
@@ -206,7 +206,7 @@ spec: {ports: [{name: http, port: 80, appProtocol: kubernetes.io/h2c}]}`,
   });
 
   it("try an object themselves when the replica that rejected it has ended", async () => {
-    await refuseBad();
+    await rejectBad();
     await leader.say("accepted", "virtualHost");
     leader.reconciler.adopt("follower", undefined);
     await leader.reconciler.settled();

@@ -7,13 +7,13 @@ import {
   isAboutFile,
   isBindFailure,
   type Source,
-  type Verdict,
+  type Answer,
 } from "../../core/lib/index.ts";
 import type { Publisher } from "./publisher.ts";
 
-export type ListenerVerdictsOptions = {
+export type ListenerAnswersOptions = {
   /** Listeners that Envoy rejected, by `listenerKey`. */
-  readonly refused: Source<Refusal>;
+  readonly rejected: Source<Refusal>;
   readonly quarantine: Source<Refusal>;
   /** Finds a listener by its name in Envoy. */
   readonly find: (
@@ -26,11 +26,11 @@ export type ListenerVerdictsOptions = {
   readonly clock: Clock;
 };
 
-export type ListenerVerdicts = {
+export type ListenerAnswers = {
   /**
    * Processes Envoy's answer about listeners. Returns true if something has changed, so that the loop must run again.
    */
-  readonly judge: (verdict: Verdict) => boolean;
+  readonly judge: (answer: Answer) => boolean;
   /** Sends rejected listeners again. Envoy rejects a new filter chain while the last version of one of its ECDS resources is rejected. */
   readonly retryAll: (proxy: ConfigurationKey) => void;
   readonly close: () => void;
@@ -42,29 +42,29 @@ const retryPauses = { firstMs: 1_000, maxMs: 30_000 };
  * Reacts to rejected listeners: reports them in the status, disables an access log that cannot be opened, and retries
  * when a port is in use.
  */
-export function createListenerVerdicts(options: ListenerVerdictsOptions): ListenerVerdicts {
-  const { refused, quarantine, find, contentOf, retry, clock } = options;
+export function createListenerAnswers(options: ListenerAnswersOptions): ListenerAnswers {
+  const { rejected, quarantine, find, contentOf, retry, clock } = options;
   /** Listeners that wait for their port, by `proxy name`. */
   const waiting = new Map<string, { readonly tries: number; readonly cancel: () => void }>();
   /** Names of rejected listeners, by proxy. */
-  const rejected = new Map<ConfigurationKey, Set<string>>();
+  const namesByProxy = new Map<ConfigurationKey, Set<string>>();
 
   function accept(proxy: ConfigurationKey, name: string): boolean {
     const at = `${proxy} ${name}`;
     waiting.get(at)?.cancel();
     waiting.delete(at);
     const key = find(proxy, name)?.key;
-    if (key === undefined || refused.get(key) === undefined) return false;
-    refused.set(key, undefined);
+    if (key === undefined || rejected.get(key) === undefined) return false;
+    rejected.set(key, undefined);
     return true;
   }
 
-  function refuse(proxy: ConfigurationKey, name: string, message: string): boolean {
+  function reject(proxy: ConfigurationKey, name: string, message: string): boolean {
     if (isBindFailure(message)) tryLater(proxy, name);
     const found = find(proxy, name);
     if (found === undefined) return false;
-    rejected.set(proxy, (rejected.get(proxy) ?? new Set<string>()).add(name));
-    refused.set(found.key, { message, content: contentOf(ownerOf(proxy)) ?? "" });
+    namesByProxy.set(proxy, (namesByProxy.get(proxy) ?? new Set<string>()).add(name));
+    rejected.set(found.key, { message, content: contentOf(ownerOf(proxy)) ?? "" });
     holdLog(found.listener, message);
     return true;
   }
@@ -95,11 +95,11 @@ export function createListenerVerdicts(options: ListenerVerdictsOptions): Listen
   return {
     judge: ({ kind, proxy, resources, message }) =>
       resources
-        .map(({ name }) => (kind === "accepted" ? accept(proxy, name) : refuse(proxy, name, message)))
+        .map(({ name }) => (kind === "accepted" ? accept(proxy, name) : reject(proxy, name, message)))
         .includes(true),
     retryAll: (proxy) => {
-      const names = rejected.get(proxy) ?? [];
-      rejected.delete(proxy);
+      const names = namesByProxy.get(proxy) ?? [];
+      namesByProxy.delete(proxy);
       for (const name of names) retry(proxy, "listener", name);
     },
     close: () => {

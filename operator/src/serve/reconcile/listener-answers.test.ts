@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Refusal } from "../../gatewayapi/index.ts";
 import { type Listener, listenerKey } from "../../core/ir/index.ts";
 import { type Clock, createGraph } from "../../core/lib/index.ts";
-import { createListenerVerdicts } from "./listener-verdicts.ts";
+import { createListenerAnswers } from "./listener-answers.ts";
 
 const proxy = "infra/gw";
 const origin = { kind: "MeshConfig", namespace: "root", name: "mesh" };
@@ -18,7 +18,7 @@ const listener = (name: string, path?: string): Listener => ({
 /** A TCP and a UDP listener on the same port, and one that logs to a file. */
 function open() {
   const graph = createGraph();
-  const refused = graph.source<Refusal>("refused");
+  const rejected = graph.source<Refusal>("refused");
   const quarantine = graph.source<Refusal>("quarantine");
   const listeners = new Map([
     ["http-80", { key: listenerKey(proxy, 80), listener: listener("http-80") }],
@@ -34,8 +34,8 @@ function open() {
       return () => due.splice(due.indexOf(one), due.includes(one) ? 1 : 0);
     },
   };
-  const verdicts = createListenerVerdicts({
-    refused,
+  const answers = createListenerAnswers({
+    rejected,
     quarantine,
     find: (_, name) => listeners.get(name),
     contentOf: () => "7",
@@ -43,19 +43,19 @@ function open() {
     clock,
   });
   const judge = (kind: "accepted" | "refused", name: string, message = "") =>
-    verdicts.judge({ kind, proxy, type: "listener", resources: [{ name, version: "1" }], message });
-  return { refused, quarantine, retried, due, judge, close: verdicts.close, retryAll: verdicts.retryAll };
+    answers.judge({ kind, proxy, type: "listener", resources: [{ name, version: "1" }], message });
+  return { rejected, quarantine, retried, due, judge, close: answers.close, retryAll: answers.retryAll };
 }
 
-describe("createListenerVerdicts()", () => {
+describe("createListenerAnswers()", () => {
   it("marks only the rejected listener of a port, until Envoy accepts it", () => {
-    const { refused, judge } = open();
+    const { rejected, judge } = open();
     assert.equal(judge("refused", "udp-80", "no"), true);
-    assert.deepEqual(refused.get(listenerKey(proxy, 80, "udp")), { message: "no", content: "7" });
-    assert.equal(refused.get(listenerKey(proxy, 80)), undefined);
+    assert.deepEqual(rejected.get(listenerKey(proxy, 80, "udp")), { message: "no", content: "7" });
+    assert.equal(rejected.get(listenerKey(proxy, 80)), undefined);
     assert.equal(judge("accepted", "http-80"), false);
     assert.equal(judge("accepted", "udp-80"), true);
-    assert.equal(refused.get(listenerKey(proxy, 80, "udp")), undefined);
+    assert.equal(rejected.get(listenerKey(proxy, 80, "udp")), undefined);
   });
 
   it("quarantines the MeshConfig of an access log that cannot be opened, and for no other reason", () => {

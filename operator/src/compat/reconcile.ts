@@ -1,0 +1,2 @@
+export * from "../serve/reconcile/index.ts";
+export type { Verdict } from "./lib.ts";
