@@ -113,7 +113,10 @@ const isUnexplained = (name: string): boolean =>
 function* filtersOf({ name, typedConfig: own }: Filter, run: ChainRun): Generator<Filter> {
   const settings = settingsOf(name, run);
   if (own === undefined || isUnexplained(name)) return;
-  const perRoute = settings.find(({ config }) => config?.typeUrl)?.config;
+  // A placeholder has the name of the entry that it replaces, and ignores that entry's lists.
+  const perRoute = settings.find(
+    ({ config }) => config?.typeUrl && !holds(FilterChainConfigPerRouteSchema, config),
+  )?.config;
   const inner = contentsOf(
     own,
     settings.flatMap(({ config }) => (config?.typeUrl ? config : [])),
