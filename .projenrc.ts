@@ -124,8 +124,9 @@ const bundle = [
   "--define:import.meta.resolve=resolveFile --define:import.meta.dirname=kitFolder --inject:src/bundled/resolve.ts",
   "--define:import.meta.url=undefined --inject:src/bundled/rules.ts",
 ].join(" ");
+// The Lua scripts of filters.
 const copyScripts = (from: string) =>
-  `esbuild "${from}/*/*.lua" --loader:.lua=copy --outbase=${from} --outdir=dist/filters --log-level=warning`;
+  `node -e "fs.cpSync('${from}', 'dist/filters', { recursive: true, filter: (file) => !file.endsWith('.ts') })"`;
 
 const packages: readonly Package[] = [
   {
