@@ -58,7 +58,7 @@ export const releasedPaths: Readonly<Record<string, string>> = {
   xds: "compat/xds",
   "xds/extension": "compat/xds-extension",
   "xds/filters": "compat/xds-filters",
-  "xds/proto": "xds/proto/index",
+  "xds/proto": "core/proto/index",
   "xds/route": "xds/route/index",
   "xds/traffic-extension": "xds/traffic-extension/index",
   "xds/validate": "xds/validate/index",

@@ -19,7 +19,7 @@ import { disabledEntry } from "../../operator/src/xds/filters/chain.ts";
 import { earlierSlots } from "../../operator/src/xds/filters/index.ts";
 import { emptySlot } from "../../operator/src/xds/filters/slots.ts";
 import { buildRouteTable, buildVirtualHost } from "../../operator/src/xds/index.ts";
-import { packAny } from "../../operator/src/xds/proto/index.ts";
+import { packAny } from "../../operator/src/core/proto/index.ts";
 import { encodeResource } from "../../operator/src/xds/resource.ts";
 import { startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";

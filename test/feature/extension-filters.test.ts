@@ -5,7 +5,7 @@ import type { ExtensionConfig, ExtensionSpec } from "../../operator/src/core/ir/
 import { checkExtension, knownFilters, unavailableFilters } from "../../operator/src/xds/extension/index.ts";
 import { formatCommands } from "../../operator/src/core/lib/substitution-commands.ts";
 import { goodCases, refusedCases } from "../../operator/src/xds/extension/testing/cases.ts";
-import { messageToJson } from "../../operator/src/xds/proto/index.ts";
+import { messageToJson } from "../../operator/src/core/proto/index.ts";
 import { refusedByEnvoy, type StaticConfig } from "../support/envoy-validate.ts";
 import { listenerWith, listenerWithFilter } from "../support/filter-listener.ts";
 import { runEnvoy } from "../support/running-envoy.ts";

@@ -18,7 +18,7 @@ import {
   routeTableName,
 } from "../../operator/src/core/ir/index.ts";
 import { Sensitive } from "../../operator/src/core/lib/index.ts";
-import { packAny } from "../../operator/src/xds/proto/index.ts";
+import { packAny } from "../../operator/src/core/proto/index.ts";
 import { type Certificate, makeCertificate } from "../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";

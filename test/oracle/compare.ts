@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type DescMessage, fromBinary } from "@bufbuild/protobuf";
-import { protoRegistry } from "../../operator/src/xds/proto/index.ts";
+import { protoRegistry } from "../../operator/src/core/proto/index.ts";
 import { validateMessage } from "../../operator/src/xds/validate/index.ts";
 import type { Case } from "./corpus.ts";
 import { judge } from "./judge.ts";

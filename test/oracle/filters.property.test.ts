@@ -5,7 +5,7 @@ import { isReflectMessage, reflect, type ReflectMessage } from "@bufbuild/protob
 import { AnySchema, anyPack } from "@bufbuild/protobuf/wkt";
 import { checkExtension, knownFilters } from "../../operator/src/xds/extension/index.ts";
 import { goodCases } from "../../operator/src/xds/extension/testing/cases.ts";
-import { messageToJson, protoRegistry, typeNameOf } from "../../operator/src/xds/proto/index.ts";
+import { messageToJson, protoRegistry, typeNameOf } from "../../operator/src/core/proto/index.ts";
 import { refusedByEnvoy } from "../support/envoy-validate.ts";
 import { listenerWithFilter } from "../support/filter-listener.ts";
 import { fuzzSettings } from "../support/fuzz.ts";

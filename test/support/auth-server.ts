@@ -2,7 +2,7 @@ import { createServer, type IncomingHttpHeaders, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { fromJson, toBinary, fromBinary, toJson, type JsonValue } from "@bufbuild/protobuf";
 import { Server as GrpcServer, ServerCredentials } from "@grpc/grpc-js";
-import { protoRegistry } from "../../operator/src/xds/proto/index.ts";
+import { protoRegistry } from "../../operator/src/core/proto/index.ts";
 
 /** An authorization server that denies requests whose `authorization` header starts with `no`. */
 export type AuthServer = {

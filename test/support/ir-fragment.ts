@@ -20,7 +20,7 @@ import {
 import { createClusterUses } from "../../operator/src/gatewayapi/gateway/index.ts";
 import { clusterNamesOf, serversAskedBy } from "../../operator/src/gatewayapi/routes/index.ts";
 import { deepEqual, type Graph, isFields, Sensitive, type Source } from "../../operator/src/core/lib/index.ts";
-import { protoRegistry } from "../../operator/src/xds/proto/index.ts";
+import { protoRegistry } from "../../operator/src/core/proto/index.ts";
 
 /** The IR as plain lists, from which keys and uses are derived. */
 export type IrFragment = {

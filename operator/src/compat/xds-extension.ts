@@ -10,7 +10,7 @@ import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filte
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import type { ExtensionConfig } from "../core/ir/index.ts";
 import { knownFilters } from "../xds/extension/index.ts";
-import { packAny } from "../xds/proto/index.ts";
+import { packAny } from "../core/proto/index.ts";
 
 export type {
   ExtensionVerdict as ExtensionCheck,

@@ -4,8 +4,7 @@ import { FileAccessLogSchema } from "@gatewright/crd-types/proto/envoy/extension
 import { StdoutAccessLogSchema } from "@gatewright/crd-types/proto/envoy/extensions/access_loggers/stream/v3/stream_pb";
 import type { AccessLog } from "../core/ir/index.ts";
 import { compareText } from "../core/lib/index.ts";
-import { packAny } from "./proto/index.ts";
-import type { Init } from "./init.ts";
+import { type Init, packAny } from "../core/proto/index.ts";
 
 /** Envoy's default format, plus the route name and the cluster, which identify the objects behind a line. */
 const defaultFormat = [

@@ -11,8 +11,7 @@ import {
   TlsParameters_TlsProtocol,
 } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
 import { UpstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
-import type { Init } from "./init.ts";
-import { messageToJson, packAny } from "./proto/index.ts";
+import { type Init, messageToJson, packAny } from "../core/proto/index.ts";
 import { readableMessage } from "./readable.ts";
 
 /** The files for mTLS between proxy and operator. Paths are those that Envoy sees. */

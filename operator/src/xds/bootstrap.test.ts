@@ -7,7 +7,7 @@ import { ApiConfigSource_ApiType } from "@gatewright/crd-types/proto/envoy/confi
 import { FixedHeapConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/resource_monitors/fixed_heap/v3/fixed_heap_pb";
 import { maxRegexProgramSize } from "../core/ir/index.ts";
 import { type BootstrapOptions, buildBootstrap } from "./bootstrap.ts";
-import { protoRegistry } from "./proto/index.ts";
+import { protoRegistry } from "../core/proto/index.ts";
 import { validateMessage } from "./validate/index.ts";
 
 const bootstrap = (more: Partial<BootstrapOptions> = {}): Bootstrap =>

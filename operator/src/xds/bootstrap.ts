@@ -23,9 +23,8 @@ import {
 import { adsConfigSource } from "./config-source.ts";
 import { backendResolver, systemResolver } from "./dns-discovery.ts";
 import { adminPaths, adminUpstream, type DrainHook, probeListener } from "./probe-listener.ts";
-import { messageToJson, packAny } from "./proto/index.ts";
+import { type Init, messageToJson, packAny } from "../core/proto/index.ts";
 import { readableMessage } from "./readable.ts";
-import type { Init } from "./init.ts";
 
 /** A Unix socket's path, or an IP address or host name and a port. */
 export type SocketLocation = { readonly path: string } | { readonly address: string; readonly port: number };

@@ -10,8 +10,7 @@ import { OriginalSrcSchema } from "@gatewright/crd-types/proto/envoy/extensions/
 import { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
 import { originalDestination, passedOnChain } from "../core/ir/index.ts";
 import { boundAddress } from "./bound-address.ts";
-import type { Init } from "./init.ts";
-import { packAny } from "./proto/index.ts";
+import { type Init, packAny } from "../core/proto/index.ts";
 import { buildTcpProxy } from "./tcp-proxy.ts";
 
 /** Where a node's Envoy receives captured connections: one address for each IP family that the node has. */

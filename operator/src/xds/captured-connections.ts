@@ -14,8 +14,7 @@ import {
 } from "../core/ir/index.ts";
 import type { Resource } from "../core/lib/index.ts";
 import { boundAddress } from "./bound-address.ts";
-import type { Init } from "./init.ts";
-import { encode, packAny } from "./proto/index.ts";
+import { encode, type Init, packAny } from "../core/proto/index.ts";
 import { encodedBody } from "./resource.ts";
 
 /**

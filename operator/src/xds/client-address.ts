@@ -8,8 +8,7 @@ import type { HttpFilterSchema } from "@gatewright/crd-types/proto/envoy/extensi
 import { SourcePortInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
 import { HttpRequestHeaderMatchInputSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/http_inputs_pb";
 import type { ClientSettings } from "../core/ir/index.ts";
-import type { Init } from "./init.ts";
-import { packAny } from "./proto/index.ts";
+import { type Init, packAny } from "../core/proto/index.ts";
 
 const header = "x-forwarded-for";
 

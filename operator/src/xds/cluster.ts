@@ -10,9 +10,8 @@ import { dnsDiscovery } from "./dns-discovery.ts";
 import { loadAssignment } from "./endpoints.ts";
 import { hashPolicies, trafficSettings } from "./traffic-policy.ts";
 import { upstreamSocket } from "./upstream-socket.ts";
-import { encode, packAny, typeUrl } from "./proto/index.ts";
+import { encode, type Init, packAny, typeUrl } from "../core/proto/index.ts";
 import { type Build, type Encoded, encodedBody, type ProblemDetail } from "./resource.ts";
-import type { Init } from "./init.ts";
 import { defaultRetryPolicy, upgradeRetryPolicy } from "./retry-policy.ts";
 
 type ClusterInit = Init<typeof ClusterSchema>;

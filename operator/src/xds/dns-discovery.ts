@@ -5,8 +5,7 @@ import { DnsLookupFamily } from "@gatewright/crd-types/proto/envoy/extensions/cl
 import { DnsClusterSchema } from "@gatewright/crd-types/proto/envoy/extensions/clusters/dns/v3/dns_cluster_pb";
 import { CaresDnsResolverConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/network/dns_resolver/cares/v3/cares_dns_resolver_pb";
 import type { ClusterLoadAssignment } from "@gatewright/crd-types/proto/envoy/config/endpoint/v3/endpoint_pb";
-import type { Init } from "./init.ts";
-import { packAny } from "./proto/index.ts";
+import { type Init, packAny } from "../core/proto/index.ts";
 
 /**
  * A cluster whose only endpoint is a DNS name. One endpoint with all addresses behaves like a client that resolves an

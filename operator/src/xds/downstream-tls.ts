@@ -5,8 +5,7 @@ import {
 import { DownstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
 import type { ClientValidation, DownstreamTls, TlsParameters } from "../core/ir/index.ts";
 import { adsConfigSource } from "./config-source.ts";
-import type { Init } from "./init.ts";
-import { packAny } from "./proto/index.ts";
+import { type Init, packAny } from "../core/proto/index.ts";
 import { validatedBy } from "./trust-bundle.ts";
 
 type ContextInit = Init<typeof DownstreamTlsContextSchema>;

@@ -2,8 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { RouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_pb";
 import { originalDestination } from "../core/ir/index.ts";
-import type { Init } from "./init.ts";
-import { encode, typeUrl } from "./proto/index.ts";
+import { encode, type Init, typeUrl } from "../core/proto/index.ts";
 import { type Encoded, encodedBody } from "./resource.ts";
 
 /** Replaces a node's route table that has lost its routes: a copy of `successor`, or else a table that forwards to the cluster IP. */

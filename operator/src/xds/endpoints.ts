@@ -8,7 +8,7 @@ import {
 import type { LbEndpointSchema } from "@gatewright/crd-types/proto/envoy/config/endpoint/v3/endpoint_components_pb";
 import type { EndpointAddress, Endpoints } from "../core/ir/index.ts";
 import { type Build, buildOf } from "./resource.ts";
-import type { Init } from "./init.ts";
+import type { Init } from "../core/proto/index.ts";
 
 /** The endpoints of a cluster. Omits invalid IP addresses, for which Envoy would reject the whole cluster. */
 export function buildEndpoints({ cluster, addresses }: Endpoints): Build {

@@ -4,8 +4,7 @@ import { XffConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/ht
 import type { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { type AddressRange, type ClientSettings, withMappedRanges } from "../core/ir/index.ts";
 import { bareAddress } from "./client-address.ts";
-import type { Init } from "./init.ts";
-import { packAny } from "./proto/index.ts";
+import { type Init, packAny } from "../core/proto/index.ts";
 
 type Settings = Init<typeof HttpConnectionManagerSchema>;
 type Mutation = Init<typeof MutationSchema>;

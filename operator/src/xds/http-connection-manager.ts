@@ -19,7 +19,7 @@ import { refuseUnreadable } from "./client-address.ts";
 import { adsConfigSource } from "./config-source.ts";
 import { forwarding } from "./forwarding.ts";
 import { buildHttpFilters, upgradeTypes } from "./filters/index.ts";
-import type { Init } from "./init.ts";
+import type { Init } from "../core/proto/index.ts";
 import { buildRequestLogs } from "./request-logs.ts";
 
 export type HttpOptions = {

@@ -7,10 +7,9 @@ import { TlsInspectorSchema } from "@gatewright/crd-types/proto/envoy/extensions
 import { type ClientSettings, type FilterChain, type Listener, parseConfigurationKey } from "../core/ir/index.ts";
 import { boundAddress } from "./bound-address.ts";
 import { type ChainBuild, isEncrypted, matchesOf } from "./filter-chain.ts";
-import type { Init } from "./init.ts";
+import { type Init, packAny, typeUrl } from "../core/proto/index.ts";
 import { capturing } from "./captured-connections.ts";
 import { chainsOf } from "./listener-chains.ts";
-import { packAny, typeUrl } from "./proto/index.ts";
 import {
   type Build,
   type Encoded,

@@ -12,8 +12,7 @@ import { RouterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filte
 import { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import type { StringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import { boundAddress } from "./bound-address.ts";
-import type { Init } from "./init.ts";
-import { packAny } from "./proto/index.ts";
+import { type Init, packAny } from "../core/proto/index.ts";
 
 const adminCluster = "gatewright-admin";
 const name = "gatewright-probes";

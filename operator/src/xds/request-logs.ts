@@ -2,8 +2,7 @@ import type { AccessLogSchema } from "@gatewright/crd-types/proto/envoy/config/a
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/access_loggers/stats/v3/stats_pb";
 import type { HttpConnectionManager } from "../core/ir/index.ts";
 import { buildAccessLog } from "./access-log.ts";
-import type { Init } from "./init.ts";
-import { packAny } from "./proto/index.ts";
+import { type Init, packAny } from "../core/proto/index.ts";
 
 /** Envoy keeps the counters of deleted routes until it ends. */
 const maxCounters = 100_000;

@@ -1,7 +1,7 @@
 import type { DescMessage, MessageShape } from "@bufbuild/protobuf";
 import type { ConfigurationKey, Origin } from "../core/ir/index.ts";
 import { deepEqual, type Resource, type ResourceType } from "../core/lib/index.ts";
-import { encode, typeUrl } from "./proto/index.ts";
+import { encode, typeUrl } from "../core/proto/index.ts";
 import { contentVersion } from "./version.ts";
 
 export type { ResourceType };

@@ -2,8 +2,7 @@ import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { RetryPolicySchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { PreviousHostsPredicateSchema } from "@gatewright/crd-types/proto/envoy/extensions/retry/host/previous_hosts/v3/previous_hosts_pb";
 import type { RetryPolicy } from "../core/ir/index.ts";
-import type { Init } from "./init.ts";
-import { packAny } from "./proto/index.ts";
+import { type Init, packAny } from "../core/proto/index.ts";
 
 type PolicyInit = Init<typeof RetryPolicySchema>;
 

@@ -30,7 +30,7 @@ import {
 import { parseUseKey, type ConfigurationKey } from "../core/ir/index.ts";
 import { processSettings } from "./bootstrap.ts";
 import { withoutCredentials } from "./extension/index.ts";
-import { encode, messageToJson, packAny } from "./proto/index.ts";
+import { encode, messageToJson, packAny } from "../core/proto/index.ts";
 import { readableMessage } from "./readable.ts";
 import type { ProxyResource, ResourceType } from "./resource.ts";
 import type { XdsTables } from "./tables.ts";

@@ -9,8 +9,7 @@ import {
   type TcpProxy,
 } from "../core/ir/index.ts";
 import { buildAccessLog } from "./access-log.ts";
-import type { Init } from "./init.ts";
-import { packAny } from "./proto/index.ts";
+import { type Init, packAny } from "../core/proto/index.ts";
 
 type ProxyInit = Init<typeof TcpProxySchema>;
 

@@ -5,7 +5,7 @@ import type { HealthCheckSchema } from "@gatewright/crd-types/proto/envoy/config
 import type { RouteAction_HashPolicySchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { CodecClientType } from "@gatewright/crd-types/proto/envoy/type/v3/http_pb";
 import type { Cluster, HashSource, HealthCheck, TrafficPolicy } from "../core/ir/index.ts";
-import type { Init } from "./init.ts";
+import type { Init } from "../core/proto/index.ts";
 
 type ClusterInit = Init<typeof ClusterSchema>;
 type CheckInit = Init<typeof HealthCheckSchema>;

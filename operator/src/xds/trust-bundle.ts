@@ -4,7 +4,7 @@ import type { CertificateValidationContextSchema } from "@gatewright/crd-types/p
 import { SecretSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/secret_pb";
 import type { CommonTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
 import { adsConfigSource } from "./config-source.ts";
-import type { Init } from "./init.ts";
+import type { Init } from "../core/proto/index.ts";
 import { type Build, buildOf } from "./resource.ts";
 
 const mark = "trust|";

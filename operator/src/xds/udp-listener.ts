@@ -9,7 +9,7 @@ import { UdpProxyConfigSchema } from "@gatewright/crd-types/proto/envoy/extensio
 import type { Listener, UdpProxy } from "../core/ir/index.ts";
 import { boundAddress } from "./bound-address.ts";
 import { buildAccessLog } from "./access-log.ts";
-import { packAny } from "./proto/index.ts";
+import { packAny } from "../core/proto/index.ts";
 
 /** No cluster can have this name. Envoy drops datagrams that are sent to it. */
 const nowhere = "unresolved-backend";

@@ -3,8 +3,7 @@ import { ProxyProtocolConfig_Version } from "@gatewright/crd-types/proto/envoy/c
 import { ProxyProtocolUpstreamTransportSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/proxy_protocol/v3/upstream_proxy_protocol_pb";
 import { RawBufferSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/raw_buffer/v3/raw_buffer_pb";
 import type { Cluster } from "../core/ir/index.ts";
-import type { Init } from "./init.ts";
-import { packAny } from "./proto/index.ts";
+import { type Init, packAny } from "../core/proto/index.ts";
 import { upstreamTlsSocket } from "./upstream-tls.ts";
 
 /** TLS, the PROXY protocol, or both. Undefined: neither. */

@@ -7,8 +7,7 @@ import { UpstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/exte
 import type { Cluster, UpstreamTls } from "../core/ir/index.ts";
 import { escapeRegex } from "../core/lib/index.ts";
 import { adsConfigSource } from "./config-source.ts";
-import type { Init } from "./init.ts";
-import { packAny } from "./proto/index.ts";
+import { type Init, packAny } from "../core/proto/index.ts";
 import { validatedBy } from "./trust-bundle.ts";
 
 /** The path of the `ca-certificates` bundle on Debian and its derivatives. */

@@ -2,7 +2,7 @@
 import { create, toBinary } from "@bufbuild/protobuf";
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_to_metadata/v3/header_to_metadata_pb";
 import { LocalRateLimitSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
-import { packAny } from "../../../operator/src/xds/proto/index.ts";
+import { packAny } from "../../../operator/src/core/proto/index.ts";
 import type { ExtensionCheck } from "../../../operator/src/gatewayapi/index.ts";
 import { checkExtension } from "../../../operator/src/xds/index.ts";
 import { httpRoute } from "./manifests.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { create, type JsonObject } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
-import { messageToJson } from "../proto/index.ts";
+import { messageToJson } from "../../core/proto/index.ts";
 import { checkExtension, defaultFilters, knownFilters } from "./index.ts";
 import { goodCases, refusedCases } from "./testing/cases.ts";
 

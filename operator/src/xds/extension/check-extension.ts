@@ -2,7 +2,7 @@ import type { DescMessage, Message } from "@bufbuild/protobuf";
 import type { ExtensionProblem, ExtensionSpec, ExtensionVerdict } from "../../core/ir/index.ts";
 import { more, nearestName } from "../../core/lib/index.ts";
 import { defaultExtensionFilters, type KnownFilter, knownFilters } from "../../filters/index.ts";
-import { encode, typeUrl } from "../proto/index.ts";
+import { encode, typeUrl } from "../../core/proto/index.ts";
 import { validateMessage } from "../validate/index.ts";
 import { ignoredFields } from "./ignored-fields.ts";
 import { isPlainObject } from "./json.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { type DescMessage, hasOption, create } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import { knownFilters } from "../../filters/index.ts";
-import { messageToJson, protoRegistry } from "../proto/index.ts";
+import { messageToJson, protoRegistry } from "../../core/proto/index.ts";
 import { checkExtension } from "./check-extension.ts";
 import { withoutCredentials } from "./credentials.ts";
 import { authenticationCases } from "./testing/authentication-cases.ts";

@@ -1,7 +1,7 @@
 import { create, isFieldSet } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import type { ExtensionConfig } from "../../core/ir/index.ts";
-import { protoRegistry, unpackAny } from "../proto/index.ts";
+import { protoRegistry, unpackAny } from "../../core/proto/index.ts";
 import { fieldAt, spellPlace } from "./place.ts";
 import { visitMessages } from "./visit.ts";
 

@@ -1,6 +1,6 @@
 import { isMessage, type Message } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
-import { typeNameOf } from "../proto/index.ts";
+import { typeNameOf } from "../../core/proto/index.ts";
 
 /**
  * Says why a message may not be packed into a filter's configuration. An extension inside of an extension can do what

@@ -1,6 +1,6 @@
 import { type DescField, type DescMessage, fromJson, type JsonValue, type Message } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
-import { protoRegistry, typeNameOf, typeUrl } from "../proto/index.ts";
+import { protoRegistry, typeNameOf, typeUrl } from "../../core/proto/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
 import { isJson, isPlainObject, sortKeys } from "./json.ts";
 import { hasOwnForm, isLeaf, keyProblem, leafProblem } from "./leaf.ts";

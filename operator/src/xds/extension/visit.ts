@@ -1,7 +1,7 @@
 import { type DescMessage, isMessage, type Message } from "@bufbuild/protobuf";
 import { isReflectMessage, type ReflectMessage, reflect } from "@bufbuild/protobuf/reflect";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
-import { unpackAny } from "../proto/index.ts";
+import { unpackAny } from "../../core/proto/index.ts";
 import { fieldAt, indexAt, keyAt, type Place } from "./place.ts";
 
 /** Called with every message in a configuration, packed ones included, and its place. */

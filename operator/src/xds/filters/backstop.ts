@@ -12,8 +12,7 @@ import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters
 import { ConfigSchema as SetMetadataSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_metadata/v3/set_metadata_pb";
 import type { TokenBucket } from "@gatewright/crd-types/proto/envoy/type/v3/token_bucket_pb";
 import type { NamedFilter } from "../../filters/index.ts";
-import type { Init } from "../init.ts";
-import { packAny } from "../proto/index.ts";
+import { type Init, packAny } from "../../core/proto/index.ts";
 import { contentVersion } from "../version.ts";
 import type { Step } from "./steps.ts";
 

@@ -4,8 +4,7 @@ import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filte
 import type { HttpFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import type { HttpConnectionManager } from "../../core/ir/index.ts";
 import type { NamedFilter } from "../../filters/index.ts";
-import type { Init } from "../init.ts";
-import { packAny } from "../proto/index.ts";
+import { type Init, packAny } from "../../core/proto/index.ts";
 import type { Limit } from "./limits.ts";
 
 export type HttpFilterInit = Init<typeof HttpFilterSchema>;

@@ -1,5 +1,5 @@
 import { CorsSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/cors/v3/cors_pb";
-import { packAny } from "../proto/index.ts";
+import { packAny } from "../../core/proto/index.ts";
 import { removeCredentialsHeader } from "../route/cors.ts";
 import { type ChainBuilder, disabledEntry } from "./chain.ts";
 import { corsFilter } from "./names.ts";

@@ -1,6 +1,6 @@
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_metadata/v3/set_metadata_pb";
 import type { BackendFilters, Route, VirtualHost } from "../../core/ir/index.ts";
-import { packAny } from "../proto/index.ts";
+import { packAny } from "../../core/proto/index.ts";
 import { doNothing, merged } from "./chain.ts";
 import { chooseRoute, type Layout, ownEntries } from "./layout.ts";
 import { buildRespond, type NamedFilter } from "../../filters/index.ts";

@@ -2,7 +2,7 @@
 // request that an extension moves to another rule is still authenticated.
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { FilterStateInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
-import { packAny } from "../proto/index.ts";
+import { packAny } from "../../core/proto/index.ts";
 import type { Step } from "./steps.ts";
 
 /** The key of the record in filter state. */

@@ -5,7 +5,7 @@ import { CompositePerRouteSchema } from "@gatewright/crd-types/proto/envoy/exten
 import { FilterStateInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
 import type { Origin } from "../../core/ir/index.ts";
 import { compareText } from "../../core/lib/index.ts";
-import { packAny } from "../proto/index.ts";
+import { packAny } from "../../core/proto/index.ts";
 
 /** One instance of a limit. */
 export type Limit = {

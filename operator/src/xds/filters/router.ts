@@ -1,5 +1,5 @@
 import { RouterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/router/v3/router_pb";
-import { packAny } from "../proto/index.ts";
+import { packAny } from "../../core/proto/index.ts";
 import type { ChainBuilder } from "./chain.ts";
 import { routerFilter } from "./names.ts";
 

@@ -8,7 +8,7 @@ import {
   FilterChainConfigSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
 import type { NamedFilter } from "../../filters/index.ts";
-import { packAny } from "../proto/index.ts";
+import { packAny } from "../../core/proto/index.ts";
 import { buildBackstop, splitAtBackstop } from "./backstop.ts";
 import {
   type ChainBuilder,

@@ -6,7 +6,7 @@ import {
   CompositeSchema,
   ExecuteFilterActionSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/composite/v3/composite_pb";
-import { packAny } from "../proto/index.ts";
+import { packAny } from "../../core/proto/index.ts";
 import { doNothing, type Placed, switchedOn } from "./chain.ts";
 import { recordKey, recordOf, whenRecorded } from "./early.ts";
 import { type NamedFilter, setFilterState } from "../../filters/index.ts";

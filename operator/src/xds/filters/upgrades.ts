@@ -1,8 +1,7 @@
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { HttpRequestHeaderMatchInputSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/http_inputs_pb";
 import type { MatcherSchema } from "@gatewright/crd-types/proto/xds/type/matcher/v3/matcher_pb";
-import type { Init } from "../init.ts";
-import { packAny } from "../proto/index.ts";
+import { type Init, packAny } from "../../core/proto/index.ts";
 
 /** Clients of Kubernetes use SPDY for exec, attach and port-forward. Envoy answers 403 to other upgrades. */
 export const upgradeTypes = ["websocket", "spdy/3.1"];

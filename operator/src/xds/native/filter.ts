@@ -2,7 +2,7 @@ import { type Any, StringValueSchema } from "@bufbuild/protobuf/wkt";
 import { DynamicModuleFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/dynamic_modules/v3/dynamic_modules_pb";
 import { DynamicModuleNetworkFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/dynamic_modules/v3/dynamic_modules_pb";
 import type { NativeCode } from "../../core/ir/index.ts";
-import { packAny } from "../proto/index.ts";
+import { packAny } from "../../core/proto/index.ts";
 import { buildModuleFile } from "./module-file.ts";
 
 /** The fields that HTTP filters, network filters and routes have in common. */

@@ -1,7 +1,7 @@
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { AsyncDataSourceSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type { ModuleFile } from "../../core/ir/index.ts";
-import type { Init } from "../init.ts";
+import type { Init } from "../../core/proto/index.ts";
 
 /** The delivery replaces this with a local file for Envoys that have an agent. */
 export const buildModuleFile = ({ url, cluster, sha256 }: ModuleFile): Init<typeof AsyncDataSourceSchema> => ({

@@ -7,8 +7,7 @@ import type { CorsPolicy, RequestFilter } from "../../core/ir/index.ts";
 import { escapeRegex } from "../../core/lib/index.ts";
 import { isEnvoyFilter, type NamedFilter, traitsOf } from "../../filters/index.ts";
 import { corsFilter } from "../filters/names.ts";
-import { packAny } from "../proto/index.ts";
-import type { Init } from "../init.ts";
+import { type Init, packAny } from "../../core/proto/index.ts";
 
 /**
  * A route's CORS policy for Envoy. If credentials are allowed, Envoy echoes the requested methods and headers for `*`,

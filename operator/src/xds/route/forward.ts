@@ -23,7 +23,7 @@ import type { FilterConfigs } from "../filters/index.ts";
 import { composeChanges, headerEdit, splitHost } from "./headers.ts";
 import { pathEdit } from "./path-edit.ts";
 import { retries } from "./tries.ts";
-import type { Init } from "../init.ts";
+import type { Init } from "../../core/proto/index.ts";
 
 type ActionInit = Init<typeof RouteActionSchema>;
 type WeightInit = Init<typeof WeightedCluster_ClusterWeightSchema>;

@@ -4,7 +4,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type { Header, HeaderChange } from "../../core/ir/index.ts";
 import { isFraming } from "../../core/lib/index.ts";
-import type { Init } from "../init.ts";
+import type { Init } from "../../core/proto/index.ts";
 
 export type HeaderOptionInit = Init<typeof HeaderValueOptionSchema>;
 

@@ -2,7 +2,7 @@ import type { RouteActionSchema } from "@gatewright/crd-types/proto/envoy/config
 import { RouteAction_ClusterNotFoundResponseCode } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { VirtualHost } from "../../core/ir/index.ts";
 import { corsFilter, type FilterConfigs, filteredMark, type Layout, switchedOn } from "../filters/index.ts";
-import type { Init } from "../init.ts";
+import type { Init } from "../../core/proto/index.ts";
 import type { RouteInit } from "./route-init.ts";
 
 export type FilteredHost = { readonly typedPerFilterConfig: FilterConfigs; readonly routes: readonly RouteInit[] };

@@ -13,7 +13,7 @@ import {
 import { regexProblem } from "../../core/lib/index.ts";
 import type { MatchInit } from "../../filters/index.ts";
 import type { ProblemDetail } from "../resource.ts";
-import type { Init } from "../init.ts";
+import type { Init } from "../../core/proto/index.ts";
 import { hasLetteredCode, wholePathPattern } from "./regex.ts";
 
 type HeaderInit = Init<typeof HeaderMatcherSchema>;

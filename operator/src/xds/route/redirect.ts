@@ -6,7 +6,7 @@ import {
 import type { RedirectAction, Route } from "../../core/ir/index.ts";
 import type { HeaderOptionInit } from "./headers.ts";
 import { pathEdit } from "./path-edit.ts";
-import type { Init } from "../init.ts";
+import type { Init } from "../../core/proto/index.ts";
 
 type RedirectInit = Init<typeof RedirectActionSchema>;
 

@@ -4,7 +4,7 @@ import { RouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/conf
 import type { RouteTable } from "../../core/ir/index.ts";
 import { adsConfigSource } from "../config-source.ts";
 import { type FilterConfigs, type Limit, tableLimits } from "../filters/index.ts";
-import { encode, typeUrl } from "../proto/index.ts";
+import { encode, typeUrl } from "../../core/proto/index.ts";
 import { type Encoded, encodedBody } from "../resource.ts";
 
 /** The number of `virtual_hosts` in RouteConfiguration. */

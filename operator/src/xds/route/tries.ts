@@ -1,7 +1,7 @@
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { RouteActionSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { ForwardAction, RouteAction } from "../../core/ir/index.ts";
-import type { Init } from "../init.ts";
+import type { Init } from "../../core/proto/index.ts";
 import { statedRetryPolicy } from "../retry-policy.ts";
 import type { RouteInit } from "./route-init.ts";
 

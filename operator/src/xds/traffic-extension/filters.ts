@@ -6,7 +6,7 @@ import { WasmSchema as NetworkWasmSchema } from "@gatewright/crd-types/proto/env
 import { extensionName, type TrafficExtension } from "../../core/ir/index.ts";
 import { buildRespond, type NamedFilter } from "../filters/index.ts";
 import { buildNativeFilter } from "../native/index.ts";
-import { packAny } from "../proto/index.ts";
+import { packAny } from "../../core/proto/index.ts";
 import { buildLua } from "./lua.ts";
 import { nativeName } from "./native.ts";
 import { buildSlot } from "./slot.ts";

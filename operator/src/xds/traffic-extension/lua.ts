@@ -7,7 +7,7 @@ import {
   reservedStatePrefixes,
   type TrafficExtension,
 } from "../../core/ir/index.ts";
-import { packAny } from "../proto/index.ts";
+import { packAny } from "../../core/proto/index.ts";
 
 const each = (names: readonly string[]): string => `("${names.join(" ")}"):gmatch("%S+")`;
 

@@ -2,7 +2,7 @@ import type { Any } from "@bufbuild/protobuf/wkt";
 import { DynamicModuleFilterPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/dynamic_modules/v3/dynamic_modules_pb";
 import { buildSuffix, type NativeCode, type Route } from "../../core/ir/index.ts";
 import { buildNative } from "../native/index.ts";
-import { packAny } from "../proto/index.ts";
+import { packAny } from "../../core/proto/index.ts";
 
 /** A module finds a route's configuration by its filter's name. With the hash in it, no build gets a pointer that another one made. */
 export const nativeName = (extension: string, { file }: NativeCode): string => extension + buildSuffix(file);

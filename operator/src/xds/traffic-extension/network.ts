@@ -5,8 +5,7 @@ import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters
 import { WasmSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/wasm/v3/wasm_pb";
 import { type ExtensionCode, extensionName, guardKey, type Listener } from "../../core/ir/index.ts";
 import { adsConfigSource } from "../config-source.ts";
-import type { Init } from "../init.ts";
-import { packAny, typeUrl } from "../proto/index.ts";
+import { type Init, packAny, typeUrl } from "../../core/proto/index.ts";
 
 /** What a filter chain says about a network extension. */
 export type NetworkUse = {

@@ -4,7 +4,7 @@
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import type { Route, VirtualHost } from "../../core/ir/index.ts";
 import { filtersOfRule, formatFilterState, type NamedFilter, needsEarlyPlace } from "../filters/index.ts";
-import { packAny } from "../proto/index.ts";
+import { packAny } from "../../core/proto/index.ts";
 
 /** The name of all filters of the check, and the namespace of its metadata. */
 const name = "gatewright.rerouting";

@@ -13,7 +13,7 @@ import {
 } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { stageName } from "../filters/index.ts";
-import { packAny } from "../proto/index.ts";
+import { packAny } from "../../core/proto/index.ts";
 import { type Encoded, encodeResource } from "../resource.ts";
 import { buildHttpExtension, buildNetworkExtension } from "./filters.ts";
 import { nativeName } from "./native.ts";

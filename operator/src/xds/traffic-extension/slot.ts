@@ -7,7 +7,7 @@ import {
   FilterChainConfigSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
 import type { FilterConfigs, NamedFilter } from "../filters/index.ts";
-import { packAny } from "../proto/index.ts";
+import { packAny } from "../../core/proto/index.ts";
 
 /** A position in a stage. It runs the filter with which the route table fills it, else `fallback`. */
 export function buildSlot(name: string, fallback: Any): NamedFilter {

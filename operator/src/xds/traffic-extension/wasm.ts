@@ -1,9 +1,8 @@
 import { StringValueSchema } from "@bufbuild/protobuf/wkt";
 import { FailurePolicy, type PluginConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/wasm/v3/wasm_pb";
 import { calloutsVariable, type TrafficExtension, type WasmCode } from "../../core/ir/index.ts";
-import type { Init } from "../init.ts";
+import { type Init, packAny } from "../../core/proto/index.ts";
 import { buildModuleFile } from "../native/index.ts";
-import { packAny } from "../proto/index.ts";
 
 const words = (prefix: string, text: string): readonly string[] => text.split(/\s+/).map((word) => prefix + word);
 

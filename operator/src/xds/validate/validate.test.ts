@@ -7,7 +7,7 @@ import { ExtensionConfigSourceSchema } from "@gatewright/crd-types/proto/envoy/c
 import { PermissionSchema } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
 import { RouteSchema, VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_to_metadata/v3/header_to_metadata_pb";
-import { packAny, protoRegistry } from "../proto/index.ts";
+import { packAny, protoRegistry } from "../../core/proto/index.ts";
 import { validateMessage } from "./index.ts";
 
 /** The violations of a message, one per line. */

@@ -1,1 +1,0 @@
-export type { Init } from "../core/proto/index.ts";
