@@ -175,19 +175,23 @@ const pairs: readonly (readonly [title: string, typed: HTTPFilterSpec, filter: s
                     },
                   },
                   {
-                    sourced_metadata: {
-                      metadata_matcher: {
-                        filter: "envoy.filters.http.jwt_authn",
-                        path: [{ key: "claims" }, { key: "realm" }, { key: "role" }],
-                        value: {
-                          or_match: {
-                            value_matchers: [
-                              { string_match: stringMatch },
-                              { list_match: { one_of: { string_match: stringMatch } } },
-                            ],
+                    or_ids: {
+                      ids: [["realm", "role"], ["realm.role"]].map((path) => ({
+                        sourced_metadata: {
+                          metadata_matcher: {
+                            filter: "envoy.filters.http.jwt_authn",
+                            path: ["claims", ...path].map((key) => ({ key })),
+                            value: {
+                              or_match: {
+                                value_matchers: [
+                                  { string_match: stringMatch },
+                                  { list_match: { one_of: { string_match: stringMatch } } },
+                                ],
+                              },
+                            },
                           },
                         },
-                      },
+                      })),
                     },
                   },
                 ],
