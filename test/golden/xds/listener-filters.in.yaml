@@ -1,5 +1,5 @@
-# Filters of listeners stand on virtual hosts, in places that the chain keeps for them: several in one place, of which only the last may make
-# a request wait. What routes of such a host use is on for all of them, and there is always a route.
+# The filters of a listener are a list of its virtual hosts.
+# What routes of such a host use is on for all of them, and there is always a route.
 ir:
   listeners:
     - proxy: infra/gw

@@ -1,4 +1,4 @@
-# What a rule asks of requests stands in the places that the chain keeps for rules: `buffer` before what makes requests wait.
+# The filters of a rule are in a list or in slots: `buffer` before those that make requests wait.
 ir:
   routeTables: [{ proxy: infra/gw, discovery: vhds, name: infra/gw|80+vhds }]
   virtualHosts:
