@@ -114,6 +114,7 @@ describe("a limit of requests, while other objects change", function () {
       ).replace("HTTPRoute", "GRPCRoute"),
     );
     gateway = await startStandalone({ files: { "all.yaml": all } });
+    await gateway.outputWhen((text) => text.includes("Envoy is ready"));
     await eventually({ port, host: "shop.test" }, "/many", ({ status }) => status === 200);
   });
 

@@ -88,6 +88,7 @@ describe("many filters", function () {
       httpRoute("rest", undefined, rules({ ...rule("/", []), matches: [{ method: "GET" }, { method: "POST" }] })),
     );
     gateway = await startStandalone({ files: { "all.yaml": all } });
+    await gateway.outputWhen((text) => text.includes("Envoy is ready"));
     await eventually({ port, host: "plain.test" }, "/", ({ status }) => status === 200);
   });
 

@@ -41,12 +41,16 @@ listener:
                 - name: gatewright.listener
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
-                  disabled: true
-                - name: gatewright.listener.limited
-                  typed_config:
-                    "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
                     default_filter_chain:
                       filters:
+                        - name: gatewright.listener.first
+                          typed_config:
+                            "@type": type.googleapis.com/envoy.extensions.common.matching.v3.ExtensionWithMatcher
+                            extension_config:
+                              name: gatewright.listener.first
+                              typed_config:
+                                "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                            xds_matcher: {}
                         - name: gatewright.backstop.buckets
                           typed_config:
                             "@type": type.googleapis.com/envoy.extensions.filters.http.local_ratelimit.v3.LocalRateLimit
@@ -255,82 +259,82 @@ listener:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all0
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all0
                                           - key: time
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:all0:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:all0:cost)%"
                               - actions:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all1
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all1
                                           - key: time
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:all1:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:all1:cost)%"
                               - actions:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all2
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all2
                                           - key: time
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:all2:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:all2:cost)%"
                               - actions:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all3
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all3
                                           - key: time
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:all3:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:all3:cost)%"
                               - actions:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client0
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client0
                                           - key: time
@@ -340,22 +344,22 @@ listener:
                                       metadata_key:
                                         key: envoy.filters.http.rbac
                                         path:
-                                          - key: gatewright.listener.limited.client0shadow_effective_policy_id
+                                          - key: gatewright.listener.client0shadow_effective_policy_id
                                       default_value: no
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:client0:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:client0:cost)%"
                               - actions:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client1
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client1
                                           - key: time
@@ -365,22 +369,22 @@ listener:
                                       metadata_key:
                                         key: envoy.filters.http.rbac
                                         path:
-                                          - key: gatewright.listener.limited.client1shadow_effective_policy_id
+                                          - key: gatewright.listener.client1shadow_effective_policy_id
                                       default_value: no
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:client1:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:client1:cost)%"
                               - actions:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client2
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client2
                                           - key: time
@@ -390,22 +394,22 @@ listener:
                                       metadata_key:
                                         key: envoy.filters.http.rbac
                                         path:
-                                          - key: gatewright.listener.limited.client2shadow_effective_policy_id
+                                          - key: gatewright.listener.client2shadow_effective_policy_id
                                       default_value: no
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:client2:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:client2:cost)%"
                               - actions:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client3
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client3
                                           - key: time
@@ -415,10 +419,10 @@ listener:
                                       metadata_key:
                                         key: envoy.filters.http.rbac
                                         path:
-                                          - key: gatewright.listener.limited.client3shadow_effective_policy_id
+                                          - key: gatewright.listener.client3shadow_effective_policy_id
                                       default_value: no
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:client3:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:client3:cost)%"
                             max_dynamic_descriptors: 100000
                   disabled: true
                 - name: envoy.filters.http.cors
@@ -1143,12 +1147,16 @@ listener:
                 - name: gatewright.listener
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
-                  disabled: true
-                - name: gatewright.listener.limited
-                  typed_config:
-                    "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
                     default_filter_chain:
                       filters:
+                        - name: gatewright.listener.first
+                          typed_config:
+                            "@type": type.googleapis.com/envoy.extensions.common.matching.v3.ExtensionWithMatcher
+                            extension_config:
+                              name: gatewright.listener.first
+                              typed_config:
+                                "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                            xds_matcher: {}
                         - name: gatewright.backstop.buckets
                           typed_config:
                             "@type": type.googleapis.com/envoy.extensions.filters.http.local_ratelimit.v3.LocalRateLimit
@@ -1357,82 +1365,82 @@ listener:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all0
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all0
                                           - key: time
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:all0:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:all0:cost)%"
                               - actions:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all1
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all1
                                           - key: time
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:all1:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:all1:cost)%"
                               - actions:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all2
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all2
                                           - key: time
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:all2:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:all2:cost)%"
                               - actions:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all3
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all3
                                           - key: time
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:all3:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:all3:cost)%"
                               - actions:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client0
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client0
                                           - key: time
@@ -1442,22 +1450,22 @@ listener:
                                       metadata_key:
                                         key: envoy.filters.http.rbac
                                         path:
-                                          - key: gatewright.listener.limited.client0shadow_effective_policy_id
+                                          - key: gatewright.listener.client0shadow_effective_policy_id
                                       default_value: no
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:client0:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:client0:cost)%"
                               - actions:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client1
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client1
                                           - key: time
@@ -1467,22 +1475,22 @@ listener:
                                       metadata_key:
                                         key: envoy.filters.http.rbac
                                         path:
-                                          - key: gatewright.listener.limited.client1shadow_effective_policy_id
+                                          - key: gatewright.listener.client1shadow_effective_policy_id
                                       default_value: no
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:client1:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:client1:cost)%"
                               - actions:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client2
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client2
                                           - key: time
@@ -1492,22 +1500,22 @@ listener:
                                       metadata_key:
                                         key: envoy.filters.http.rbac
                                         path:
-                                          - key: gatewright.listener.limited.client2shadow_effective_policy_id
+                                          - key: gatewright.listener.client2shadow_effective_policy_id
                                       default_value: no
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:client2:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:client2:cost)%"
                               - actions:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client3
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client3
                                           - key: time
@@ -1517,10 +1525,10 @@ listener:
                                       metadata_key:
                                         key: envoy.filters.http.rbac
                                         path:
-                                          - key: gatewright.listener.limited.client3shadow_effective_policy_id
+                                          - key: gatewright.listener.client3shadow_effective_policy_id
                                       default_value: no
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:client3:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:client3:cost)%"
                             max_dynamic_descriptors: 100000
                   disabled: true
                 - name: envoy.filters.http.cors

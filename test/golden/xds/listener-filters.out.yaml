@@ -45,12 +45,16 @@ listener:
                 - name: gatewright.listener
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
-                  disabled: true
-                - name: gatewright.listener.limited
-                  typed_config:
-                    "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
                     default_filter_chain:
                       filters:
+                        - name: gatewright.listener.first
+                          typed_config:
+                            "@type": type.googleapis.com/envoy.extensions.common.matching.v3.ExtensionWithMatcher
+                            extension_config:
+                              name: gatewright.listener.first
+                              typed_config:
+                                "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                            xds_matcher: {}
                         - name: gatewright.backstop.buckets
                           typed_config:
                             "@type": type.googleapis.com/envoy.extensions.filters.http.local_ratelimit.v3.LocalRateLimit
@@ -259,82 +263,82 @@ listener:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all0
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all0
                                           - key: time
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:all0:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:all0:cost)%"
                               - actions:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all1
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all1
                                           - key: time
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:all1:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:all1:cost)%"
                               - actions:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all2
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all2
                                           - key: time
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:all2:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:all2:cost)%"
                               - actions:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all3
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: all3
                                           - key: time
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:all3:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:all3:cost)%"
                               - actions:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client0
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client0
                                           - key: time
@@ -344,22 +348,22 @@ listener:
                                       metadata_key:
                                         key: envoy.filters.http.rbac
                                         path:
-                                          - key: gatewright.listener.limited.client0shadow_effective_policy_id
+                                          - key: gatewright.listener.client0shadow_effective_policy_id
                                       default_value: no
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:client0:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:client0:cost)%"
                               - actions:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client1
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client1
                                           - key: time
@@ -369,22 +373,22 @@ listener:
                                       metadata_key:
                                         key: envoy.filters.http.rbac
                                         path:
-                                          - key: gatewright.listener.limited.client1shadow_effective_policy_id
+                                          - key: gatewright.listener.client1shadow_effective_policy_id
                                       default_value: no
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:client1:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:client1:cost)%"
                               - actions:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client2
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client2
                                           - key: time
@@ -394,22 +398,22 @@ listener:
                                       metadata_key:
                                         key: envoy.filters.http.rbac
                                         path:
-                                          - key: gatewright.listener.limited.client2shadow_effective_policy_id
+                                          - key: gatewright.listener.client2shadow_effective_policy_id
                                       default_value: no
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:client2:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:client2:cost)%"
                               - actions:
                                   - metadata:
                                       descriptor_key: limit
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client3
                                           - key: limit
                                   - metadata:
                                       descriptor_key: time
                                       metadata_key:
-                                        key: gatewright.listener.limited
+                                        key: gatewright.listener
                                         path:
                                           - key: client3
                                           - key: time
@@ -419,10 +423,10 @@ listener:
                                       metadata_key:
                                         key: envoy.filters.http.rbac
                                         path:
-                                          - key: gatewright.listener.limited.client3shadow_effective_policy_id
+                                          - key: gatewright.listener.client3shadow_effective_policy_id
                                       default_value: no
                                 hits_addend:
-                                  format: "%DYNAMIC_METADATA(gatewright.listener.limited:client3:cost)%"
+                                  format: "%DYNAMIC_METADATA(gatewright.listener:client3:cost)%"
                             max_dynamic_descriptors: 100000
                   disabled: true
                 - name: envoy.filters.http.cors
@@ -1080,6 +1084,9 @@ virtualHost:
         "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
         filter_chain:
           filters:
+            - name: gatewright.backstop.buckets
+              typed_config:
+                "@type": type.googleapis.com/envoy.extensions.filters.http.set_filter_state.v3.Config
             - name: envoy.filters.http.ext_authz
               typed_config:
                 "@type": type.googleapis.com/envoy.extensions.filters.http.ext_authz.v3.ExtAuthz
@@ -1117,6 +1124,9 @@ virtualHost:
         "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
         filter_chain:
           filters:
+            - name: gatewright.backstop.buckets
+              typed_config:
+                "@type": type.googleapis.com/envoy.extensions.filters.http.set_filter_state.v3.Config
             - name: envoy.filters.http.fault
               typed_config:
                 "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
@@ -1148,6 +1158,9 @@ virtualHost:
             "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
             filter_chain:
               filters:
+                - name: gatewright.backstop.buckets
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.set_filter_state.v3.Config
                 - name: envoy.filters.http.header_mutation
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutation
@@ -1447,6 +1460,9 @@ virtualHost:
         "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute
         filter_chain:
           filters:
+            - name: gatewright.backstop.buckets
+              typed_config:
+                "@type": type.googleapis.com/envoy.extensions.filters.http.set_filter_state.v3.Config
             - name: envoy.filters.http.header_mutation
               typed_config:
                 "@type": type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutation

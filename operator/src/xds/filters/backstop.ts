@@ -19,6 +19,8 @@ import type { Step } from "./steps.ts";
 /** The name of the filters that a route runs for a backstop. That of the backstop itself starts with it. */
 export const backstopFilter = "gatewright.backstop";
 
+export const backstopName = `${backstopFilter}.buckets`;
+
 /** The seconds in which the buckets of a backstop fill. A request costs the share of a bucket that its limit allows. */
 const fillTimes = [1, 5, 10, 30, 60, 300, 900, 3600, 21_600, 86_400];
 
@@ -82,7 +84,7 @@ export function buildBackstop(namespace: string): NamedFilter {
     })),
   );
   const marking = { maxDynamicDescriptors: maxBuckets, requestHeadersToAddWhenNotEnforced: [{ header: mark }] };
-  return { ...limiter({ rateLimits, descriptors, ...marking }), name: `${backstopFilter}.buckets` };
+  return { ...limiter({ rateLimits, descriptors, ...marking }), name: backstopName };
 }
 
 /** Without the value and a default, the request does not count. */

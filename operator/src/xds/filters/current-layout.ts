@@ -4,7 +4,7 @@ import { packAny } from "../../core/proto/index.ts";
 import { doNothing, merged } from "./chain.ts";
 import { chooseRoute, type Layout, ownEntries } from "./layout.ts";
 import { buildRespond, type NamedFilter } from "../../filters/index.ts";
-import { inLists, inSlots, listenerSection, routeSection } from "./sections.ts";
+import { inLists, inListsOfListener, inSlots } from "./sections.ts";
 import {
   backendFiltersOf,
   filtersOfRoute,
@@ -21,9 +21,9 @@ export function currentLayout(host: VirtualHost): Layout {
   const reroutes = mayReroute(host);
   const needsSlots = (steps: readonly Step[]) => reroutes || steps.some(({ forUpgrades }) => forUpgrades);
   const place = (steps: readonly Step[]) =>
-    needsSlots(steps) ? (inSlots(steps) ?? inSlots(closed) ?? merged()) : inLists(routeSection, steps);
+    needsSlots(steps) ? (inSlots(steps) ?? inSlots(closed) ?? merged()) : inLists(steps);
   const ofListener = (steps: readonly Step[]) =>
-    inLists(listenerSection, [...steps, { filters: reroutes ? [chooseRoute] : [] }]);
+    inListsOfListener([...steps, { filters: reroutes ? [chooseRoute] : [] }]);
   const ofUpgrades = host.filters?.some(treatsUpgradesApart) && [
     ...stepsOfListener(host.filters).map(asForUpgrades),
     { filters: [markFiltered] },

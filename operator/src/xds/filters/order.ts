@@ -3,7 +3,7 @@ import type { ChainBuilder, HttpFilterInit } from "./chain.ts";
 import { corsEntry } from "./cors.ts";
 import { dotSegmentsEntry } from "./dot-segments.ts";
 import { routerEntry } from "./router.ts";
-import { earlyEntry, listenerSection, routeSection, sectionEntries } from "./sections.ts";
+import { earlyEntry, listenerEntry, routeEntries } from "./sections.ts";
 import { stageEntry } from "./stages.ts";
 
 /** The order of HTTP filters, the only place that knows it. Requests pass from top to bottom, responses from bottom to top. */
@@ -11,14 +11,14 @@ const chainOrder: readonly { readonly build: ChainBuilder; readonly reason: stri
   { build: dotSegmentsEntry, reason: "all later filters see the path that the backend will serve" },
   { build: stageEntry("authn"), reason: "extensions prepare the credentials that any later filter checks" },
   {
-    build: sectionEntries(listenerSection),
+    build: listenerEntry,
     reason: "a route is chosen after them, and all that follows goes by the route",
   },
   { build: corsEntry, reason: "answers preflights, which carry no credentials, before a filter that asks for some" },
   { build: earlyEntry, reason: "a Service or a rule authenticates requests for the extensions that follow" },
   { build: stageEntry("authz"), reason: "extensions see who is authenticated, and prepare what later guards check" },
   {
-    build: sectionEntries(routeSection),
+    build: routeEntries,
     reason: "after all that the product adds itself, so that none of it can be cheated",
   },
   { build: stageEntry("last"), reason: "extensions see only the requests that all guards have passed" },

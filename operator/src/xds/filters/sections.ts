@@ -1,5 +1,5 @@
-// The filters of listeners and of routes each have a section of the chain: two entries with a backstop for limits between them. A route
-// gives an entry a list of any length, or fills the slots that the entry contains. docs/adr/0016-filter-chains-never-change.md
+// The filters of listeners and of routes each have a section of the chain, with a backstop for limits in it. A route gives an entry a
+// list of any length, or fills the slots that the entry contains. docs/adr/0016-filter-chains-never-change.md
 import { create } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import { ExtensionWithMatcherSchema } from "@gatewright/crd-types/proto/envoy/extensions/common/matching/v3/extension_matcher_pb";
@@ -9,7 +9,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
 import type { NamedFilter } from "../../filters/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { buildBackstop, splitAtBackstop } from "./backstop.ts";
+import { backstopName, buildBackstop, splitAtBackstop } from "./backstop.ts";
 import {
   type ChainBuilder,
   disabledEntry,
@@ -25,31 +25,42 @@ import type { Step } from "./steps.ts";
 
 type Entry = { readonly name: string; readonly slots: readonly string[] };
 
-/** `rest` starts with the backstop, so only requests with a limit pay for that. */
-type Section = { readonly first: Entry; readonly rest: Entry };
-
-const sectionOf = (name: string, first: readonly string[] = [], rest: readonly string[] = []): Section => ({
-  first: { name, slots: first },
-  rest: { name: `${name}.limited`, slots: rest },
-});
-
 const slotNames = Array.from({ length: 40 }, (_, index) => `gatewright.slot.${index}`);
 
-/** The host of a request does not change, so a listener needs no slots. */
-export const listenerSection = sectionOf("gatewright.listener");
-export const routeSection = sectionOf("gatewright.route", slotNames.slice(0, 22), slotNames.slice(22));
+/** `rest` starts with the backstop, so only requests with a limit pay for that. */
+const routeSection = {
+  first: { name: "gatewright.route", slots: slotNames.slice(0, 22) },
+  rest: { name: "gatewright.route.limited", slots: slotNames.slice(22) },
+} as const;
+
+/** The host of a request does not change, so a listener needs no slots. `first` is inside `rest`, since every request pays for an entry. */
+const listenerSection = {
+  first: { name: "gatewright.listener.first", slots: [] },
+  rest: { name: "gatewright.listener", slots: [] },
+} as const;
 
 const earlySlot = "gatewright.early";
 
 export const earlyEntry: ChainBuilder = () => [disabledEntry(earlySlot, emptySlot)];
 
-export function sectionEntries({ first, rest }: Section): ChainBuilder {
-  const entries = [
+/** All chains share these entries, which take time to encode. */
+function once(build: () => ReturnType<ChainBuilder>): ChainBuilder {
+  let entries: ReturnType<ChainBuilder> | undefined;
+  return () => (entries ??= build());
+}
+
+export const listenerEntry = once(() => {
+  const { first, rest } = listenerSection;
+  return [disabledEntry(rest.name, containing([nested(first.name, []), buildBackstop(rest.name)]))];
+});
+
+export const routeEntries = once(() => {
+  const { first, rest } = routeSection;
+  return [
     disabledEntry(first.name, containing(tierOf(first, 0))),
     disabledEntry(rest.name, containing([buildBackstop(rest.name), ...tierOf(rest, 0)])),
   ];
-  return () => entries;
-}
+});
 
 /**
  * What an entry contains cannot be disabled, only replaced by a filter of the same name in a list. So its slots are in nested tiers, which
@@ -60,20 +71,17 @@ const tierStarts = [0, 2, 6];
 const tierName = ({ name }: Entry, tier: number): string => `${name}/${tier}`;
 
 function tierOf(entry: Entry, tier: number): readonly NamedFilter[] {
-  if (tier === tierStarts.length || entry.slots.length === 0) return [];
-  const name = tierName(entry, tier);
-  const slots = entry.slots.slice(tierStarts[tier], tierStarts[tier + 1]);
-  const typedConfig = containing([
-    ...slots.map((slot) => ({ name: slot, typedConfig: emptySlot })),
-    ...tierOf(entry, tier + 1),
-  ]);
-  // Envoy rejects a `filter_chain` filter directly inside another.
-  return [
-    {
-      name,
-      typedConfig: packAny(ExtensionWithMatcherSchema, { extensionConfig: { name, typedConfig }, xdsMatcher: {} }),
-    },
-  ];
+  if (tier === tierStarts.length) return [];
+  const slots = entry.slots
+    .slice(tierStarts[tier], tierStarts[tier + 1])
+    .map((name) => ({ name, typedConfig: emptySlot }));
+  return [nested(tierName(entry, tier), [...slots, ...tierOf(entry, tier + 1)])];
+}
+
+/** Envoy rejects a `filter_chain` filter directly inside another. */
+function nested(name: string, filters: readonly NamedFilter[]): NamedFilter {
+  const extensionConfig = { name, typedConfig: containing(filters) };
+  return { name, typedConfig: packAny(ExtensionWithMatcherSchema, { extensionConfig, xdsMatcher: {} }) };
 }
 
 const containing = (filters: readonly NamedFilter[]) =>
@@ -93,9 +101,17 @@ export const withoutUnusedSlots = (used: ReadonlySet<string>): FilterConfigs =>
   );
 
 /** Envoy takes a list from the route that it selects first. */
-export function inLists({ first, rest }: Section, steps: readonly Step[]): Placed {
+export function inLists(steps: readonly Step[]): Placed {
+  const { first, rest } = routeSection;
   const split = splitAtBackstop(rest.name, steps);
   return split ? merged(listOf(first, split.before), listOf(rest, split.after)) : listOf(first, steps);
+}
+
+export function inListsOfListener(steps: readonly Step[]): Placed {
+  const { first, rest } = listenerSection;
+  const split = splitAtBackstop(rest.name, steps);
+  if (split === undefined) return listOf(rest, [{ filters: [doNothing(backstopName)] }, ...steps]);
+  return merged(listOf(first, split.before), listOf(rest, split.after));
 }
 
 function listOf(entry: Entry, steps: readonly Step[]): Placed {
