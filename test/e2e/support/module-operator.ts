@@ -91,6 +91,10 @@ export async function startModuleOperator(
     { logger, modules },
     { logger, authorize: authorizeProxy, ...modules.serving, findFile, openRelay },
   );
+  // Only the end of a round counts, as for the writer: in between, some tables are ahead of others.
+  const readStatus = () => plane.reconciler.statuses.get("TrafficExtension gatewright-system/hello");
+  let desired = readStatus();
+  plane.reconciler.onRound(() => (desired = readStatus()));
   const apply: ModuleOperator["apply"] = (...objects) => {
     const yaml = joinDocuments(...objects.map((each) => (typeof each === "string" ? each : JSON.stringify(each))));
     return plane.apply(yaml, applied.push(yaml));
@@ -119,7 +123,6 @@ export async function startModuleOperator(
       return plane.reconciler.settled();
     },
     status: () => {
-      const desired = plane.reconciler.statuses.get("TrafficExtension gatewright-system/hello");
       const conditions = (desired?.status as StatusFile["status"] | undefined)?.conditions ?? [];
       return conditions
         .map(({ type, status, reason, message }) => `${type}=${status} ${reason}: ${message}`)

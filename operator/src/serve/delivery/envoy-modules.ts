@@ -19,7 +19,7 @@ export type ModuleSupply = {
   readonly lost: (order: string) => ReadyFile | undefined;
   /** A failure that the operator does not know by itself. */
   readonly failure?: (order: string) => ModuleFailure | undefined;
-  /** Called when changes of a serving Envoy have waited for the file for a while. */
+  /** Called when half of the time that Envoy may wait for the file has passed. */
   readonly hurry?: (order: string) => void;
 };
 
@@ -181,7 +181,7 @@ export class EnvoyModules {
       if (this.#isClosed) return;
       if (!this.#isLacking(id)) break;
       const waitedMs = this.#now() - startMs;
-      if (isServing && waitedMs >= lateMs / 2) this.#supply.hurry?.(id);
+      if (waitedMs >= (isServing ? lateMs : overdueMs) / 2) this.#supply.hurry?.(id);
       const isOverdue = waitedMs >= overdueMs || this.#own(id).kind === "failed";
       if (isOverdue || (isServing && waitedMs >= lateMs)) {
         await Promise.all(this.#earlier(id).flatMap((each) => (this.#isUntried(each) ? [this.#try(each)] : [])));
