@@ -57,9 +57,11 @@ describe("an edit of an extension that guards", function () {
     assert.deepEqual(await gateway.edit(setupOf({ mark: "x-blue" }, { form: "listener", mark: "x-red" })), none);
   });
 
-  it("changes no answer if a module with an override takes the place of a filter", async () => {
-    await gateway.edit(setupOf({ form: "rule" }));
-    assert.deepEqual(await gateway.edit(setupOf({ form: "override" })), none);
+  it("changes no answer if a module with an override takes the place of a filter, or of its own configuration", async () => {
+    for (const form of ["rule", "module"] as const) {
+      await gateway.edit(setupOf({ form }));
+      assert.deepEqual(await gateway.edit(setupOf({ form: "override" })), none, form);
+    }
   });
 
   it("changes no answer if a plugin is renamed together with a change of routes", async () => {

@@ -57,6 +57,15 @@ const step = fc.oneof<fc.WeightedArbitrary<Change[][]>[]>(
   { weight: 1, arbitrary: fc.constant([[passOn]]) },
 );
 
+/** A rule can have only one rbac filter. */
+const possible: Change = (setup) => {
+  const first = setup.guards.find(({ form }) => form === "rule");
+  const guards = setup.guards.map(
+    (each): Guard => (each.form === "rule" && each !== first ? { ...each, form: "lua" } : each),
+  );
+  return { ...setup, guards };
+};
+
 const start: fc.Arbitrary<Setup> = fc.record({
   ...gatewayFields,
   guards: fc.tuple(...marks.map((mark) => fc.record({ ...fields, mark: fc.constant(mark) }))),
@@ -74,11 +83,12 @@ describe("random edits of guards, listeners and routes", function () {
   after(() => gateway.close());
 
   it("serve no request that is refused before and after", async () => {
-    let [setup = assert.fail()] = fc.sample(start, { seed, numRuns: 1 });
+    let [setup = assert.fail()] = fc.sample(start.map(possible), { seed, numRuns: 1 });
     await gateway.edit(setup);
     for (const [at, writes] of fc.sample(step, { seed, numRuns: steps, unbiased: true }).entries()) {
       const history = [setup];
-      for (const changes of writes) history.push((setup = changes.reduce((before, each) => each(before), setup)));
+      for (const changes of writes)
+        history.push((setup = changes.reduce((before, each) => possible(each(before)), setup)));
       const about = `step ${at} of FUZZ_SEED=${seed}:\n${history.map((each) => JSON.stringify(each)).join("\n")}`;
       const { served } = await gateway.edit(...history.slice(1)).catch((cause: unknown) => {
         throw new Error(`${about}\n${String(cause)}`);

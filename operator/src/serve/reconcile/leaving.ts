@@ -10,7 +10,7 @@ export type Edit = {
   readonly next: Extensions;
   /** Nothing else is on its way to the listener's Envoys. */
   readonly isAlone: boolean;
-  /** When routes configure the extension. `throughout`: their table owns its instances, and changes them at once. */
+  /** When routes configure the extension. `throughout`: their table owns its instances, so two versions cannot overlap. */
   readonly overridden: (extension: TrafficExtension) => "never" | "before" | "after" | "throughout";
   readonly isRejected: (extension: TrafficExtension) => boolean;
 };
@@ -46,11 +46,17 @@ export function withLeaving(edit: Edit): Extensions {
     const merged = [...own(next)];
     let at = 0;
     for (const old of own(before))
-      if (leaving.includes(old)) merged.splice(at++, 0, old);
+      if (leaving.includes(old)) merged.splice(at++, 0, overridden(old) === "after" ? renamed(old) : old);
       else at = merged.findIndex((each) => deepEqual(each, old)) + 1 || at;
     return merged;
   });
 }
+
+/** A table fills the slot of each module that it overrides, by name, and arrives before the hosts that have the overrides. */
+const renamed = (extension: TrafficExtension): TrafficExtension =>
+  extension.code.kind === "native"
+    ? { ...extension, origin: { ...extension.origin, name: `${extension.origin.name}~` } }
+    : extension;
 
 /** A new build with overrides makes its stage wait for the routes. So it comes later if the stage has other news, which must precede them. */
 function withEarlierBuilds({ before, next, overridden }: Edit): Extensions {
@@ -58,6 +64,7 @@ function withEarlierBuilds({ before, next, overridden }: Edit): Extensions {
     const old = versionOf(extension, before);
     return extension.code.kind === "native" &&
       old?.code.kind === "native" &&
+      old.code.file.sha256 !== extension.code.file.sha256 &&
       ["after", "throughout"].includes(overridden(old))
       ? old
       : undefined;
