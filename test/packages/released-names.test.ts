@@ -4,8 +4,12 @@ import path from "node:path";
 import { fromBinary } from "@bufbuild/protobuf";
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { originOfRequestFilter, requestFilterName } from "@gatewright/operator/ir";
+import { isMeantToGuard } from "@gatewright/operator/gatewayapi/filters";
+import { createGraph } from "@gatewright/operator/lib";
+import { createXdsTables, dumpByType } from "@gatewright/operator/xds";
 import { checkExtension, neutralConfig, offConfig, wholeConfig } from "@gatewright/operator/xds/extension";
 import { parse } from "yaml";
+import { createIrSources } from "../support/ir-fragment.ts";
 import { exportedNames } from "./exported-names.ts";
 
 const operator = path.resolve(import.meta.dirname, "../../operator");
@@ -31,6 +35,41 @@ describe("the released import paths of the operator", () => {
     const origin = { kind: "HTTPFilter", namespace: "shop", name: "guard" };
     assert.equal(requestFilterName({ filter: "rbac", origin }), "HTTPFilter/shop/guard/rbac");
     assert.deepEqual(originOfRequestFilter("HTTPFilter/shop/guard/rbac"), origin);
+  });
+
+  it("build a route whose filter has the shape of earlier releases", () => {
+    const graph = createGraph();
+    const { ir, apply } = createIrSources(graph);
+    const tables = createXdsTables(graph, ir, {});
+    apply(
+      parse(`
+      routeTables: [{ proxy: infra/gw, discovery: vhds, name: infra/gw|80+vhds }]
+      virtualHosts:
+        - proxy: infra/gw
+          routeTable: infra/gw|80
+          host: "*"
+          routes:
+            - name: infra/app/0/0
+              origin: { kind: HTTPRoute, namespace: infra, name: app }
+              match: { path: { kind: prefix, value: / }, headers: [], queryParams: [] }
+              action: { kind: respond, status: 200 }
+              extensions: []
+              filters:
+                - { kind: external-auth, protocol: grpc, cluster: infra/auth|80, authority: auth.infra.svc, requestHeaders: [], responseHeaders: [] }`),
+    );
+    graph.settle();
+    assert.match(
+      JSON.stringify(dumpByType(tables, "infra/gw", "virtualHost")),
+      /ExtAuthz.*"infra\/auth\|80".*"auth\.infra\.svc"/,
+    );
+  });
+
+  it("tell whether an HTTPFilter is one of certain guards", () => {
+    const spec = { filter: "envoy.filters.http.rbac" };
+    assert.deepEqual(
+      [undefined, [spec.filter], []].map((guards) => isMeantToGuard(spec, guards)),
+      [true, true, false],
+    );
   });
 
   it("convert between the configurations of a filter", () => {

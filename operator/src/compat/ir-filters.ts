@@ -1,5 +1,5 @@
 // Filters have one shape in the IR now, and traits instead of lists of names.
-import type { RequestFilter, SessionPersistence } from "../core/ir/index.ts";
+import type { RequestFilter, RouteAction, SessionPersistence, VirtualHost } from "../core/ir/index.ts";
 import {
   type ExternalAuth as Auth,
   extensionFilterNames,
@@ -65,3 +65,27 @@ export function currentFilterOf(filter: RequestFilter | EarlierFilter): RequestF
     ...("cluster" in filter && { servers: [{ cluster: filter.cluster, authority }] }),
   };
 }
+
+const currentAction = (action: RouteAction): RouteAction =>
+  action.kind === "forward"
+    ? {
+        ...action,
+        backends: action.backends.map(({ filters, ...backend }) => ({
+          ...backend,
+          ...(filters && {
+            filters: { first: filters.first.map(currentFilterOf), last: filters.last.map(currentFilterOf) },
+          }),
+        })),
+      }
+    : action;
+
+/** Converts the filters of a virtual host, of its routes and of their backends. */
+export const currentHostOf = ({ filters, routes, ...host }: VirtualHost): VirtualHost => ({
+  ...host,
+  ...(filters && { filters: filters.map(currentFilterOf) }),
+  routes: routes.map((route) => ({
+    ...route,
+    action: currentAction(route.action),
+    ...(route.filters && { filters: route.filters.map(currentFilterOf) }),
+  })),
+});

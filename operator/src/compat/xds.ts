@@ -1,6 +1,7 @@
 import type { Ir } from "../core/ir/index.ts";
 import type { Graph } from "../core/lib/index.ts";
-import { createXdsTables as createTables, type XdsTables } from "../xds/index.ts";
+import { buildVirtualHost as buildHost, createXdsTables as createTables, type XdsTables } from "../xds/index.ts";
+import { currentHostOf } from "./ir-filters.ts";
 import type { NeutralConfig } from "./xds-filters.ts";
 
 export * from "../xds/index.ts";
@@ -10,9 +11,17 @@ export type { NeutralConfig };
 /** @deprecated Has no effect: the filter chain has no entry for each filter. */
 export type XdsOptions = { readonly neutralConfig?: NeutralConfig };
 
-/** Also accepts `XdsOptions` as its third argument. */
-export const createXdsTables = (
-  graph: Graph,
-  ir: Ir,
-  needsHost?: XdsOptions | ((host: string) => boolean),
-): XdsTables => createTables(graph, ir, typeof needsHost === "function" ? needsHost : undefined);
+/** Also accepts `XdsOptions` as its third argument, and filters in the shape of earlier releases. */
+export function createXdsTables(graph: Graph, ir: Ir, needsHost?: XdsOptions | ((host: string) => boolean)): XdsTables {
+  const virtualHosts = graph.derive("virtual hosts with current filters", {
+    keysOf: [ir.virtualHosts],
+    compute: (key) => {
+      const host = ir.virtualHosts.get(key);
+      return host && currentHostOf(host);
+    },
+  });
+  return createTables(graph, { ...ir, virtualHosts }, typeof needsHost === "function" ? needsHost : undefined);
+}
+
+/** Also accepts filters in the shape of earlier releases. */
+export const buildVirtualHost: typeof buildHost = (host, ...rest) => buildHost(currentHostOf(host), ...rest);

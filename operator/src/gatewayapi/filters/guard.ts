@@ -12,21 +12,21 @@ export const otherGuards = ["ext_authz", "ext_proc", "oauth2", "ratelimit", "rat
 
 const packageOfType = /envoy\.extensions\.filters\.http\.(\w+)\./i;
 
-/**
- * Whether an HTTPFilter is meant to be a certain kind of guard, valid or not. Also looks at the configuration, because the filter's
- * name may be misspelled. A form of another release may be a guard.
- */
-export function isMeantTo(does: (traits: Traits) => boolean, spec: HTTPFilterSpec): boolean {
-  if (Object.keys(spec).some((field) => !knownFields.includes(field))) return true;
+/** The filters that an HTTPFilter may mean, valid or not. Also looks at the configuration, because the name may be misspelled. */
+export function namesMeantBy(spec: HTTPFilterSpec): readonly string[] {
   const type: unknown = spec.typedConfig?.["@type"];
   const filter = filterNameOf(spec) ?? "";
   const configured = packageOfType.exec(typeof type === "string" ? type : "")?.[1] ?? "";
-  const names = [
+  return [
     ...typedForms(spec).map((form) => form.filter),
     ...[filter.trim(), `envoy.filters.http.${configured}`].map((name) => name.toLowerCase()),
   ];
-  return names.some((name) => does(otherGuards.includes(name) ? { isGuard: true } : traitsOfName(name)));
 }
+
+/** Whether an HTTPFilter is meant to be a certain kind of guard. A form of another release may be a guard. */
+export const isMeantTo = (does: (traits: Traits) => boolean, spec: HTTPFilterSpec): boolean =>
+  Object.keys(spec).some((field) => !knownFields.includes(field)) ||
+  namesMeantBy(spec).some((name) => does(otherGuards.includes(name) ? { isGuard: true } : traitsOfName(name)));
 
 /** Whether it is meant to refuse or authenticate requests. */
 export const isMeantToGuard = (spec: HTTPFilterSpec): boolean => isMeantTo(({ isGuard }) => isGuard === true, spec);
