@@ -16,6 +16,7 @@ describe("a TrafficExtension with a dynamic module", function () {
   this.timeout(90_000);
   let gateway: ExtendedGateway;
   let hello: object;
+  let resets = 0;
   const module = (more = {}, spec = {}) => extension("module", { ...spec, dynamicModule: { ...hello, ...more } });
   before(async () => {
     gateway = await startExtendedGateway();
@@ -23,8 +24,10 @@ describe("a TrafficExtension with a dynamic module", function () {
   });
   beforeEach(async () => {
     await gateway.configure({ modules: { enabled: true } });
-    await gateway.apply(extension("reset", greeting("reset")));
-    await gateway.stamps("x-greeting", "reset");
+    // A test that waits only for a status may end while the last reset still runs.
+    const reset = `reset-${++resets}`;
+    await gateway.apply(extension("reset", greeting(reset)));
+    await gateway.stamps("x-greeting", reset);
   });
   after(() => gateway.close());
 
