@@ -68,6 +68,11 @@ export class Orders {
   /** The caller then calls `sync`. */
   want(modules: ReadonlyMap<string, WantedModule>): void {
     const before = this.#slots;
+    // An extension that is created again must not inherit what the store has verified for the deleted one.
+    const created = new Set([...modules].flatMap(([key, wanted]) => (before.has(key) ? [] : [idOf(key, wanted)])));
+    const revived = [...this.#leaving].filter((slot) => ordersOf(slot).some(({ id }) => created.has(id)));
+    for (const slot of revived) this.#leaving.delete(slot);
+    if (revived.length > 0) this.sync();
     this.#slots = new Map([...modules].map(([key, wanted]) => [key, this.#nextSlot(key, wanted)]));
     for (const [key, old] of before) if (!isSucceededBy(old, this.#slots.get(key))) this.#keepLeaving(old);
   }
