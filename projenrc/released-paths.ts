@@ -12,7 +12,7 @@ export const releasedPaths: Readonly<Record<string, string>> = {
   "dashboard/kubernetes": "inspect/dashboard/kubernetes/index",
   delivery: "serve/delivery/index",
   discovery: "cluster/discovery/index",
-  envoy: "serve/envoy/index",
+  envoy: "compat/envoy",
   explain: "inspect/explain/index",
   "explain/kubernetes": "inspect/explain/kubernetes/index",
   "explain/replay": "inspect/explain/replay/index",

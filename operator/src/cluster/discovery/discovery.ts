@@ -96,7 +96,7 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
   async function look(): Promise<void> {
     try {
       const reading = await readOffer(api, versionsOf(options.kinds), closing.signal);
-      const found = reading.kind === "offer" ? await judge(reading.offer) : reading.message;
+      const found = reading.kind === "offer" ? await servedKindsOf(reading.offer) : reading.message;
       if (typeof found === "string") return fail(found);
       const hasOtherFields = await fieldReading.look(closing.signal);
       lastProbe = Date.now();
@@ -118,7 +118,7 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
   }
 
   /** The served kinds according to this response, or why they cannot be determined. */
-  async function judge({ plurals, stale }: Offer): Promise<ReadonlyMap<KindName, ServedKind> | string> {
+  async function servedKindsOf({ plurals, stale }: Offer): Promise<ReadonlyMap<KindName, ServedKind> | string> {
     const result = new Map<KindName, ServedKind>();
     for (const name of options.kinds) {
       const { group, kind, versions } = kinds[name];
@@ -131,7 +131,7 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
       }
       const before = served.get(name);
       const isUncertain = versions.some((version) => stale.has(`${group}/${version.name}`));
-      const kept = isUncertain ? before : await judgeMissing(name, before);
+      const kept = isUncertain ? before : await keptUnlessGone(name, before);
       if (typeof kept === "string") return kept;
       if (kept !== undefined) result.set(name, kept);
     }
@@ -139,7 +139,7 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
   }
 
   /** Decides about a kind that discovery does not list: the last state stays until its path returns 404. */
-  async function judgeMissing(
+  async function keptUnlessGone(
     name: KindName,
     before: ServedKind | undefined,
   ): Promise<ServedKind | string | undefined> {

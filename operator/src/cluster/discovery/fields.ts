@@ -14,7 +14,7 @@ export type FieldReading = {
   readonly absent: () => ReadonlySet<OptionalField>;
 };
 
-type Finding = "there" | "absent" | "unknown";
+type Presence = "there" | "absent" | "unknown";
 
 const isOptionalField = (name: string): name is OptionalField => name in optionalFields;
 
@@ -30,7 +30,7 @@ export function createFieldReading(api: ApiServer, ofKinds: readonly KindName[])
   let doubts = 1;
   let settled = 0;
 
-  async function read(kind: KindName, signal: AbortSignal): Promise<(name: OptionalField) => Finding> {
+  async function read(kind: KindName, signal: AbortSignal): Promise<(name: OptionalField) => Presence> {
     const { group, plural, version } = kinds[kind];
     const definitions = resourcePath({
       group: "apiextensions.k8s.io",
@@ -48,7 +48,7 @@ export function createFieldReading(api: ApiServer, ofKinds: readonly KindName[])
     look: async (signal) => {
       if (settled === doubts) return false;
       const seen = doubts;
-      const found = new Map<OptionalField, Finding>();
+      const found = new Map<OptionalField, Presence>();
       for (const [kind, ofKind] of Map.groupBy(names, (name) => optionalFields[name].kind)) {
         const findingOf = await read(kind, signal);
         for (const name of ofKind) found.set(name, findingOf(name));

@@ -1,6 +1,6 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { askAdmin, createGuard, startEnvoyProcess } from "../../serve/envoy/index.ts";
+import { askAdmin, createWatchdog, startEnvoyProcess } from "../../serve/envoy/index.ts";
 import { nodeClusterOf, nodesConfiguration } from "../../core/ir/index.ts";
 import type { Logger } from "../../core/lib/index.ts";
 import {
@@ -60,7 +60,7 @@ export async function startNode(options: NodeOptions): Promise<Node> {
 
   const stale = createStaleConnections(run, point.port, logger);
   const probes = createPodProbes();
-  const guard = createGuard(join(folder, "envoy"));
+  const watchdog = createWatchdog(join(folder, "envoy"));
   let keeper: CaptureKeeper | undefined;
   /** Undefined while Envoy does not respond. */
   let current: readonly Capture[] | undefined;
@@ -97,7 +97,7 @@ export async function startNode(options: NodeOptions): Promise<Node> {
     concurrency: options.concurrency,
     verbose: false,
     logger,
-    guard,
+    guard: watchdog,
     stdout: process.stdout.fd,
     onState: (state) => {
       if (isStopping) return;
@@ -135,7 +135,7 @@ export async function startNode(options: NodeOptions): Promise<Node> {
       // Closing an idle connection races with its next request, so this waits for those too.
       await drainConnections(envoy.admin, "all", drainMs);
       await envoy.stop(0);
-      guard.close();
+      watchdog.close();
     },
     stop: async (drainMs) => {
       stopFollowing();
@@ -145,7 +145,7 @@ export async function startNode(options: NodeOptions): Promise<Node> {
       await drainConnections(envoy.admin, "tcp", Math.min(drainMs, maxTcpDrainMs));
       await envoy.stop(drainMs - (performance.now() - startedMs));
       await keeper?.close();
-      guard.close();
+      watchdog.close();
     },
   };
 }

@@ -10,14 +10,14 @@ import { send } from "../../../../test/support/http-client.ts";
 import type { Placement, ProxyState } from "../../gatewayapi/index.ts";
 import { silentLogger } from "../../core/lib/index.ts";
 import { createFleet, type Fleet } from "./fleet.ts";
-import { createGuard, type Guard } from "../../serve/envoy/index.ts";
+import { createWatchdog, type Watchdog } from "../../serve/envoy/index.ts";
 import { inspectHost } from "./host.ts";
 import type { Want } from "./placement.ts";
 import { directResponse } from "../../serve/envoy/testing/index.ts";
 
 describe("createFleet()", () => {
   let folder: string;
-  let guard: Guard;
+  let guard: Watchdog;
   let fleet: Fleet;
   let wants: readonly Want[] = [];
   const placements = new Map<string, Placement>();
@@ -39,7 +39,7 @@ describe("createFleet()", () => {
 
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), "gw-fleet-"));
-    guard = createGuard(folder);
+    guard = createWatchdog(folder);
     wants = [];
     published = Promise.resolve();
     placements.clear();

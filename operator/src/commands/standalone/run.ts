@@ -24,7 +24,7 @@ import { createFileSource, type FileSource, memoryProblem } from "../../cluster/
 import type { Board } from "./board.ts";
 import type { LocalDashboard } from "./dashboard.ts";
 import { createLogDisplay, type Display } from "./display.ts";
-import { createGuard, resolveEnvoy } from "../../serve/envoy/index.ts";
+import { createWatchdog, resolveEnvoy } from "../../serve/envoy/index.ts";
 import { probePort } from "./host.ts";
 import { createRunFolder, openOutputPipe, removeRunFolder, requestPipe } from "./run-folder.ts";
 import { type Session, type SessionOptions, startSession } from "./session.ts";
@@ -85,14 +85,14 @@ export async function runStandalone(options: StandaloneOptions): Promise<Standal
   // Resources from here on are released in `finally`.
   const request = listenForEnd(options.onEndRequest);
   const folder = await createRunFolder(env);
-  const guard = createGuard(folder);
+  const watchdog = createWatchdog(folder);
   const out = (text: string) => (screen.display?.log ?? options.out)(text);
   const pipe = await openOutputPipe(folder, (line) => out(`${printableLines(line)}\n`));
   try {
     return await serve({ ...options, out }, logger, request, {
       envoy: envoy.path,
       folder,
-      guard,
+      guard: watchdog,
       env,
       stdout: pipe.fd,
       display,
@@ -110,7 +110,7 @@ export async function runStandalone(options: StandaloneOptions): Promise<Standal
   } finally {
     pipe.close();
     await removeRunFolder(folder);
-    guard.close();
+    watchdog.close();
     request.stop();
   }
 }

@@ -15,7 +15,7 @@ import { createLogger } from "../../core/lib/index.ts";
 import { withDefaultClass } from "../../inspect/overview/index.ts";
 import { type Change, keyOf } from "../../core/store/index.ts";
 import { createLogDisplay } from "./display.ts";
-import { createGuard, type Guard } from "../../serve/envoy/index.ts";
+import { createWatchdog, type Watchdog } from "../../serve/envoy/index.ts";
 import { type Session, startSession } from "./session.ts";
 
 describe("startSession()", function () {
@@ -24,7 +24,7 @@ describe("startSession()", function () {
   const lines: string[] = [];
   const logger = createLogger({ level: "info", format: "text", write: (line) => lines.push(line) });
   let folder: string;
-  let guard: Guard;
+  let guard: Watchdog;
   let session: Session | undefined;
   let one: EchoBackend;
   let two: EchoBackend;
@@ -38,7 +38,7 @@ describe("startSession()", function () {
   beforeEach(async () => {
     lines.length = 0;
     folder = await mkdtemp(join(tmpdir(), "gw-session-"));
-    guard = createGuard(folder);
+    guard = createWatchdog(folder);
   });
   afterEach(async () => {
     await session?.close();

@@ -14,7 +14,7 @@ import { type Board, createBoard } from "./board.ts";
 import { createBoardFeed } from "./board-feed.ts";
 import type { Display } from "./display.ts";
 import { createFleet, type Fleet } from "./fleet.ts";
-import type { Guard } from "../../serve/envoy/index.ts";
+import type { Watchdog } from "../../serve/envoy/index.ts";
 import { inspectHost } from "./host.ts";
 import type { Want } from "./placement.ts";
 import { createFolderKeeper, type FolderKeeper } from "./run-folder.ts";
@@ -25,7 +25,7 @@ export type SessionOptions = {
   readonly envoy: string;
   /** A folder for sockets that only this user can access. */
   readonly folder: string;
-  readonly guard: Guard;
+  readonly guard: Watchdog;
   /** Locates the module cache and registry credentials. Default: that of this process. */
   readonly env?: NodeJS.ProcessEnv;
   /** File descriptor for the standard output of Envoys. */

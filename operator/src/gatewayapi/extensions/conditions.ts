@@ -6,7 +6,7 @@ import type { Inputs } from "../inputs.ts";
 import { listed } from "../messages.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 import type { DesiredCondition } from "../views.ts";
-import { specWarnings } from "./judge.ts";
+import { specWarnings } from "./validate.ts";
 import type { ExtensionPlan } from "./plans.ts";
 import { fallbackOf, rejectionOf, servingModule } from "./running.ts";
 import { nodesConfiguration } from "../../core/ir/index.ts";

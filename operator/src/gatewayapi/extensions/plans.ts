@@ -6,7 +6,7 @@ import { type BackendReader, calloutCluster, createResolver } from "../backends/
 import type { Inputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import type { Grants } from "../refs/index.ts";
-import { specProblem } from "./judge.ts";
+import { specProblem } from "./validate.ts";
 import { privilegedField, prohibition } from "./permission.ts";
 import { isGuard } from "./phase.ts";
 import type { Selection } from "./selection.ts";

@@ -82,7 +82,7 @@ export function createGateways(graph: Graph, inputs: Inputs, sources: GatewaySou
         listeners: stated.get(parentKey("Gateway", key))?.listeners ?? [],
         conflicts: conflictsOf(parentKey("Gateway", key)),
         tls: gatewayTls.get(key),
-        ...judgeGateway(gateway, {
+        ...validateGateway(gateway, {
           gatewayClass,
           parameters: parameters.get(key),
           before: inputs.inEffect?.deployments.get(key),
@@ -100,7 +100,7 @@ type GatewayParts = {
   readonly conflicts: ReadonlyMap<string, Problem>;
   readonly tls: GatewayTlsView | undefined;
   readonly placement: Placement | undefined;
-} & GatewayVerdict;
+} & GatewayValidation;
 
 function viewGateway(
   key: string,
@@ -140,7 +140,7 @@ function viewGateway(
 /** https://gateway-api.sigs.k8s.io/geps/gep-3793/ */
 const defaultGateway = isTrue("DefaultGateway", "Accepted", "routes with useDefaultGateways attach to it");
 
-type GatewayVerdict = {
+type GatewayValidation = {
   /** Whether anything of it is served. */
   readonly serves: boolean;
   /** Whether invalid parameters are the only reason that it is not served. */
@@ -161,10 +161,10 @@ type GatewaySettings = {
 };
 
 /** A served Gateway keeps its last valid parameters if they become invalid. */
-function judgeGateway(
+function validateGateway(
   { spec }: Gateway,
   { gatewayClass, parameters, before, statedClass }: GatewaySettings,
-): GatewayVerdict {
+): GatewayValidation {
   const words = `GatewayClass ${spec.gatewayClassName} is not accepted: ${reasonsOf(gatewayClass.conditions)}`;
   if (!gatewayClass.accepted && (!gatewayClass.isInEffect || before === undefined))
     return {
@@ -206,7 +206,7 @@ export function doubledName(listeners: readonly { readonly name: string }[]): st
 function acceptedCondition(
   problem: Problem | undefined,
   listeners: readonly ListenerView[],
-  note: GatewayVerdict["note"],
+  note: GatewayValidation["note"],
 ): DesiredCondition {
   if (problem !== undefined) return isFalse(GatewayConditionAccepted, problem);
   const idle = listeners.filter((listener) => !isServing(listener));

@@ -6,7 +6,7 @@ import type { RouteObject } from "../route-objects.ts";
 import type { RulesView } from "../views.ts";
 import type { References } from "./references.ts";
 import { createRuleReport, type RuleReport } from "./report.ts";
-import { verdictOf } from "./verdict.ts";
+import { conditionsOfRules } from "./rule-conditions.ts";
 import type { HttpRouteKind } from "./unavailable.ts";
 import { unreadFieldsOf } from "../../core/store/index.ts";
 
@@ -37,7 +37,7 @@ export function translateConnections(
           ...(reencrypted && { reencrypted: reencrypted.tcp }),
           clusters: [...clusters, ...(reencrypted?.clusters ?? [])],
         }),
-    ...verdictOf([{ ...report, routes: [], hasLostMatch: false }]),
+    ...conditionsOfRules([{ ...report, routes: [], hasLostMatch: false }]),
   };
 }
 

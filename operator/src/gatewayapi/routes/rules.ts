@@ -10,7 +10,7 @@ import type { RouteObject } from "../route-objects.ts";
 import { httpRulesOf } from "./grpc.ts";
 import type { HttpRouteKind } from "./unavailable.ts";
 import { failRule, translateRule } from "./rule.ts";
-import { verdictOf } from "./verdict.ts";
+import { conditionsOfRules } from "./rule-conditions.ts";
 import { type MaybeUnread, unreadFieldsOf } from "../../core/store/index.ts";
 
 /** The API server's default for a route without rules. */
@@ -51,7 +51,7 @@ export function translateRules(route: RuledRoute, references: References): Rules
     rules: rules.map((rule, index) => ruleView(rule, translated[index] ?? { routes: [] })),
     clusters: trimmed([...clusterNames].flatMap((cluster) => references.cluster(cluster) ?? ownCluster(cluster) ?? [])),
     ...(weighted.length > 0 && { weighted }),
-    ...verdictOf(translated),
+    ...conditionsOfRules(translated),
   };
 }
 

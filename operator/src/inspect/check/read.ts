@@ -43,7 +43,7 @@ export type ReadObjects = {
   readonly passedOver: number;
 };
 
-/** Reads everything and judges each object by itself, as the API server would. */
+/** Reads everything and validates each object by itself, as the API server would. */
 export function readInputs(inputs: readonly Input[], served: Served, tally: Tally): ReadObjects {
   const reader = createReader(served, tally);
   for (const input of inputs) reader.readFile(input);
@@ -139,19 +139,19 @@ function createReader(served: Served, { add: report, isOpen }: Tally) {
     });
   }
 
-  function judge(object: Parsed): void {
+  function validate(object: Parsed): void {
     const { document, path, value, group, kind } = object;
     const apiVersion = textOf(value["apiVersion"]);
     const stored = storedKindOf(apiVersion, kind);
-    if (stored !== undefined && !unsupportedKinds.some((each) => each === stored)) return judgeStored(object);
+    if (stored !== undefined && !unsupportedKinds.some((each) => each === stored)) return validateStored(object);
     const other = definitions.get(`${group}/${kind}`) ?? served.otherKind(group, kind);
-    if (other !== undefined) judgeCustom(object, other);
+    if (other !== undefined) validateCustom(object, other);
     const { problems } = readObjects(value, path, served);
     for (const problem of problems) reportAt(document, object, [], problem);
     if (other === undefined && problems.length === 0 && kind !== "CustomResourceDefinition") passedOver++;
   }
 
-  function judgeStored(object: Parsed): void {
+  function validateStored(object: Parsed): void {
     const { document, path, value } = object;
     const { objects: read, problems } = readObjects(value, path, served);
     for (const problem of problems) reportAt(document, object, [], problem);
@@ -162,7 +162,7 @@ function createReader(served: Served, { add: report, isOpen }: Tally) {
     for (const { kind, object: whole } of read) changes.push(...withGeneration(kind, key, whole));
   }
 
-  function judgeCustom(object: Parsed, { versions }: KnownKind): void {
+  function validateCustom(object: Parsed, { versions }: KnownKind): void {
     const { document, path, value, kind } = object;
     const apiVersion = textOf(value["apiVersion"]);
     const custom = versions.get(versionOf(apiVersion));
@@ -191,7 +191,7 @@ function createReader(served: Served, { add: report, isOpen }: Tally) {
     const all = objects.map((object) => placed(object, definitions));
     for (const object of all) {
       noteDuplicate(object);
-      judge(object);
+      validate(object);
     }
     return { objects: all, changes, written, passedOver };
   }

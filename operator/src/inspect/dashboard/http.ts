@@ -38,7 +38,7 @@ const securityHeaders = new Map(
 );
 
 /** Passes only reads that are addressed to one of `hostnames` and do not come from another site's page. */
-export function guard(hostnames: readonly string[], logger: Logger, handle: Handler): RequestListener {
+export function checkedListener(hostnames: readonly string[], logger: Logger, handle: Handler): RequestListener {
   async function serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { host = "", upgrade, origin, "sec-fetch-site": site = "none", "sec-fetch-dest": dest } = request.headers;
     // A foreign name that resolves to this address is DNS rebinding. Any port will do, as behind `ssh -L`.

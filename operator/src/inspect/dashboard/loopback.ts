@@ -2,7 +2,7 @@ import { hash, randomBytes, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { fieldOf, type Logger } from "../../core/lib/index.ts";
-import { bearerToken, guard, type Handler, HttpError, maxHeaderSize } from "./http.ts";
+import { bearerToken, checkedListener, type Handler, HttpError, maxHeaderSize } from "./http.ts";
 
 export type LoopbackServer = {
   /** Contains the key after `#`, which browsers do not send or log. */
@@ -17,7 +17,7 @@ export async function serveOnLoopback(port: number, logger: Logger, handle: Hand
   const key = randomBytes(24).toString("base64url");
   const server = createServer(
     { maxHeaderSize },
-    guard(["127.0.0.1", "localhost"], logger, async (request, response, url) => {
+    checkedListener(["127.0.0.1", "localhost"], logger, async (request, response, url) => {
       const hasKey = timingSafeEqual(digest(bearerToken(request.headers.authorization)), digest(key));
       if (url.pathname.startsWith("/api") && !hasKey)
         throw new HttpError(401, "The key is missing or outdated. Open the whole link that gatewright has printed.");

@@ -18,8 +18,8 @@ import { problemsOfRule, routeKeyOf, routeKinds } from "./problems.ts";
 import { objectAt } from "../overview/index.ts";
 import { findMismatch, isGrpc, type Request } from "./replay/index.ts";
 
-type Verdict = { readonly by: Criterion; readonly text: string; readonly distance: number };
-type Loser = Verdict & { readonly ref: Ref; readonly route: string };
+type Loss = { readonly by: Criterion; readonly text: string; readonly distance: number };
+type Loser = Loss & { readonly ref: Ref; readonly route: string };
 
 /** Routes that the author most likely expected come first. */
 const distances = { detached: 0, preceded: 1, condition: 2, path: 3, elsewhere: 4, otherHost: 5 };
@@ -122,7 +122,7 @@ function losingRules(
   return (context.rules.get(routeKeyOf(standing.ref))?.rules ?? []).flatMap(({ name, routes }, index) => {
     const ref = { ...standing.ref, field: `spec.rules[${index}]` };
     if (winner !== undefined && isSame(winner.ref, ref) && winner.rank.rule === index) return [];
-    const invalid = (): Verdict => {
+    const invalid = (): Loss => {
       const [problem] = problemsOfRule(context, ref, position.entry?.owner.key ?? "");
       return { by: "invalid", text: problem?.message ?? "it is not sent to Envoy", distance: distances.condition };
     };
@@ -160,7 +160,7 @@ const lacksOnlyType = (own: Candidate, winner: Candidate | undefined): boolean =
 
 const pathKinds = { exact: "an exact path", regex: "a regular expression", prefix: "a prefix" };
 
-function precededBy(context: Context, winner: Candidate, loser: Candidate): Verdict {
+function precededBy(context: Context, winner: Candidate, loser: Candidate): Loss {
   const by = decidingCriterion(winner, loser);
   const areGrpc = winner.ref.kind === "GRPCRoute" && loser.ref.kind === "GRPCRoute";
   const winningHost = isVisible(context, winner.ref) ? winner.statedHost : "a more specific hostname";
@@ -185,7 +185,7 @@ function precededBy(context: Context, winner: Candidate, loser: Candidate): Verd
 
 export const noParent = "its parentRefs name nothing that exists and that Gatewright serves";
 
-function whyNotHere(context: Context, position: Position, ref: Ref): Verdict {
+function whyNotHere(context: Context, position: Position, ref: Ref): Loss {
   const { entry, host } = position;
   const hostnames = hostnamesOf(context, ref);
   if (hostnames.length > 0 && entry?.owner.kind !== "Service" && !hostnames.some((hostname) => covers(hostname, host)))
@@ -228,7 +228,7 @@ function whyNotOnPort(
   context: Context,
   { entry, listener, host }: Position,
   parents: readonly ParentView[],
-): Omit<Verdict, "distance"> {
+): Omit<Loss, "distance"> {
   if (entry?.owner.kind === "Service") return { by: "client", text: "does not apply to clients in this namespace" };
   const attached = (entry?.listeners ?? []).filter(({ parent, name }) =>
     parents.some((view) => view.parent === parent && view.listeners.some((each) => each.listener === name)),

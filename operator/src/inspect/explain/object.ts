@@ -11,7 +11,7 @@ import { servedBy } from "./served.ts";
 import { type Invalid, invalid } from "./target.ts";
 import { explainUsage } from "./usage.ts";
 
-type Findings = Pick<ObjectExplanation, "summary" | "inEffect" | "steps" | "served">;
+type Explained = Pick<ObjectExplanation, "summary" | "inEffect" | "steps" | "served">;
 
 export function explainObject(
   context: Context,
@@ -34,7 +34,7 @@ export function explainObject(
   const ref = { kind, key };
   const common = { v: 1, kind: "object", certainty: "certain", on: [], notes: [], ...sourceOf(context, ref) } as const;
   try {
-    const { steps, ...findings } = findingsOf(context, ref);
+    const { steps, ...findings } = explainByKind(context, ref);
     return {
       ...common,
       ...findings,
@@ -53,7 +53,7 @@ export function explainObject(
   }
 }
 
-function findingsOf(context: Context, ref: Ref): Findings {
+function explainByKind(context: Context, ref: Ref): Explained {
   if (routeKeyOf(ref) !== "") return explainRoute(context, ref);
   return ref.kind === "Gateway" || ref.kind === "ListenerSet"
     ? explainListeners(context, ref)
@@ -62,7 +62,7 @@ function findingsOf(context: Context, ref: Ref): Findings {
 
 const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
-function explainRoute(context: Context, ref: Ref): Findings {
+function explainRoute(context: Context, ref: Ref): Explained {
   const attachment = context.attachments.get(routeKeyOf(ref)) ?? { parents: [] };
   const problem = (text: string, field: string): Step => ({
     label: "problem",
@@ -117,7 +117,7 @@ function explainRoute(context: Context, ref: Ref): Findings {
   return { summary, inEffect: hosts.size > 0, steps, served: rows.map(({ served }) => served) };
 }
 
-function explainListeners(context: Context, ref: Ref): Findings {
+function explainListeners(context: Context, ref: Ref): Explained {
   const group = context.listenerGroups.get(`${ref.kind} ${ref.key}`);
   const steps = failedConditions(context, ref).map((problem) => problemStep(context, ref, problem));
   if (group === undefined) {

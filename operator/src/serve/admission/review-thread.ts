@@ -1,6 +1,6 @@
 // Answers large AdmissionReviews off the main thread. `reviewer.ts` starts it.
 import { parentPort } from "node:worker_threads";
-import type { Surroundings } from "./judges.ts";
+import type { Surroundings } from "./validators.ts";
 import { review, type Reviewed } from "./review.ts";
 
 export type Order = { readonly text: Uint8Array; readonly surroundings: Surroundings };

@@ -1,12 +1,19 @@
 import { deepEqual, type Fields, fieldsOf, isFields, textOf } from "../../core/lib/index.ts";
 import { readClusterObject } from "../../cluster/source/kubernetes/index.ts";
 import { storedKindOf, storedKinds, unreadFieldsOf } from "../../core/store/index.ts";
-import { isJudged, judge, type JudgedKind, type Judgement, type Remark, type Surroundings } from "./judges.ts";
+import {
+  isValidated,
+  validate,
+  type ValidatedKind,
+  type Validation,
+  type Remark,
+  type Surroundings,
+} from "./validators.ts";
 
 /** The result of an AdmissionReview. */
 export type Reviewed = {
   /** Undefined for kinds that the webhook does not validate. */
-  readonly kind?: JudgedKind;
+  readonly kind?: ValidatedKind;
   readonly outcome: "allowed" | "refused";
   /** The AdmissionReview to send in response. */
   readonly answer: object;
@@ -28,7 +35,7 @@ export function review(text: string, surroundings: Surroundings): Reviewed | und
   const { object, oldObject } = request;
   if (kind === undefined || !isFields(object) || leavesSpec(object, oldObject))
     return { ...(kind && { kind }), outcome: "allowed", answer: answerOf({ uid, allowed: true }) };
-  const { problems, warnings } = judgeObject(kind, { object, isNew: !isFields(oldObject) }, surroundings);
+  const { problems, warnings } = validateObject(kind, { object, isNew: !isFields(oldObject) }, surroundings);
   const said = warnings.length > 0 && { warnings: warnings.map(describe) };
   if (problems.length === 0) return { kind, outcome: "allowed", answer: answerOf({ uid, allowed: true, ...said }) };
   const status = statusOf(kind, object, problems);
@@ -50,11 +57,11 @@ function requestIn(text: string): Fields | undefined {
 const answerOf = (response: object) => ({ apiVersion, kind: "AdmissionReview", response });
 
 /** Only creations and updates are reviewed; subresources such as status are not. */
-function kindOf({ kind: stated, subResource, operation }: Fields): JudgedKind | undefined {
+function kindOf({ kind: stated, subResource, operation }: Fields): ValidatedKind | undefined {
   if (!isFields(stated) || (subResource ?? "") !== "" || (operation !== "CREATE" && operation !== "UPDATE"))
     return undefined;
   const kind = storedKindOf(`${String(stated["group"])}/`, String(stated["kind"]));
-  return kind !== undefined && isJudged(kind) ? kind : undefined;
+  return kind !== undefined && isValidated(kind) ? kind : undefined;
 }
 
 /** Labels and finalizers can always be changed, even if the stored spec is invalid. */
@@ -76,7 +83,7 @@ type Proposal = {
   readonly isNew: boolean;
 };
 
-function judgeObject(kind: JudgedKind, { object, isNew }: Proposal, surroundings: Surroundings): Judgement {
+function validateObject(kind: ValidatedKind, { object, isNew }: Proposal, surroundings: Surroundings): Validation {
   const { name, namespace, creationTimestamp, ...metadata } = fieldsOf(object["metadata"]);
   const reading = readClusterObject(kind, {
     ...object,
@@ -92,7 +99,7 @@ function judgeObject(kind: JudgedKind, { object, isNew }: Proposal, surroundings
   if (reading.kind === "problems") return { problems: reading.problems.map((message) => ({ message })), warnings: [] };
   // The cluster's CRDs are from another release if it has any; otherwise the API server would have rejected the object.
   const unread = reading.change.object === undefined ? [] : unreadFieldsOf(reading.change.object);
-  if (unread.length === 0) return judge(reading.change, surroundings);
+  if (unread.length === 0) return validate(reading.change, surroundings);
   // A newer replica, or another controller, may know the fields.
   return unread.every(({ reason }) => reason === "UnknownField")
     ? { problems: [], warnings: unread }
@@ -105,7 +112,7 @@ const describe = ({ field, message }: Remark): string => (field === undefined ? 
  * Builds the Status that the API server returns for an invalid object: programs find each field in the causes, people read the message.
  * https://github.com/kubernetes/apimachinery/blob/v0.37.2/pkg/api/errors/errors.go
  */
-function statusOf(kind: JudgedKind, object: Fields, problems: readonly Remark[]) {
+function statusOf(kind: ValidatedKind, object: Fields, problems: readonly Remark[]) {
   const { name, generateName } = fieldsOf(object["metadata"]);
   return {
     status: "Failure",

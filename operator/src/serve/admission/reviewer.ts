@@ -1,7 +1,7 @@
 import path from "node:path";
 import { Worker } from "node:worker_threads";
 import { type Clock, messageOf } from "../../core/lib/index.ts";
-import type { Surroundings } from "./judges.ts";
+import type { Surroundings } from "./validators.ts";
 import type { Order, Report } from "./review-thread.ts";
 import { review, type Reviewed } from "./review.ts";
 

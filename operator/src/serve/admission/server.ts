@@ -45,8 +45,8 @@ export function createAdmissionServer(options: AdmissionServerOptions): Admissio
   const server = createServer(contextOf(credentials), (request, response) => {
     void answer(request)
       .catch((error: unknown): Answer => {
-        logger.error({ err: error }, "an object could not be judged");
-        return { status: 500, body: "the object could not be judged: see the log of the operator" };
+        logger.error({ err: error }, "an object could not be validated");
+        return { status: 500, body: "the object could not be validated: see the log of the operator" };
       })
       .then(({ status, body, isJson }) => finish(response, status, body, isJson));
   });
@@ -82,13 +82,13 @@ export function createAdmissionServer(options: AdmissionServerOptions): Admissio
         if (held > maxHeldBytes) return { status: 429, body: "too many large objects at once: try again" };
         chunks.push(chunk);
       }
-      return await judge(Buffer.concat(chunks), begun);
+      return await validate(Buffer.concat(chunks), begun);
     } finally {
       held -= size;
     }
   }
 
-  async function judge(text: Buffer, begun: number): Promise<Answer> {
+  async function validate(text: Buffer, begun: number): Promise<Answer> {
     const tell = (kind: string, outcome: ReviewOutcome) => onReviewed?.(kind, outcome, performance.now() - begun);
     try {
       const reviewed = await reviewer.review(text);

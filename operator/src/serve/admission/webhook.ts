@@ -1,5 +1,5 @@
 import { kinds } from "@gatewright/crd-types";
-import { judgedKinds } from "./judges.ts";
+import { validatedKinds } from "./validators.ts";
 import { reviewPath } from "./server.ts";
 
 /** The ValidatingWebhookConfiguration that the installer makes, without webhooks, for the operator in a namespace. */
@@ -28,10 +28,10 @@ export const webhookFor = (namespace: string, caBundle: string) => ({
     service: { namespace, name: service.name, path: reviewPath, port: service.port },
     caBundle: Buffer.from(caBundle).toString("base64"),
   },
-  rules: [...new Set(judgedKinds.map((kind) => kinds[kind].group))].map((group) => ({
+  rules: [...new Set(validatedKinds.map((kind) => kinds[kind].group))].map((group) => ({
     apiGroups: [group],
     apiVersions: ["*"],
-    resources: judgedKinds.filter((kind) => kinds[kind].group === group).map((kind) => kinds[kind].plural),
+    resources: validatedKinds.filter((kind) => kinds[kind].group === group).map((kind) => kinds[kind].plural),
     operations: ["CREATE", "UPDATE"],
     scope: "*",
   })),

@@ -12,13 +12,13 @@ import { freePort } from "../../../../test/support/free-port.ts";
 import { send } from "../../../../test/support/http-client.ts";
 import { silentLogger } from "../../core/lib/index.ts";
 import { type EnvoyProcess, type EnvoyProcessOptions, startEnvoyProcess } from "./envoy-process.ts";
-import { createGuard, type Guard } from "./guard.ts";
+import { createWatchdog, type Watchdog } from "./watchdog.ts";
 import { directResponse } from "./testing/direct-response.ts";
 import { createStateLog, isReadyState, type StateLog } from "./testing/states.ts";
 
 describe("startEnvoyProcess()", () => {
   let base: string;
-  let guard: Guard;
+  let guard: Watchdog;
   let port: number;
   let states: StateLog;
   let envoy: EnvoyProcess | undefined;
@@ -32,7 +32,7 @@ describe("startEnvoyProcess()", () => {
 
   beforeEach(async () => {
     base = await mkdtemp(join(tmpdir(), "gw-process-"));
-    guard = createGuard(base);
+    guard = createWatchdog(base);
     port = await freePort();
     states = createStateLog();
     errors.length = 0;

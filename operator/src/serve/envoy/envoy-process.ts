@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { growingPause, type Logger, messageOf, pause } from "../../core/lib/index.ts";
 import { activeRequests, type AdminAddress, beginDrain, isReady } from "./admin.ts";
 import { forwardLog, logFormatFlags } from "./envoy-log.ts";
-import type { Guard } from "./guard.ts";
+import type { Watchdog } from "./watchdog.ts";
 import { type HeldSocket, holdSocket } from "./held-socket.ts";
 
 export type EnvoyProcessOptions = {
@@ -19,7 +19,7 @@ export type EnvoyProcessOptions = {
   /** Let Envoy log more than warnings, at our debug level. */
   readonly verbose: boolean;
   readonly logger: Logger;
-  readonly guard: Guard;
+  readonly guard: Watchdog;
   /** File descriptor for Envoy's standard output, which receives access logs. Default: discarded. */
   readonly stdout?: number;
   readonly onState: (state: EnvoyState) => void;
@@ -54,7 +54,7 @@ const healthyMs = 30_000;
 
 /** Starts an Envoy and restarts it with increasing pauses whenever it exits. */
 export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
-  const { binary, folder, logger, guard, onState } = options;
+  const { binary, folder, logger, guard: watchdog, onState } = options;
   const pauses = options.backoff ?? { firstMs: 200, maxMs: 10_000 };
   const adminPath = join(folder, "admin.sock");
   let held: HeldSocket | undefined;
@@ -112,7 +112,7 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
       },
     );
     child = running;
-    if (running.pid !== undefined) guard.add(running.pid);
+    if (running.pid !== undefined) watchdog.add(running.pid);
     if (running.stderr) forwardLog(running.stderr, logger);
     void announceReady(ended.signal);
     return await new Promise((resolve) => {
@@ -122,7 +122,7 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
         isServing = false;
         held?.release();
         held = undefined;
-        if (running.pid !== undefined) guard.remove(running.pid);
+        if (running.pid !== undefined) watchdog.remove(running.pid);
         resolve(how);
       };
       running.once("error", (error) => finish(error.message));

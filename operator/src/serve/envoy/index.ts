@@ -2,5 +2,5 @@ export { type AdminAddress, askAdmin } from "./admin.ts";
 export { type EnvoyResolution, resolveEnvoy, type ResolveEnvoyOptions } from "./envoy-binary.ts";
 export { envoyVersion } from "./envoy-pin.ts";
 export { type EnvoyProcess, type EnvoyProcessOptions, type EnvoyState, startEnvoyProcess } from "./envoy-process.ts";
-export { createGuard, type Guard } from "./guard.ts";
+export { createWatchdog, type Watchdog } from "./watchdog.ts";
 export { validateConfig } from "./validate.ts";

@@ -159,14 +159,14 @@ function readStored(kind: StoredKind, given: Fields, path: Path, { schemaOf: sch
     path: [...path, ...at],
     message,
   });
-  const { whole, faults } = judge(kind, given, schemaFor(kind, given));
+  const { whole, faults } = validateWhole(kind, given, schemaFor(kind, given));
   const objects = whole === undefined ? [] : [{ kind, key: keyOf(whole), object: whole }];
   return { objects, problems: faults.map(problemOf) };
 }
 
 type RuledFault = Fault & { readonly rule: ObjectRule };
 
-type Judgement = {
+type Validation = {
   /** Undefined if the API server would reject the object. */
   readonly whole: ReadObject["object"] | undefined;
   readonly faults: readonly RuledFault[];
@@ -183,7 +183,7 @@ const unique = (faults: readonly RuledFault[]): RuledFault[] => [
 ];
 
 /** Completes and validates an object in the same order as the API server. */
-function judge(kind: StoredKind, given: Fields, schema: Schema): Judgement {
+function validateWhole(kind: StoredKind, given: Fields, schema: Schema): Validation {
   const ofMetadata = by("metadata", metadataFaultsOf(kind, given));
   if (!isFields(given["metadata"] ?? {})) return { whole: undefined, faults: ofMetadata };
   const spelled = storedKinds[kind].group.endsWith(".istio.io")

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { askAdmin, createGuard } from "../../../serve/envoy/index.ts";
+import { askAdmin, createWatchdog } from "../../../serve/envoy/index.ts";
 import type { Settings } from "../../../gatewayapi/index.ts";
 import { type Fields, silentLogger } from "../../../core/lib/index.ts";
 import { problemsOfFiles } from "../../../inspect/overview/index.ts";
@@ -47,7 +47,7 @@ export async function withRig<T>(
   const certificates = await createCertificates();
   const echoes = createEchoes(certificates.server);
   const folder = await createRunFolder(options.env);
-  const guard = createGuard(folder);
+  const guard = createWatchdog(folder);
   const session = await startSession({
     ...options,
     folder,

@@ -6,7 +6,7 @@ import type { AdsClient } from "../../../serve/ads/index.ts";
 import { isReplica } from "../../../cluster/identity/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
 import { createDashboard } from "../dashboard.ts";
-import { guard, HttpError, maxHeaderSize, sendJson } from "../http.ts";
+import { checkedListener, HttpError, maxHeaderSize, sendJson } from "../http.ts";
 import { createReporting, type ReportOptions } from "../model/report.ts";
 import { type AuthorityOptions, publishAuthority } from "./authority.ts";
 import { serverNameOf } from "./contract.ts";
@@ -52,7 +52,7 @@ export async function createDashboardServer(options: DashboardServerOptions): Pr
       headersTimeout: 10_000,
       maxHeaderSize,
     },
-    guard([serverNameOf(namespace)], logger, async (request, response, url) => {
+    checkedListener([serverNameOf(namespace)], logger, async (request, response, url) => {
       if (url.pathname !== reportPath) return handle(request, response, url);
       if (!isFromReplica(request)) throw new HttpError(403, "only for replicas of the operator");
       sendJson(response, await report());

@@ -1,10 +1,10 @@
-// Runs one Envoy under a guard and prints its pid when it is ready, so that a test can kill this process. Arguments:
+// Runs one Envoy under a watchdog and prints its pid when it is ready, so that a test can kill this process. Arguments:
 // binary, folder, port.
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { silentLogger } from "../../../core/lib/index.ts";
 import { startEnvoyProcess } from "../envoy-process.ts";
-import { createGuard } from "../guard.ts";
+import { createWatchdog } from "../watchdog.ts";
 import { directResponse } from "./direct-response.ts";
 
 const [binary = "", folder = "", port = ""] = process.argv.slice(2);
@@ -16,7 +16,7 @@ const envoy = startEnvoyProcess({
   concurrency: 1,
   verbose: false,
   logger: silentLogger,
-  guard: createGuard(folder),
+  guard: createWatchdog(folder),
   onState: ({ kind }) => {
     if (kind === "ready") process.stdout.write(`${envoy.pid()}\n`);
   },

@@ -3,7 +3,7 @@ import type { Outcome, RulesView } from "../views.ts";
 import type { TranslatedRule } from "./rule.ts";
 
 /** The conditions that result from the rules. */
-export function verdictOf(
+export function conditionsOfRules(
   rules: readonly TranslatedRule[],
 ): Pick<RulesView, "resolvedRefs" | "accepted" | "problems" | "remarks"> {
   const problems = rules.flatMap(({ invalid, unresolved }) => [...invalid, ...unresolved]);

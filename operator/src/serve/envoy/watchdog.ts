@@ -1,10 +1,10 @@
 import { spawn } from "node:child_process";
 
 /** Ends our Envoys and removes our folder if this process dies without doing so, for example by SIGKILL. */
-export type Guard = {
+export type Watchdog = {
   readonly add: (pid: number) => void;
   readonly remove: (pid: number) => void;
-  /** Stops the guard without any action. */
+  /** Stops the watchdog without any action. */
   readonly close: () => void;
 };
 
@@ -25,13 +25,13 @@ rm -rf -- "$1"
 `;
 
 /** `folder` is removed if this process dies. */
-export function createGuard(folder: string): Guard {
-  const shell = spawn("/bin/sh", ["-c", script, "gatewright-guard", folder], {
+export function createWatchdog(folder: string): Watchdog {
+  const shell = spawn("/bin/sh", ["-c", script, "gatewright-watchdog", folder], {
     detached: true,
     stdio: ["pipe", "ignore", "ignore"],
   });
   shell.unref();
-  // If the guard cannot run, continue without it.
+  // If the watchdog cannot run, continue without it.
   shell.on("error", () => undefined);
   shell.stdin.on("error", () => undefined);
   const say = (line: string) => void shell.stdin.write(`${line}\n`);

@@ -6,7 +6,7 @@ import { checkExtension, deprecatedFields } from "../../xds/index.ts";
 /** A message about a field, or about the whole object if `field` is missing. */
 export type Remark = { readonly field?: string; readonly message: string };
 
-export type Judgement = {
+export type Validation = {
   /** Problems that make the object unusable for every GatewayClass. Any of them rejects the object. */
   readonly problems: readonly Remark[];
   readonly warnings: readonly Remark[];
@@ -26,9 +26,9 @@ export type Surroundings = {
   readonly allowedFilters?: readonly string[] | undefined;
 };
 
-const nothing: Judgement = { problems: [], warnings: [] };
+const nothing: Validation = { problems: [], warnings: [] };
 
-type Judge = (change: Change, surroundings: Surroundings) => Judgement;
+type Validator = (change: Change, surroundings: Surroundings) => Validation;
 
 /** Whether a change creates or updates an object of this kind. */
 const brings = <Kind extends StoredKind>(
@@ -36,35 +36,37 @@ const brings = <Kind extends StoredKind>(
   kind: Kind,
 ): change is Change & { readonly object: StoredKinds[Kind] } => change.kind === kind && change.object !== undefined;
 
-const judgeOf =
+const validatorOf =
   <Kind extends StoredKind>(
     kind: Kind,
-    judge: (object: StoredKinds[Kind], surroundings: Surroundings) => Judgement,
-  ): Judge =>
+    validate: (object: StoredKinds[Kind], surroundings: Surroundings) => Validation,
+  ): Validator =>
   (change, surroundings) =>
-    brings(change, kind) ? judge(change.object, surroundings) : nothing;
+    brings(change, kind) ? validate(change.object, surroundings) : nothing;
 
 /** The kinds that the webhook validates, each with the function that translation also uses. */
-const judges = {
-  HTTPFilter: judgeOf("HTTPFilter", judgeHttpFilter),
-  MeshConfig: judgeOf("MeshConfig", (mesh, { rootNamespace, otherRoots }) => {
+const validators = {
+  HTTPFilter: validatorOf("HTTPFilter", validateHttpFilter),
+  MeshConfig: validatorOf("MeshConfig", (mesh, { rootNamespace, otherRoots }) => {
     const { namespace = "" } = mesh.metadata;
     return judgeMeshConfig(mesh, otherRoots.includes(namespace) ? namespace : rootNamespace);
   }),
-  TrafficExtension: judgeOf("TrafficExtension", (extension, { rootNamespace, extensionRoots = [rootNamespace] }) =>
+  TrafficExtension: validatorOf("TrafficExtension", (extension, { rootNamespace, extensionRoots = [rootNamespace] }) =>
     judgeExtension(extension, extensionRoots),
   ),
-} as const satisfies Partial<Record<StoredKind, Judge>>;
+} as const satisfies Partial<Record<StoredKind, Validator>>;
 
-export type JudgedKind = keyof typeof judges;
-export const isJudged = (kind: StoredKind): kind is JudgedKind => Object.hasOwn(judges, kind);
-export const judgedKinds: readonly JudgedKind[] = Object.keys(storedKinds).filter(isStoredKind).filter(isJudged);
+export type ValidatedKind = keyof typeof validators;
+export const isValidated = (kind: StoredKind): kind is ValidatedKind => Object.hasOwn(validators, kind);
+export const validatedKinds: readonly ValidatedKind[] = Object.keys(storedKinds)
+  .filter(isStoredKind)
+  .filter(isValidated);
 
 /** Validates an object before it is stored. */
-export const judge = (change: Change, surroundings: Surroundings): Judgement =>
-  isJudged(change.kind) ? judges[change.kind](change, surroundings) : nothing;
+export const validate = (change: Change, surroundings: Surroundings): Validation =>
+  isValidated(change.kind) ? validators[change.kind](change, surroundings) : nothing;
 
-function judgeHttpFilter(filter: HTTPFilter, { chainFilters, allowedFilters }: Surroundings): Judgement {
+function validateHttpFilter(filter: HTTPFilter, { chainFilters, allowedFilters }: Surroundings): Validation {
   const older = chainFilters.filter((other) => isOlder(other, filter));
   const { problems, warnings, config } = judgeFilter(filter, checkExtension, older);
   const { typedConfig } = filter.spec;
