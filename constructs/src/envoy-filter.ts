@@ -60,6 +60,9 @@ export const EnvoyFilter = {
   /** Asks an HTTP server, such as oauth2-proxy, about each request. */
   forwardAuth: (forwardAuth: Form<"forwardAuth">): EnvoyFilter => ({ forwardAuth }),
 
+  /** Lets a gRPC server read, change and answer requests and responses. */
+  externalProcessor: (externalProcessor: Form<"externalProcessor">): EnvoyFilter => ({ externalProcessor }),
+
   /** Answers 413 to requests whose body is too large. */
   bodyLimit: (bodyLimit: Form<"bodyLimit">): EnvoyFilter => ({ bodyLimit }),
 

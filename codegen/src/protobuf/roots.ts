@@ -57,6 +57,7 @@ export const rootProtoFiles: readonly string[] = [
   "envoy/extensions/filters/http/decompressor/v3/",
   "envoy/extensions/filters/http/dynamic_modules/v3/",
   "envoy/extensions/filters/http/ext_authz/v3/",
+  "envoy/extensions/filters/http/ext_proc/v3/",
   "envoy/extensions/filters/http/fault/v3/",
   "envoy/extensions/filters/http/filter_chain/v3/",
   "envoy/extensions/filters/http/grpc_http1_bridge/v3/",

@@ -13,6 +13,7 @@ export { customResponse } from "./custom-response/index.ts";
 export { decompressor } from "./decompressor/index.ts";
 export { errorPages } from "./error-pages/index.ts";
 export { externalAuth } from "./external-auth/index.ts";
+export { externalProcessor } from "./external-processor/index.ts";
 export { fault } from "./fault/index.ts";
 export { forwardAuth } from "./forward-auth/index.ts";
 export { grpcHttp1Bridge } from "./grpc-http1-bridge/index.ts";

@@ -12,6 +12,8 @@ export type RequestFilter<Config = unknown> = {
   readonly counter?: string;
   /** Set for a rate limit: the filters of the logins that are written after it. */
   readonly precedes?: readonly string[];
+  /** Set for a filter that may change any header: those that guards of the same requests vouch for. Never empty. */
+  readonly guardedHeaders?: readonly string[];
   /** It runs before TrafficExtensions of phase AUTHZ. */
   readonly isEarly?: true;
   /** The HTTPFilter, if it comes from one. */

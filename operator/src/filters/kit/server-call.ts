@@ -25,6 +25,9 @@ export const callOf = ({ path = "/", host, setHeaders = [], timeout = "5s" }: Ca
 
 const maxTimeoutMs = 3_600_000;
 
+export const timeoutProblems = (timeoutMs: number): readonly FormProblem[] =>
+  timeoutMs > 0 && timeoutMs <= maxTimeoutMs ? [] : [{ field: "timeout", message: "must be from 1ms to 1h" }];
+
 export function callProblems(call: Call, ownVariables: readonly string[]): readonly FormProblem[] {
   const { path, timeoutMs } = callOf(call);
   const variables = [...requestVariables, ...ownVariables];
@@ -33,7 +36,7 @@ export function callProblems(call: Call, ownVariables: readonly string[]): reado
   return [
     ...templateProblems(path, "path", variables),
     ...early.map((variable) => ({ field: "path", message: `${variable} is only supported in the query` })),
-    ...(timeoutMs > 0 && timeoutMs <= maxTimeoutMs ? [] : [{ field: "timeout", message: "must be from 1ms to 1h" }]),
+    ...timeoutProblems(timeoutMs),
     ...(call.setHeaders ?? []).flatMap(({ name, value }, index) => [
       ...nameProblems(name, `setHeaders[${index}].name`),
       ...templateProblems(value, `setHeaders[${index}].value`, variables),

@@ -14,6 +14,10 @@ export type Traits = {
   readonly isLimit?: true;
   /** It changes what the backend or the client gets. */
   readonly changesMessages?: true;
+  /** Its server may change any header but its `guardedHeaders`. */
+  readonly changesAnyHeader?: true;
+  /** It changes the path after guards have seen it, and keeps the route. So it is only for rules and backendRefs without a guarded Service. */
+  readonly rewritesPath?: true;
   /**
    * It makes Envoy select the route again. So it must run before anything has changed the request, and not for a single backend: the request
    * could go to another one, past the filters of that.

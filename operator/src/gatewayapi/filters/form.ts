@@ -1,6 +1,6 @@
 import type { HTTPFilterSpec, TargetRef } from "@gatewright/crd-types/config/v1";
 import type { ExtensionSpec } from "../../core/ir/index.ts";
-import { traitsOfName, typedFormFields, typedForms, type ValueReader } from "../../filters/index.ts";
+import { traitsOf, traitsOfName, typedFormFields, typedForms, type ValueReader } from "../../filters/index.ts";
 import type { RuleSetting } from "../views.ts";
 import { builtInFields, builtInFieldsOf, translateBuiltIn } from "./built-in.ts";
 import { withValues } from "./values-from.ts";
@@ -58,7 +58,10 @@ function parseTyped(stated: HTTPFilterSpec, scope: "route" | "chain", values: Va
   if (typed.problem !== undefined) return problem(`spec.${typed.field}.${typed.problem.field}`, typed.problem.message);
   if (traitsOfName(typed.filter).replacesResponses && stated.targetRefs?.some(isService))
     return problem("spec.targetRefs", `Services do not support ${typed.field}; refer to the filter from a rule`);
-  return { kind: "form", spec: typed.specOf(values), scope, typed: true, authorsPath: typed.authorsPath };
+  const spec = typed.specOf(values);
+  if (stated.targetRefs?.length && traitsOf({ filter: spec.filter, config: spec.typedConfig }).rewritesPath)
+    return problem("spec.targetRefs", "a filter that may change the path cannot have targets; refer to it from a rule");
+  return { kind: "form", spec, scope, typed: true, authorsPath: typed.authorsPath };
 }
 
 function parseBuiltIn(stated: HTTPFilterSpec): Form | undefined {

@@ -12,7 +12,7 @@ import {
 import type { RequestFilter } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
-import { refuseAll } from "../../filters/index.ts";
+import { refuseAll, traitsOf } from "../../filters/index.ts";
 import { isHttp } from "../attach/index.ts";
 import type { BackendView } from "../backends/index.ts";
 import { joinProblems, type Problem } from "../problem.ts";
@@ -155,6 +155,8 @@ function checkExtension(ref: LocalObjectReference, at: string, context: Context)
 function usable(target: FoundFilter, counter: string, { allowed }: Context): RequestFilter | Problem {
   if (target.kind === "setting")
     return { reason: invalidFilter, message: `${target.form} is supported on rules, not on listeners` };
+  if (traitsOf(target.extension).rewritesPath)
+    return { reason: invalidFilter, message: "a filter that may change the path is supported on rules, not on listeners" };
   const problem = target.need && disallowance(target.need, allowed());
   return problem ?? countedFor(counter, target.extension);
 }

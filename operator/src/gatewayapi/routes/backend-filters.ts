@@ -1,5 +1,5 @@
 import type { BackendFilters, ForwardAction, RequestFilter } from "../../core/ir/index.ts";
-import { traitsOf } from "../../filters/index.ts";
+import { restrictsAccess, traitsOf } from "../../filters/index.ts";
 import type { ServiceFilter } from "../filters/index.ts";
 import type { Problem } from "../problem.ts";
 import type { RuleNeed } from "../views.ts";
@@ -46,6 +46,19 @@ export function brokenGuard(owners: readonly ServiceFilter[]): Problem | undefin
     subject: { kind: "HTTPFilter", key, trouble: "invalid" },
     message: `HTTPFilter ${key}, which guards the Service, is invalid`,
   };
+}
+
+/** Why these filters of a rule and its backendRef cannot run after the guards of the Service. */
+export function bypassOfGuard(
+  filters: readonly RequestFilter[],
+  ofBackend: BackendFilters | undefined,
+): string | undefined {
+  const guard = ofBackend?.first.find((filter) => restrictsAccess(traitsOf(filter)))?.origin;
+  const rewrite = guard && filters.find((filter) => traitsOf(filter).rewritesPath)?.origin;
+  return (
+    rewrite &&
+    `HTTPFilter ${rewrite.name} may change the path after HTTPFilter ${guard.namespace}/${guard.name}, which guards the Service, has seen it`
+  );
 }
 
 /** What is left of an action where a Gateway's class does not allow some filters of backends. Their requests must not bypass guards. */

@@ -3,7 +3,7 @@ import type { Cluster, ForwardAction, PathChange, RouteAction, WeightedBackend }
 import { deepEqual } from "../../core/lib/index.ts";
 import { upgradeClustersOf, withRuleRetries } from "../backends/index.ts";
 import type { RuleNeed, WeightedCluster } from "../views.ts";
-import { brokenGuard, translateBackendFilters } from "./backend-filters.ts";
+import { brokenGuard, bypassOfGuard, translateBackendFilters } from "./backend-filters.ts";
 import { type FilterContext, type Filters, translateFilters } from "./filters.ts";
 import { type SessionOwner, shareSessions } from "./session-backends.ts";
 import type { Unavailable } from "./unavailable.ts";
@@ -42,7 +42,7 @@ type Share = {
 export function translateForward(rule: HTTPRouteRule, filters: Filters, context: RuleContext): Forwarding {
   const { report, unavailable, sessionOwner } = context;
   const refs = rule.backendRefs ?? [];
-  const shares = refs.map((ref, index) => translateBackendRef(ref, `backendRefs[${index}]`, context));
+  const shares = refs.map((ref, index) => translateBackendRef(ref, `backendRefs[${index}]`, filters, context));
   const timeouts = { ...translateTimeouts(rule.timeouts, report), ...idleTimeoutOf(filters) };
   const retry = translateRetry(rule.retry, report);
 
@@ -93,7 +93,7 @@ const retriedByRule = (backend: WeightedBackend): WeightedBackend => ({
   cluster: withRuleRetries(backend.cluster),
 });
 
-function translateBackendRef(ref: HTTPBackendRef, field: string, context: Omit<FilterContext, "level">): Share {
+function translateBackendRef(ref: HTTPBackendRef, field: string, ofRule: Filters, context: Omit<FilterContext, "level">): Share {
   const { report, references } = context;
   const { weight = 1 } = ref;
   if (!Number.isInteger(weight) || weight < 0 || weight > maxWeight)
@@ -104,6 +104,8 @@ function translateBackendRef(ref: HTTPBackendRef, field: string, context: Omit<F
   if (problem !== undefined) report.unresolve(field, problem);
   if (target.kind === "unresolved" || problem !== undefined || filters.blocked) return { weight };
   const own = translateBackendFilters(filters, target.filters ?? [], report.place(field));
+  const bypass = bypassOfGuard([...ofRule.extensions, ...filters.extensions], own.filters);
+  if (bypass !== undefined) report.refuse(field, bypass, "IncompatibleFilters");
   const { requestHeaders, responseHeaders, host, path } = filters;
   return {
     weight,

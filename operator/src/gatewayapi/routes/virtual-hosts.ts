@@ -15,6 +15,7 @@ import type { ServiceFilters } from "../filters/index.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import type { AttachmentView, GatewaySide, RulesView } from "../views.ts";
 import { dependsOnClass, routeWhere } from "./allowance.ts";
+import { withGuardedHeaders } from "./guarded-headers.ts";
 import { createHostFilters } from "./host-filters.ts";
 import { presentingRoute } from "./client-certificate.ts";
 import { parentFiltersOf, withParentFilters } from "./parent-filters.ts";
@@ -88,11 +89,8 @@ export function createVirtualHosts(
       const certificate = clientCertificates.get(gatewayOf(proxy));
       const settle = (route: Route) => presentingRoute(settleRedirect(route, listener), certificate);
       const filters = filtersOf(routeTable, host);
-      return extend({
-        ...place,
-        routes: inOrder(contendersAt(routeTable, host)).map(settle),
-        ...(filters && { filters }),
-      });
+      const routes = inOrder(contendersAt(routeTable, host)).map(settle);
+      return extend(withGuardedHeaders({ ...place, routes, ...(filters && { filters }) }));
     },
     equal: deepEqual,
   });

@@ -71,6 +71,7 @@ function rejects<T>(
 
 const rewrite = (pattern: string, replacement: string) => ({ pathRewrite: { pattern, replacement } });
 const auth = (more: object) => ({ forwardAuth: { backendRef, ...more } });
+const processor = (more: object) => ({ externalProcessor: { backendRef, ...more } });
 const pages = (more: object) => ({ errorPages: { backendRef, statuses: [404], ...more } });
 
 rejects("typed forms", (spec: object) => [ours("HTTPFilter", spec)], [
@@ -94,6 +95,11 @@ rejects("typed forms", (spec: object) => [ours("HTTPFilter", spec)], [
   [auth({ backendRef: { name: "app", port: 81 } }), "backendRef: Service shop/app has no port 81"],
   [auth({ backendRef: { ...backendRef, namespace: "other" } }), "backendRef: no ReferenceGrant"],
   [{ ...pages({}), targetRefs: [{ name: "app" }] }, "targetRefs: Services do not support errorPages"],
+  [processor({ timeout: "0s" }), "externalProcessor.timeout: must be from 1ms to 1h"],
+  [processor({ request: { headers: "Skip" }, response: { headers: "Skip" } }), "the server would get nothing"],
+  [processor({ response: { body: "FullDuplex" }, failureMode: "Open" }), "failureMode: Open cannot be combined"],
+  [processor({ request: { headers: "Skip" }, allowPathChange: true }), "allowPathChange: needs request.headers"],
+  [processor({ backendRef: { ...backendRef, namespace: "other" } }), "externalProcessor.backendRef: no ReferenceGrant"],
   [pages({ statuses: [200] }), "statuses[0]: "],
   [pages({ setHeaders: [{ name: "Content-Length", value: "1" }] }), "setHeaders[0].name: "],
 ]);
@@ -125,6 +131,14 @@ rejects(
     [
       [pages({}), gateway(), route({ backendRefs: [{ ...backendRef, filters: [ref] }] })],
       "errorPages is supported on rules, not on backends",
+    ],
+    [
+      [processor({ allowPathChange: true }), gateway({ filters: { requests: [ref] } })],
+      "a filter that may change the path is supported on rules, not on listeners",
+    ],
+    [
+      [processor({ allowPathChange: true }), guard, gateway(), route({ backendRefs: [{ ...backendRef, filters: [ref] }] })],
+      "backendRefs[0]: HTTPFilter a may change the path after HTTPFilter shop/guard",
     ],
     [[pages({}), guard], "an HTTPFilter guards Service shop/app"],
   ],

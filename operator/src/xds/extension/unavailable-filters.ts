@@ -26,7 +26,7 @@ const reasons: Readonly<Record<string, string>> = {
   credential_injector: "crashes Envoy 1.40.2 when a route configures it",
   dynamic_forward_proxy: "sends requests to whatever host a client names",
   ext_authz: `${callsServers}; use the filter ExternalAuth of an HTTPRoute`,
-  ext_proc: callsServers,
+  ext_proc: `${callsServers}; use the typed form externalProcessor`,
   file_server: readsFiles,
   file_system_buffer: "writes files of the proxy",
   filter_chain: "holds other filters, which nobody would check",

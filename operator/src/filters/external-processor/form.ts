@@ -1,0 +1,45 @@
+import type * as api from "@gatewright/crd-types/config/v1";
+import { parseDurationMs } from "../../core/lib/index.ts";
+import { type FormProblem, timeoutProblems, typedForm } from "../kit/index.ts";
+
+/** What the server gets of a request or a response. */
+export type Parts = Required<api.ProcessedParts>;
+
+export type ExternalProcessor = {
+  readonly request: Parts;
+  readonly response: Parts;
+  readonly timeoutMs: number;
+  readonly failsOpen: boolean;
+  readonly changesPath: boolean;
+};
+
+const partsOf = ({ headers = "Send", body = "Skip" }: api.ProcessedParts = {}): Parts => ({ headers, body });
+
+const configOf = (spec: api.ExternalProcessor): ExternalProcessor => ({
+  request: partsOf(spec.request),
+  response: partsOf(spec.response),
+  timeoutMs: parseDurationMs(spec.timeout ?? "1s") ?? 0,
+  failsOpen: spec.failureMode === "Open",
+  changesPath: spec.allowPathChange === true,
+});
+
+function problemOf({ request, response, timeoutMs, failsOpen, changesPath }: ExternalProcessor): FormProblem | undefined {
+  if ([request, response].every(({ headers, body }) => headers === "Skip" && body === "Skip"))
+    return { field: "request", message: "the server would get nothing: request and response skip headers and body" };
+  // https://github.com/envoyproxy/envoy/issues/41276
+  if (failsOpen && [request.body, response.body].includes("FullDuplex"))
+    return {
+      field: "failureMode",
+      message: "Open cannot be combined with a FullDuplex body: Envoy keeps no copy of the chunks that it has sent",
+    };
+  if (changesPath && request.headers === "Skip")
+    return { field: "allowPathChange", message: "needs request.headers: Send" };
+  return timeoutProblems(timeoutMs)[0];
+}
+
+export const form = typedForm({
+  field: "externalProcessor",
+  problem: (spec) => problemOf(configOf(spec)),
+  servers: ({ backendRef }) => [{ field: "backendRef", ref: backendRef, transport: "grpc" }],
+  config: configOf,
+});

@@ -1,0 +1,33 @@
+import { ExternalProcessorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/ext_proc_pb";
+import {
+  ProcessingMode_BodySendMode as BodyMode,
+  ProcessingMode_HeaderSendMode as HeaderMode,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/processing_mode_pb";
+import { type FilterReplay, limitsBody, unpack } from "../../core/replay/index.ts";
+
+export const replay: FilterReplay = (config, request) => {
+  const { processingMode: mode, failureModeAllow, mutationRules } = unpack(ExternalProcessorSchema, config);
+  const getsHeaders = mode?.requestHeaderMode === HeaderMode.SEND;
+  const keepsPath = mutationRules?.disallowExpression?.regex.split("|").includes(":path");
+  const parts = [
+    getsHeaders && "request headers",
+    !keepsPath && "path",
+    mode?.requestBodyMode !== BodyMode.NONE && "request body",
+    mode?.responseHeaderMode === HeaderMode.SEND && "response headers",
+    mode?.responseBodyMode !== BodyMode.NONE && "response body",
+  ].filter(Boolean);
+  if (getsHeaders) request.unsettled.add("*");
+  const isBuffered = mode?.requestBodyMode === BodyMode.BUFFERED;
+  const failures = [
+    { on: "server", status: 503, text: "503, if the server fails" },
+    { on: "server", status: 504, text: "504, if the server does not answer in time" },
+  ] as const;
+  return {
+    text: `the server may change: ${parts.join(", ") || "nothing"}${failureModeAllow ? "; if it fails, the request goes on" : ""}`,
+    branches: [
+      { on: "server", text: "the server's response, if it answers the request itself" },
+      ...(failureModeAllow ? [] : failures),
+      ...((isBuffered ? limitsBody(request, "the body is larger than the buffer").branches : undefined) ?? []),
+    ],
+  };
+};

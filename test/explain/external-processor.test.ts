@@ -1,0 +1,41 @@
+import assert from "node:assert/strict";
+import { judge } from "../../operator/src/serve/admission/judges.ts";
+import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../e2e/support/manifests.ts";
+import { parseManifests, toChange } from "../support/translation.ts";
+import { run } from "./support/command.ts";
+import { manifest } from "./support/tables.ts";
+
+const base = joinDocuments(
+  gatewayClass,
+  httpGateway(80),
+  service("app", [{ port: 3000 }]),
+  service("scanner", [{ port: 9002 }]),
+  httpRoute("app", undefined, "  rules: [{backendRefs: [{name: app, port: 80}]}]"),
+);
+const filter = (more: object) =>
+  manifest("HTTPFilter", "team-a/scan", {
+    targetRefs: [{ name: "app" }],
+    externalProcessor: { backendRef: { name: "scanner", port: 80 }, ...more },
+  });
+
+describe("externalProcessor", () => {
+  it("is explained with its server, what that may change, and its failures", async () => {
+    const { text } = await run(["http://a.io/", "-"], base + filter({ response: { body: "Buffered" } }));
+    assert.match(text, /HTTPFilter team-a\/scan, asks .*scanner.*request headers, response headers, response body/);
+    assert.match(text, /503, if the server fails/);
+  });
+
+  it("is validated by the webhook", () => {
+    const fieldsOf = (more: object) =>
+      parseManifests(filter(more)).flatMap((object) =>
+        judge(toChange(object), { rootNamespace: "", otherRoots: [], chainFilters: [] }).problems.map(
+          ({ field }) => field,
+        ),
+      );
+    assert.deepEqual(fieldsOf({}), []);
+    assert.deepEqual(fieldsOf({ request: { body: "FullDuplex" }, failureMode: "Open" }), [
+      "spec.externalProcessor.failureMode",
+    ]);
+    assert.deepEqual(fieldsOf({ allowPathChange: true }), ["spec.targetRefs"]);
+  });
+});
