@@ -69,7 +69,9 @@ function processor(call: ProcessorCall): void {
       if (chunk === undefined) continue;
       const body = encode(decode(chunk.body).replaceAll(letter, letter + letter));
       const isDuplex = modes?.[`${part}Mode`] === "FULL_DUPLEX_STREAMED";
-      const bodyMutation = isDuplex ? { streamedResponse: { body, endOfStream: chunk.endOfStream ?? false } } : { body };
+      const bodyMutation = isDuplex
+        ? { streamedResponse: { body, endOfStream: chunk.endOfStream ?? false } }
+        : { body };
       call.write({ [part]: { response: { bodyMutation } } });
     }
   });
@@ -82,8 +84,11 @@ const mirror: RequestListener = (incoming, response) =>
     () => response.destroy(),
   );
 
-const processing = (more: object = {}) => ({ externalProcessor: { backendRef: to("processor"), timeout: "30s", ...more } });
-const bodies = (body: string, headers = "Send") => processing({ request: { headers, body }, response: { headers, body } });
+const processing = (more: object = {}) => ({
+  externalProcessor: { backendRef: to("processor"), timeout: "30s", ...more },
+});
+const bodies = (body: string, headers = "Send") =>
+  processing({ request: { headers, body }, response: { headers, body } });
 const bodyModes = ["Buffered", "Streamed", "FullDuplex"];
 const onListener = (sectionName: string) => ({ targetRefs: [{ kind: "Gateway", name: "gw", sectionName }] });
 const login = { apiKeyAuth: { keysFrom: { name: "keys" }, header: "x-key", forwardClientHeader: "X-Client" } };
@@ -205,7 +210,12 @@ describe("an external processor", function () {
     for (const server of servers) await server.close();
   });
 
-  for (const [place, host] of Object.entries({ rule: "plain", backendRef: "share", Service: "owned", listener: "a.plain" }))
+  for (const [place, host] of Object.entries({
+    rule: "plain",
+    backendRef: "share",
+    Service: "owned",
+    listener: "a.plain",
+  }))
     it(`changes the headers of a request and its response on a ${place}`, async () => {
       const { echo, headers } = await ask(host, { remove: ["x-key"] });
       assert.deepEqual(
@@ -287,7 +297,15 @@ describe("an external processor", function () {
     });
 
     it("changes neither host, framing nor forwarding headers", async () => {
-      const names = [":authority", "host", "content-length", "transfer-encoding", "upgrade", "x-forwarded-for", "x_real_ip"];
+      const names = [
+        ":authority",
+        "host",
+        "content-length",
+        "transfer-encoding",
+        "upgrade",
+        "x-forwarded-for",
+        "x_real_ip",
+      ];
       const set = Object.fromEntries(names.map((name) => [name, "1"]));
       const { echo } = await ask("plain", { set }, { method: "POST", body: "abc" });
       assert.equal(echo?.headers["content-length"], "3");
@@ -316,7 +334,8 @@ describe("an external processor", function () {
     });
 
     for (const host of ["plain-denied", "buffered-denied", "down-open-denied"])
-      it(`does not skip the guard behind it at ${host}`, async () => assert.equal((await post(host, "abc")).status, 403));
+      it(`does not skip the guard behind it at ${host}`, async () =>
+        assert.equal((await post(host, "abc")).status, 403));
   });
 
   describe("that fails", () => {

@@ -23,7 +23,13 @@ const configOf = (spec: api.ExternalProcessor): ExternalProcessor => ({
   changesPath: spec.allowPathChange === true,
 });
 
-function problemOf({ request, response, timeoutMs, failsOpen, changesPath }: ExternalProcessor): FormProblem | undefined {
+function problemOf({
+  request,
+  response,
+  timeoutMs,
+  failsOpen,
+  changesPath,
+}: ExternalProcessor): FormProblem | undefined {
   if ([request, response].every(({ headers, body }) => headers === "Skip" && body === "Skip"))
     return { field: "request", message: "the server would get nothing: request and response skip headers and body" };
   // https://github.com/envoyproxy/envoy/issues/41276

@@ -156,7 +156,10 @@ function usable(target: FoundFilter, counter: string, { allowed }: Context): Req
   if (target.kind === "setting")
     return { reason: invalidFilter, message: `${target.form} is supported on rules, not on listeners` };
   if (traitsOf(target.extension).rewritesPath)
-    return { reason: invalidFilter, message: "a filter that may change the path is supported on rules, not on listeners" };
+    return {
+      reason: invalidFilter,
+      message: "a filter that may change the path is supported on rules, not on listeners",
+    };
   const problem = target.need && disallowance(target.need, allowed());
   return problem ?? countedFor(counter, target.extension);
 }

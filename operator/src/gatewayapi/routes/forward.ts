@@ -93,7 +93,12 @@ const retriedByRule = (backend: WeightedBackend): WeightedBackend => ({
   cluster: withRuleRetries(backend.cluster),
 });
 
-function translateBackendRef(ref: HTTPBackendRef, field: string, ofRule: Filters, context: Omit<FilterContext, "level">): Share {
+function translateBackendRef(
+  ref: HTTPBackendRef,
+  field: string,
+  ofRule: Filters,
+  context: Omit<FilterContext, "level">,
+): Share {
   const { report, references } = context;
   const { weight = 1 } = ref;
   if (!Number.isInteger(weight) || weight < 0 || weight > maxWeight)

@@ -137,7 +137,12 @@ rejects(
       "a filter that may change the path is supported on rules, not on listeners",
     ],
     [
-      [processor({ allowPathChange: true }), guard, gateway(), route({ backendRefs: [{ ...backendRef, filters: [ref] }] })],
+      [
+        processor({ allowPathChange: true }),
+        guard,
+        gateway(),
+        route({ backendRefs: [{ ...backendRef, filters: [ref] }] }),
+      ],
       "backendRefs[0]: HTTPFilter a may change the path after HTTPFilter shop/guard",
     ],
     [[pages({}), guard], "an HTTPFilter guards Service shop/app"],
