@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { judge } from "../../operator/src/serve/admission/judges.ts";
+import { validate } from "../../operator/src/serve/admission/validators.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { parseManifests, toChange } from "../support/translation.ts";
 import { run } from "./support/command.ts";
@@ -28,7 +28,7 @@ describe("externalProcessor", () => {
   it("is validated by the webhook", () => {
     const fieldsOf = (more: object) =>
       parseManifests(filter(more)).flatMap((object) =>
-        judge(toChange(object), { rootNamespace: "", otherRoots: [], chainFilters: [] }).problems.map(
+        validate(toChange(object), { rootNamespace: "", otherRoots: [], chainFilters: [] }).problems.map(
           ({ field }) => field,
         ),
       );
