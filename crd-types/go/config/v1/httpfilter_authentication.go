@@ -89,10 +89,13 @@ type JWTProvider struct {
 	// +kubebuilder:validation:items:MaxLength=2048
 	Audiences []string `json:"audiences,omitempty"`
 
-	// KeysFrom is the ConfigMap or Secret with the provider's public keys, a JSON Web Key Set.
+	// KeysFrom is the ConfigMap or Secret with the provider's public keys, a JSON Web Key Set. Default: the operator
+	// fetches them.
 	//
-	// +required
-	KeysFrom KeyReference `json:"keysFrom"`
+	// +optional
+	KeysFrom *KeyReference `json:"keysFrom,omitempty"`
+
+	KeySource `json:",inline"`
 
 	// ClaimsToHeaders are headers in which the backend gets claims. Clients cannot set them.
 	//

@@ -118,3 +118,4 @@ export {
   type WasmCode,
 } from "./traffic-extension.ts";
 export { luaGlobals, luaModules, luaOsFunctions, plainLuaGlobals, reservedStatePrefixes } from "./lua-sandbox.ts";
+export { type Provider, type ProviderOrder, type ProviderState, providerStateKey } from "./provider.ts";

@@ -39,7 +39,7 @@ function checkProvider(provider: JwtProvider, report: Report): void {
   if (clearRouteCache) report(["clear_route_cache"], otherRoute, "NotSupported");
   if (forwardPayloadHeader !== "") checkChangeable(forwardPayloadHeader, ["forward_payload_header"], report);
   if (source.case === "remoteJwks")
-    report(["remote_jwks"], "is not supported; keep the keys in a Secret or ConfigMap", "NotSupported");
+    report(["remote_jwks"], "is not supported; use keysURL of the typed form jwt", "NotSupported");
   if (source.case === "localJwks") checkKeys(source.value, report);
 }
 

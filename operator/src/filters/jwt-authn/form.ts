@@ -1,9 +1,14 @@
 import type { JWTProvider } from "@gatewright/crd-types/config/v1";
-import { claimsKey, type TypedForm } from "../kit/index.ts";
+import { claimsKey, fetchFieldOf, type FormProblem, providerProblem, type TypedForm } from "../kit/index.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/jwt_authn_filter */
 export const form: TypedForm<"jwt"> = {
   field: "jwt",
+  problem: ({ providers }) =>
+    providers.flatMap((provider, index) => {
+      const problem = keysProblem(provider);
+      return problem ? [{ ...problem, field: `providers[${index}].${problem.field}` }] : [];
+    })[0],
   config: ({ providers, optional = false, allowCorsPreflight = false }, values) => {
     const accepted = [
       ...providers.map(({ name }) => ({ providerName: name })),
@@ -13,10 +18,13 @@ export const form: TypedForm<"jwt"> = {
     return {
       "@type": "type.googleapis.com/envoy.extensions.filters.http.jwt_authn.v3.JwtAuthentication",
       providers: Object.fromEntries(
-        providers.map((provider, index) => [
-          provider.name,
-          providerConfig(provider, values.text(provider.keysFrom, `spec.jwt.providers[${index}].keysFrom`)),
-        ]),
+        providers.map((provider, index) => {
+          const field = `spec.jwt.providers[${index}]`;
+          const keys = provider.keysFrom
+            ? values.text(provider.keysFrom, `${field}.keysFrom`)
+            : values.provider({ ...provider, among: providers.length }, field).keys;
+          return [provider.name, providerConfig(provider, keys)];
+        }),
       ),
       ...(allowCorsPreflight && { bypassCorsPreflight: true }),
       rules: [
@@ -37,6 +45,12 @@ export const form: TypedForm<"jwt"> = {
   },
   names: ({ providers }) => providers.map(({ name }) => name),
 };
+
+function keysProblem(provider: JWTProvider): FormProblem | undefined {
+  if (provider.keysFrom === undefined) return providerProblem(provider);
+  const field = fetchFieldOf(provider);
+  return field === undefined ? undefined : { field, message: "cannot be combined with keysFrom" };
+}
 
 const providerConfig = (provider: JWTProvider, inlineString: string) => ({
   issuer: provider.issuer,

@@ -1,6 +1,7 @@
 import type { HTTPFilterSpec, KeyReference, SecretReference } from "@gatewright/crd-types/config/v1";
 import type { BackendObjectReference } from "@gatewright/crd-types/gateway/v1";
-import type { ExtensionSpec } from "../../core/ir/index.ts";
+import type { ExtensionSpec, Provider } from "../../core/ir/index.ts";
+import type { ProviderRef } from "./provider.ts";
 
 /** Reads the data that an HTTPFilter refers to. Unavailable data is recorded as a problem, and returned empty. */
 export type ValueReader = {
@@ -8,6 +9,8 @@ export type ValueReader = {
   readonly text: (ref: Pick<KeyReference, "kind" | "name" | "namespace" | "key">, field: string) => string;
   /** All entries of a Secret, by their names. */
   readonly entries: (ref: SecretReference, field: string) => Readonly<Record<string, string>>;
+  /** The keys and endpoints of an identity provider, or a stand-in. `field` is the path of the object with `issuer`. */
+  readonly provider: (ref: ProviderRef, field: string) => Provider;
 };
 
 /** A wrong value. `field` is relative to its form. */

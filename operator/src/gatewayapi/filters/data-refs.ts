@@ -1,5 +1,6 @@
 import type { KeyReference } from "@gatewright/crd-types/config/v1";
 import { type Change, objectKey } from "../../core/store/index.ts";
+import { standInProvider } from "../../filters/index.ts";
 import { parseForm } from "./form.ts";
 
 /** The Secrets and ConfigMaps whose entries an HTTPFilter reads. None for other kinds. */
@@ -13,7 +14,14 @@ export function dataRefsOf(change: Change): readonly { readonly kind: "Secret" |
       refs.push(ref);
       return empty;
     };
-  parseForm(spec, { text: noting(""), entries: noting({}) });
+  parseForm(spec, {
+    text: noting(""),
+    entries: noting({}),
+    provider: (ref) => {
+      if (ref.caFrom) refs.push(ref.caFrom);
+      return standInProvider(ref);
+    },
+  });
   return refs.map(({ kind = "Secret", namespace = metadata.namespace ?? "", name }) => ({
     kind,
     key: objectKey(namespace, name),

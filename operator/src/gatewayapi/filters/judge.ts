@@ -1,6 +1,6 @@
 import type { HTTPFilter, ValueFrom } from "@gatewright/crd-types/config/v1";
 import type { ExtensionConfig } from "../../core/ir/index.ts";
-import { isEnvoyFilter } from "../../filters/index.ts";
+import { isEnvoyFilter, standInProvider } from "../../filters/index.ts";
 import type { ExtensionCheck } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import { chainConflicts } from "./chain-conflicts.ts";
@@ -39,6 +39,7 @@ export function judgeFilter(filter: HTTPFilter, check: ExtensionCheck, older: re
 /** Secrets and ConfigMaps can be created or changed later, so only the filter's status reports their problems. */
 const unreadValues = (fields: Set<string>): ValueNotes => ({
   problems: [],
+  provider: standInProvider,
   text: (_, field) => {
     fields.add(field);
     return "";

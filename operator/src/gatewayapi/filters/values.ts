@@ -1,6 +1,6 @@
 import type { KeyReference } from "@gatewright/crd-types/config/v1";
 import { objectKey, type Store } from "../../core/store/index.ts";
-import type { ValueReader } from "../../filters/index.ts";
+import { standInProvider, type ValueReader } from "../../filters/index.ts";
 import { entryNames, entryText } from "../entry-text.ts";
 import type { Subject } from "../problem.ts";
 import { grantProblem, type Grants } from "../refs/index.ts";
@@ -46,6 +46,7 @@ export function createValueReader(
 
   return {
     problems,
+    provider: standInProvider,
     text: (ref, field) => {
       const object = dataOf(ref, field);
       if (object === undefined) return "";

@@ -1,0 +1,41 @@
+import type { UpstreamTls } from "./cluster.ts";
+
+/** What an identity provider publishes. The endpoints come from its discovery document. */
+export type Provider = {
+  /** A JSON Web Key Set with only the public keys that Envoy can use. */
+  readonly keys: string;
+  readonly authorizationEndpoint?: string;
+  readonly tokenEndpoint?: string;
+  readonly endSessionEndpoint?: string;
+};
+
+/** What to fetch for a provider, and how. */
+export type ProviderOrder = {
+  /** Orders with the same id share their fetches and their last good keys. */
+  readonly id: string;
+  /** Set if the discovery document is needed. */
+  readonly issuer?: string;
+  readonly keysUrl?: string;
+  /** In PEM, beside the public CAs. */
+  readonly authorities?: string;
+  /** All calls go to one of these servers. */
+  readonly backend?: {
+    readonly service: string;
+    readonly servers: readonly { readonly address: string; readonly port: number }[];
+    readonly tls?: UpstreamTls;
+  };
+  readonly refreshMs: number;
+  readonly maxAgeMs: number;
+};
+
+export type ProviderState = {
+  /** Undefined: it was never fetched, or too long ago. */
+  readonly provider?: Provider;
+  /** Why the last fetch failed. */
+  readonly failure?: string;
+  /** When the last fetch succeeded. Only with a failure, so that a refresh changes nothing. */
+  readonly fetchedAtMs?: number;
+};
+
+/** Orders with the same key have the same state. */
+export const providerStateKey = ({ id, maxAgeMs }: ProviderOrder): string => `${id} ${maxAgeMs}`;

@@ -1,0 +1,67 @@
+import type { JWTProvider } from "@gatewright/crd-types/config/v1";
+import type { Provider } from "../../core/ir/index.ts";
+import { parseDurationMs } from "../../core/lib/index.ts";
+import type { FormProblem } from "./typed-form.ts";
+
+const sourceFields = ["keysURL", "backendRef", "caFrom", "refreshInterval", "maxKeyAge"] as const;
+
+/** An identity provider whose keys the operator fetches. */
+export type ProviderRef = Pick<JWTProvider, "issuer" | (typeof sourceFields)[number]> & {
+  /** The filter needs the endpoints of the discovery document, even if it has a `keysURL`. */
+  readonly needsEndpoints?: boolean;
+  /** How many providers the filter accepts. It works while one of them has keys. Default: 1. */
+  readonly among?: number;
+};
+
+/** The first field that says how to fetch keys. */
+export const fetchFieldOf = (ref: ProviderRef): string | undefined =>
+  sourceFields.find((field) => ref[field] !== undefined);
+
+export const usesDiscovery = ({ keysURL, needsEndpoints = false }: ProviderRef): boolean =>
+  keysURL === undefined || needsEndpoints;
+
+export const keyTimesOf = ({ refreshInterval = "5m", maxKeyAge = "24h" }: ProviderRef) => ({
+  refreshMs: parseDurationMs(refreshInterval) ?? 0,
+  maxAgeMs: parseDurationMs(maxKeyAge) ?? 0,
+});
+
+/** Its field is relative to the reference. */
+export function providerProblem(ref: ProviderRef): FormProblem | undefined {
+  const { issuer, keysURL, backendRef, caFrom } = ref;
+  if (usesDiscovery(ref) && (!isFetchable(issuer) || /[?#]/.test(issuer)))
+    return {
+      field: "issuer",
+      message: "discovery needs an http or https URL without credentials, query or fragment; or say where the keys are",
+    };
+  if (keysURL !== undefined && !isFetchable(keysURL))
+    return { field: "keysURL", message: "must be an http or https URL without credentials" };
+  if (backendRef !== undefined && caFrom !== undefined)
+    return { field: "caFrom", message: "cannot be combined with backendRef; give the Service a BackendTLSPolicy" };
+  const { refreshMs, maxAgeMs } = keyTimesOf(ref);
+  if (refreshMs < 1_000) return { field: "refreshInterval", message: "must be at least 1s" };
+  if (maxAgeMs > refreshMs) return undefined;
+  return ref.maxKeyAge === undefined
+    ? { field: "refreshInterval", message: "must be shorter than maxKeyAge, which is 24h by default" }
+    : { field: "maxKeyAge", message: "must be longer than refreshInterval, which is 5m by default" };
+}
+
+function isFetchable(text: string): boolean {
+  const url = URL.parse(text);
+  return url !== null && /^https?:$/.test(url.protocol) && url.username === "" && url.password === "";
+}
+
+/** Nobody has its private key: `x` is the SHA-256 of "nobody". */
+const unusableKey = {
+  kty: "EC",
+  crv: "P-256",
+  x: "Y4KzzIgUErd7_K7tAmABwA2eMCXmbCD25-kvB5hRRio",
+  y: "zjsi3SLhgazDHIRUBUs2igvb3wh1P8T0x5fsQRNmZlc",
+};
+
+/** Takes the place of a provider that has not been fetched. No token is valid with its keys. */
+export const standInProvider = ({ issuer }: ProviderRef): Provider => ({
+  keys: JSON.stringify({ keys: [unusableKey] }),
+  authorizationEndpoint: `${issuer}/authorize`,
+  tokenEndpoint: `${issuer}/token`,
+  endSessionEndpoint: `${issuer}/logout`,
+});
