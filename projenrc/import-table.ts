@@ -4,7 +4,7 @@
 // `operator/src/main.ts` and `compat` may import everything.
 const layout = [
   { group: "core", folders: ["lib", "text", "ir", "store", "telemetry", "proto", "replay"] },
-  { folders: ["modules", "filters", "gatewayapi", "xds"] },
+  { folders: ["modules", "providers", "filters", "gatewayapi", "xds"] },
   { group: "cluster", folders: ["kubernetes", "source", "discovery", "lease", "identity", "infra", "writer"] },
   { group: "serve", folders: ["reconcile", "ads", "delivery", "agent", "admission", "envoy"] },
   { group: "inspect", folders: ["overview", "explain", "check", "dashboard"] },
@@ -76,6 +76,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     folders: ["lib"],
     libraries: ["modern-tar", "yaml"],
   },
+  providers: { folders: ["ir", "lib", "modules", "telemetry"], libraries: [] },
   proto: { folders: ["lib"], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"] },
   replay: { folders: [], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "re2js"] },
   filters: { folders: ["ir", "lib", "proto", "replay"], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"] },
@@ -104,7 +105,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     folders: ["ads", "delivery", "lib", "modules", "telemetry"],
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "@grpc/grpc-js"],
   },
-  reconcile: { folders: ["ir", "lib", "modules", "store", "gatewayapi", "xds"], libraries: ["@gatewright/crd-types"] },
+  reconcile: { folders: ["ir", "lib", "modules", "providers", "store", "gatewayapi", "xds"], libraries: ["@gatewright/crd-types"] },
   writer: { folders: ["gatewayapi", "kubernetes", "lib", "store"], libraries: ["@gatewright/crd-types", "yaml"] },
   overview: { folders: ["gatewayapi", "lib", "source", "store"], libraries: ["@gatewright/crd-types"] },
   explain: {
@@ -157,6 +158,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
       "ir",
       "lib",
       "modules",
+      "providers",
       "store",
       "source",
       "gatewayapi",

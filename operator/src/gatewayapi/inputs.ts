@@ -8,6 +8,7 @@ import {
   type GatewayKey,
   type Observation,
   parseConfigurationKey,
+  type ProviderState,
   type ProxyDeployment,
   type TrafficExtension,
 } from "../core/ir/index.ts";
@@ -43,6 +44,8 @@ export type Inputs = {
   readonly inEffect?: InEffect;
   /** The code of each TrafficExtension, by its key and then by class. None: nothing is fetched, and fail strategies apply. */
   readonly modules?: Table<ReadonlyMap<string, ModuleState>>;
+  /** The keys of identity providers, by `providerStateKey`. None: nothing is fetched, and stand-ins take their place. */
+  readonly providers?: Table<ProviderState>;
   /** Keys of TrafficExtensions whose download takes longer than other changes wait. */
   readonly slowModules?: Table<true>;
   /** Keys of TrafficExtensions whose last change a connected Envoy has yet to apply. */

@@ -7,6 +7,7 @@ import type {
   GatewayKey,
   Ir,
   Listener,
+  ProviderOrder,
   Proxy,
   VirtualHost,
 } from "../core/ir/index.ts";
@@ -27,7 +28,9 @@ import {
   createClassFilters,
   createFilters,
   createFilterServers,
+  createProviderOrders,
   createServiceFilters,
+  providersOf,
   type ServiceFilters,
 } from "./filters/index.ts";
 import {
@@ -112,6 +115,8 @@ import type {
 export type Translation = {
   readonly ir: Ir;
   readonly extensionPlans: ExtensionPlans;
+  /** By HTTPFilter key. */
+  readonly providerOrders: Table<readonly ProviderOrder[]>;
   readonly sitesSelectedBy: Extensions["selectedBy"];
   /** By `statusKey`. */
   readonly statuses: Table<DesiredStatus>;
@@ -179,6 +184,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     classes: side.classes,
     listenerGroups: side.listenerGroups,
     extensionPlans: routes.extensions.plans,
+    providerOrders: createProviderOrders(graph, filters, routes.endpoints),
     sitesSelectedBy: routes.extensions.selectedBy,
     gateways,
     unclaimed: createUnclaimedGateways(graph, inputs),
@@ -367,9 +373,12 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
   });
   // Backends come before rules, which report unresolved references. Only referenced backends are read.
   const ofRoutes = graph.index("backendsInUse", backendsOfRoute, (keys) => keys);
+  // The operator itself calls the Services of identity providers.
+  const calledBy = (view: FilterView) => providersOf(view).flatMap(({ backend }) => backend ?? []);
+  const ofProviders = graph.index("backendsOfProviders", filters, (view) => calledBy(view).map(({ key }) => key));
   const backends = createBackends(
     graph,
-    [ofRoutes, extensions.callouts.backends, ...gatewaySide.listenerBackendKeys],
+    [ofRoutes, ofProviders, extensions.callouts.backends, ...gatewaySide.listenerBackendKeys],
     gatewaySide.readBackend,
   );
 
@@ -384,6 +393,7 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
     graph.index("clustersOfServiceFilters", serviceFilters, ({ filters: all }) =>
       serversAskedBy(all.flatMap(({ extension }) => extension ?? [])),
     ),
+    graph.index("clustersOfProviders", filters, (view) => calledBy(view).map(({ cluster }) => cluster.name)),
     graph.index("clustersOfListeners", gatewaySide.listenerClusters, (names) => names),
   ]);
   // Hosts come last: they join the rules of all routes with the listeners that these are attached to.

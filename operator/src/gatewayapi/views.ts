@@ -2,20 +2,7 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { HTTPRouteRule, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import type { Condition, LabelSelector } from "@gatewright/crd-types/meta/v1";
-import type {
-  ClientValidation,
-  Cluster,
-  ConfigurationKey,
-  GatewayKey,
-  PathChange,
-  ProxyPort,
-  RequestFilter,
-  Route,
-  Server,
-  TcpProxy,
-  TlsParameters,
-  UdpProxy,
-} from "../core/ir/index.ts";
+import type { ClientValidation, Cluster, ConfigurationKey, GatewayKey, PathChange, ProviderOrder, ProxyPort, RequestFilter, Route, Server, TcpProxy, TlsParameters, UdpProxy } from "../core/ir/index.ts";
 import type { Table } from "../core/lib/index.ts";
 import type { Problem } from "./problem.ts";
 import type { RouteKindName } from "./route-objects.ts";
@@ -286,9 +273,17 @@ export type FilterView =
       readonly servers?: readonly (Server & { readonly backend: string })[];
       /** A typed form, which cannot express anything unsafe and needs no entry in the allow-list. */
       readonly typed?: true;
+      readonly providers?: readonly ProviderUse[];
     }
   | { readonly kind: "built-in"; readonly builtIn: RuleSetting }
-  | { readonly kind: "invalid"; readonly reason: string; readonly problems: readonly Omit<Problem, "reason">[] };
+  | { readonly kind: "invalid"; readonly reason: string; readonly problems: readonly Omit<Problem, "reason">[]; readonly providers?: readonly ProviderUse[] };
+
+/** A provider whose keys an HTTPFilter needs. The order lacks the servers of its backend. */
+export type ProviderUse = {
+  readonly field: string;
+  readonly order: ProviderOrder;
+  readonly backend?: { readonly key: string; readonly cluster: Cluster };
+};
 
 /** The status that we want for an object. By `<kind> <object key>`. */
 export type DesiredStatus = {

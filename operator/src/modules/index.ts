@@ -1,6 +1,6 @@
 export { ModuleFault } from "./fault.ts";
 export { ownArchitecture } from "./fetcher.ts";
-export type { HttpClient, HttpResponse } from "./http/index.ts";
+export { createHttpClient, expectOk, type HttpClient, type HttpResponse, readBody, type Via } from "./http/index.ts";
 export { createModuleProbe, type ModuleProbe } from "./probe.ts";
 export { failureReasons } from "./types.ts";
 export { formatEnvoyVersion, parseEnvoyVersion } from "./version/index.ts";

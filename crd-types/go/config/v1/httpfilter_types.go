@@ -295,6 +295,19 @@ const (
 	// answer 500.
 	HTTPFilterConditionAccepted HTTPFilterConditionType = "Accepted"
 
+	// HTTPFilterConditionKeysFresh says whether the last fetch of each provider's keys succeeded. Only filters whose keys
+	// the operator fetches have it.
+	HTTPFilterConditionKeysFresh HTTPFilterConditionType = "KeysFresh"
+
+	// HTTPFilterReasonFetched is used with `KeysFresh` when it is true.
+	HTTPFilterReasonFetched HTTPFilterConditionReason = "Fetched"
+
+	// HTTPFilterReasonFetchFailed is used with `KeysFresh` while the last good keys stay in use.
+	HTTPFilterReasonFetchFailed HTTPFilterConditionReason = "FetchFailed"
+
+	// HTTPFilterReasonKeysUnavailable is used when the keys of a provider were never fetched, or too long ago.
+	HTTPFilterReasonKeysUnavailable HTTPFilterConditionReason = "KeysUnavailable"
+
 	// HTTPFilterReasonAccepted is used with `Accepted` when it is true.
 	HTTPFilterReasonAccepted HTTPFilterConditionReason = "Accepted"
 

@@ -9,6 +9,7 @@ export const ownConditions: ReadonlySet<string> = new Set([
   "DefaultGateway",
   "Detached",
   "InsecureFrontendValidationMode",
+  "KeysFresh",
   "ModuleCompatible",
   "OverlappingTLSConfig",
   "PartiallyInvalid",

@@ -8,6 +8,7 @@ import { authorizeProxy, type Identity } from "../../cluster/identity/index.ts";
 import { infraKinds, labelValue, reservedPorts } from "../../cluster/infra/index.ts";
 import type { ApiServer } from "../../cluster/kubernetes/index.ts";
 import { systemClock } from "../../core/lib/index.ts";
+import { createProviderStore, type ProviderStore } from "../../providers/index.ts";
 import { createReconciler, type Reconciler } from "../../serve/reconcile/index.ts";
 import { createKubernetesSource, type KubernetesSource } from "../../cluster/source/kubernetes/index.ts";
 import { isStoredKind, objectKey, storedKinds } from "../../core/store/index.ts";
@@ -42,6 +43,7 @@ import type { OperatorOptions } from "./options.ts";
 import { createProxies } from "./proxies.ts";
 import { createRefusalSharing } from "./refusal-sharing.ts";
 import { createReporter } from "./reporter.ts";
+import { createSavedKeys, type SavedKeys } from "./saved-keys.ts";
 
 export type Operator = {
   readonly source: KubernetesSource;
@@ -66,7 +68,16 @@ export async function startOperator(
   const { api, namespace, discovery, identity } = ground;
   let isServing = false;
   const modules = createOperatorDelivery(options, ground, () => isServing);
-  const { ads, reconciler } = createPipeline(options, namespace, await findClusterDomain(), modules);
+  const savedKeys: SavedKeys = createSavedKeys({
+    ...options,
+    api,
+    namespace,
+    isWanted: (id) => providers.isWanted(id),
+    isLeader: () => election.isLeader(),
+    clock: systemClock,
+  });
+  const providers = createProviderStore({ logger: options.logger, memory: savedKeys });
+  const { ads, reconciler } = createPipeline(options, namespace, await findClusterDomain(), modules, providers);
   const dashboard = await prepareDashboard(options, { api, namespace, identity, ads, reconciler });
   const { election, others } = candidacyOf(options, api, namespace);
   const writers = createWriters(options, ground, { reconciler, election, ...(others && { others }) });
@@ -147,6 +158,7 @@ export async function startOperator(
     onChanges: (changes) => {
       refusals.observe(changes);
       records.observe(changes);
+      savedKeys.observe(changes);
       finalizers.observe(changes);
       reconciler.apply(keepClasses(changes));
       authority.observe(changes);
@@ -175,6 +187,7 @@ export async function startOperator(
       finalizers.compareAll();
     }
     records.update();
+    savedKeys.update();
     authority.update();
     admission.update();
   });
@@ -184,7 +197,7 @@ export async function startOperator(
 
   discovery.onChange(availability.update);
   defineMetrics(metrics, { version: options.version, reconciler, source, ads, election, ...writers });
-  for (const definition of modules.metrics) metrics.define(definition);
+  for (const definition of [...modules.metrics, ...providers.metrics]) metrics.define(definition);
   modules.onSightings(refusals.update);
   modules.onSightings(records.update);
   availability.update();
@@ -214,6 +227,7 @@ export async function startOperator(
     close: async () => {
       dashboard?.close();
       authority.close();
+      savedKeys.close();
       nodes?.close();
       availability.close();
       source.close();
@@ -229,6 +243,7 @@ export async function startOperator(
       // Other replicas have taken over the proxies and their rejections.
       await refusals.close();
       await reconciler.close();
+      providers.close();
       await modules.close();
       await admissionClosed;
       api.close();
@@ -282,6 +297,7 @@ function createPipeline(
   namespace: string,
   clusterDomain: string | undefined,
   modules: Delivery,
+  providers: ProviderStore,
 ): { readonly ads: AdsServer; readonly reconciler: Reconciler } {
   const ads = createAdsServer({ logger, authorize: authorizeProxy, ...modules.serving });
   const reconciler = createReconciler({
@@ -295,6 +311,7 @@ function createPipeline(
     checkExtension,
     publisher: ads,
     modules,
+    providers,
   });
   return { ads, reconciler };
 }

@@ -4,8 +4,9 @@ import { type AdsServer, createAdsServer } from "../../serve/ads/index.ts";
 import { createDelivery } from "../../serve/delivery/index.ts";
 import type { Settings } from "../../gatewayapi/index.ts";
 import { configurationOf } from "../../core/ir/index.ts";
-import type { Logger } from "../../core/lib/index.ts";
+import { type Logger, userCacheFolder } from "../../core/lib/index.ts";
 import { userStoreOptions } from "../../modules/index.ts";
+import { createFileMemory, createProviderStore } from "../../providers/index.ts";
 import { listenersOf, type RowContext } from "../../inspect/overview/index.ts";
 import { createReconciler, type Reconciler } from "../../serve/reconcile/index.ts";
 import { buildBootstrap, checkExtension } from "../../xds/index.ts";
@@ -26,7 +27,7 @@ export type SessionOptions = {
   /** A folder for sockets that only this user can access. */
   readonly folder: string;
   readonly guard: Watchdog;
-  /** Locates the module cache and registry credentials. Default: that of this process. */
+  /** Locates the caches and registry credentials. Default: that of this process. */
   readonly env?: NodeJS.ProcessEnv;
   /** File descriptor for the standard output of Envoys. */
   readonly stdout?: number;
@@ -69,7 +70,9 @@ export async function startSession(options: SessionOptions): Promise<Session> {
   await keeper.keep(async () => {
     if (!existsSync(adsPath)) await ads.listen(`unix:${adsPath}`);
   });
-  const reconciler = createReconciler({ logger, settings, checkExtension, publisher: ads, modules });
+  const memory = createFileMemory(join(userCacheFolder(options.env ?? process.env), "keys"), logger);
+  const providers = createProviderStore({ logger: quietly(logger), memory, allowsLoopback: true });
+  const reconciler = createReconciler({ logger, settings, checkExtension, publisher: ads, modules, providers });
   reconciler.countMeshNodes({ kind: "none", message: "standalone mode has no mesh" });
   const board = createBoard(rowContext(reconciler, () => fleet, options.place));
   const display = options.display(board);
@@ -125,7 +128,7 @@ export async function startSession(options: SessionOptions): Promise<Session> {
   async function settled(): Promise<void> {
     await reconciler.settled();
     await fleet.planned();
-    await modules.settled();
+    await Promise.all([modules.settled(), providers.settled()]);
     while (isBusy()) await new Promise<void>((resolve) => waiting.add(resolve)).finally(() => waiting.clear());
     await reconciler.settled();
     await feed.settled();
@@ -146,6 +149,7 @@ export async function startSession(options: SessionOptions): Promise<Session> {
       await fleet.close();
       await keeper.close();
       await reconciler.close();
+      providers.close();
       await ads.close(0);
       await modules.close();
       display.close();

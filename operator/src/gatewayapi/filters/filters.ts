@@ -3,11 +3,12 @@ import { unreadFieldsOf } from "../../core/store/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { extensionFilterNames, knownFilters } from "../../filters/index.ts";
 import { type Grants, overrideProblem, refusalOf } from "../refs/index.ts";
-import { type BackendReader, createBackendReader } from "../backends/index.ts";
+import { type BackendReader, createBackendReader, createResolver } from "../backends/index.ts";
 import type { ExtensionCheck, Inputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import type { FilterView } from "../views.ts";
 import { parseForm } from "./form.ts";
+import { withProviders } from "./providers.ts";
 import { createServerResolver } from "./servers.ts";
 import { createValueReader, type ValueNotes } from "./values.ts";
 
@@ -33,8 +34,14 @@ export function createFilters(
       const refusal = refusalOf(quarantine, "HTTPFilter", filter);
       if (refusal !== undefined)
         return invalid("Rejected", { message: `Envoy rejected the configuration: ${refusal}` });
-      const values = createValueReader(store.objects, grants, filter.metadata.namespace ?? "");
-      const view = translateFilter(filter, checkExtension, values);
+      const { namespace = "" } = filter.metadata;
+      const values = withProviders(createValueReader(store.objects, grants, namespace), {
+        namespace,
+        resolve: createResolver({ group: "config.aether.io", kind: "HTTPFilter", namespace }, grants, readBackend),
+        states: inputs.providers,
+      });
+      const translated = translateFilter(filter, checkExtension, values);
+      const view = values.uses.length === 0 ? translated : { ...translated, providers: values.uses };
       if (view.kind === "invalid") return view;
       const servers = extensionProblem(filter, inputs, grants) ?? serversOf(filter);
       if ("reason" in servers) return invalid(servers.reason, servers);
@@ -69,7 +76,7 @@ export function translateFilter({ spec }: HTTPFilter, check: ExtensionCheck, val
   // An unresolved reference would cause misleading follow-up errors.
   const [lost] = values.problems;
   if (lost !== undefined)
-    return invalid(lost.reason, ...values.problems.map(({ field, subject, message }) => ({ field, subject, message })));
+    return invalid(lost.reason, ...values.problems.map(({ reason: _, ...problem }) => problem));
   if (form.kind === "problem") return invalid("Invalid", { field: form.field, message: form.message });
   if (form.kind === "built-in") return form;
   const { filter, typedConfig } = form.spec;

@@ -19,3 +19,4 @@ export { dataRefsOf } from "./data-refs.ts";
 export type { RuleSetting } from "../views.ts";
 export { createFilterServers, serverAt, serverKeysOf } from "./servers.ts";
 export { countedFor, requestFilterOf } from "./request-filter.ts";
+export { createProviderOrders, describeKeys, providersOf } from "./providers.ts";

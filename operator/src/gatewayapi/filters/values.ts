@@ -2,25 +2,18 @@ import type { KeyReference } from "@gatewright/crd-types/config/v1";
 import { objectKey, type Store } from "../../core/store/index.ts";
 import { standInProvider, type ValueReader } from "../../filters/index.ts";
 import { entryNames, entryText } from "../entry-text.ts";
-import type { Subject } from "../problem.ts";
+import type { Problem } from "../problem.ts";
 import { grantProblem, type Grants } from "../refs/index.ts";
 
-export type ValueProblem = {
-  readonly reason: "RefNotPermitted" | "RefNotFound";
-  readonly field: string;
-  readonly subject: Subject;
-  readonly message: string;
-};
-
 /** A reader with the problems that it has recorded. */
-export type ValueNotes = ValueReader & { readonly problems: readonly ValueProblem[] };
+export type ValueNotes = ValueReader & { readonly problems: Problem[] };
 
 export function createValueReader(
   { Secret, ConfigMap }: Store["objects"],
   grants: Grants,
   ownNamespace: string,
 ): ValueNotes {
-  const problems: ValueProblem[] = [];
+  const problems: Problem[] = [];
 
   /** Returns undefined, and records a problem, if the object is unavailable. */
   function dataOf(ref: Pick<KeyReference, "kind" | "name" | "namespace">, field: string) {

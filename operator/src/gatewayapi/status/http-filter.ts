@@ -28,6 +28,7 @@ import { cutMessage, listed } from "../messages.ts";
 import { describeProblems, joinProblems, type Problem } from "../problem.ts";
 import type { ClassView, DesiredCondition, DesiredStatus, FilterView } from "../views.ts";
 import { ancestorsStatus, inMesh } from "./ancestors.ts";
+import { keysConditions } from "./keys.ts";
 import type { Reach } from "./parent-targets.ts";
 import type { Inputs } from "../inputs.ts";
 import { onNodes } from "../envoys.ts";
@@ -50,7 +51,7 @@ type Surroundings = {
   readonly gatewaysOf: (services: readonly string[]) => readonly string[];
   readonly reachOf: (filter: string, target: ParentTarget) => Reach;
   readonly gapsOf: GapsOf;
-  readonly inputs: Pick<Inputs, "meshNodes">;
+  readonly inputs: Pick<Inputs, "meshNodes" | "providers">;
 };
 
 type FilterStatus = (key: string, filter: HTTPFilter) => Omit<DesiredStatus, "kind" | "key"> | undefined;
@@ -133,13 +134,14 @@ export function createFilterStatus(
     const atGateways = ancestors.flatMap(({ conditions }) => conditions);
     // A filter that no Gateway or node applies is not accepted.
     const [refused] = atGateways.includes(own) ? [] : atGateways;
+    const ofKeys = keysConditions(view, inputs.providers);
     const generation = filter.metadata.generation ?? 0;
     const name = filterNameOf(filter.spec);
     return {
       generation,
       status: {
         ...(name !== undefined && { filter: name }),
-        conditions: observedAt(generation, [refused ?? withGaps(own, filter)]),
+        conditions: observedAt(generation, [refused ?? withGaps(own, filter), ...ofKeys]),
         ...ancestorsStatus(
           ancestors.map(({ gateway, conditions }) => ({
             gateway,
@@ -153,7 +155,7 @@ export function createFilterStatus(
           },
         ),
       },
-      problems: problemsIn([...new Set([own, ...atGateways])]),
+      problems: problemsIn([...new Set([own, ...atGateways, ...(view.kind === "valid" ? ofKeys : [])])]),
     };
   };
 }

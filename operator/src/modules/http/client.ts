@@ -4,9 +4,15 @@ import { createSecureContext, getCACertificates } from "node:tls";
 import { allowsPlainHttp, fieldOf, isListedHost, messageOf, type Sensitive } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import { type AddressRules, createAddressGuard } from "./address-guard.ts";
-import { type HttpResponse, sendRequest, type Transport } from "./transport.ts";
+import { type HttpResponse, sendRequest, type ServerTls, type Transport } from "./transport.ts";
+
+/** A server that gets all requests, whatever host their URLs name. */
+export type Via = { readonly origin: string; readonly tls?: ServerTls };
 
 export type HttpClientOptions = {
+  /** What it fetches, for messages. Default: "modules". */
+  readonly content?: string;
+  readonly via?: Via;
   readonly addresses?: AddressRules;
   /** CAs in PEM beside those of the system. */
   readonly authorities?: readonly string[];
@@ -49,7 +55,7 @@ const resolveHost = async (host: string): Promise<readonly string[]> =>
  */
 export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
   const { authorities = [], insecureHosts = [], stallMs = 15_000 } = options;
-  const { resolve = resolveHost, transport = sendRequest } = options;
+  const { resolve = resolveHost, transport = sendRequest, content = "modules", via } = options;
   const guard = createAddressGuard(options.addresses);
   // Reading a hundred certificates takes longer than a handshake.
   const trust =
@@ -62,7 +68,7 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
     for (const address of addresses) {
       const what = guard(address);
       if (what !== undefined)
-        throw new ModuleFault("Forbidden", `${url.host} is ${what} (${address}): modules may not come from there`);
+        throw new ModuleFault("Forbidden", `${url.host} is ${what} (${address}): ${content} may not come from there`);
     }
     return addresses;
   }
@@ -77,20 +83,22 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
 
   async function send(url: URL, get: Get, start: URL): Promise<HttpResponse> {
     if (url.protocol !== "https:" && url.protocol !== "http:")
-      throw new ModuleFault("Forbidden", `modules do not come from ${url.protocol} URLs`);
+      throw new ModuleFault("Forbidden", `${content} do not come from ${url.protocol} URLs`);
     if (url.username !== "" || url.password !== "")
       throw new ModuleFault("Forbidden", `${url.host}: credentials belong into a Secret, not into the URL`);
-    const addresses = await addressesOf(url);
+    const target = via === undefined ? url : new URL(via.origin + url.pathname + url.search);
+    const addresses = await addressesOf(target);
     const { form, signal, headers = {}, isPinned } = get;
-    const needsTls = !(isPinned && (start.protocol === "http:" || isInsecure(start)));
+    const needsTls = via === undefined && !(isPinned && (start.protocol === "http:" || isInsecure(start)));
     if (url.protocol === "http:" && needsTls && !allowsPlainHttp(url, insecureHosts)) throw plainHttpFault(url, start);
     const authorization = url.origin === start.origin ? get.authorization : get.authorizations?.get(url.origin);
     try {
       return await transport({
-        url,
+        url: target,
         method: form === undefined ? "GET" : "POST",
         headers: {
           "user-agent": "gatewright",
+          ...(via && { host: url.host, "x-forwarded-proto": url.protocol.slice(0, -1) }),
           ...headers,
           ...(form !== undefined && { "content-type": "application/x-www-form-urlencoded" }),
           ...(authorization !== undefined && { authorization: authorization.reveal() }),
@@ -99,6 +107,7 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
         addresses,
         trust,
         isInsecure: isInsecure(url),
+        ...(via?.tls && { tls: via.tls }),
         stallMs,
         signal,
       });

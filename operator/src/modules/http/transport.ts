@@ -2,7 +2,9 @@ import { request as httpRequest, type IncomingHttpHeaders, type RequestOptions }
 import { request as httpsRequest } from "node:https";
 import { isIP, type LookupFunction } from "node:net";
 import type { Readable } from "node:stream";
-import type { SecureContext } from "node:tls";
+import type { ConnectionOptions, SecureContext } from "node:tls";
+
+export type ServerTls = Pick<ConnectionOptions, "servername" | "rejectUnauthorized" | "secureContext" | "checkServerIdentity">;
 
 export type HttpRequest = {
   readonly url: URL;
@@ -15,6 +17,8 @@ export type HttpRequest = {
   readonly trust: SecureContext | undefined;
   /** Skips certificate verification. */
   readonly isInsecure: boolean;
+  /** Takes precedence over `trust` and `isInsecure`. */
+  readonly tls?: ServerTls;
   /** The idle timeout of the request. */
   readonly stallMs: number;
   readonly signal: AbortSignal;
@@ -42,6 +46,7 @@ export const sendRequest: Transport = (request) =>
             ...options,
             rejectUnauthorized: !request.isInsecure,
             ...(request.trust && { secureContext: request.trust }),
+            ...request.tls,
           })
         : httpRequest(url, options);
     // The timeout also covers the body.

@@ -21,6 +21,7 @@ import {
   type GatewayKey,
   gatewayOf,
   nodesConfiguration,
+  type ProviderState,
   routeTableKeyOf,
   useKey,
   type VirtualHost,
@@ -38,6 +39,7 @@ import {
   type Answer,
 } from "../../core/lib/index.ts";
 import type { ModuleState, ModuleStore } from "../../modules/index.ts";
+import type { ProviderStore } from "../../providers/index.ts";
 import {
   type Change,
   createStore,
@@ -53,6 +55,7 @@ import { createListenerAnswers } from "./listener-answers.ts";
 import { createInbox } from "./inbox.ts";
 import { createLoop, type Lane } from "./loop.ts";
 import { createModuleFeed } from "./module-feed.ts";
+import { createProviderFeed } from "./provider-feed.ts";
 import type { Publisher } from "./publisher.ts";
 import { createQuarantine } from "./quarantine.ts";
 import { createRejections, type SharedRefusal } from "./rejections.ts";
@@ -70,6 +73,8 @@ export type ReconcilerOptions = {
   readonly needsHost?: ((host: string) => boolean) | undefined;
   /** Fetches the code of TrafficExtensions. Without it their fail strategies apply. */
   readonly modules?: ModuleStore;
+  /** Fetches the keys of identity providers. Without it they have keys that no token matches. */
+  readonly providers?: ProviderStore;
   /** How long changes wait for each other during a burst. Default: 100. */
   readonly maxDelayMs?: number;
   /** For retries. */
@@ -160,6 +165,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
   const placements = graph.source<Placement>("placements");
   const proxyStates = graph.source<ProxyState>("proxyStates", deepEqual);
   const moduleStates = graph.source<ReadonlyMap<string, ModuleState>>("moduleStates", deepEqual);
+  const providerStates = graph.source<ProviderState>("providerStates", deepEqual);
   const slowModules = graph.source<true>("slowModules");
   const unappliedExtensions = graph.source<true>("unappliedExtensions");
   const { own: rejected, all: rejectedAnywhere, ...shared } = createRejections(graph, contentOfSuspect);
@@ -183,6 +189,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     invalidObjects,
     inEffect,
     modules: moduleStates,
+    ...(options.providers && { providers: providerStates }),
     slowModules,
     unappliedExtensions,
   });
@@ -213,6 +220,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
       options.clock ?? systemClock,
       enqueue,
     );
+  const providerFeed = options.providers && createProviderFeed(options.providers, translation, providerStates, enqueue);
   const removedTables = createRemovedTables(graph, ir, xds, {
     subscriptions: publisher?.tableSubscriptions,
     clock: options.clock ?? systemClock,
@@ -299,6 +307,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     const started = performance.now();
     for (const action of inbox.take(lane)) action();
     await graph.settleInSlices(sliceMs);
+    if (providerFeed?.sync()) await graph.settleInSlices(sliceMs);
     const fetched = [...(moduleFeed?.sync() ?? [])];
     if (fetched.length > 0) {
       quarantine.forget(fetched.map((key) => `TrafficExtension ${key}`));
@@ -463,6 +472,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     close: async () => {
       stopAnswers?.();
       moduleFeed?.close();
+      providerFeed?.close();
       transitions.close();
       listenerAnswers.close();
       time.close();

@@ -1,0 +1,103 @@
+import { hash } from "node:crypto";
+import { HTTPFilterReasonKeysUnavailable } from "@gatewright/crd-types/config/v1";
+import { type Endpoints, type ProviderOrder, type ProviderState, providerStateKey } from "../../core/ir/index.ts";
+import { deepEqual, type Graph, parsePem, type Table } from "../../core/lib/index.ts";
+import { keyTimesOf, type ProviderRef, standInProvider, usesDiscovery, type ValueReader } from "../../filters/index.ts";
+import { type BackendResolver, formatBackendKey } from "../backends/index.ts";
+import type { Inputs } from "../inputs.ts";
+import type { Problem } from "../problem.ts";
+import type { FilterView, ProviderUse } from "../views.ts";
+import type { ValueNotes } from "./values.ts";
+
+type Sources = {
+  /** That of the HTTPFilter. */
+  readonly namespace: string;
+  readonly resolve: BackendResolver;
+  readonly states: Inputs["providers"];
+};
+
+/** Adds providers to a reader. It records them in `uses`, and their problems with the reader's own. */
+export function withProviders(values: ValueNotes, sources: Sources): ValueNotes & { readonly uses: ProviderUse[] } {
+  const uses: ProviderUse[] = [];
+  const lacking: Problem[] = [];
+  const provider: ValueReader["provider"] = (ref, field) => {
+    const use = useOf(ref, field, values, sources);
+    if (use !== undefined) uses.push(use);
+    if (use === undefined || sources.states === undefined) return standInProvider(ref);
+    const state = sources.states.get(providerStateKey(use.order)) ?? {};
+    const { authorizationEndpoint, tokenEndpoint } = state.provider ?? {};
+    if (state.provider && ref.needsEndpoints && !(authorizationEndpoint && tokenEndpoint)) {
+      const message = "the discovery document has no valid authorization_endpoint and token_endpoint";
+      values.problems.push({ reason: "Invalid", field: `${field}.issuer`, message });
+    }
+    if (state.provider === undefined) {
+      lacking.push({ reason: HTTPFilterReasonKeysUnavailable, field, message: describeKeys(use.order, state) });
+      if (lacking.length >= (ref.among ?? 1)) values.problems.push(...lacking);
+    }
+    return state.provider ?? standInProvider(ref);
+  };
+  return { ...values, provider, uses };
+}
+
+/** Returns undefined, and records a problem, if a reference is unresolved. */
+function useOf(ref: ProviderRef, field: string, values: ValueNotes, sources: Sources): ProviderUse | undefined {
+  const { issuer, keysURL, caFrom, backendRef } = ref;
+  const { problems } = values;
+  const known = problems.length;
+  const authorities = caFrom && values.text(caFrom, `${field}.caFrom`);
+  if (problems.length > known) return undefined;
+  if (authorities !== undefined && !parsePem(authorities).some(({ label }) => label === "CERTIFICATE")) {
+    problems.push({ reason: "Invalid", field: `${field}.caFrom`, message: "has no certificate in PEM" });
+    return undefined;
+  }
+  const target = backendRef && sources.resolve(backendRef);
+  if (target?.kind === "unresolved") {
+    const { kind: _, reason, ...problem } = target;
+    const own = reason === "BackendNotFound" ? "RefNotFound" : reason;
+    problems.push({ ...problem, field: `${field}.backendRef`, reason: own });
+    return undefined;
+  }
+  const backend = target && { key: formatBackendKey(target.backend), cluster: target.cluster };
+  const what = { ...(usesDiscovery(ref) && { issuer }), ...(keysURL !== undefined && { keysUrl: keysURL }) };
+  // A tenant's own Service or CA must not supply the keys of others. The CA counts by its place, so that keys outlast its renewal.
+  const trust = caFrom && [caFrom.kind, caFrom.namespace ?? sources.namespace, caFrom.name, caFrom.key];
+  const id = hash("sha256", JSON.stringify([what, backend?.key, trust])).slice(0, 32);
+  const order = { id, ...what, ...(authorities !== undefined && { authorities }), ...keyTimesOf(ref) };
+  return { field, order, ...(backend && { backend }) };
+}
+
+/** Why the keys are missing or old. */
+export function describeKeys({ maxAgeMs }: ProviderOrder, { provider, failure, fetchedAtMs }: ProviderState): string {
+  if (failure === undefined) return "the keys are being fetched";
+  if (fetchedAtMs === undefined) return `the keys were never fetched: ${failure}`;
+  const end = `${provider === undefined ? "expired" : "expire"} at ${formatTime(fetchedAtMs + maxAgeMs)}`;
+  return `the keys were last fetched at ${formatTime(fetchedAtMs)} and ${end}: ${failure}`;
+}
+
+const formatTime = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+/, "");
+
+export const providersOf = (view: FilterView | undefined): readonly ProviderUse[] =>
+  view?.kind === "built-in" ? [] : (view?.providers ?? []);
+
+/** What to fetch for each HTTPFilter, with the current servers of Services. */
+export const createProviderOrders = (
+  graph: Graph,
+  filters: Table<FilterView>,
+  endpoints: Table<Endpoints>,
+): Table<readonly ProviderOrder[]> =>
+  graph.derive<readonly ProviderOrder[]>("providerOrders", {
+    keysOf: [graph.index("fetchingFilters", filters, (view, key) => (providersOf(view).length > 0 ? [key] : []))],
+    compute: (key) => {
+      const orders = providersOf(filters.get(key)).map(({ order, backend }) => {
+        if (backend === undefined) return order;
+        const { name, origin, tls, endpoints: source } = backend.cluster;
+        const servers =
+          source.kind === "dns"
+            ? [{ address: source.hostname, port: source.port }]
+            : (endpoints.get(name)?.addresses ?? []).filter(({ isDraining }) => isDraining !== true);
+        return { ...order, backend: { service: `${origin.namespace}/${origin.name}`, servers, ...(tls && { tls }) } };
+      });
+      return orders.length === 0 ? undefined : orders;
+    },
+    equal: deepEqual,
+  });

@@ -1,0 +1,93 @@
+import { createPublicKey } from "node:crypto";
+import type { Provider } from "../core/ir/index.ts";
+import { compareText, type Fields, fieldOf, fieldsOf, isFields, listOf, parseJson, textOf } from "../core/lib/index.ts";
+
+/** What is wrong with a document, as the end of a sentence about it. */
+type Invalid = { readonly kind: "invalid"; readonly message: string };
+
+const invalid = (message: string): Invalid => ({ kind: "invalid", message });
+
+/** Each route with the filter carries a copy. */
+const maxKeysBytes = 64 * 1024;
+
+/** The algorithms that Envoy verifies, by the type and curve of the key. */
+const algorithms: ReadonlyMap<string, readonly string[]> = new Map([
+  ["RSA ", ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512"]],
+  ["EC P-256", ["ES256"]],
+  ["EC P-384", ["ES384"]],
+  ["EC P-521", ["ES512"]],
+  ["OKP Ed25519", ["EdDSA"]],
+]);
+
+/**
+ * Keeps the public keys for signatures, in a form that depends neither on their order nor on their certificates. Other keys are ignored:
+ * https://www.rfc-editor.org/rfc/rfc7517#section-5
+ */
+export function parseKeySet(text: string): { readonly kind: "keys"; readonly keys: string } | Invalid {
+  const listed = fieldOf(parseJson(text), "keys");
+  if (!Array.isArray(listed)) return invalid("is no JSON Web Key Set");
+  const usable = new Set(listOf(listed).flatMap((key) => formatKey(fieldsOf(key)) ?? []));
+  if (usable.size === 0) return invalid("has no public key for signatures");
+  const keys = `{"keys":[${[...usable].toSorted(compareText).join(",")}]}`;
+  return Buffer.byteLength(keys) > maxKeysBytes
+    ? invalid(`has more than ${maxKeysBytes} bytes of keys`)
+    : { kind: "keys", keys };
+}
+
+function formatKey(key: Fields): string | undefined {
+  const { kty, crv, alg, kid, use = "sig" } = key;
+  const known = algorithms.get(`${textOf(kty)} ${textOf(crv)}`);
+  if (known === undefined || use !== "sig" || Object.hasOwn(key, "d")) return undefined;
+  if (alg !== undefined && !known.includes(textOf(alg))) return undefined;
+  try {
+    const numbers = createPublicKey({ key, format: "jwk" }).export({ format: "jwk" });
+    return JSON.stringify({ ...numbers, alg, kid: textOf(kid).toWellFormed() || undefined });
+  } catch {
+    return undefined;
+  }
+}
+
+/** https://openid.net/specs/openid-connect-discovery-1_0.html#ProviderConfig */
+export const discoveryUrlOf = (issuer: string): string =>
+  `${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`;
+
+export type Discovered = {
+  readonly kind: "discovered";
+  readonly keysUrl: string | undefined;
+  readonly endpoints: Omit<Provider, "keys">;
+};
+
+export function parseDiscovery(text: string, issuer: string): Discovered | Invalid {
+  const document = parseJson(text);
+  if (!isFields(document) || typeof document["issuer"] !== "string") return invalid("is no discovery document");
+  if (document["issuer"] !== issuer)
+    return invalid(`names the issuer ${JSON.stringify(document["issuer"].slice(0, 200))}, not "${issuer}"`);
+  const endpoints = endpointsOf({
+    authorizationEndpoint: document["authorization_endpoint"],
+    tokenEndpoint: document["token_endpoint"],
+    endSessionEndpoint: document["end_session_endpoint"],
+  });
+  return { kind: "discovered", keysUrl: urlOf(document["jwks_uri"]), endpoints };
+}
+
+const endpointsOf = (fields: Fields): Omit<Provider, "keys"> =>
+  Object.fromEntries(
+    ["authorizationEndpoint", "tokenEndpoint", "endSessionEndpoint"].flatMap((name) => {
+      const url = urlOf(fields[name]);
+      return url === undefined ? [] : [[name, url]];
+    }),
+  );
+
+const urlOf = (value: unknown): string | undefined =>
+  typeof value === "string" && /^https?:\/\/[!-~]{1,2048}$/.test(value) && URL.canParse(value) ? value : undefined;
+
+/** The result of a successful fetch, as it is saved. */
+export type Fetched = { readonly provider: Provider; readonly atMs: number };
+
+export function parseFetched(text: string): Fetched | undefined {
+  const { provider, atMs } = fieldsOf(parseJson(text));
+  const set = parseKeySet(textOf(fieldOf(provider, "keys")));
+  if (set.kind === "invalid" || typeof atMs !== "number" || !(atMs > 0)) return undefined;
+  // A time in the future would lift the bound on the age.
+  return { provider: { keys: set.keys, ...endpointsOf(fieldsOf(provider)) }, atMs: Math.min(atMs, Date.now()) };
+}

@@ -1,0 +1,82 @@
+import { type PeerCertificate, checkServerIdentity, createSecureContext } from "node:tls";
+import type { Provider, ProviderOrder, UpstreamTls } from "../core/ir/index.ts";
+import {
+  createHttpClient,
+  expectOk,
+  type FetchPolicy,
+  type HttpClient,
+  readBody,
+  type Via,
+} from "../modules/index.ts";
+import { discoveryUrlOf, parseDiscovery, parseKeySet } from "./documents.ts";
+
+export type Rules = { readonly policies: readonly FetchPolicy[]; readonly allowsLoopback: boolean };
+
+const maxDocumentBytes = 1024 * 1024;
+
+/** One attempt to get the discovery document and the keys. Throws an error for the filter's author. */
+export async function fetchProvider(order: ProviderOrder, client: HttpClient, signal: AbortSignal): Promise<Provider> {
+  async function read(url: string): Promise<string> {
+    const response = await client.get(new URL(url), { headers: { accept: "application/json" }, signal });
+    return (await readBody(await expectOk(response, url), maxDocumentBytes, url)).toString();
+  }
+
+  async function discover(issuer: string) {
+    const url = discoveryUrlOf(issuer);
+    const document = parseDiscovery(await read(url), issuer);
+    if (document.kind === "invalid") throw new Error(`${url} ${document.message}`);
+    return document;
+  }
+
+  const discovered = order.issuer === undefined ? undefined : await discover(order.issuer);
+  const keysUrl = order.keysUrl ?? discovered?.keysUrl;
+  if (keysUrl === undefined) throw new Error("the discovery document has no valid jwks_uri");
+  const set = parseKeySet(await read(keysUrl));
+  if (set.kind === "invalid") throw new Error(`${keysUrl} ${set.message}`);
+  return { keys: set.keys, ...discovered?.endpoints };
+}
+
+/** A client with the administrator's rules. For a Service, each `turn` takes the next of its servers. */
+export function clientFor({ authorities, backend }: ProviderOrder, rules: Rules, turn: number): HttpClient {
+  const { policies, allowsLoopback } = rules;
+  return createHttpClient({
+    content: "keys",
+    addresses: {
+      allowed: policies.flatMap(({ allowedCIDRs = [] }) => allowedCIDRs),
+      refused: policies.flatMap(({ blockedCIDRs = [] }) => blockedCIDRs),
+      allowsLoopback,
+    },
+    // Modules can be pinned by a hash, keys cannot: a wildcard for registries must not let anybody forge them.
+    insecureHosts: policies.flatMap(({ insecureHosts = [] }) => insecureHosts).filter((host) => host !== "*"),
+    authorities: [...policies.map(({ caCertificates }) => caCertificates), authorities].flatMap((pem) => pem ?? []),
+    ...(backend && { via: viaOf(backend, turn) }),
+  });
+}
+
+function viaOf({ service, servers, tls }: NonNullable<ProviderOrder["backend"]>, turn: number): Via {
+  const server = servers[turn % servers.length];
+  if (server === undefined) throw new Error(`Service ${service} has no ready endpoint, or an invalid BackendTLSPolicy`);
+  const host = `${server.address.includes(":") ? `[${server.address}]` : server.address}:${server.port}`;
+  if (tls === undefined) return { origin: `http://${host}` };
+  const { authorities } = tls;
+  return {
+    origin: `https://${host}`,
+    tls: {
+      servername: tls.serverName,
+      rejectUnauthorized: authorities.kind !== "unverified",
+      secureContext: createSecureContext(authorities.kind === "bundle" ? { ca: authorities.pem } : {}),
+      checkServerIdentity: (_, certificate) =>
+        hasName(certificate, tls) ? undefined : new Error("its certificate has no name of the BackendTLSPolicy"),
+    },
+  };
+}
+
+/** As in Envoy, only subject alternative names count. Node escapes the commas within them. */
+function hasName(certificate: PeerCertificate, { subjectAltNames }: UpstreamTls): boolean {
+  const names = certificate.subjectaltname?.split(", ") ?? [];
+  return subjectAltNames.some(({ kind, value }) =>
+    kind === "uri"
+      ? names.includes(`URI:${value}`)
+      : names.some((name) => name.startsWith("DNS:")) && checkServerIdentity(value, certificate) === undefined,
+  );
+}

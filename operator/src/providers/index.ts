@@ -1,0 +1,2 @@
+export { createFileMemory } from "./file-memory.ts";
+export { createProviderStore, type ProviderMemory, type ProviderStore } from "./store.ts";

@@ -1,0 +1,210 @@
+// docs/adr/0050-the-operator-fetches-keys.md
+import type { ProviderOrder, ProviderState } from "../core/ir/index.ts";
+import {
+  type Clock,
+  createBackoff,
+  deepEqual,
+  type Logger,
+  messageOf,
+  pause,
+  printable,
+  systemClock,
+} from "../core/lib/index.ts";
+import type { MetricDefinition } from "../core/telemetry/index.ts";
+import { type FetchPolicy, ModuleFault } from "../modules/index.ts";
+import { type Fetched, parseFetched } from "./documents.ts";
+import { clientFor, fetchProvider } from "./fetch-provider.ts";
+
+/** Where the last good fetch of each order outlasts the process. It reports its own failures. */
+export type ProviderMemory = {
+  readonly read: (id: string) => string | undefined;
+  readonly write: (id: string, text: string) => void;
+};
+
+export type ProviderStoreOptions = {
+  readonly logger: Logger;
+  readonly memory: ProviderMemory;
+  readonly allowsLoopback?: boolean;
+  readonly clock?: Clock;
+  /** The time of day. */
+  readonly nowMs?: () => number;
+};
+
+export type ProviderStore = {
+  /** Sets all orders, and the administrator's rules. Returns at once. */
+  readonly want: (orders: readonly ProviderOrder[], policies: readonly FetchPolicy[]) => void;
+  readonly isWanted: (id: string) => boolean;
+  readonly state: (order: ProviderOrder) => ProviderState;
+  /** Calls `listener` when a state may have changed. Returns a function that unsubscribes. */
+  readonly onChange: (listener: () => void) => () => void;
+  /** Resolves when each order has had its first attempt, or after a short while. */
+  readonly settled: () => Promise<void>;
+  readonly metrics: readonly MetricDefinition[];
+  readonly close: () => void;
+};
+
+type Job = {
+  order: ProviderOrder;
+  fetched: Fetched | undefined;
+  savedAtMs: number;
+  /** Undefined before the first attempt. */
+  outcome?: { readonly failure?: string };
+  /** Ends the pause before the next attempt. */
+  wake: AbortController;
+  readonly stop: AbortController;
+  readonly tried: PromiseWithResolvers<void>;
+};
+
+const timeoutMs = 10_000;
+const retryPauses = { firstMs: 500, maxMs: 10_000 };
+const patienceMs = 2_000;
+/** How often unchanged keys are saved, for their time. */
+const saveMs = 60_000;
+
+/** Keeps the keys of providers fresh. Each has a loop of its own, so that none waits for another. */
+export function createProviderStore(options: ProviderStoreOptions): ProviderStore {
+  const { logger, memory, allowsLoopback = false, clock = systemClock, nowMs = Date.now } = options;
+  const jobs = new Map<string, Job>();
+  const listeners = new Set<() => void>();
+  const counts = { Success: 0, Failure: 0 };
+  let policies: readonly FetchPolicy[] = [];
+
+  async function run(job: Job): Promise<void> {
+    const backoff = createBackoff(retryPauses);
+    for (let turn = 0; ; turn++) {
+      job.wake = new AbortController();
+      const before = [job.fetched?.provider, job.outcome];
+      const result = await attempt(job, turn);
+      if (job.stop.signal.aborted) return;
+      let pauseMs = job.order.refreshMs;
+      if (result.kind === "fetched") {
+        noteSuccess(job, { provider: result.provider, atMs: nowMs() });
+        backoff.reset();
+      } else {
+        noteFailure(job, result.message);
+        pauseMs = Math.min(pauseMs, Math.max(backoff.next(), result.retryAfterMs));
+      }
+      // With each failure the keys may have become too old.
+      if (result.kind === "failed" || !deepEqual(before, [job.fetched?.provider, job.outcome]))
+        for (const listener of listeners) listener();
+      job.tried.resolve();
+      await pause(pauseMs, job.wake.signal, clock);
+      if (job.stop.signal.aborted) return;
+    }
+  }
+
+  async function attempt({ order, stop }: Job, turn: number) {
+    const late = new AbortController();
+    const cancel = clock.after(timeoutMs, () => late.abort());
+    try {
+      const client = clientFor(order, { policies, allowsLoopback }, turn);
+      const provider = await fetchProvider(order, client, AbortSignal.any([stop.signal, late.signal]));
+      return { kind: "fetched", provider } as const;
+    } catch (error) {
+      const message = late.signal.aborted
+        ? `${sourceOf(order)} did not answer within ${timeoutMs / 1_000} s`
+        : printable(messageOf(error));
+      return { kind: "failed", message, retryAfterMs: error instanceof ModuleFault ? error.retryAfterMs : 0 } as const;
+    } finally {
+      cancel();
+    }
+  }
+
+  function noteSuccess(job: Job, fetched: Fetched): void {
+    counts.Success++;
+    const isNew = !deepEqual(fetched.provider, job.fetched?.provider);
+    if (isNew || job.outcome?.failure !== undefined) logger.info({ url: sourceOf(job.order) }, "fetched keys");
+    job.fetched = fetched;
+    job.outcome = {};
+    if (!isNew && fetched.atMs - job.savedAtMs < saveMs) return;
+    job.savedAtMs = fetched.atMs;
+    memory.write(job.order.id, JSON.stringify(fetched));
+  }
+
+  function noteFailure(job: Job, failure: string): void {
+    counts.Failure++;
+    if (job.outcome?.failure === undefined)
+      logger.warn({ url: sourceOf(job.order), reason: failure }, "keys cannot be fetched");
+    job.outcome = { failure };
+    // Another replica may reach the provider.
+    const saved = recall(job.order.id);
+    if (saved !== undefined && saved.atMs > (job.fetched?.atMs ?? 0)) job.fetched = saved;
+  }
+
+  const recall = (id: string) => parseFetched(memory.read(id) ?? "");
+
+  function start(order: ProviderOrder): void {
+    const [wake, stop] = [new AbortController(), new AbortController()];
+    const job: Job = { order, fetched: recall(order.id), savedAtMs: 0, wake, stop, tried: Promise.withResolvers() };
+    jobs.set(order.id, job);
+    // The caller is in a round, which must not wait for the certificates of a client.
+    setImmediate(() => void (stop.signal.aborted || run(job)));
+  }
+
+  function want(orders: readonly ProviderOrder[], newPolicies: readonly FetchPolicy[]): void {
+    const hasNewRules = !deepEqual(policies, newPolicies);
+    policies = newPolicies;
+    // Of the orders with one id, the most frequent comes last and stays.
+    const wanted = new Map(orders.toSorted((a, b) => b.refreshMs - a.refreshMs).map((order) => [order.id, order]));
+    for (const [id, job] of jobs) {
+      if (wanted.has(id)) continue;
+      job.stop.abort();
+      job.wake.abort();
+      jobs.delete(id);
+    }
+    for (const [id, order] of wanted) {
+      const job = jobs.get(id);
+      if (job === undefined) start(order);
+      else if (hasNewRules || !deepEqual(job.order, order)) {
+        job.order = order;
+        job.wake.abort();
+      }
+    }
+  }
+
+  return {
+    want,
+    isWanted: (id) => jobs.has(id),
+    state: ({ id, maxAgeMs }) => {
+      const { fetched, outcome } = jobs.get(id) ?? {};
+      const { failure } = outcome ?? {};
+      const isFresh = outcome !== undefined && failure === undefined;
+      return {
+        ...(fetched && (isFresh || nowMs() - fetched.atMs <= maxAgeMs) && { provider: fetched.provider }),
+        ...(failure !== undefined && { failure, ...(fetched && { fetchedAtMs: fetched.atMs }) }),
+      };
+    },
+    onChange: (listener) => {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+    settled: async () => {
+      const done = new AbortController();
+      await Promise.race([Promise.all(jobs.values().map(({ tried }) => tried.promise)), pause(patienceMs, done.signal)]);
+      done.abort();
+    },
+    metrics: [
+      {
+        name: "gatewright_provider_keys_age_seconds",
+        help: "Time since the keys of an identity provider were last fetched; infinite if they never were.",
+        kind: "gauge",
+        labels: ["url"],
+        read: () =>
+          [...Map.groupBy(jobs.values(), ({ order }) => sourceOf(order))].map(([url, same]) => ({
+            labels: { url },
+            value: (nowMs() - Math.min(...same.map(({ fetched }) => fetched?.atMs ?? -Infinity))) / 1_000,
+          })),
+      },
+      {
+        name: "gatewright_provider_fetches_total",
+        help: "Attempts to fetch the keys of identity providers.",
+        kind: "counter",
+        labels: ["result"],
+        read: () => Object.entries(counts).map(([result, value]) => ({ labels: { result }, value })),
+      },
+    ],
+    close: () => want([], []),
+  };
+}
+
+const sourceOf = ({ keysUrl, issuer = "" }: ProviderOrder): string => keysUrl ?? issuer;
