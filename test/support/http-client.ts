@@ -103,14 +103,14 @@ export type Load = {
 };
 
 /** Requests over a few kept-alive connections, as fast as they are answered but for `pauseMs`, until stopped. */
-export function startLoad(target: Target, path: string, { connections = 4, pauseMs = 2 } = {}): Load {
+export function startLoad(target: Target, path: string, { connections = 4, pauseMs = 2, headers = {} } = {}): Load {
   const counts = new Map<string, number>();
   const stopped = new AbortController();
   let answers = 0;
   const worker = async () => {
     const agent = new Agent({ keepAlive: true, maxSockets: 1 });
     while (!stopped.signal.aborted) {
-      const outcome = await send(target, path, { agent }).then(
+      const outcome = await send(target, path, { agent, headers }).then(
         ({ status }) => String(status),
         (error: NodeJS.ErrnoException) => error.code ?? error.message,
       );

@@ -58,3 +58,4 @@ export type {
   RulesView,
 } from "./views.ts";
 export { type DeclaredModule, declaredModules } from "./extensions/index.ts";
+export { providersOf } from "./filters/index.ts";

@@ -162,7 +162,7 @@ type ModulePolicy struct {
 	// +kubebuilder:validation:Enum=amd64;arm64
 	Architecture *string `json:"architecture,omitempty"`
 
-	// Fetch says which servers dynamic modules and wasm may come from.
+	// Fetch says which servers dynamic modules, wasm and the keys of identity providers may come from.
 	//
 	// +optional
 	Fetch *ModuleFetch `json:"fetch,omitempty"`

@@ -125,7 +125,12 @@ async function translate(
     });
   return {
     ports,
-    notes: modules.isUsed() ? ["The modules of TrafficExtensions were not fetched, and are assumed to load."] : [],
+    notes: [
+      ...(modules.isUsed() ? ["The modules of TrafficExtensions were not fetched, and are assumed to load."] : []),
+      ...(translation.providerOrders.size() > 0
+        ? ["The keys of identity providers were not fetched, and are assumed to be available."]
+        : []),
+    ],
     close,
     ask: async (question, maxLost) => explain({ ...translation, store, xds }, question, { ...known, maxLost }),
   };

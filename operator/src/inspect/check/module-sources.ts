@@ -1,5 +1,6 @@
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import { allowsPlainHttp } from "../../core/lib/index.ts";
+import { providersOf } from "../../gatewayapi/index.ts";
 import type { Reporter } from "./reporter.ts";
 import type { Translated } from "./translate.ts";
 
@@ -9,8 +10,8 @@ type Fetch = NonNullable<NonNullable<MeshConfigSpec["modules"]>["fetch"]>;
 /** No public CA issues certificates for these names and addresses, and these ports rarely have TLS. */
 const likelyPlain = /^([^.]+|[\d.]+|.*\.(svc|local|internal|lan|localhost|test))(:\d+)?$|:(80|5000)$/;
 
-/** Warns of code that seems to come over plain HTTP, which no MeshConfig in the files allows. */
-export function tellModuleSources({ store: { objects } }: Translated, reporter: Reporter): void {
+/** Warns of code or keys that seem to come over plain HTTP, which no MeshConfig in the files allows. */
+export function tellModuleSources({ store: { objects }, filters }: Translated, reporter: Reporter): void {
   const modules = [...objects.MeshConfig.keys()].map(
     (key) => [key, objects.MeshConfig.get(key)?.spec?.modules] as const,
   );
@@ -33,6 +34,19 @@ export function tellModuleSources({ store: { objects } }: Translated, reporter: 
   for (const [key, { registered = [], fetch = {} } = {}] of modules)
     for (const [index, module] of registered.entries())
       tell("MeshConfig", key, `spec.modules.registered[${index}]`, module, [fetch]);
+  for (const key of filters.keys())
+    for (const { field, order, backend } of providersOf(filters.get(key))) {
+      const message = backend === undefined && keysConcernOf(order.keysUrl ?? order.issuer ?? "", policies);
+      const at = `${field}.${order.keysUrl === undefined ? "issuer" : "keysURL"}`;
+      if (message) reporter.tell({ kind: "HTTPFilter", key, field: at, rule: "plain-http", severity: "warning", message });
+    }
+}
+
+function keysConcernOf(text: string, policies: readonly Fetch[]): string | undefined {
+  const url = URL.parse(text);
+  const named = policies.flatMap(({ insecureHosts = [] }) => insecureHosts).filter((host) => host !== "*");
+  if (url?.protocol !== "http:" || allowsPlainHttp(url, named)) return undefined;
+  return `keys are not fetched over plain HTTP: use https or backendRef, or add ${url.host} to spec.modules.fetch.insecureHosts of the MeshConfig`;
 }
 
 function concernOf({ url = "", sha256 }: Source, policies: readonly Fetch[]): string | undefined {

@@ -25,7 +25,7 @@ export const rules = {
   "unencoded-query": "The value of a query match has a character that clients send only in encoded form.",
   "filter-order": "Two filters of a rule run in another order than they are written, and that changes what they do.",
   "no-copied-headers": "An ExternalAuth has no allowedResponseHeaders, so it copies no header to the request.",
-  "plain-http": "A module seems to come over plain HTTP from a server that insecureHosts lacks.",
+  "plain-http": "A module or a key set seems to come over plain HTTP from a server that insecureHosts lacks.",
   certificate: "The certificate has expired, expires soon, or is not valid yet.",
   overlap: "Several listeners match the same hosts.",
   "server-refuses": "The cluster rejects an object that this check accepts.",

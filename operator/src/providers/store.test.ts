@@ -1,0 +1,150 @@
+import assert from "node:assert/strict";
+import { type KeyProvider, makeSigningKey, startKeyProvider } from "../../../test/support/key-provider.ts";
+import type { ProviderOrder } from "../core/ir/index.ts";
+import { silentLogger } from "../core/lib/index.ts";
+import type { FetchPolicy } from "../modules/index.ts";
+import { createProviderStore, type ProviderStore } from "./store.ts";
+
+describe("createProviderStore()", () => {
+  const [one, two] = [makeSigningKey("one").jwk, makeSigningKey("two").jwk];
+  let provider: KeyProvider;
+  let store: ProviderStore;
+  let order: ProviderOrder;
+  let timers: Set<{ readonly delayMs: number; readonly action: () => void }>;
+  let saved: Map<string, string>;
+  let [nowMs, changes] = [0, 0];
+
+  function open(allowsLoopback = true): void {
+    const after = (delayMs: number, action: () => void) => {
+      const timer = { delayMs, action };
+      timers.add(timer);
+      return () => void timers.delete(timer);
+    };
+    const memory = { read: (id: string) => saved.get(id), write: (id: string, text: string) => void saved.set(id, text) };
+    store = createProviderStore({ logger: silentLogger, memory, allowsLoopback, clock: { after }, nowMs: () => nowMs });
+    store.onChange(() => changes++);
+  }
+
+  beforeEach(async () => {
+    provider = await startKeyProvider([one, two]);
+    order = { id: "a", issuer: provider.url, refreshMs: 300_000, maxAgeMs: 3_600_000 };
+    [timers, saved, nowMs, changes] = [new Set(), new Map<string, string>(), 1_000_000, 0];
+    open();
+  });
+  afterEach(() => {
+    store.close();
+    provider.stop();
+  });
+
+  const attempts = () => store.metrics[1]?.read().reduce((sum, { value }) => sum + value, 0) ?? 0;
+  async function attempted(begin: () => void): Promise<void> {
+    const before = attempts();
+    begin();
+    while (attempts() === before) await new Promise((resolve) => setImmediate(resolve));
+  }
+  const want = (policy: FetchPolicy = {}) => attempted(() => store.want([order], [policy]));
+  const delays = () => [...timers].map(({ delayMs }) => delayMs);
+  const again = () => attempted(() => [...timers][0]?.action());
+  const failure = () => store.state(order).failure ?? "";
+
+  it("fetches once for equal orders, at the shortest interval, and reports no unchanged keys", async () => {
+    await attempted(() => store.want([{ ...order, refreshMs: 60_000 }, order], []));
+    assert.deepEqual([provider.requests.length, delays(), changes], [2, [60_000], 1]);
+    assert.equal(store.state(order).provider?.tokenEndpoint, `${provider.url}/t`);
+    provider.keys = [{ ...two, x5c: ["AA=="] }, one];
+    await again();
+    assert.deepEqual([provider.requests.length, changes], [4, 1]);
+    store.want([], []);
+    assert.deepEqual(delays(), []);
+  });
+
+  it("retries within a second, and later at least every ten seconds", async () => {
+    provider.stop();
+    await want();
+    assert.ok(Math.max(...delays()) <= 1_000);
+    for (let count = 0; count < 8; count++) await again();
+    assert.ok(Math.max(...delays()) <= 10_000);
+    assert.equal(store.metrics[0]?.read()[0]?.value, Infinity);
+  });
+
+  it("gives up on a response that does not end", async () => {
+    const asked = Promise.withResolvers<void>();
+    provider.instead = (_, response) => void response.write("{", () => asked.resolve());
+    store.want([order], []);
+    await asked.promise;
+    await again();
+    assert.match(failure(), /did not answer within 10 s/);
+  });
+
+  it("starts with the saved keys and endpoints, and bounds their age", async () => {
+    await want();
+    const good = store.state(order);
+    store.close();
+    provider.stop();
+    open();
+    nowMs += order.maxAgeMs;
+    store.want([order], []);
+    assert.deepEqual(store.state(order), good);
+    await attempted(() => undefined);
+    assert.deepEqual(store.metrics[0]?.read(), [{ labels: { url: provider.url }, value: 3_600 }]);
+    nowMs++;
+    assert.deepEqual(store.state(order), { failure: failure(), fetchedAtMs: 1_000_000 });
+  });
+
+  it("takes the keys that another replica has saved while its own fetches fail", async () => {
+    provider.stop();
+    await want();
+    saved.set("a", JSON.stringify({ provider: { keys: JSON.stringify({ keys: [one] }) }, atMs: nowMs }));
+    await again();
+    assert.match(store.state(order).provider?.keys ?? "", /"kid":"one"/);
+  });
+
+  const documents: readonly (readonly [string, (issuer: string) => unknown, RegExp])[] = [
+    ["another issuer", (issuer) => ({ issuer: `${issuer}/` }), /names the issuer "http:.*\/", not "http:/],
+    ["no URL of keys", (issuer) => ({ issuer, jwks_uri: "file:///keys" }), /no valid jwks_uri/],
+    ["no key set", (issuer) => ({ issuer, jwks_uri: issuer }), /is no JSON Web Key Set/],
+    ["no usable key", (issuer) => ({ issuer, jwks_uri: issuer, keys: [{ kty: "oct", k: "AA" }] }), /no public key/],
+    ["too many bytes", () => "x".repeat(2 ** 20), /has more than 1048576 bytes/],
+  ];
+  for (const [title, documentOf, message] of documents)
+    it(`keeps the last good keys after a document with ${title}`, async () => {
+      await want();
+      const good = store.state(order).provider;
+      provider.instead = (_, response) => response.end(JSON.stringify(documentOf(provider.url)));
+      await again();
+      assert.match(failure(), message);
+      assert.deepEqual(store.state(order).provider, good);
+    });
+
+  it("applies the address rules to redirects and discovered URLs", async () => {
+    const blocked = `http://127.0.0.2:${provider.port}/keys`;
+    provider.instead = (_, response) => response.writeHead(302, { location: blocked }).end();
+    await want({ blockedCIDRs: ["127.0.0.2/32"] });
+    assert.match(failure(), /administrator refuses \(127.0.0.2\): keys may not come from there/);
+    provider.instead = (_, response) => response.end(JSON.stringify({ issuer: provider.url, jwks_uri: blocked }));
+    await again();
+    assert.match(failure(), /administrator refuses/);
+  });
+
+  it("blocks loopback in a cluster, also for a Service, until the rules allow it", async () => {
+    open(false);
+    await want();
+    assert.match(failure(), /is an address of this machine/);
+    order = { ...order, backend: { service: "a/b", servers: [{ address: "127.0.0.1", port: provider.port }] } };
+    await want();
+    assert.match(failure(), /is an address of this machine/);
+    assert.equal(provider.requests.length, 0);
+    await want({ allowedCIDRs: ["127.0.0.1/32"] });
+    assert.equal(failure(), "");
+  });
+
+  it("allows plain HTTP only for a host that insecureHosts names", async () => {
+    // Loopback, but not by a name that allows plain HTTP.
+    const host = "[::ffff:7f00:1]";
+    order = { id: "a", keysUrl: `http://${host}:${provider.port}/keys`, refreshMs: 1_000, maxAgeMs: 2_000 };
+    await want({ insecureHosts: ["*"] });
+    assert.match(failure(), /has no TLS; add .* to spec.modules.fetch.insecureHosts/);
+    await want({ insecureHosts: [host] });
+    assert.doesNotMatch(failure(), /has no TLS/);
+  });
+});
