@@ -105,7 +105,10 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     folders: ["ads", "delivery", "lib", "modules", "telemetry"],
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "@grpc/grpc-js"],
   },
-  reconcile: { folders: ["ir", "lib", "modules", "providers", "store", "gatewayapi", "xds"], libraries: ["@gatewright/crd-types"] },
+  reconcile: {
+    folders: ["ir", "lib", "modules", "providers", "store", "gatewayapi", "xds"],
+    libraries: ["@gatewright/crd-types"],
+  },
   writer: { folders: ["gatewayapi", "kubernetes", "lib", "store"], libraries: ["@gatewright/crd-types", "yaml"] },
   overview: { folders: ["gatewayapi", "lib", "source", "store"], libraries: ["@gatewright/crd-types"] },
   explain: {

@@ -50,7 +50,9 @@ describe("JWT keys from a URL", function () {
     cache = await mkdtemp(join(tmpdir(), "gatewright-keys-"));
     const ca = object("v1", "ConfigMap", "ca", { data: { "ca.crt": authority.certificate } });
     gatewright = await startStandalone({
-      files: { "base.yaml": joinDocuments(gatewayClass, httpGateway(port), service("app", [backend]), ca, route("open")) },
+      files: {
+        "base.yaml": joinDocuments(gatewayClass, httpGateway(port), service("app", [backend]), ca, route("open")),
+      },
       env: { GATEWRIGHT_CACHE: cache },
     });
     await answers("open", 200);
@@ -121,7 +123,7 @@ describe("JWT keys from a URL", function () {
     const [good, slow] = [await provide(next), await provide(old)];
     slow.instead = () => undefined;
     const both = [good, slow].map(({ url }, index) => ({ name: `p${index}`, issuer: url }));
-    const deny = { action: "Deny", rules: [{ name: "admin", paths: ["/admin"] }] };
+    const deny = { action: "DENY", policies: [{ name: "admin", permissions: [{ pathPrefix: "/admin" }] }] };
     await gatewright.write(
       "two.yaml",
       joinDocuments(
@@ -181,7 +183,10 @@ describe("JWT keys from a URL", function () {
     await answers("kept", 200, token);
     await steadily("kept", token, async () => {
       provider.instead = (_, response) => response.end("<html>");
-      await says("kept", /KeysFresh=False FetchFailed: .* last fetched at \S+Z and expire at .*is no discovery document/);
+      await says(
+        "kept",
+        /KeysFresh=False FetchFailed: .* last fetched at \S+Z and expire at .*is no discovery document/,
+      );
       provider.stop();
       await says("kept", /ECONNREFUSED/);
       for (const name of ["one", "other-one", "third"]) {

@@ -49,7 +49,9 @@ export async function startKeyProvider(keys: readonly JsonWebKey[], tls?: Certif
     else if (path === "/.well-known/openid-configuration") response.end(JSON.stringify(document));
     else response.writeHead(404).end();
   };
-  const server = tls ? createTlsServer({ cert: tls.certificate, key: tls.privateKey }, listener) : createServer(listener);
+  const server = tls
+    ? createTlsServer({ cert: tls.certificate, key: tls.privateKey }, listener)
+    : createServer(listener);
   await once(server.listen(0, "127.0.0.1"), "listening");
   const { port } = server.address() as AddressInfo;
   const url = `${tls ? "https" : "http"}://127.0.0.1:${port}`;
@@ -61,7 +63,9 @@ export async function startKeyProvider(keys: readonly JsonWebKey[], tls?: Certif
     instead: undefined,
     requests: [],
     stop: () => server.close().closeAllConnections(),
-    start: async () => void (await once(server.listen(port, "127.0.0.1"), "listening")),
+    start: async () => {
+ await once(server.listen(port, "127.0.0.1"), "listening");
+},
   };
   return provider;
 }

@@ -2,7 +2,21 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { HTTPRouteRule, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import type { Condition, LabelSelector } from "@gatewright/crd-types/meta/v1";
-import type { ClientValidation, Cluster, ConfigurationKey, GatewayKey, PathChange, ProviderOrder, ProxyPort, RequestFilter, Route, Server, TcpProxy, TlsParameters, UdpProxy } from "../core/ir/index.ts";
+import type {
+  ClientValidation,
+  Cluster,
+  ConfigurationKey,
+  GatewayKey,
+  PathChange,
+  ProviderOrder,
+  ProxyPort,
+  RequestFilter,
+  Route,
+  Server,
+  TcpProxy,
+  TlsParameters,
+  UdpProxy,
+} from "../core/ir/index.ts";
 import type { Table } from "../core/lib/index.ts";
 import type { Problem } from "./problem.ts";
 import type { RouteKindName } from "./route-objects.ts";
@@ -276,7 +290,12 @@ export type FilterView =
       readonly providers?: readonly ProviderUse[];
     }
   | { readonly kind: "built-in"; readonly builtIn: RuleSetting }
-  | { readonly kind: "invalid"; readonly reason: string; readonly problems: readonly Omit<Problem, "reason">[]; readonly providers?: readonly ProviderUse[] };
+  | {
+      readonly kind: "invalid";
+      readonly reason: string;
+      readonly problems: readonly Omit<Problem, "reason">[];
+      readonly providers?: readonly ProviderUse[];
+    };
 
 /** A provider whose keys an HTTPFilter needs. The order lacks the servers of its backend. */
 export type ProviderUse = {

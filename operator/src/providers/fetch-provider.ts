@@ -1,13 +1,6 @@
 import { type PeerCertificate, checkServerIdentity, createSecureContext } from "node:tls";
 import type { Provider, ProviderOrder, UpstreamTls } from "../core/ir/index.ts";
-import {
-  createHttpClient,
-  expectOk,
-  type FetchPolicy,
-  type HttpClient,
-  readBody,
-  type Via,
-} from "../modules/index.ts";
+import { createHttpClient, expectOk, type FetchPolicy, type HttpClient, readBody, type Via } from "../modules/index.ts";
 import { discoveryUrlOf, parseDiscovery, parseKeySet } from "./documents.ts";
 
 export type Rules = { readonly policies: readonly FetchPolicy[]; readonly allowsLoopback: boolean };

@@ -20,7 +20,10 @@ describe("createProviderStore()", () => {
       timers.add(timer);
       return () => void timers.delete(timer);
     };
-    const memory = { read: (id: string) => saved.get(id), write: (id: string, text: string) => void saved.set(id, text) };
+    const memory = {
+      read: (id: string) => saved.get(id),
+      write: (id: string, text: string) => void saved.set(id, text),
+    };
     store = createProviderStore({ logger: silentLogger, memory, allowsLoopback, clock: { after }, nowMs: () => nowMs });
     store.onChange(() => changes++);
   }

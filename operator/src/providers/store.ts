@@ -180,7 +180,10 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
     },
     settled: async () => {
       const done = new AbortController();
-      await Promise.race([Promise.all(jobs.values().map(({ tried }) => tried.promise)), pause(patienceMs, done.signal)]);
+      await Promise.race([
+        Promise.all(jobs.values().map(({ tried }) => tried.promise)),
+        pause(patienceMs, done.signal),
+      ]);
       done.abort();
     },
     metrics: [

@@ -11,4 +11,11 @@ export * from "./identity-headers.ts";
 export * from "./script.ts";
 export * from "./server-call.ts";
 export * from "./traits.ts";
-export { fetchFieldOf, keyTimesOf, providerProblem, type ProviderRef, standInProvider, usesDiscovery } from "./provider.ts";
+export {
+  fetchFieldOf,
+  keyTimesOf,
+  providerProblem,
+  type ProviderRef,
+  standInProvider,
+  usesDiscovery,
+} from "./provider.ts";

@@ -1,7 +1,6 @@
 import type { JWTProvider } from "@gatewright/crd-types/config/v1";
 import type { Provider } from "../../core/ir/index.ts";
 import { parseDurationMs } from "../../core/lib/index.ts";
-import type { FormProblem } from "./typed-form.ts";
 
 const sourceFields = ["keysURL", "backendRef", "caFrom", "refreshInterval", "maxKeyAge"] as const;
 
@@ -26,7 +25,7 @@ export const keyTimesOf = ({ refreshInterval = "5m", maxKeyAge = "24h" }: Provid
 });
 
 /** Its field is relative to the reference. */
-export function providerProblem(ref: ProviderRef): FormProblem | undefined {
+export function providerProblem(ref: ProviderRef): { readonly field: string; readonly message: string } | undefined {
   const { issuer, keysURL, backendRef, caFrom } = ref;
   if (usesDiscovery(ref) && (!isFetchable(issuer) || /[?#]/.test(issuer)))
     return {

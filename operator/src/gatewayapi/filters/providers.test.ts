@@ -10,7 +10,7 @@ const fieldsWrongIn = (provider: Partial<JWTProvider>) =>
       metadata: { name: "f", namespace: "a" },
       spec: { jwt: { providers: [{ name: "p", issuer: "https://id.example.com", ...provider }] } },
     },
-    () => ({ kind: "valid", config: {} }),
+    () => ({ kind: "valid", config: { typeUrl: "", value: new Uint8Array() } }),
     [],
   ).problems.map(({ field }) => field?.replace("spec.jwt.providers[0].", ""));
 

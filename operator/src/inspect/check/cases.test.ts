@@ -179,6 +179,21 @@ spec: {modules: {enabled: true, fetch: ${JSON.stringify(fetch)}}}`).includes(
     assert.equal(isWarned({ url: "http://a.example/a", sha256: "a".repeat(64) }), false);
   });
 
+  it("warns of keys over plain HTTP, and of nothing else that it cannot fetch", () => {
+    const findings = (provider: object) =>
+      told(`apiVersion: config.aether.io/v1
+kind: HTTPFilter
+metadata: {name: f, namespace: team-a}
+spec: {jwt: {providers: [${JSON.stringify({ name: "p", ...provider })}]}}
+---
+${route(uses("f"))}`);
+    assert.deepEqual(findings({ issuer: "https://id.example.com" }), []);
+    assert.deepEqual(findings({ issuer: "http://localhost:8080" }), []);
+    assert.deepEqual(findings({ issuer: "i", keysURL: "http://id.example.com" }), [
+      "warning plain-http HTTPFilter team-a/f spec.jwt.providers[0].keysURL",
+    ]);
+  });
+
   describe("with certificates", () => {
     const listener = `apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway

@@ -38,7 +38,8 @@ export function tellModuleSources({ store: { objects }, filters }: Translated, r
     for (const { field, order, backend } of providersOf(filters.get(key))) {
       const message = backend === undefined && keysConcernOf(order.keysUrl ?? order.issuer ?? "", policies);
       const at = `${field}.${order.keysUrl === undefined ? "issuer" : "keysURL"}`;
-      if (message) reporter.tell({ kind: "HTTPFilter", key, field: at, rule: "plain-http", severity: "warning", message });
+      if (message)
+        reporter.tell({ kind: "HTTPFilter", key, field: at, rule: "plain-http", severity: "warning", message });
     }
 }
 

@@ -55,7 +55,8 @@ const resolveHost = async (host: string): Promise<readonly string[]> =>
  */
 export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
   const { authorities = [], insecureHosts = [], stallMs = 15_000 } = options;
-  const { resolve = resolveHost, transport = sendRequest, content = "modules", via } = options;
+  const { resolve = resolveHost, transport: direct = sendRequest, content = "modules", via } = options;
+  const transport = via === undefined ? direct : through(via, direct);
   const guard = createAddressGuard(options.addresses);
   // Reading a hundred certificates takes longer than a handshake.
   const trust =
@@ -82,23 +83,18 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
   }
 
   async function send(url: URL, get: Get, start: URL): Promise<HttpResponse> {
-    if (url.protocol !== "https:" && url.protocol !== "http:")
-      throw new ModuleFault("Forbidden", `${content} do not come from ${url.protocol} URLs`);
-    if (url.username !== "" || url.password !== "")
-      throw new ModuleFault("Forbidden", `${url.host}: credentials belong into a Secret, not into the URL`);
-    const target = via === undefined ? url : new URL(via.origin + url.pathname + url.search);
-    const addresses = await addressesOf(target);
+    validateUrl(url, content);
+    const addresses = await addressesOf(via === undefined ? url : new URL(via.origin));
     const { form, signal, headers = {}, isPinned } = get;
     const needsTls = via === undefined && !(isPinned && (start.protocol === "http:" || isInsecure(start)));
     if (url.protocol === "http:" && needsTls && !allowsPlainHttp(url, insecureHosts)) throw plainHttpFault(url, start);
     const authorization = url.origin === start.origin ? get.authorization : get.authorizations?.get(url.origin);
     try {
       return await transport({
-        url: target,
+        url,
         method: form === undefined ? "GET" : "POST",
         headers: {
           "user-agent": "gatewright",
-          ...(via && { host: url.host, "x-forwarded-proto": url.protocol.slice(0, -1) }),
           ...headers,
           ...(form !== undefined && { "content-type": "application/x-www-form-urlencoded" }),
           ...(authorization !== undefined && { authorization: authorization.reveal() }),
@@ -107,7 +103,6 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
         addresses,
         trust,
         isInsecure: isInsecure(url),
-        ...(via?.tls && { tls: via.tls }),
         stallMs,
         signal,
       });
@@ -136,6 +131,23 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
     },
   };
 }
+
+function validateUrl(url: URL, content: string): void {
+  if (url.protocol !== "https:" && url.protocol !== "http:")
+    throw new ModuleFault("Forbidden", `${content} do not come from ${url.protocol} URLs`);
+  if (url.username !== "" || url.password !== "")
+    throw new ModuleFault("Forbidden", `${url.host}: credentials belong into a Secret, not into the URL`);
+}
+
+const through =
+  ({ origin, tls }: Via, transport: Transport): Transport =>
+  ({ url, headers, ...request }) =>
+    transport({
+      ...request,
+      url: new URL(origin + url.pathname + url.search),
+      headers: { ...headers, host: url.host, "x-forwarded-proto": url.protocol.slice(0, -1) },
+      ...(tls && { tls }),
+    });
 
 function plainHttpFault({ host }: URL, start: URL): ModuleFault {
   const server = start.host === host ? host : `${start.host} redirects to ${host}, which`;

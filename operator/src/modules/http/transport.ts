@@ -4,7 +4,10 @@ import { isIP, type LookupFunction } from "node:net";
 import type { Readable } from "node:stream";
 import type { ConnectionOptions, SecureContext } from "node:tls";
 
-export type ServerTls = Pick<ConnectionOptions, "servername" | "rejectUnauthorized" | "secureContext" | "checkServerIdentity">;
+export type ServerTls = Pick<
+  ConnectionOptions,
+  "servername" | "rejectUnauthorized" | "secureContext" | "checkServerIdentity"
+>;
 
 export type HttpRequest = {
   readonly url: URL;
