@@ -41,8 +41,8 @@ function describeKeys(): void {
   let server: ChildProcess | undefined;
 
   before(async () => {
-faults = await openFaultLab("keys");
-});
+    faults = await openFaultLab("keys");
+  });
   after(async () => {
     server?.stdin?.end();
     await faults?.close();

@@ -64,8 +64,8 @@ export async function startKeyProvider(keys: readonly JsonWebKey[], tls?: Certif
     requests: [],
     stop: () => server.close().closeAllConnections(),
     start: async () => {
- await once(server.listen(port, "127.0.0.1"), "listening");
-},
+      await once(server.listen(port, "127.0.0.1"), "listening");
+    },
   };
   return provider;
 }

@@ -75,7 +75,15 @@ export function translateFilter({ spec }: HTTPFilter, check: ExtensionCheck, val
   const form = parseForm(spec, values);
   // An unresolved reference would cause misleading follow-up errors.
   const [lost] = values.problems;
-  if (lost !== undefined) return invalid(lost.reason, ...values.problems.map(({ field = "spec", subject, message }) => ({ field, ...(subject && { subject }), message })));
+  if (lost !== undefined)
+    return invalid(
+      lost.reason,
+      ...values.problems.map(({ field = "spec", subject, message }) => ({
+        field,
+        ...(subject && { subject }),
+        message,
+      })),
+    );
   if (form.kind === "problem") return invalid("Invalid", { field: form.field, message: form.message });
   if (form.kind === "built-in") return form;
   const { filter, typedConfig } = form.spec;
