@@ -1,6 +1,7 @@
 import { hash } from "node:crypto";
 import { check } from "../../../operator/src/inspect/check/index.ts";
 import type { ApiResponse } from "../../../operator/src/cluster/kubernetes/index.ts";
+import { fieldOf } from "../../../operator/src/core/lib/index.ts";
 import type { Case } from "./corpus.ts";
 
 /** `ok`, or which fields an object is refused for: sorted, each once. */
@@ -65,8 +66,16 @@ export function agree({ kind }: Case, ours: Verdict, theirs: Verdict): boolean {
   return ours === (kind === "Namespace" ? theirs.replace(" metadata.labels metadata.name", " metadata.name") : theirs);
 }
 
+export const isMeantToDiffer = (one: Case): boolean => hasListAsBytes(one) || hasTypeOfOtherType(one);
+
+/** The CRD cannot have a schema for `@type`, because `cdk8s import` rejects the name. We still require a string. */
+function hasTypeOfOtherType({ kind, object }: Case): boolean {
+  const type = fieldOf(fieldOf(object["spec"], "typedConfig"), "@type");
+  return kind === "HTTPFilter" && type !== undefined && typeof type !== "string";
+}
+
 /** Go accepts a list of numbers as the bytes of a Secret or ConfigMap. We reject it as a likely mistake. */
-export const isMeantToDiffer = ({ kind, object }: Case): boolean =>
+const hasListAsBytes = ({ kind, object }: Case): boolean =>
   (kind === "Secret" || kind === "ConfigMap") &&
   Object.values({ ...fieldsOf(object["data"]), ...fieldsOf(object["binaryData"]) }).some(Array.isArray);
 
