@@ -60,7 +60,8 @@ const format = (output: unknown, as: TranslateOptions["output"]): string =>
   printableLines(as === "json" ? `${JSON.stringify(output, undefined, 2)}\n` : formatYaml(output));
 
 function formatYaml(output: unknown): string {
-  const document = new Document(output, { aliasDuplicateObjects: false });
+  // Envoy reads YAML 1.1, in which `no` and `off` are booleans.
+  const document = new Document(output, { aliasDuplicateObjects: false, compat: "yaml-1.1" });
   visit(document, {
     Scalar: (_, scalar) => {
       const { value } = scalar;

@@ -68,7 +68,7 @@ describe("gatewright translate", function () {
     assert.deepEqual({ code: yaml.code, err: yaml.err }, { code: 0, err: "" });
     assert.equal(await refusal(yaml.out), undefined);
     const json = await translate(shop, "-o", "json");
-    assert.deepEqual(JSON.parse(json.out), parse(yaml.out));
+    for (const version of ["1.1", "1.2"] as const) assert.deepEqual(JSON.parse(json.out), parse(yaml.out, { version }));
   });
 
   for (const [kind, type, names] of [
