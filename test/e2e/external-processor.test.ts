@@ -140,7 +140,9 @@ const hosts: Readonly<Record<string, readonly object[]>> = {
   replaced: [rule("mirror", "plain")],
   twice: [rule("mirror", "buffered", "streamed")],
   "after-login": [rule("mirror", "asking", "buffered")],
-  unretried: [{ ...rule("mirror", "buffered"), retry: { attempts: 0 } }],
+  "streamed-after-login": [rule("mirror", "asking", "streamed")],
+  "fullduplex-after-login": [rule("mirror", "asking", "fullduplex")],
+  unretried: [{ ...rule("mirror", "asking", "buffered"), retry: { attempts: 0 } }],
   share: [{ backendRefs: [{ ...to("echo"), filters: [filterRef("plain")] }] }],
   owned: [rule("owned")],
   "a.processed": [...forbidden, rule("mirror")],
@@ -251,16 +253,17 @@ describe("an external processor", function () {
     assert.deepEqual([status, body], [402, "pay"]);
   });
 
-  for (const [host, kiB] of [
-    ["buffered", 256],
-    ["a.processed", 256],
-    ["after-login", 256],
-    ["unretried", 32],
-  ] as const)
-    it(`buffers ${kiB} KiB at ${host}`, async () => {
-      assert.equal((await post(host, "x".repeat(kiB * 1024))).status, 200);
-      assert.equal((await post(host, "x".repeat(kiB * 2048))).status, 413);
-      assert.equal((await post(host, "", { "x-size": String(kiB * 2048) })).status, 500);
+  for (const host of ["buffered", "a.processed", "after-login", "unretried"])
+    it(`buffers 256 KiB at ${host}`, async () => {
+      const limit = 256 * 1024;
+      assert.equal((await post(host, "x".repeat(limit))).status, 200);
+      for (const bytes of [limit + 1, 2 * limit]) assert.equal((await post(host, "x".repeat(bytes))).status, 413);
+      assert.equal((await post(host, "", { "x-size": String(2 * limit) })).status, 500);
+    });
+
+  for (const mode of ["streamed", "fullduplex"])
+    it(`streams more than the buffer holds after a login, in the mode ${mode}`, async () => {
+      assert.equal((await post(`${mode}-after-login`, "a".repeat(1_000_000))).body.length, 2_000_000);
     });
 
   for (const host of ["buffered", "buffered-only", "a.processed"]) {
@@ -280,7 +283,7 @@ describe("an external processor", function () {
   }
 
   describe("within its limits", () => {
-    afterEach(() => assert.equal(secret.seen(), 0));
+    after(() => assert.equal(secret.seen(), 0));
 
     for (const [host, path] of [
       ["plain", "/"],

@@ -76,6 +76,7 @@ route:
               timeout: 0s
               cluster_not_found_response_code: INTERNAL_SERVER_ERROR
             name: team-a/app/5/0
+            request_body_buffer_limit: "262144"
     response_headers_to_remove:
       - x-envoy-upstream-service-time
     validate_clusters: false

@@ -2,7 +2,6 @@ import { create } from "@bufbuild/protobuf";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { HeaderMutationRulesSchema } from "@gatewright/crd-types/proto/envoy/config/common/mutation_rules/v3/mutation_rules_pb";
 import { ApiVersion } from "@gatewright/crd-types/proto/envoy/config/core/v3/config_source_pb";
-import { BodySizeLimitSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/body_size_limit/v3/body_size_limit_pb";
 import { ExtAuthzSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_authz/v3/ext_authz_pb";
 import type { ListStringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import { StatusCode } from "@gatewright/crd-types/proto/envoy/type/v3/http_status_pb";
@@ -10,7 +9,15 @@ import type { Server } from "../../core/ir/index.ts";
 import { controlHeaders } from "../../core/lib/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { passes } from "../../core/replay/index.ts";
-import { buildScript, type Filter, luaFiles, type NamedFilter, removeForgedHeaders, serverOf } from "../kit/index.ts";
+import {
+  buildScript,
+  type Filter,
+  limitBody,
+  luaFiles,
+  type NamedFilter,
+  removeForgedHeaders,
+  serverOf,
+} from "../kit/index.ts";
 import { replayExternalAuth } from "./replay.ts";
 
 /** An external server authorizes each request and can add headers. If it does not respond, the client gets 503. */
@@ -52,14 +59,11 @@ export const externalAuth: Filter<ExternalAuth> = {
   replays: { ext_authz: replayExternalAuth, hop_headers: passes },
 };
 
-const askServer = (auth: ExternalAuth & Server): readonly NamedFilter[] => [...limitBody(auth), buildExtAuthz(auth)];
-
 /** `ext_authz` does not refuse a larger body that has arrived while an earlier filter waited: it sends the server only its start. */
-function limitBody({ maxBodyBytes }: ExternalAuth): readonly NamedFilter[] {
-  if (maxBodyBytes === undefined) return [];
-  const typedConfig = packAny(BodySizeLimitSchema, { maxRequestBytes: BigInt(maxBodyBytes) });
-  return [{ name: "envoy.filters.http.body_size_limit", typedConfig }];
-}
+const askServer = (auth: ExternalAuth & Server): readonly NamedFilter[] => [
+  ...(auth.maxBodyBytes === undefined ? [] : [limitBody(auth.maxBodyBytes)]),
+  buildExtAuthz(auth),
+];
 
 const hopSource = luaFiles("external-auth/hop-headers.lua");
 

@@ -12,7 +12,16 @@ import type { RequestFilter } from "../../core/ir/index.ts";
 import { controlHeaders } from "../../core/lib/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { passes } from "../../core/replay/index.ts";
-import { buildScript, type Filter, luaFiles, type NamedFilter, serverOf, spellingsOf } from "../kit/index.ts";
+import {
+  buildScript,
+  type Filter,
+  limitBody,
+  luaFiles,
+  type NamedFilter,
+  routeBufferBytes,
+  serverOf,
+  spellingsOf,
+} from "../kit/index.ts";
 import { type ExternalProcessor, form, type Parts } from "./form.ts";
 import { replay } from "./replay.ts";
 
@@ -41,7 +50,8 @@ export const externalProcessor: Filter<ExternalProcessor> = {
     const ofUpgrades = { ...config, request: unbuffered(request), response: unbuffered(response) };
     return {
       before: [buildScript("before_processor", beforeSource, { isBuffered: isBuffered(request) })],
-      filters: [buildExtProc(filter)],
+      // If an earlier filter has overfilled the buffer, Envoy reads no more, and `ext_proc` would wait instead of answering 413.
+      filters: [...(isBuffered(request) ? [limitBody(routeBufferBytes)] : []), buildExtProc(filter)],
       ...(buffers(config) && { forUpgrades: [buildExtProc({ ...filter, config: ofUpgrades })] }),
       after: [buildScript("after_processor", afterSource, { isBuffered: isBuffered(response) })],
     };

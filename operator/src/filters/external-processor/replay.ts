@@ -3,7 +3,7 @@ import {
   ProcessingMode_BodySendMode as BodyMode,
   ProcessingMode_HeaderSendMode as HeaderMode,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/processing_mode_pb";
-import { type FilterReplay, limitsBody, unpack } from "../../core/replay/index.ts";
+import { type FilterReplay, unpack } from "../../core/replay/index.ts";
 
 export const replay: FilterReplay = (config, request) => {
   const { processingMode: mode, failureModeAllow, mutationRules } = unpack(ExternalProcessorSchema, config);
@@ -17,7 +17,6 @@ export const replay: FilterReplay = (config, request) => {
     mode?.responseBodyMode !== BodyMode.NONE && "response body",
   ].filter(Boolean);
   if (getsHeaders) request.unsettled.add("*");
-  const isBuffered = mode?.requestBodyMode === BodyMode.BUFFERED;
   const failures = [
     { on: "server", status: 503, text: "503, if the server fails" },
     { on: "server", status: 504, text: "504, if the server does not answer in time" },
@@ -27,7 +26,6 @@ export const replay: FilterReplay = (config, request) => {
     branches: [
       { on: "server", text: "the server's response, if it answers the request itself" },
       ...(failureModeAllow ? [] : failures),
-      ...((isBuffered ? limitsBody(request, "the body is larger than the buffer").branches : undefined) ?? []),
     ],
   };
 };

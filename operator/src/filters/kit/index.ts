@@ -1,4 +1,5 @@
 // What filters are made of.
+export * from "./body.ts";
 export * from "./checks.ts";
 export * from "./envoy-filter.ts";
 export * from "./path-parameters.ts";

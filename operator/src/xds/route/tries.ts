@@ -2,11 +2,9 @@ import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { RouteActionSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { ForwardAction, RouteAction } from "../../core/ir/index.ts";
 import type { Init } from "../../core/proto/index.ts";
+import { routeBufferBytes } from "../../filters/index.ts";
 import { statedRetryPolicy } from "../retry-policy.ts";
 import type { RouteInit } from "./route-init.ts";
-
-/** Envoy must buffer a body to retry it. Longer bodies are not retried. */
-const maxRetriedBodyBytes = 262_144n;
 
 /**
  * After a reset or timeout the backend may have processed the request, so only safe methods are retried.
@@ -49,6 +47,6 @@ export function routerSettings(
     requestHeadersToAdd: headers.map(([key, value]) => ({ header: { key, value } })),
     // Envoy would add it for `per_try_timeout`.
     requestHeadersToRemove: backendTimeoutMs && !requestTimeoutMs ? ["x-envoy-expected-rq-timeout-ms"] : [],
-    ...(retry?.attempts !== 0 && { requestBodyBufferLimit: maxRetriedBodyBytes }),
+    requestBodyBufferLimit: BigInt(routeBufferBytes),
   };
 }

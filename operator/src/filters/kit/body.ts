@@ -1,0 +1,12 @@
+import { BodySizeLimitSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/body_size_limit/v3/body_size_limit_pb";
+import { packAny } from "../../core/proto/index.ts";
+import type { NamedFilter } from "./filter.ts";
+
+/** The buffer of a route that forwards. Longer bodies are not retried, and a filter cannot wait for their end. */
+export const routeBufferBytes = 262_144;
+
+/** Answers 413 to a larger request, also if its body has arrived while an earlier filter waited. */
+export const limitBody = (maxBytes: number): NamedFilter => ({
+  name: "envoy.filters.http.body_size_limit",
+  typedConfig: packAny(BodySizeLimitSchema, { maxRequestBytes: BigInt(maxBytes) }),
+});
