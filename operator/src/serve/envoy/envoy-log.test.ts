@@ -28,5 +28,15 @@ describe("forwardLog()", () => {
   it("hides warnings that users cannot do anything about", async () => {
     const field = String.raw`field \'envoy.extensions.filters.udp.udp_proxy.v3.UdpProxyConfig.matcher\'`;
     assert.deepEqual(await said(`[warning][misc] ${field} is marked as work-in-progress. Do not use it.`), []);
+    const file = String.raw`proto file \'envoy/extensions/filters/http/api_key_auth/v3/api_key_auth.proto\'`;
+    assert.deepEqual(await said(`[warning][misc] message is contained in ${file} marked as work-in-progress.`), []);
+  });
+
+  it("hides the errors that any client can cause with a large body", async () => {
+    const lines = await said(
+      "[error][http] content length exceeds maximum (20 > 16), client: 127.0.0.1:40454, target: /body",
+      "[error][http] request size exceeds maximum (17 > 16), client: 127.0.0.1:40490, target: /body",
+    );
+    assert.deepEqual(lines, []);
   });
 });

@@ -15,6 +15,11 @@ const expected = [
   "gatewright-download-probe",
   // The only field for this purpose that is not deprecated.
   "udp_proxy.v3.UdpProxyConfig.matcher\\' is marked as work-in-progress",
+  // The page of this filter says so. Envoy repeats it for each use, at each edit.
+  "api_key_auth.proto\\' marked as work-in-progress",
+  // Any client can cause these with a large body, and gets 413.
+  "content length exceeds maximum (",
+  "request size exceeds maximum (",
 ];
 
 const maxChars = 400;
