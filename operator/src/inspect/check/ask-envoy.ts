@@ -31,8 +31,7 @@ const suspectKinds = [
 const maxRejections = 10;
 
 /** Gives Envoy the configuration of each Gateway and of the mesh, and finds the objects that make it reject one. */
-export async function askEnvoy(stated: Rendering, validate: Validate): Promise<readonly Told[]> {
-  const rendering = stated.translated.mesh.get(nodesConfiguration) ? withClusterIPs(stated) : stated;
+export async function askEnvoy(rendering: Rendering, validate: Validate): Promise<readonly Told[]> {
   const { xds } = rendering.translated;
   const told: Told[] = [];
   for (const proxy of new Set([...xds.listener.keys()].map((key) => parseUseKey(key).proxy))) {
@@ -41,16 +40,6 @@ export async function askEnvoy(stated: Rendering, validate: Validate): Promise<r
       told.push(...(await blame(proxy, rendering, validate)));
   }
   return told;
-}
-
-/** The mesh has listeners only for Services with an address, which manifests leave to the cluster. */
-function withClusterIPs({ changes: stated, translate }: Rendering): Rendering {
-  const changes = stated.map((change, index): Change => {
-    if (change.kind !== "Service" || change.object === undefined) return change;
-    const clusterIP = `240.${index >> 16}.${(index >> 8) & 255}.${index & 255}`;
-    return { ...change, object: { ...change.object, spec: { clusterIP, ...change.object.spec } } };
-  });
-  return { changes, translate, translated: translate(changes) };
 }
 
 async function blame(

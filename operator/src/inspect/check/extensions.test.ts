@@ -46,6 +46,12 @@ describe("check of extensions", () => {
       assertOnly(findingsOf(app, allowing, guard), expected);
     });
 
+  it("accepts a guard of a mesh Service, whose address the cluster will assign", () => {
+    const mesh = extensionClass({ mesh: { enabled: true }, trafficExtensions: { luaNamespaces: ["*"] } });
+    const guard = extension("guard", { targetRefs: [{ kind: "Service", name: "app" }], ...onRequest("") }, "team-a");
+    assert.deepEqual(findingsOf(app, mesh, guard), []);
+  });
+
   it("says that an EnvoyFilter matches no route", () => {
     const dynamicModule = { url: "example.com/m", sha256: "a".repeat(64), filterName: "f" };
     const rest = [app, allowing, extension("module", { dynamicModule })];

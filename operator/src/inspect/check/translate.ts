@@ -50,8 +50,9 @@ export function translateOnce(changes: readonly Change[], options: TranslateOpti
   clock.set("now", nowMs);
   for (const kind of absent) unavailable.set(kind, { kind: "absent" });
 
+  let added = 0;
   function add(more: readonly Change[]): void {
-    store.apply(more);
+    store.apply(more.map((change) => withClusterIP(change, added++)));
     graph.settle();
     for (const key of translation.gateways.keys()) {
       if (placements.get(key) !== undefined) continue;
@@ -63,6 +64,15 @@ export function translateOnce(changes: readonly Change[], options: TranslateOpti
 
   add(changes);
   return { ...translation, store, xds, add };
+}
+
+/** The mesh has listeners only for Services with an address, which manifests leave to the cluster. */
+function withClusterIP(change: Change, index: number): Change {
+  if (change.kind !== "Service" || change.object === undefined) return change;
+  const { spec } = change.object;
+  if (spec?.clusterIP || spec?.clusterIPs || spec?.type === "ExternalName") return change;
+  const clusterIP = `240.${index >> 16}.${(index >> 8) & 255}.${index & 255}`;
+  return { ...change, object: { ...change.object, spec: { ...spec, clusterIP } } };
 }
 
 const anyAddress = "0.0.0.0";
