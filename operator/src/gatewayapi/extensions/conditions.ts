@@ -43,8 +43,14 @@ export function extensionConditions(
 }
 
 function programmedAt(sites: readonly MatchedSite[], inputs: Inputs): DesiredCondition {
+  // A Gateway has no listeners until it has an address.
+  const absenceAt = (gateway: string) =>
+    absentEnvoys(inputs, gateway) ??
+    (gateway === nodesConfiguration || inputs.placements.get(gateway)
+      ? undefined
+      : `Gateway ${gateway} has no address`);
   const gapAt = ({ name, gateway, hasListener }: MatchedSite) =>
-    absentEnvoys(inputs, gateway) ?? (hasListener ? undefined : `${name} serves nothing that it can act on`);
+    absenceAt(gateway) ?? (hasListener ? undefined : `${name} serves nothing that it can act on`);
   const running = sites.filter((site) => gapAt(site) === undefined).map(({ name }) => name);
   const gaps = sites.flatMap((site) => gapAt(site) ?? []);
   const nodes = sites.some(({ gateway }) => gateway === nodesConfiguration) ? programmedOnNodes(inputs) : undefined;
@@ -54,7 +60,7 @@ function programmedAt(sites: readonly MatchedSite[], inputs: Inputs): DesiredCon
       "Programmed",
       listed([...new Set([`runs at ${listed(running)}`, ...gaps, nodes?.message ?? []].flat())], "; "),
     );
-  const isWaiting = sites.some(({ gateway }) => absentEnvoys(inputs, gateway) !== undefined);
+  const isWaiting = sites.some(({ gateway }) => absenceAt(gateway) !== undefined);
   const reason = nodes?.status === "False" ? nodes.reason : isWaiting ? "Pending" : "NoMatchingListener";
   return isFalse("Programmed", { reason, message: listed([...new Set(gaps)], "; ") });
 }

@@ -59,6 +59,15 @@ describe("translation of extensions", () => {
       );
     });
 
+  it("waits for a Gateway that has no address yet, and blames no listener", () => {
+    const { apply, statuses } = openWorld();
+    apply(gateway("c"));
+    apply(extension("x", greeting(""), "c"));
+    assert.partialDeepStrictEqual(statuses.get("TrafficExtension c/x")?.status, {
+      conditions: [{ type: "Programmed", status: "False", reason: "Pending" }],
+    });
+  });
+
   it("writes no status for another implementation's object, and corrects its own", () => {
     const { apply, statuses, inputs, remove, problemsOf } = openWorld();
     apply(extension("x", greeting(""), "istio-system"));
