@@ -110,6 +110,11 @@ describe("explain names what decided against a route", () => {
     });
   });
 
+  it("the lack of a default Gateway", async () => {
+    const tables = await tablesOf(base + route("mine", { parentRefs: [], useDefaultGateways: "All" }));
+    assert.match(ask(tables, "http://a.io").lost[0]?.text ?? "", /no Gateway has defaultScope/);
+  });
+
   it("age", async () => assert.equal(ask(await tablesOf(shop), "http://two.io:8080").lost[0]?.by, "age"));
 });
 

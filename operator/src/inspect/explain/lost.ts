@@ -183,7 +183,15 @@ function precededBy(context: Context, winner: Candidate, loser: Candidate): Loss
   return { by: by === "grpc" ? "header" : by, text: `matches too, but ${reasons[by]}`, distance: distances.preceded };
 }
 
-export const noParent = "its parentRefs name nothing that exists and that Gatewright serves";
+export function whyNoParent({ store }: Context, ref: Ref): string {
+  const spec = fieldOf(objectAt(store, ref), "spec");
+  const reasons = [];
+  const wantsDefault = fieldOf(spec, "useDefaultGateways") === "All";
+  if (!wantsDefault || listOf(fieldOf(spec, "parentRefs")).length > 0)
+    reasons.push("its parentRefs name nothing that exists and that Gatewright serves");
+  if (wantsDefault) reasons.push("no Gateway has defaultScope: All");
+  return reasons.join(", and ");
+}
 
 function whyNotHere(context: Context, position: Position, ref: Ref): Loss {
   const { entry, host } = position;
@@ -196,7 +204,8 @@ function whyNotHere(context: Context, position: Position, ref: Ref): Loss {
     };
   const distance = hostnames.length > 0 ? distances.detached : distances.elsewhere;
   const parents = context.attachments.get(routeKeyOf(ref))?.parents ?? [];
-  if (parents.length === 0) return { by: "not-attached", text: `is not attached: ${noParent}`, distance };
+  if (parents.length === 0)
+    return { by: "not-attached", text: `is not attached: ${whyNoParent(context, ref)}`, distance };
   const here = parents.filter(
     ({ parent, gateway }) =>
       entry === undefined ||

@@ -3,7 +3,7 @@ import { storedKinds } from "../../core/store/index.ts";
 import { type Context, isSame, isVisible, nameOf, namespaceOf, parseRef, type Ref, sourceOf } from "./context.ts";
 import { refOfListener } from "./entry.ts";
 import type { ObjectExplanation, Step } from "./explanation.ts";
-import { hostnamesOf, noParent } from "./lost.ts";
+import { hostnamesOf, whyNoParent } from "./lost.ts";
 import { failedConditions, problemsOfRule, problemStep, requireRead, routeKeyOf } from "./problems.ts";
 import type { ObjectQuestion } from "./question.ts";
 import { CannotSay } from "./replay/index.ts";
@@ -92,7 +92,7 @@ function explainRoute(context: Context, ref: Ref): Explained {
   const owned = hostsOwnedByOthers(context.listenerGroups, attachment, hostnamesOf(context, ref));
   const mayNameListeners = attachment.parents.every(({ parent }) => isVisible(context, parseRef(parent)));
   const steps = [
-    ...(parents.length === 0 ? [problem(noParent, "spec.parentRefs")] : parents),
+    ...(parents.length === 0 ? [problem(whyNoParent(context, ref), "spec.parentRefs")] : parents),
     ...owned.map(({ message, field }) =>
       problem(mayNameListeners ? message : `another listener owns the host in ${field}`, field),
     ),
