@@ -28,6 +28,8 @@ const versions = {
   oxlint: "1.99.0", // linter
   "oxlint-tsgolint": "7.1.2000", // its type-aware rules
   pino: "10.4.0", // logs
+  "oidc-provider": "9.16.1", // tests of logins
+  "@types/oidc-provider": "9.13.1",
   "playwright-core": "1.66.1", // browser tests
   preact: "11.3.0", // the dashboard's page
   "prom-client": "15.1.3", // metrics

@@ -57,6 +57,9 @@ export const EnvoyFilter = {
   /** Requires a JSON Web Token. */
   jwt: (jwt: Form<"jwt">): EnvoyFilter => ({ jwt }),
 
+  /** Makes browsers log in at an OpenID Connect provider. */
+  oidc: (oidc: Form<"oidc">): EnvoyFilter => ({ oidc }),
+
   /** Asks an HTTP server, such as oauth2-proxy, about each request. */
   forwardAuth: (forwardAuth: Form<"forwardAuth">): EnvoyFilter => ({ forwardAuth }),
 

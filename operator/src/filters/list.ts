@@ -28,6 +28,7 @@ export { ipTagging } from "./ip-tagging/index.ts";
 export { jsonToMetadata } from "./json-to-metadata/index.ts";
 export { jwtAuthn } from "./jwt-authn/index.ts";
 export { localRatelimit } from "./local-ratelimit/index.ts";
+export { oidc } from "./oidc/index.ts";
 export { rbac } from "./rbac/index.ts";
 export { respond } from "./respond/index.ts";
 export { sessionPersistence } from "./session/index.ts";

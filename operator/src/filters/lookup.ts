@@ -5,9 +5,12 @@ import type { FilterReplay } from "../core/replay/index.ts";
 import {
   type Built,
   type Filter,
+  type FilterSecret,
   type HeaderUse,
   helperReplays,
   type KnownFilter,
+  type OwnPath,
+  type ServerUrl,
   type StatedForm,
   type Traits,
 } from "./kit/index.ts";
@@ -47,6 +50,14 @@ export const headersOf = ({ filter, config }: RequestFilter): HeaderUse | undefi
   byName.get(filter)?.headersOf?.(config);
 
 export const canBuild = (name: string): boolean => byName.has(name);
+
+export const secretsOf = (filter: RequestFilter): readonly FilterSecret[] =>
+  byName.get(filter.filter)?.secretsOf?.(filter) ?? [];
+
+export const pathsOf = (filter: RequestFilter): readonly OwnPath[] =>
+  byName.get(filter.filter)?.pathsOf?.(filter) ?? [];
+
+export const urlOf = ({ filter, config }: RequestFilter): ServerUrl | undefined => byName.get(filter)?.urlOf?.(config);
 
 /** Translation rejects unknown filters. If one gets here, fail closed. */
 export const buildFilter = (filter: RequestFilter): Built =>

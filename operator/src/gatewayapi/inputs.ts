@@ -12,7 +12,7 @@ import {
   type ProxyDeployment,
   type TrafficExtension,
 } from "../core/ir/index.ts";
-import type { Table } from "../core/lib/index.ts";
+import type { Sensitive, Table } from "../core/lib/index.ts";
 import type { ModuleState } from "../modules/index.ts";
 import type { Store } from "../core/store/index.ts";
 
@@ -93,6 +93,8 @@ export type Settings = {
   readonly clusterDomain?: string;
   /** No other controller reads the objects, as with files. Those of Istio's kinds then get a status wherever they are. */
   readonly isOnlyController?: true;
+  /** Logins derive the keys of their sessions from it. Default: from their client secrets. */
+  readonly sessionKey?: Sensitive;
 };
 
 export type Placement = {

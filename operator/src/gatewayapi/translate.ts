@@ -31,7 +31,9 @@ import {
   createProviderOrders,
   createServiceFilters,
   providersOf,
+  indexUrlBackends,
   type ServiceFilters,
+  withUrlBackends,
 } from "./filters/index.ts";
 import {
   type BackendLimits,
@@ -243,14 +245,15 @@ export function createGatewaySide(
   const classFilters = withNodes(graph, createClassFilters(graph, own, classes), mesh, (view) => view.filters);
   const backendTls = createBackendTls(graph, inputs.store, authorities);
   const servicePolicies = createServicePolicies(graph, inputs.store, backendTls);
-  const readBackend = createBackendReader(
+  const readService = createBackendReader(
     graph,
     inputs.store,
     { ...backendTls, ...servicePolicies },
     inputs.settings.clusterDomain,
   );
-  const filters = createFilters(graph, inputs, grants, readBackend);
-  const asked = createListenerBackends(graph, inputs.store, own, readBackend);
+  const filters = createFilters(graph, inputs, grants, readService);
+  const readBackend = withUrlBackends(readService, filters);
+  const asked = createListenerBackends(graph, inputs.store, own, readBackend, [indexUrlBackends(graph, filters)]);
   const attachedFilters = createAttachedFilters(graph, inputs.store.objects.HTTPFilter);
   const filterTables = { filters, classFilters, attachedFilters, listenerBackends: asked.listenerBackends };
   // Parameters decide whether a Gateway is served at all.

@@ -285,6 +285,8 @@ export type FilterView =
       readonly config: unknown;
       /** The servers that it calls, each with the key of its backend. Never empty. */
       readonly servers?: readonly (Server & { readonly backend: string })[];
+      /** That of the server that it calls by URL. */
+      readonly urlCluster?: Cluster;
       /** A typed form, which cannot express anything unsafe and needs no entry in the allow-list. */
       readonly typed?: true;
       readonly providers?: readonly ProviderUse[];

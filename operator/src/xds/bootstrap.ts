@@ -20,10 +20,9 @@ import {
   originalDestinationCluster,
   portsApartFromClients,
 } from "./capture-listener.ts";
-import { adsConfigSource } from "./config-source.ts";
 import { backendResolver, systemResolver } from "./dns-discovery.ts";
 import { adminPaths, adminUpstream, type DrainHook, probeListener } from "./probe-listener.ts";
-import { type Init, messageToJson, packAny } from "../core/proto/index.ts";
+import { adsConfigSource, type Init, messageToJson, packAny } from "../core/proto/index.ts";
 import { readableMessage } from "./readable.ts";
 
 /** A Unix socket's path, or an IP address or host name and a port. */

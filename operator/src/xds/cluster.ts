@@ -5,12 +5,11 @@ import { HealthStatus } from "@gatewright/crd-types/proto/envoy/config/core/v3/h
 import { ClusterConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/clusters/composite/v3/cluster_pb";
 import { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
 import { type Cluster, maxHeaders } from "../core/ir/index.ts";
-import { adsConfigSource } from "./config-source.ts";
 import { dnsDiscovery } from "./dns-discovery.ts";
 import { loadAssignment } from "./endpoints.ts";
 import { hashPolicies, trafficSettings } from "./traffic-policy.ts";
 import { upstreamSocket } from "./upstream-socket.ts";
-import { encode, type Init, packAny, typeUrl } from "../core/proto/index.ts";
+import { adsConfigSource, encode, type Init, packAny, typeUrl } from "../core/proto/index.ts";
 import { type Build, type Encoded, encodedBody, type ProblemDetail } from "./resource.ts";
 import { defaultRetryPolicy, upgradeRetryPolicy } from "./retry-policy.ts";
 

@@ -4,8 +4,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
 import { DownstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
 import type { ClientValidation, DownstreamTls, TlsParameters } from "../core/ir/index.ts";
-import { adsConfigSource } from "./config-source.ts";
-import { type Init, packAny } from "../core/proto/index.ts";
+import { adsConfigSource, type Init, packAny } from "../core/proto/index.ts";
 import { validatedBy } from "./trust-bundle.ts";
 
 type ContextInit = Init<typeof DownstreamTlsContextSchema>;

@@ -16,10 +16,9 @@ import {
 } from "../core/ir/index.ts";
 import { buildAccessLog } from "./access-log.ts";
 import { refuseUnreadable } from "./client-address.ts";
-import { adsConfigSource } from "./config-source.ts";
 import { forwarding } from "./forwarding.ts";
 import { buildHttpFilters, upgradeTypes } from "./filters/index.ts";
-import type { Init } from "../core/proto/index.ts";
+import { adsConfigSource, type Init } from "../core/proto/index.ts";
 import { buildRequestLogs } from "./request-logs.ts";
 
 export type HttpOptions = {

@@ -1,4 +1,11 @@
-import { create, type DescMessage, fromBinary, type JsonObject, type MessageShape } from "@bufbuild/protobuf";
+import {
+  create,
+  type DescMessage,
+  fromBinary,
+  type JsonObject,
+  type JsonValue,
+  type MessageShape,
+} from "@bufbuild/protobuf";
 import { type Any, AnySchema, anyUnpack } from "@bufbuild/protobuf/wkt";
 import { BootstrapSchema } from "@gatewright/crd-types/proto/envoy/config/bootstrap/v3/bootstrap_pb";
 import {
@@ -11,7 +18,7 @@ import {
   ClusterLoadAssignmentSchema,
 } from "@gatewright/crd-types/proto/envoy/config/endpoint/v3/endpoint_pb";
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
-import type { Filter, FilterChain } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_components_pb";
+import type { Filter } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_components_pb";
 import { type Listener, ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import {
   type RouteConfiguration,
@@ -23,10 +30,6 @@ import {
   HttpConnectionManagerSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { SecretSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/secret_pb";
-import {
-  DownstreamTlsContextSchema,
-  UpstreamTlsContextSchema,
-} from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
 import { parseUseKey, type ConfigurationKey } from "../core/ir/index.ts";
 import { processSettings } from "./bootstrap.ts";
 import { withoutCredentials } from "./extension/index.ts";
@@ -56,8 +59,8 @@ export function staticConfig(tables: XdsTables, proxy: ConfigurationKey): JsonOb
   for (const cluster of clusters) inlineCluster(cluster, endpoints);
   const secrets = decode("secret", SecretSchema);
   const staticResources = { listeners, clusters, secrets };
-  return readableMessage(
-    messageToJson(BootstrapSchema, create(BootstrapSchema, { staticResources, ...processSettings })),
+  return inlineSecrets(
+    readableMessage(messageToJson(BootstrapSchema, create(BootstrapSchema, { staticResources, ...processSettings }))),
   );
 }
 
@@ -77,7 +80,6 @@ const resourcesOf = (tables: XdsTables, proxy: ConfigurationKey, type: ResourceT
     .flatMap((key) => tables[type].get(key) ?? []);
 
 function inlineCluster(cluster: Cluster, endpoints: ReadonlyMap<string, ClusterLoadAssignment>): void {
-  inlineSecrets(cluster, UpstreamTlsContextSchema);
   if (cluster.edsClusterConfig === undefined) return;
   delete cluster.edsClusterConfig;
   cluster.clusterDiscoveryType = { case: "type", value: Cluster_DiscoveryType.STATIC };
@@ -90,7 +92,6 @@ type Extensions = ReadonlyMap<string, Any | undefined>;
 
 function inlineListener(listener: Listener, routeTables: RouteTables, extensions: Extensions): void {
   for (const chain of listener.filterChains) {
-    inlineSecrets(chain, DownstreamTlsContextSchema);
     for (const filter of chain.filters) {
       inlineExtension(filter, extensions);
       if (filter.configType.case !== "typedConfig") continue;
@@ -115,26 +116,24 @@ function inlineRoutes(manager: HttpConnectionManager, routeTables: RouteTables):
 }
 
 /** A secret that is named without a source is one of the static ones. */
-function inlineSecrets(
-  { transportSocket }: Pick<FilterChain, "transportSocket">,
-  schema: typeof DownstreamTlsContextSchema | typeof UpstreamTlsContextSchema,
-): void {
-  if (transportSocket?.configType.case !== "typedConfig") return;
-  const context = anyUnpack<typeof schema>(transportSocket.configType.value, schema);
-  const tls = context?.commonTlsContext;
-  if (context === undefined || tls === undefined) return;
-  for (const secret of tls.tlsCertificateSdsSecretConfigs) delete secret.sdsConfig;
-  if (tls.validationContextType.case === "combinedValidationContext")
-    delete tls.validationContextType.value.validationContextSdsSecretConfig?.sdsConfig;
-  transportSocket.configType.value = packAny(schema, context);
+function inlineSecrets(json: JsonObject): JsonObject {
+  const inline = (value: JsonValue): JsonValue =>
+    Array.isArray(value) ? value.map(inline) : typeof value === "object" && value ? inlineSecrets(value) : value;
+  const fields = Object.entries(json).filter(([name]) => name !== "sds_config");
+  return Object.fromEntries(fields.map(([name, value]) => [name, inline(value)]));
 }
 
 /** Redacts the key as Envoy's config dump does. */
 function withoutKey(type: ResourceType, body: Uint8Array): Uint8Array {
   if (type !== "secret") return body;
   const secret = fromBinary(SecretSchema, body);
-  if (secret.type.case === "tlsCertificate" && secret.type.value.privateKey !== undefined) {
-    secret.type.value.privateKey.specifier = { case: "inlineString", value: "[redacted]" };
-  }
+  const { type: content } = secret;
+  const key =
+    content.case === "tlsCertificate"
+      ? content.value.privateKey
+      : content.case === "genericSecret"
+        ? content.value.secret
+        : undefined;
+  if (key !== undefined) key.specifier = { case: "inlineString", value: "[redacted]" };
   return encode(SecretSchema, secret);
 }

@@ -14,6 +14,7 @@ import type { Graph, Table } from "../core/lib/index.ts";
 import { buildCluster, withIdleTimeout } from "./cluster.ts";
 import { buildEndpoints } from "./endpoints.ts";
 import { chainKey, createFilterChains } from "./filter-chains.ts";
+import { createFilterSecrets } from "./filter-secrets.ts";
 import { buildListener } from "./listener.ts";
 import { createProblems } from "./problems.ts";
 import {
@@ -26,7 +27,7 @@ import {
   type XdsProblem,
 } from "./resource.ts";
 import { buildRouteTable, buildVirtualHost } from "./route/index.ts";
-import { buildSecret } from "./secret.ts";
+import { buildGenericSecret, buildSecret } from "./secret.ts";
 import { createTableLimits, type TableLimits } from "./table-limits.ts";
 import {
   buildExtensionGroup,
@@ -76,10 +77,14 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
     });
 
   const { bundles, uses: bundleUses } = createTrustBundles(graph, ir);
+  const ofFilters = createFilterSecrets(graph, ir);
   const secrets = builds(
     "secret",
-    [ir.secrets, bundles],
-    (name) => map(ir.secrets.get(name), buildSecret) ?? map(bundles.get(name), (pem) => buildTrustBundle(name, pem)),
+    [ir.secrets, bundles, ofFilters.values],
+    (name) =>
+      map(ir.secrets.get(name), buildSecret) ??
+      map(bundles.get(name), (pem) => buildTrustBundle(name, pem)) ??
+      map(ofFilters.values.get(name), (value) => buildGenericSecret(name, value)),
   );
   // Dependents read only whether a secret is usable, so a new certificate does not rebuild them.
   const usableSecrets = graph.derive("xds usable secrets", {
@@ -162,7 +167,7 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
   return {
     cluster: resources("cluster", [ir.clusterUses], clusterFor),
     endpoint: resources("endpoint", [ir.clusterUses], (name) => endpoints.get(name)?.encoded),
-    secret: resources("secret", [ir.secretUses, ...bundleUses], (name) => secrets.get(name)?.encoded),
+    secret: resources("secret", [ir.secretUses, ofFilters.uses, ...bundleUses], (name) => secrets.get(name)?.encoded),
     extension: resources("extension", [extensionGroups], (name, key) =>
       map(extensionGroups.get(key), (group) => buildExtensionGroup(name, group)),
     ),

@@ -3,8 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import type { CertificateValidationContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
 import { SecretSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/secret_pb";
 import type { CommonTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
-import { adsConfigSource } from "./config-source.ts";
-import type { Init } from "../core/proto/index.ts";
+import { adsConfigSource, type Init } from "../core/proto/index.ts";
 import { type Build, buildOf } from "./resource.ts";
 
 const mark = "trust|";

@@ -6,8 +6,7 @@ import {
 import { UpstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
 import type { Cluster, UpstreamTls } from "../core/ir/index.ts";
 import { escapeRegex } from "../core/lib/index.ts";
-import { adsConfigSource } from "./config-source.ts";
-import { type Init, packAny } from "../core/proto/index.ts";
+import { adsConfigSource, type Init, packAny } from "../core/proto/index.ts";
 import { validatedBy } from "./trust-bundle.ts";
 
 /** The path of the `ca-certificates` bundle on Debian and its derivatives. */

@@ -41,6 +41,8 @@ describe("runOperator()", () => {
         server.serve({ group, versions: [version], kind, plural, namespaced: true });
     server.intercept(({ path }) => {
       if (path === "/version") return { status: 200, body: { gitVersion: "v1.37.2" } };
+      if (path.endsWith("/secrets/gatewright-session-key"))
+        return { status: 200, body: { data: { key: btoa("k".repeat(32)) } } };
       if (!path.endsWith("/secrets/gatewright-ca")) return undefined;
       const metadata = { name: "gatewright-ca", namespace, resourceVersion: "1" };
       return { status: 200, body: { apiVersion: "v1", kind: "Secret", metadata, data: authority } };

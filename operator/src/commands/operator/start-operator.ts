@@ -7,7 +7,7 @@ import { createDiscovery, type Discovery } from "../../cluster/discovery/index.t
 import { authorizeProxy, type Identity } from "../../cluster/identity/index.ts";
 import { infraKinds, labelValue, reservedPorts } from "../../cluster/infra/index.ts";
 import type { ApiServer } from "../../cluster/kubernetes/index.ts";
-import { systemClock } from "../../core/lib/index.ts";
+import { type Sensitive, systemClock } from "../../core/lib/index.ts";
 import { createProviderStore, type ProviderStore } from "../../providers/index.ts";
 import { createReconciler, type Reconciler } from "../../serve/reconcile/index.ts";
 import { createKubernetesSource, type KubernetesSource } from "../../cluster/source/kubernetes/index.ts";
@@ -44,6 +44,8 @@ import { createProxies } from "./proxies.ts";
 import { createRefusalSharing } from "./refusal-sharing.ts";
 import { createReporter } from "./reporter.ts";
 import { createSavedKeys, type SavedKeys } from "./saved-keys.ts";
+import { retryAtStart } from "./retry-at-start.ts";
+import { findSessionKey } from "./session-key.ts";
 
 export type Operator = {
   readonly source: KubernetesSource;
@@ -77,7 +79,7 @@ export async function startOperator(
     clock: systemClock,
   });
   const providers = createProviderStore({ logger: options.logger, memory: savedKeys });
-  const { ads, reconciler } = createPipeline(options, namespace, await findClusterDomain(), modules, providers);
+  const { ads, reconciler } = createPipeline(options, ground, await findClusterDomain(), modules, providers);
   const dashboard = await prepareDashboard(options, { api, namespace, identity, ads, reconciler });
   const { election, others } = candidacyOf(options, api, namespace);
   const writers = createWriters(options, ground, { reconciler, election, ...(others && { others }) });
@@ -257,6 +259,7 @@ type Ground = {
   readonly namespace: string;
   readonly adsName: string;
   readonly identity: Identity;
+  readonly sessionKey: Sensitive;
   readonly discovery: Discovery;
 };
 
@@ -277,6 +280,7 @@ async function prepareGround(
     { namespace, serverNames: [...new Set([adsName, serverNameIn(namespace)])] },
     signal,
   );
+  const sessionKey = await findSessionKey(retryAtStart(api, { logger: options.logger, signal }), namespace);
   onStep("discovering kinds");
   const discovery = createDiscovery({
     api,
@@ -287,14 +291,14 @@ async function prepareGround(
     intervalMs: options.discoveryIntervalMs,
   });
   await abortable(discovery.start(), signal);
-  if (!signal.aborted) return { api, namespace, adsName, identity, discovery };
+  if (!signal.aborted) return { api, namespace, adsName, identity, sessionKey, discovery };
   discovery.close();
   return undefined;
 }
 
 function createPipeline(
   { logger, controllerName, dashboardPort }: OperatorOptions,
-  namespace: string,
+  { namespace, sessionKey }: Ground,
   clusterDomain: string | undefined,
   modules: Delivery,
   providers: ProviderStore,
@@ -305,6 +309,7 @@ function createPipeline(
     settings: {
       controllerName,
       rootNamespace: namespace,
+      sessionKey,
       ...(clusterDomain !== undefined && { clusterDomain }),
       ...(dashboardPort !== undefined && { observation: {} }),
     },

@@ -19,6 +19,7 @@ import type { Watchdog } from "../../serve/envoy/index.ts";
 import { inspectHost } from "./host.ts";
 import type { Want } from "./placement.ts";
 import { createFolderKeeper, type FolderKeeper } from "./run-folder.ts";
+import { findSessionKey } from "./session-key.ts";
 
 export type SessionOptions = {
   readonly settings: Settings;
@@ -70,9 +71,18 @@ export async function startSession(options: SessionOptions): Promise<Session> {
   await keeper.keep(async () => {
     if (!existsSync(adsPath)) await ads.listen(`unix:${adsPath}`);
   });
-  const memory = createFileMemory(join(userCacheFolder(options.env ?? process.env), "keys"), logger);
+  const cache = userCacheFolder(options.env ?? process.env);
+  const sessionKey = findSessionKey(cache, logger);
+  const memory = createFileMemory(join(cache, "keys"), logger);
   const providers = createProviderStore({ logger: quietly(logger), memory, allowsLoopback: true });
-  const reconciler = createReconciler({ logger, settings, checkExtension, publisher: ads, modules, providers });
+  const reconciler = createReconciler({
+    logger,
+    settings: { ...settings, sessionKey },
+    checkExtension,
+    publisher: ads,
+    modules,
+    providers,
+  });
   reconciler.countMeshNodes({ kind: "none", message: "standalone mode has no mesh" });
   const board = createBoard(rowContext(reconciler, () => fleet, options.place));
   const display = options.display(board);

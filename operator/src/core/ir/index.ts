@@ -119,3 +119,4 @@ export {
 } from "./traffic-extension.ts";
 export { luaGlobals, luaModules, luaOsFunctions, plainLuaGlobals, reservedStatePrefixes } from "./lua-sandbox.ts";
 export { type Provider, type ProviderOrder, type ProviderState, providerStateKey } from "./provider.ts";
+export { filtersOfRoute } from "./route.ts";

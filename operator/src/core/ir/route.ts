@@ -51,3 +51,12 @@ export type Route = {
 
 /** The filter of an HTTPFilter. */
 export type RouteExtension = RequestFilter & { readonly origin: Origin };
+
+/** Those of the rule and of all its backends. */
+export const filtersOfRoute = ({ filters = [], extensions, action }: Route): readonly RequestFilter[] => [
+  ...filters,
+  ...extensions,
+  ...(action.kind === "forward" ? action.backends : []).flatMap(({ filters: own }) =>
+    own ? [...own.first, ...own.last] : [],
+  ),
+];

@@ -1,5 +1,6 @@
 import type { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
 import type { RequestFilter, Server } from "../../core/ir/index.ts";
+import type { Sensitive } from "../../core/lib/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 import type { FilterReplay } from "../../core/replay/index.ts";
 import type { Traits } from "./traits.ts";
@@ -22,6 +23,15 @@ export type Built = {
 /** The request headers that a filter changes, and whether it may depend on one. Names are in lower case. */
 export type HeaderUse = { readonly writes: readonly string[]; readonly reads: (header: string) => boolean };
 
+/** A value that Envoy gets by SDS, so that routes contain only its name. */
+export type FilterSecret = { readonly name: string; readonly value: Sensitive };
+
+/** A path that a filter answers itself. `field` is its place in the HTTPFilter. */
+export type OwnPath = { readonly field: string; readonly path: string };
+
+/** A server without a Service. `field` is its place in the HTTPFilter, and `authorities` replace the public CAs. */
+export type ServerUrl = { readonly field: string; readonly url: string; readonly authorities?: string | undefined };
+
 /** What a folder of `filters` exports. The functions are methods, so that filters with different configurations fit into one list. */
 export type Filter<Config = unknown> = {
   /** `filter` in the IR. */
@@ -33,6 +43,12 @@ export type Filter<Config = unknown> = {
   /** Its typed form in an HTTPFilter, if it has one. */
   readonly form?: Form;
   build(filter: RequestFilter<Config>): Built;
+  /** The secrets that `build` names. */
+  secretsOf?(filter: RequestFilter<Config>): readonly FilterSecret[];
+  /** Requests for them reach the filter even if its rule does not match them. */
+  pathsOf?(filter: RequestFilter<Config>): readonly OwnPath[];
+  /** A server that it calls after those of its form's references. */
+  urlOf?(config: Config): ServerUrl | undefined;
   /** Lets `check` warn where the order of filters matters. Default: it uses none. */
   headersOf?(config: Config): HeaderUse;
   /** What `explain` says of each Envoy filter that `build` adds: by its package below `envoy.extensions.filters.http`, or a script's name. */

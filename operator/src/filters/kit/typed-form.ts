@@ -1,6 +1,7 @@
 import type { HTTPFilterSpec, KeyReference, SecretReference } from "@gatewright/crd-types/config/v1";
 import type { BackendObjectReference } from "@gatewright/crd-types/gateway/v1";
 import type { ExtensionSpec, Provider } from "../../core/ir/index.ts";
+import type { Sensitive } from "../../core/lib/index.ts";
 import type { ProviderRef } from "./provider.ts";
 
 /** Reads the data that an HTTPFilter refers to. Unavailable data is recorded as a problem, and returned empty. */
@@ -11,6 +12,8 @@ export type ValueReader = {
   readonly entries: (ref: SecretReference, field: string) => Readonly<Record<string, string>>;
   /** The keys and endpoints of an identity provider, or a stand-in. `field` is the path of the object with `issuer`. */
   readonly provider: (ref: ProviderRef, field: string) => Provider;
+  /** `sessionKey` of the settings. */
+  readonly sessionKey?: Sensitive | undefined;
 };
 
 /** A wrong value. `field` is relative to its form. */

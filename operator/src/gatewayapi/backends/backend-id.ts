@@ -36,3 +36,12 @@ export function parseBackendKey(text: string): BackendId & { readonly transport:
     transport: transports.find((each) => each === stated) ?? "http",
   };
 }
+
+const urlMark = "|url";
+
+/** For the server that an HTTPFilter calls by URL. It has no `BackendId`. */
+export const urlBackendKey = (filter: string): string => filter + urlMark;
+
+/** The opposite; undefined for any other key. */
+export const filterOfUrlBackend = (key: string): string | undefined =>
+  key.endsWith(urlMark) ? key.slice(0, -urlMark.length) : undefined;

@@ -41,6 +41,13 @@ const invalid = (reason: InvalidReason, message: string, subject?: Subject): Bac
 export const missingBackend = ({ kind, key }: BackendId): BackendView =>
   invalid("BackendNotFound", `${kind} ${key} does not exist`, { kind, key, trouble: "missing" });
 
+/** For a cluster with a DNS name, but without a Service. */
+export const urlBackend = (cluster: Cluster): BackendView => ({
+  kind: "service",
+  cluster,
+  endpoints: { ...portSource(undefined, "TCP"), preferredFamily: undefined },
+});
+
 export type BackendSources = {
   readonly service: Service | undefined;
   /** The Service's EndpointSlices of type FQDN, sorted by name. */

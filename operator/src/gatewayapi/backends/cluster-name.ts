@@ -1,7 +1,7 @@
 // A cluster's name: its backend, then marks for its protocol, then the client certificate. It names no route, so all routes share the cluster,
 // and an edit of a route never renames it.
 import { objectKey } from "../../core/store/index.ts";
-import { type BackendId, formatBackendKey, parseBackendKey } from "./backend-id.ts";
+import { type BackendId, filterOfUrlBackend, formatBackendKey, parseBackendKey } from "./backend-id.ts";
 
 const tlsMark = "tls";
 
@@ -110,9 +110,9 @@ export function backendOfCallout(cluster: string): string | undefined {
   return port && formatBackendKey({ kind: "Service", key: objectKey(namespace, name), port: Number(port) });
 }
 
-/** Undefined for a route's own cluster, which has several. */
+/** Undefined for a route's own cluster, which has several, and for that of a URL. */
 export function backendOfCluster(cluster: string): BackendId | undefined {
-  if (isWeighted(cluster)) return undefined;
+  if (isWeighted(cluster) || filterOfUrlBackend(parseClusterName(cluster).port) !== undefined) return undefined;
   const { kind, key, port } = parseBackendKey(backendOfCallout(cluster) ?? cluster);
   return { kind, key, port };
 }

@@ -1,5 +1,5 @@
 export { parseAppProtocol } from "./app-protocol.ts";
-export type { BackendView } from "./backend.ts";
+export { type BackendView, urlBackend } from "./backend.ts";
 export { type BackendId, type BackendTransport, formatBackendKey, parseBackendKey } from "./backend-id.ts";
 export {
   backendOfCallout,
@@ -25,3 +25,5 @@ export {
   createClusters,
   type NamedClusters,
 } from "./tables.ts";
+export { filterOfUrlBackend, urlBackendKey } from "./backend-id.ts";
+export { hostnameProblem, usualDomain } from "./hostname.ts";

@@ -10,6 +10,7 @@ import type { FilterView } from "../views.ts";
 import { parseForm } from "./form.ts";
 import { withProviders } from "./providers.ts";
 import { createServerResolver } from "./servers.ts";
+import { withUrlServer } from "./url-server.ts";
 import { createValueReader, type ValueNotes } from "./values.ts";
 
 /**
@@ -40,12 +41,13 @@ export function createFilters(
         resolve: createResolver({ group: "config.aether.io", kind: "HTTPFilter", namespace }, grants, readBackend),
         states: inputs.providers,
       });
-      const translated = translateFilter(filter, checkExtension, values);
+      const translated = translateFilter(filter, checkExtension, { ...values, sessionKey: inputs.settings.sessionKey });
       const view = values.uses.length === 0 ? translated : { ...translated, providers: values.uses };
       if (view.kind === "invalid") return view;
       const servers = extensionProblem(filter, inputs, grants) ?? serversOf(filter);
       if ("reason" in servers) return invalid(servers.reason, servers);
-      return servers.length === 0 ? view : { ...view, servers };
+      const called = servers.length === 0 ? view : { ...view, servers };
+      return called.kind === "valid" ? withUrlServer(key, called, inputs) : called;
     },
     equal: deepEqual,
   });

@@ -20,3 +20,4 @@ export type { RuleSetting } from "../views.ts";
 export { createFilterServers, serverAt, serverKeysOf } from "./servers.ts";
 export { countedFor, requestFilterOf } from "./request-filter.ts";
 export { createProviderOrders, describeKeys, providersOf } from "./providers.ts";
+export { indexUrlBackends, withUrlBackends } from "./url-server.ts";

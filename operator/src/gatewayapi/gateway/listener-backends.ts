@@ -20,8 +20,11 @@ export function createListenerBackends(
   { objects }: Store,
   own: Table<Gateway>,
   read: BackendReader,
+  /** Tables whose keys are those of further servers of filters. */
+  others: readonly Table<unknown>[] = [],
 ): ListenerBackends {
   const listenerBackendKeys = [
+    ...others,
     graph.index("backendsOfFilter", objects.HTTPFilter, serverKeysOf),
     graph.index("backendsOfGateway", own, ({ metadata, spec }) => keysIn(spec.listeners, metadata.namespace)),
     graph.index("backendsOfListenerSet", objects.ListenerSet, ({ metadata, spec }) =>

@@ -11,6 +11,7 @@ export {
   type Unresolved,
 } from "./references.ts";
 export { createLiveTables, createRouteTables, type RouteTables } from "./tables.ts";
+export { lostPathsOf } from "./own-paths.ts";
 export { createRules } from "./translated-rules.ts";
 export { createVirtualHosts, misdirected } from "./virtual-hosts.ts";
 export { comparePrecedence, decidingCriterion, type Standing } from "./precedence.ts";

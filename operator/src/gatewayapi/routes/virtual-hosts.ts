@@ -18,6 +18,7 @@ import { dependsOnClass, routeWhere } from "./allowance.ts";
 import { withGuardedHeaders } from "./guarded-headers.ts";
 import { createHostFilters } from "./host-filters.ts";
 import { presentingRoute } from "./client-certificate.ts";
+import { withOwnPaths } from "./own-paths.ts";
 import { parentFiltersOf, withParentFilters } from "./parent-filters.ts";
 import { type Contender, inOrder, takesAll } from "./precedence.ts";
 import { type ListenerFacts, settleRedirect } from "./redirect.ts";
@@ -89,7 +90,7 @@ export function createVirtualHosts(
       const certificate = clientCertificates.get(gatewayOf(proxy));
       const settle = (route: Route) => presentingRoute(settleRedirect(route, listener), certificate);
       const filters = filtersOf(routeTable, host);
-      const routes = inOrder(contendersAt(routeTable, host)).map(settle);
+      const routes = withOwnPaths(inOrder(contendersAt(routeTable, host)).map(settle));
       return extend(withGuardedHeaders({ ...place, routes, ...(filters && { filters }) }));
     },
     equal: deepEqual,

@@ -5,7 +5,7 @@ import {
   HTTPFilterReasonNotAllowed,
 } from "@gatewright/crd-types/config/v1";
 import type { Service } from "@gatewright/crd-types/core/v1";
-import { nodesConfiguration } from "../../core/ir/index.ts";
+import { nodesConfiguration, type VirtualHost } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { defaultExtensionFilters } from "../../filters/index.ts";
 import { isFalse, isTrue, observedAt, problemsIn } from "../conditions.ts";
@@ -29,6 +29,7 @@ import { describeProblems, joinProblems, type Problem } from "../problem.ts";
 import type { ClassView, DesiredCondition, DesiredStatus, FilterView } from "../views.ts";
 import { ancestorsStatus, inMesh } from "./ancestors.ts";
 import { keysConditions } from "./keys.ts";
+import { createLostPaths } from "./lost-paths.ts";
 import type { Reach } from "./parent-targets.ts";
 import type { Inputs } from "../inputs.ts";
 import { onNodes } from "../envoys.ts";
@@ -42,6 +43,7 @@ export type FilterSources = {
   readonly filters: Table<FilterView>;
   /** By Service key. */
   readonly serviceFilters: Table<ServiceFilters>;
+  readonly virtualHosts: Table<VirtualHost>;
 };
 
 type Surroundings = {
@@ -59,12 +61,14 @@ type FilterStatus = (key: string, filter: HTTPFilter) => Omit<DesiredStatus, "ki
 /** The status of an HTTPFilter: its own condition, and one for each Gateway that it targets, or that reaches its Services. */
 export function createFilterStatus(
   graph: Graph,
-  { classes, classFilters, filters, serviceFilters }: FilterSources,
+  { classes, classFilters, filters, serviceFilters, virtualHosts }: FilterSources,
   { controllerName, service, gatewaysOf, reachOf, gapsOf, inputs }: Surroundings,
 ): FilterStatus {
   const allowingClasses = graph.index("classesAllowingFilter", classes, ({ isInEffect, mesh }) =>
     isInEffect ? [anyFilter, ...allowedBy(mesh)] : [],
   );
+
+  const lostPathsAt = createLostPaths(graph, virtualHosts);
 
   /** There is no verdict until a GatewayClass exists. */
   const isAllowedSomewhere = (view: FilterView): boolean =>
@@ -101,7 +105,7 @@ export function createFilterStatus(
     );
     const problem = problemOf(key, filter, view, lost);
     return problem === undefined
-      ? isTrue(HTTPFilterConditionAccepted, HTTPFilterReasonAccepted, [...lost, ...gaps])
+      ? isTrue(HTTPFilterConditionAccepted, HTTPFilterReasonAccepted, [...lost, ...gaps, ...lostPathsAt(key)])
       : isFalse(HTTPFilterConditionAccepted, problem);
   }
 

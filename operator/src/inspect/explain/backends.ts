@@ -11,9 +11,10 @@ export const shareLabel = (weight: number, total: number): string =>
 
 /** `Service demo/app:80`. */
 export function clusterTitle(context: Context, name: string): string {
-  const origin = context.ir.clusters.get(name)?.origin;
+  const { origin, endpoints } = context.ir.clusters.get(name) ?? {};
   if (origin === undefined) return "an unresolved backend";
   const ref = refOf(origin);
+  if (ref.kind === "HTTPFilter" && endpoints?.kind === "dns" && isVisible(context, ref)) return endpoints.hostname;
   const backend = backendOfCluster(name);
   if (backend !== undefined) return nameOf(context, ref) + (isVisible(context, ref) ? `:${backend.port}` : "");
   // Sessions and datagrams have one cluster for all backends of a rule.

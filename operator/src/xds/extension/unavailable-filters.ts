@@ -39,7 +39,7 @@ const reasons: Readonly<Record<string, string>> = {
   mcp: unfinished,
   mcp_json_rest_bridge: unfinished,
   mcp_router: namesClusters,
-  oauth2: callsServers,
+  oauth2: "needs secrets and a server; use the typed form oidc",
   on_demand: ofTheProduct,
   original_src: "connects from the client's address, which needs privileges that proxies lack",
   proto_api_scrubber: unchecked,

@@ -1,5 +1,5 @@
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_metadata/v3/set_metadata_pb";
-import type { BackendFilters, Route, VirtualHost } from "../../core/ir/index.ts";
+import { filtersOfRoute, type BackendFilters, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { doNothing, merged } from "./chain.ts";
 import { chooseRoute, type Layout, ownEntries } from "./layout.ts";
@@ -7,7 +7,6 @@ import { buildRespond, type NamedFilter } from "../../filters/index.ts";
 import { inLists, inListsOfListener, inSlots } from "./sections.ts";
 import {
   backendFiltersOf,
-  filtersOfRoute,
   filtersOfRule,
   keepsPath,
   type Step,

@@ -1,12 +1,18 @@
 import { create } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_filter_state/v3/set_filter_state_pb";
-import type { BackendFilters, RequestFilter, Route, VirtualHost } from "../../core/ir/index.ts";
+import {
+  filtersOfRoute,
+  type BackendFilters,
+  type RequestFilter,
+  type Route,
+  type VirtualHost,
+} from "../../core/ir/index.ts";
 import { isEnvoyFilter, type NamedFilter } from "../../filters/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import type { FilterConfigs, Placed } from "./chain.ts";
 import type { Limit } from "./limits.ts";
-import { backendFiltersOf, filtersOfRoute, hasOwnEntry } from "./steps.ts";
+import { backendFiltersOf, hasOwnEntry } from "./steps.ts";
 
 /** How the routes of one virtual host carry their filters. */
 export type Layout = {

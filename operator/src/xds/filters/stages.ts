@@ -1,7 +1,6 @@
 import { FilterChainConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
 import type { HttpStage } from "../../core/ir/index.ts";
-import { adsConfigSource } from "../config-source.ts";
-import { typeUrl } from "../../core/proto/index.ts";
+import { adsConfigSource, typeUrl } from "../../core/proto/index.ts";
 import type { ChainBuilder } from "./chain.ts";
 
 /** The name of the chain's entry and of its ECDS resource. */

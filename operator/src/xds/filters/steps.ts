@@ -73,9 +73,3 @@ export const backendFiltersOf = ({ action }: Route): readonly (BackendFilters | 
 /** A list for each backend. */
 export const filtersOfBackends = (route: Route): readonly (readonly RequestFilter[])[] =>
   backendFiltersOf(route).map((filters) => (filters ? [...filters.first, ...filters.last] : []));
-
-/** Those of the rule and of all its backends. */
-export const filtersOfRoute = (route: Route): readonly RequestFilter[] => [
-  ...filtersOfRule(route),
-  ...filtersOfBackends(route).flat(),
-];

@@ -2,9 +2,8 @@ import { create } from "@bufbuild/protobuf";
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { RouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_pb";
 import type { RouteTable } from "../../core/ir/index.ts";
-import { adsConfigSource } from "../config-source.ts";
 import { type FilterConfigs, type Limit, tableLimits } from "../filters/index.ts";
-import { encode, typeUrl } from "../../core/proto/index.ts";
+import { adsConfigSource, encode, typeUrl } from "../../core/proto/index.ts";
 import { type Encoded, encodedBody } from "../resource.ts";
 
 /** The number of `virtual_hosts` in RouteConfiguration. */

@@ -4,8 +4,7 @@ import { DynamicModuleNetworkFilterSchema } from "@gatewright/crd-types/proto/en
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/rbac/v3/rbac_pb";
 import { WasmSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/wasm/v3/wasm_pb";
 import { type ExtensionCode, extensionName, guardKey, type Listener } from "../../core/ir/index.ts";
-import { adsConfigSource } from "../config-source.ts";
-import { type Init, packAny, typeUrl } from "../../core/proto/index.ts";
+import { adsConfigSource, type Init, packAny, typeUrl } from "../../core/proto/index.ts";
 
 /** What a filter chain says about a network extension. */
 export type NetworkUse = {

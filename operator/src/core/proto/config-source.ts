@@ -1,6 +1,6 @@
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { ApiVersion, type ConfigSourceSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/config_source_pb";
-import type { Init } from "../core/proto/index.ts";
+import type { Init } from "./init.ts";
 
 /**
  * A proxy fetches referenced resources over its ADS stream.

@@ -1,0 +1,114 @@
+package v1
+
+// OIDC makes browsers log in at an OpenID Connect provider, and keeps their sessions in cookies.
+type OIDC struct {
+	// Issuer is the URL of the provider, exactly as in the claim `iss` of its tokens.
+	//
+	// +required
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=2048
+	Issuer string `json:"issuer"`
+
+	// ClientID is the name of the application at the provider.
+	//
+	// +required
+	// +kubebuilder:validation:MaxLength=256
+	// +kubebuilder:validation:Pattern=`^[!-~]+$`
+	ClientID string `json:"clientID"`
+
+	// ClientSecretFrom is the Secret with the application's password at the provider.
+	//
+	// +required
+	ClientSecretFrom ClientSecretReference `json:"clientSecretFrom"`
+
+	// ClientAuthentication is how the provider gets the client secret: in the body, or in the header `Authorization`.
+	// Default: Post.
+	//
+	// +optional
+	// +kubebuilder:validation:Enum=Post;Basic
+	ClientAuthentication *string `json:"clientAuthentication,omitempty"`
+
+	// Scopes are requested in addition to `openid`. Default: `email` and `profile`.
+	//
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=32
+	// +kubebuilder:validation:items:MaxLength=256
+	// +kubebuilder:validation:items:Pattern=`^[!#-\[\]-~]+$`
+	Scopes []string `json:"scopes,omitempty"`
+
+	// CallbackPath is where the provider sends the browser after the login. Default: `/oauth2/NAME/callback`, with the name
+	// of the HTTPFilter.
+	//
+	// +optional
+	CallbackPath *LoginPath `json:"callbackPath,omitempty"`
+
+	// LogoutPath ends the session. Default: `/oauth2/NAME/logout`.
+	//
+	// +optional
+	LogoutPath *LoginPath `json:"logoutPath,omitempty"`
+
+	// CookieDomain shares a session among this domain and its subdomains. Default: each host has its own.
+	//
+	// +optional
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`
+	CookieDomain *string `json:"cookieDomain,omitempty"`
+
+	// AuthorizationEndpoint is where browsers log in. Default: that of the issuer's discovery document.
+	//
+	// +optional
+	AuthorizationEndpoint *ProviderEndpoint `json:"authorizationEndpoint,omitempty"`
+
+	// TokenEndpoint is where Envoy gets tokens. Default: that of the discovery document.
+	//
+	// +optional
+	TokenEndpoint *ProviderEndpoint `json:"tokenEndpoint,omitempty"`
+
+	// EndSessionEndpoint is where browsers log out at the provider. Default: that of the discovery document, if any.
+	//
+	// +optional
+	EndSessionEndpoint *ProviderEndpoint `json:"endSessionEndpoint,omitempty"`
+
+	KeySource `json:",inline"`
+
+	// ClaimsToHeaders are headers in which the backend gets claims of the ID token. Clients cannot set them.
+	//
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	ClaimsToHeaders []ClaimToHeader `json:"claimsToHeaders,omitempty"`
+
+	// ForwardAccessToken sends the access token to the backend, in the header `Authorization`.
+	//
+	// +optional
+	ForwardAccessToken bool `json:"forwardAccessToken,omitempty"`
+
+	// ForwardIDToken sends the ID token to the backend, in the header `X-ID-Token`.
+	//
+	// +optional
+	ForwardIDToken bool `json:"forwardIDToken,omitempty"`
+}
+
+// ClientSecretReference refers to the entry of a Secret with a client secret.
+type ClientSecretReference struct {
+	SecretReference `json:",inline"`
+
+	// Key is the entry.
+	//
+	// +optional
+	// +kubebuilder:default="client-secret"
+	Key DataKey `json:"key,omitempty"`
+}
+
+// LoginPath is a path that a login answers itself.
+//
+// +kubebuilder:validation:MaxLength=512
+// +kubebuilder:validation:Pattern=`^(/[-A-Za-z0-9_~][-A-Za-z0-9._~]*)+/?$`
+type LoginPath string
+
+// ProviderEndpoint is a URL of an identity provider.
+//
+// +kubebuilder:validation:MaxLength=2048
+// +kubebuilder:validation:Pattern=`^https?://[!-~]+$`
+type ProviderEndpoint string

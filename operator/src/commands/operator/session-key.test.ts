@@ -1,0 +1,27 @@
+import assert from "node:assert/strict";
+import type { ApiServer } from "../../cluster/kubernetes/index.ts";
+import { createFakeApiServer } from "../../cluster/kubernetes/testing/index.ts";
+import { findSessionKey } from "./session-key.ts";
+
+const storing = (stored?: unknown): ApiServer => ({
+  ...createFakeApiServer(),
+  request: async ({ method, body }) => {
+    if (method === "GET") return { status: stored === undefined ? 404 : 200, body: stored };
+    return stored === undefined ? { status: 201, body: (stored = body) } : { status: 409, body: {} };
+  },
+});
+
+describe("findSessionKey()", () => {
+  it("gives one key to replicas that start together or later, and another to another cluster", async () => {
+    const api = storing();
+    const keys = await Promise.all([findSessionKey(api, "system"), findSessionKey(api, "system")]);
+    const all = [...keys, await findSessionKey(api, "system"), await findSessionKey(storing(), "system")];
+    assert.deepEqual(
+      all.map((key) => key.equals(keys[0])),
+      [true, true, true, false],
+    );
+  });
+
+  it("rejects a short key", () =>
+    assert.rejects(findSessionKey(storing({ data: { key: btoa("short") } }), "system"), /at least 32 bytes/));
+});

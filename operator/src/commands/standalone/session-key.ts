@@ -1,0 +1,23 @@
+import { randomBytes } from "node:crypto";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { type Logger, Sensitive } from "../../core/lib/index.ts";
+
+/** Reads or creates the key from which logins derive the keys of their sessions. Without the file, sessions end with the process. */
+export function findSessionKey(folder: string, logger: Logger): Sensitive {
+  const file = join(folder, "session-key");
+  const made = randomBytes(32).toString("base64");
+  try {
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(file, made, { flag: "wx", mode: 0o600 });
+  } catch {
+    // It exists, or reading fails too.
+  }
+  try {
+    const stored = readFileSync(file, "utf8").trim();
+    if (stored.length >= made.length) return new Sensitive(stored);
+  } catch (error) {
+    logger.debug({ file, err: error }, "the key of sessions cannot be saved");
+  }
+  return new Sensitive(made);
+}

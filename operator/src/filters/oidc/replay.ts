@@ -1,0 +1,31 @@
+import { OAuth2Schema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/oauth2/v3/oauth_pb";
+import { type FilterReplay, headerOf, matchesString, splitPath, unpack } from "../../core/replay/index.ts";
+
+/** Sessions are never verified here. */
+export const replayLogin: FilterReplay = (packed, request) => {
+  const { config } = unpack(OAuth2Schema, packed);
+  const { path } = splitPath(request.path);
+  if (matchesString(config?.signoutPath?.rule.value, path))
+    return { text: "ends the session", response: { status: 302, details: "oauth.sign_out" } };
+  if (matchesString(config?.redirectPathMatcher?.rule.value, path))
+    return {
+      text: "completes a login",
+      branches: [
+        { on: "server", status: 401, text: "401, if the login was not started here, or the provider denies it" },
+      ],
+      response: { status: 302, details: "oauth.logged_in" },
+    };
+  const isNavigation =
+    headerOf(request, "accept").includes("text/html") && ["", "navigate"].includes(headerOf(request, "sec-fetch-mode"));
+  const [status, details, answer] = isNavigation
+    ? ([302, "oauth.missing_credentials", "302 to the provider's login"] as const)
+    : ([401, "oauth.unauthorized", "401 (a browser that opens a page is sent to the login)"] as const);
+  if (!headerOf(request, "cookie").includes(`${config?.credentials?.cookieNames?.oauthHmac.replace(/hmac$/, "")}`))
+    return { text: `the request has no session: ${answer}`, response: { status, details } };
+  request.unsettled.add("cookie");
+  if (config?.forwardBearerToken) request.unsettled.add("authorization");
+  return {
+    text: "requires a session",
+    branches: [{ on: "filter", status, text: `${answer}, if the session is not valid` }],
+  };
+};

@@ -1,0 +1,17 @@
+import { HTTPFilterReasonConflicted } from "@gatewright/crd-types/config/v1";
+import type { VirtualHost } from "../../core/ir/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import type { Problem } from "../problem.ts";
+import { lostPathsOf } from "../routes/index.ts";
+
+/** Returns the paths of an HTTPFilter that do not reach it, at the first host that has any. */
+export function createLostPaths(graph: Graph, hosts: Table<VirtualHost>): (filter: string) => readonly Problem[] {
+  const losing = graph.index("hostsLosingPaths", hosts, (host) => lostPathsOf(host).map(({ filter }) => filter));
+  return (key) => {
+    const [first] = [...(losing.get(key) ?? [])].toSorted();
+    const host = first === undefined ? undefined : hosts.get(first);
+    return (host ? lostPathsOf(host) : []).flatMap(({ filter, ...problem }) =>
+      filter === key ? [{ reason: HTTPFilterReasonConflicted, ...problem }] : [],
+    );
+  };
+}

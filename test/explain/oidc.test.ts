@@ -1,0 +1,85 @@
+import assert from "node:assert/strict";
+import { runCli } from "../../operator/src/commands/cli/index.ts";
+import { validate } from "../../operator/src/serve/admission/validators.ts";
+import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../e2e/support/manifests.ts";
+import { parseManifests, toChange } from "../support/translation.ts";
+import { captureIo } from "../support/capture-io.ts";
+import { run } from "./support/command.ts";
+import { manifest } from "./support/tables.ts";
+
+const oidc = { issuer: "https://id.example.com", clientID: "app", clientSecretFrom: { name: "client" } };
+const login = (more: object = {}) =>
+  manifest("HTTPFilter", "team-a/sso", { targetRefs: [{ kind: "Service", name: "app" }], oidc: { ...oidc, ...more } });
+const base = joinDocuments(
+  gatewayClass,
+  httpGateway(80),
+  service("app", [{ port: 3000 }]),
+  httpRoute("app", undefined, "  rules: [{matches: [{path: {value: /app}}], backendRefs: [{name: app, port: 80}]}]"),
+  "{apiVersion: v1, kind: Secret, metadata: {name: client, namespace: team-a}, stringData: {client-secret: hunter2}}\n",
+);
+const explain = async (question: readonly string[], more: object = {}) =>
+  (await run([...question, "-"], base + login(more))).text;
+
+async function printed(command: readonly string[], more: object = {}): Promise<string> {
+  const io = captureIo(base + login(more), {});
+  await runCli([...command, "-"], io);
+  return (io.written() + io.complaints()).replaceAll(/\s+/g, " ");
+}
+
+describe("an HTTPFilter with oidc", () => {
+  it("has an answer in explain for each kind of request", async () => {
+    const page = ["http://a.io/app", "-H", "Accept: text/html"];
+    assert.match(await explain(page), /HTTPFilter team-a\/sso, asks id.example.com.*no session: 302.* answer 302/);
+    assert.match(await explain(["http://a.io/app"]), /no session: 401.* answer 401/);
+    assert.match(await explain(["http://a.io/oauth2/sso/logout"]), /ends the session.* answer 302/);
+    assert.match(await explain(["http://a.io/oauth2/sso/callback"]), /completes a login/);
+  });
+
+  it("takes no path outside of /oauth2/ from a host, if it is a Service's", async () => {
+    assert.match(await explain(["http://a.io/login"], { logoutPath: "/login" }), /^404/);
+    const verdict = (logoutPath: string) => printed(["check"], { logoutPath });
+    assert.match(await verdict("/login"), /\/login of host \* does not reach the filter/);
+    assert.doesNotMatch(await verdict("/app/logout"), /does not reach/);
+  });
+
+  for (const [tokenEndpoint, why] of [
+    ["http://id.example.com/token", /it has no TLS/],
+    ["https://192.0.2.1/token", /no DNS name outside the cluster/],
+    ["https://id.team-b.svc/token", /no DNS name outside the cluster/],
+  ] as const)
+    it(`is closed if its token endpoint is ${tokenEndpoint}`, async () => {
+      assert.match(await explain(["http://a.io/app"], { tokenEndpoint }), /answer 500/);
+      assert.match(await explain(["HTTPFilter/team-a/sso"], { tokenEndpoint }), why);
+    });
+
+  it("has its secrets redacted in the resources that translate prints", async () => {
+    const secrets = await printed(["translate", "--kind", "secret"]);
+    assert.equal(secrets.match(/\[redacted\]/g)?.length, 2, secrets);
+    assert.doesNotMatch(secrets + (await printed(["translate", "--kind", "virtualHost"])), /hunter2/);
+  });
+
+  it("is validated by the webhook", () => {
+    const fieldsWrongIn = (more: object) =>
+      parseManifests(login(more)).flatMap((object) =>
+        validate(toChange(object), { rootNamespace: "", otherRoots: [], chainFilters: [] }).problems.map(
+          ({ field }) => field,
+        ),
+      );
+    assert.deepEqual(
+      [
+        {},
+        { issuer: "name" },
+        { callbackPath: "/a", logoutPath: "/a" },
+        { authorizationEndpoint: "https://id.example.com/#login" },
+        { claimsToHeaders: [{ claim: "sub", header: "X_ID_Token" }] },
+      ].map(fieldsWrongIn),
+      [
+        [],
+        ["spec.oidc.issuer"],
+        ["spec.oidc.logoutPath"],
+        ["spec.oidc.authorizationEndpoint"],
+        ["spec.oidc.claimsToHeaders[0].header"],
+      ],
+    );
+  });
+});
