@@ -78,7 +78,9 @@ describe("Gatewright in the image", function () {
   it("loads client-node for a kubeconfig, and runs its plugin", async () => {
     const file = path.join(root, "kubeconfig");
     await writeFile(file, kubeconfig);
-    await assert.rejects(gatewright("import", "--context=a", "--kubeconfig", file), { stderr: /the plugin \/bin\/sh failed \(3\)/ });
+    await assert.rejects(gatewright("import", "--context=a", "--kubeconfig", file), {
+      stderr: /the plugin \/bin\/sh failed \(3\)/,
+    });
   });
 });
 

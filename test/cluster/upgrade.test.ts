@@ -157,7 +157,9 @@ function describeUpgrade({ commit, hasWebhook }: (typeof releases)[number]): voi
     const tag = await loadImage(lab, { folder, report, version: "0.2.0" });
     writeRelease(folder, release({ version: "0.2.0", image: `${imageName}:${tag}` }));
     await load?.steadily(async () => {
-      await replacingEnvoys(() => apply(...["base.yaml", "install.yaml"].map((name) => `--filename=${path.join(folder, name)}`)));
+      await replacingEnvoys(() =>
+        apply(...["base.yaml", "install.yaml"].map((name) => `--filename=${path.join(folder, name)}`)),
+      );
       await place.apply(route("later", { gateway: "steady" }));
       await place.when("httproute/later", says("Accepted", "True"));
       await place.when("gateway/steady", says("Programmed", "True"));

@@ -95,7 +95,10 @@ spec:
           headers: [{ name: x-a, value: b }]
           queryParams: [{ name: a, value: b }]
       filters:
-        - { type: URLRewrite, urlRewrite: { hostname: b.example.com, path: { type: ReplacePrefixMatch, replacePrefixMatch: /b } } }
+        - {
+            type: URLRewrite,
+            urlRewrite: { hostname: b.example.com, path: { type: ReplacePrefixMatch, replacePrefixMatch: /b } },
+          }
         - { type: RequestHeaderModifier, requestHeaderModifier: { set: [{ name: x-a, value: b }], remove: [x-b] } }
         - { type: ResponseHeaderModifier, responseHeaderModifier: { add: [{ name: x-a, value: b }] } }
       timeouts: { request: 10s, backendRequest: 5s }
@@ -111,8 +114,15 @@ spec:
   rules:
     - matches: [{ path: { type: RegularExpression, value: /a.* } }]
       filters:
-        - { type: CORS, cors: { allowOrigins: ["https://a.example.com"], allowHeaders: [x-a], exposeHeaders: [x-b], maxAge: 5 } }
-        - { type: RequestRedirect, requestRedirect: { hostname: c.example.com, port: 8080, path: { type: ReplaceFullPath, replaceFullPath: /b } } }
+        - {
+            type: CORS,
+            cors: { allowOrigins: ["https://a.example.com"], allowHeaders: [x-a], exposeHeaders: [x-b], maxAge: 5 },
+          }
+        - {
+            type: RequestRedirect,
+            requestRedirect:
+              { hostname: c.example.com, port: 8080, path: { type: ReplaceFullPath, replaceFullPath: /b } },
+          }
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute

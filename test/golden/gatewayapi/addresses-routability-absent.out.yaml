@@ -28,7 +28,7 @@ routeTables:
   infra/usual|80:
     proxy: infra/usual
     discovery: vhds
-    name: infra/usual|80+lists+vhds
+    name: infra/usual|80+host
 statuses:
   Gateway infra/usual:
     addresses:

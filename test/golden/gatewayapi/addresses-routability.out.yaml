@@ -224,35 +224,35 @@ routeTables:
   infra/both|80:
     proxy: infra/both
     discovery: vhds
-    name: infra/both|80+lists+vhds
+    name: infra/both|80+host
   infra/inside|80:
     proxy: infra/inside
     discovery: vhds
-    name: infra/inside|80+lists+vhds
+    name: infra/inside|80+host
   infra/not-of-the-cluster|80:
     proxy: infra/not-of-the-cluster
     discovery: vhds
-    name: infra/not-of-the-cluster|80+lists+vhds
+    name: infra/not-of-the-cluster|80+host
   infra/partly|80:
     proxy: infra/partly
     discovery: vhds
-    name: infra/partly|80+lists+vhds
+    name: infra/partly|80+host
   infra/sentinel|80:
     proxy: infra/sentinel
     discovery: vhds
-    name: infra/sentinel|80+lists+vhds
+    name: infra/sentinel|80+host
   infra/unsupported|80:
     proxy: infra/unsupported
     discovery: vhds
-    name: infra/unsupported|80+lists+vhds
+    name: infra/unsupported|80+host
   infra/usual-inside|80:
     proxy: infra/usual-inside
     discovery: vhds
-    name: infra/usual-inside|80+lists+vhds
+    name: infra/usual-inside|80+host
   infra/usual|80:
     proxy: infra/usual
     discovery: vhds
-    name: infra/usual|80+lists+vhds
+    name: infra/usual|80+host
 statuses:
   Gateway infra/both:
     addresses:

@@ -214,35 +214,35 @@ routeTables:
   infra/any-of-a-type|80:
     proxy: infra/any-of-a-type
     discovery: vhds
-    name: infra/any-of-a-type|80+lists+vhds
+    name: infra/any-of-a-type|80+host
   infra/granted|80:
     proxy: infra/granted
     discovery: vhds
-    name: infra/granted|80+lists+vhds
+    name: infra/granted|80+host
   infra/later-and-pending|80:
     proxy: infra/later-and-pending
     discovery: vhds
-    name: infra/later-and-pending|80+lists+vhds
+    name: infra/later-and-pending|80+host
   infra/later-by-value|80:
     proxy: infra/later-by-value
     discovery: vhds
-    name: infra/later-by-value|80+lists+vhds
+    name: infra/later-by-value|80+host
   infra/later|80:
     proxy: infra/later
     discovery: vhds
-    name: infra/later|80+lists+vhds
+    name: infra/later|80+host
   infra/no-name|80:
     proxy: infra/no-name
     discovery: vhds
-    name: infra/no-name|80+lists+vhds
+    name: infra/no-name|80+host
   infra/partly|80:
     proxy: infra/partly
     discovery: vhds
-    name: infra/partly|80+lists+vhds
+    name: infra/partly|80+host
   infra/waiting|80:
     proxy: infra/waiting
     discovery: vhds
-    name: infra/waiting|80+lists+vhds
+    name: infra/waiting|80+host
 statuses:
   Gateway infra/any-of-a-type:
     addresses:

@@ -56,15 +56,15 @@ routeTables:
   infra/gw|80:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|80+lists+vhds
+    name: infra/gw|80+host
   infra/gw|8080:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|8080+lists+vhds
+    name: infra/gw|8080+host
   infra/gw|8081:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|8081+lists+vhds
+    name: infra/gw|8081+host
 virtualHosts:
   infra/gw|80/*.all.example.com:
     proxy: infra/gw

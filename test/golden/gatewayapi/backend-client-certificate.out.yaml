@@ -251,35 +251,35 @@ routeTables:
   infra/group|80:
     proxy: infra/group
     discovery: vhds
-    name: infra/group|80+lists+vhds
+    name: infra/group|80+host
   infra/kind|80:
     proxy: infra/kind
     discovery: vhds
-    name: infra/kind|80+lists+vhds
+    name: infra/kind|80+host
   infra/malformed|80:
     proxy: infra/malformed
     discovery: vhds
-    name: infra/malformed|80+lists+vhds
+    name: infra/malformed|80+host
   infra/missing|80:
     proxy: infra/missing
     discovery: vhds
-    name: infra/missing|80+lists+vhds
+    name: infra/missing|80+host
   infra/none|80:
     proxy: infra/none
     discovery: vhds
-    name: infra/none|80+lists+vhds
+    name: infra/none|80+host
   infra/not-granted|80:
     proxy: infra/not-granted
     discovery: vhds
-    name: infra/not-granted|80+lists+vhds
+    name: infra/not-granted|80+host
   infra/one|80:
     proxy: infra/one
     discovery: vhds
-    name: infra/one|80+lists+vhds
+    name: infra/one|80+host
   infra/two|80:
     proxy: infra/two
     discovery: vhds
-    name: infra/two|80+lists+vhds
+    name: infra/two|80+host
 virtualHosts:
   infra/missing|80/*:
     proxy: infra/missing

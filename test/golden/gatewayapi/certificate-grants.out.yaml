@@ -84,15 +84,15 @@ routeTables:
   infra/gw|443|any:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|any+lists+vhds
+    name: infra/gw|443|any+host
   infra/gw|443|granted:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|granted+lists+vhds
+    name: infra/gw|443|granted+host
   stranger/gw|80:
     proxy: stranger/gw
     discovery: vhds
-    name: stranger/gw|80+lists+vhds
+    name: stranger/gw|80+host
 virtualHosts:
   infra/gw|443|any/any.example.com:
     proxy: infra/gw

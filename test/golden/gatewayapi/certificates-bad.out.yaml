@@ -98,19 +98,19 @@ routeTables:
   infra/gw|443|early:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|early+lists+vhds
+    name: infra/gw|443|early+host
   infra/gw|443|expired:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|expired+lists+vhds
+    name: infra/gw|443|expired+host
   infra/gw|443|fine:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|fine+lists+vhds
+    name: infra/gw|443|fine+host
   infra/gw|443|some:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|some+lists+vhds
+    name: infra/gw|443|some+host
 virtualHosts:
   infra/gw|443|early/early.example.com:
     proxy: infra/gw

@@ -52,11 +52,11 @@ routeTables:
   infra/strict|80:
     proxy: infra/strict
     discovery: vhds
-    name: infra/strict|80+lists+vhds
+    name: infra/strict|80+host
   infra/wide|80:
     proxy: infra/wide
     discovery: vhds
-    name: infra/wide|80+lists+vhds
+    name: infra/wide|80+host
 virtualHosts:
   infra/strict|80/*:
     proxy: infra/strict

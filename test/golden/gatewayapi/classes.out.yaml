@@ -92,15 +92,15 @@ routeTables:
   infra/configured|80:
     proxy: infra/configured
     discovery: vhds
-    name: infra/configured|80+lists+vhds
+    name: infra/configured|80+host
   infra/json|80:
     proxy: infra/json
     discovery: vhds
-    name: infra/json|80+lists+vhds
+    name: infra/json|80+host
   infra/plain|80:
     proxy: infra/plain
     discovery: vhds
-    name: infra/plain|80+lists+vhds
+    name: infra/plain|80+host
 virtualHosts:
   infra/plain|80/*:
     proxy: infra/plain

@@ -90,11 +90,11 @@ routeTables:
   infra/as-the-class|80:
     proxy: infra/as-the-class
     discovery: vhds
-    name: infra/as-the-class|80+lists+vhds
+    name: infra/as-the-class|80+host
   infra/own|80:
     proxy: infra/own
     discovery: vhds
-    name: infra/own|80+lists+vhds
+    name: infra/own|80+host
 statuses:
   Gateway infra/as-the-class:
     addresses:

@@ -145,27 +145,27 @@ routeTables:
   infra/gw|1443|both:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|1443|both+lists+vhds
+    name: infra/gw|1443|both+host
   infra/gw|2443|half:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|2443|half+lists+vhds
+    name: infra/gw|2443|half+host
   infra/gw|443|default:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|default+lists+vhds
+    name: infra/gw|443|default+host
   infra/gw|443|other-host:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|other-host+lists+vhds
+    name: infra/gw|443|other-host+host
   infra/gw|4443|insecure:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|4443|insecure+lists+vhds
+    name: infra/gw|4443|insecure+host
   infra/gw|80:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|80+lists+vhds
+    name: infra/gw|80+host
 virtualHosts:
   infra/gw|443|default/b.example.com:
     proxy: infra/gw

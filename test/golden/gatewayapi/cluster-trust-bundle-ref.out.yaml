@@ -107,19 +107,19 @@ routeTables:
   infra/gw|1443|both:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|1443|both+lists+vhds
+    name: infra/gw|1443|both+host
   infra/gw|2443|half:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|2443|half+lists+vhds
+    name: infra/gw|2443|half+host
   infra/gw|443|sole:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|sole+lists+vhds
+    name: infra/gw|443|sole+host
   infra/gw|80:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|80+lists+vhds
+    name: infra/gw|80+host
 virtualHosts:
   infra/gw|80/*:
     proxy: infra/gw

@@ -83,15 +83,15 @@ routeTables:
   infra/gw|1443|beside:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|1443|beside+lists+vhds
+    name: infra/gw|1443|beside+host
   infra/gw|2443|other-kind:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|2443|other-kind+lists+vhds
+    name: infra/gw|2443|other-kind+host
   infra/gw|80:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|80+lists+vhds
+    name: infra/gw|80+host
 virtualHosts:
   infra/gw|1443|beside/*:
     proxy: infra/gw

@@ -160,7 +160,7 @@ routeTables:
   infra/gw|443|web:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|web+lists+vhds
+    name: infra/gw|443|web+host
 virtualHosts:
   infra/gw|443|web/*.end.com:
     proxy: infra/gw

@@ -128,27 +128,27 @@ routeTables:
   infra/mended|80:
     proxy: infra/mended
     discovery: vhds
-    name: infra/mended|80+lists+vhds
+    name: infra/mended|80+host
   infra/pending|80:
     proxy: infra/pending
     discovery: vhds
-    name: infra/pending|80+lists+vhds
+    name: infra/pending|80+host
   infra/ports|8080:
     proxy: infra/ports
     discovery: vhds
-    name: infra/ports|8080+lists+vhds
+    name: infra/ports|8080+host
   infra/refused|80:
     proxy: infra/refused
     discovery: vhds
-    name: infra/refused|80+lists+vhds
+    name: infra/refused|80+host
   infra/refused|8080:
     proxy: infra/refused
     discovery: vhds
-    name: infra/refused|8080+lists+vhds
+    name: infra/refused|8080+host
   infra/waiting|80:
     proxy: infra/waiting
     discovery: vhds
-    name: infra/waiting|80+lists+vhds
+    name: infra/waiting|80+host
 virtualHosts:
   infra/mended|80/*:
     proxy: infra/mended

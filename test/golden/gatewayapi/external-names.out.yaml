@@ -66,15 +66,15 @@ routeTables:
   team-a/gw|80:
     proxy: team-a/gw
     discovery: vhds
-    name: team-a/gw|80+lists+vhds
+    name: team-a/gw|80+host
   team-a/strict|80:
     proxy: team-a/strict
     discovery: vhds
-    name: team-a/strict|80+lists+vhds
+    name: team-a/strict|80+host
   team-a/strict|81:
     proxy: team-a/strict
     discovery: vhds
-    name: team-a/strict|81+lists+vhds
+    name: team-a/strict|81+host
 virtualHosts:
   team-a/gw|80/*:
     proxy: team-a/gw

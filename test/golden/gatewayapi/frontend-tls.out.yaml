@@ -268,39 +268,39 @@ routeTables:
   infra/gw|1443|open:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|1443|open+lists+vhds
+    name: infra/gw|1443|open+host
   infra/gw|2443|several:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|2443|several+lists+vhds
+    name: infra/gw|2443|several+host
   infra/gw|3443|half:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|3443|half+lists+vhds
+    name: infra/gw|3443|half+host
   infra/gw|443|default:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|default+lists+vhds
+    name: infra/gw|443|default+host
   infra/gw|4443|granted:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|4443|granted+lists+vhds
+    name: infra/gw|4443|granted+host
   infra/gw|80:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|80+lists+vhds
+    name: infra/gw|80+host
   infra/gw|8443|insecure:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|8443|insecure+lists+vhds
+    name: infra/gw|8443|insecure+host
   infra/shared|443|guests/set/guarded:
     proxy: infra/shared
     discovery: vhds
-    name: infra/shared|443|guests/set/guarded+lists+vhds
+    name: infra/shared|443|guests/set/guarded+host
   infra/shared|80:
     proxy: infra/shared
     discovery: vhds
-    name: infra/shared|80+lists+vhds
+    name: infra/shared|80+host
 statuses:
   Gateway infra/gw:
     addresses:

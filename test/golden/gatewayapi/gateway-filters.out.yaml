@@ -43,7 +43,7 @@ routeTables:
   edge/web|80:
     proxy: edge/web
     discovery: vhds
-    name: edge/web|80+lists+vhds
+    name: edge/web|80+host
 virtualHosts:
   edge/web|80/*:
     proxy: edge/web

@@ -28,7 +28,7 @@ routeTables:
   team-a/gw|8080:
     proxy: team-a/gw
     discovery: vhds
-    name: team-a/gw|8080+lists+vhds
+    name: team-a/gw|8080+host
 virtualHosts:
   team-a/gw|8080/*:
     proxy: team-a/gw

@@ -42,11 +42,11 @@ routeTables:
   team-a/gw|80:
     proxy: team-a/gw
     discovery: vhds
-    name: team-a/gw|80+lists+vhds
+    name: team-a/gw|80+host
   team-a/gw|81:
     proxy: team-a/gw
     discovery: vhds
-    name: team-a/gw|81+lists+vhds
+    name: team-a/gw|81+host
 virtualHosts:
   team-a/gw|80/bad.example.com:
     proxy: team-a/gw

@@ -42,11 +42,11 @@ routeTables:
   infra/gw|80:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|80+lists+vhds
+    name: infra/gw|80+host
   infra/gw|8080:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|8080+lists+vhds
+    name: infra/gw|8080+host
 virtualHosts:
   infra/gw|80/*.com:
     proxy: infra/gw

@@ -99,19 +99,19 @@ routeTables:
   infra/gw|443|https:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|https+lists+vhds
+    name: infra/gw|443|https+host
   infra/gw|443|second:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|second+lists+vhds
+    name: infra/gw|443|second+host
   infra/gw|443|wild:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|wild+lists+vhds
+    name: infra/gw|443|wild+host
   infra/gw|8443|alone:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|8443|alone+lists+vhds
+    name: infra/gw|8443|alone+host
 virtualHosts:
   infra/gw|443|https/*.wildcard.org:
     proxy: infra/gw

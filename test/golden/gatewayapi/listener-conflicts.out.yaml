@@ -115,19 +115,19 @@ routeTables:
   infra/broken-does-not-count|443|ok:
     proxy: infra/broken-does-not-count
     discovery: vhds
-    name: infra/broken-does-not-count|443|ok+lists+vhds
+    name: infra/broken-does-not-count|443|ok+host
   infra/broken-does-not-count|80:
     proxy: infra/broken-does-not-count
     discovery: vhds
-    name: infra/broken-does-not-count|80+lists+vhds
+    name: infra/broken-does-not-count|80+host
   infra/hostnames|80:
     proxy: infra/hostnames
     discovery: vhds
-    name: infra/hostnames|80+lists+vhds
+    name: infra/hostnames|80+host
   infra/protocols|80:
     proxy: infra/protocols
     discovery: vhds
-    name: infra/protocols|80+lists+vhds
+    name: infra/protocols|80+host
 virtualHosts:
   infra/broken-does-not-count|443|ok/h.example.com:
     proxy: infra/broken-does-not-count

@@ -139,27 +139,27 @@ routeTables:
   infra/bad|80:
     proxy: infra/bad
     discovery: vhds
-    name: infra/bad|80+lists+vhds
+    name: infra/bad|80+host
   infra/bad|8080:
     proxy: infra/bad
     discovery: vhds
-    name: infra/bad|8080+lists+vhds
+    name: infra/bad|8080+host
   infra/good|443|secure:
     proxy: infra/good
     discovery: vhds
-    name: infra/good|443|secure+lists+vhds
+    name: infra/good|443|secure+host
   infra/good|80:
     proxy: infra/good
     discovery: vhds
-    name: infra/good|80+lists+vhds
+    name: infra/good|80+host
   infra/good|8080:
     proxy: infra/good
     discovery: vhds
-    name: infra/good|8080+lists+vhds
+    name: infra/good|8080+host
   infra/sets|80:
     proxy: infra/sets
     discovery: vhds
-    name: infra/sets|80+lists+vhds
+    name: infra/sets|80+host
 virtualHosts:
   infra/bad|80/*.refused.io:
     proxy: infra/bad

@@ -128,27 +128,27 @@ routeTables:
   infra/none|80:
     proxy: infra/none
     discovery: vhds
-    name: infra/none|80+lists+vhds
+    name: infra/none|80+host
   infra/same|80:
     proxy: infra/same
     discovery: vhds
-    name: infra/same|80+lists+vhds
+    name: infra/same|80+host
   infra/same|81:
     proxy: infra/same
     discovery: vhds
-    name: infra/same|81+lists+vhds
+    name: infra/same|81+host
   infra/selecting|80:
     proxy: infra/selecting
     discovery: vhds
-    name: infra/selecting|80+lists+vhds
+    name: infra/selecting|80+host
   infra/selecting|81:
     proxy: infra/selecting
     discovery: vhds
-    name: infra/selecting|81+lists+vhds
+    name: infra/selecting|81+host
   infra/silent|80:
     proxy: infra/silent
     discovery: vhds
-    name: infra/silent|80+lists+vhds
+    name: infra/silent|80+host
 statuses:
   Gateway infra/none:
     addresses:

@@ -68,11 +68,11 @@ routeTables:
   infra/gw|80:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|80+lists+vhds
+    name: infra/gw|80+host
   infra/gw|9002:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|9002+lists+vhds
+    name: infra/gw|9002+host
 virtualHosts:
   infra/gw|80/blog.example.com:
     proxy: infra/gw

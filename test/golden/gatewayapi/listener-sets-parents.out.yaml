@@ -182,43 +182,43 @@ routeTables:
   infra/idle|81:
     proxy: infra/idle
     discovery: vhds
-    name: infra/idle|81+lists+vhds
+    name: infra/idle|81+host
   infra/quarrel|81:
     proxy: infra/quarrel
     discovery: vhds
-    name: infra/quarrel|81+lists+vhds
+    name: infra/quarrel|81+host
   infra/refused|80:
     proxy: infra/refused
     discovery: vhds
-    name: infra/refused|80+lists+vhds
+    name: infra/refused|80+host
   infra/refused|81:
     proxy: infra/refused
     discovery: vhds
-    name: infra/refused|81+lists+vhds
+    name: infra/refused|81+host
   infra/starting|80:
     proxy: infra/starting
     discovery: vhds
-    name: infra/starting|80+lists+vhds
+    name: infra/starting|80+host
   infra/starting|81:
     proxy: infra/starting
     discovery: vhds
-    name: infra/starting|81+lists+vhds
+    name: infra/starting|81+host
   infra/taken|80:
     proxy: infra/taken
     discovery: vhds
-    name: infra/taken|80+lists+vhds
+    name: infra/taken|80+host
   infra/taken|83:
     proxy: infra/taken
     discovery: vhds
-    name: infra/taken|83+lists+vhds
+    name: infra/taken|83+host
   infra/unplaced|80:
     proxy: infra/unplaced
     discovery: vhds
-    name: infra/unplaced|80+lists+vhds
+    name: infra/unplaced|80+host
   infra/unplaced|81:
     proxy: infra/unplaced
     discovery: vhds
-    name: infra/unplaced|81+lists+vhds
+    name: infra/unplaced|81+host
 statuses:
   Gateway infra/bad:
     addresses: []

@@ -56,15 +56,15 @@ routeTables:
   infra/gw|80:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|80+lists+vhds
+    name: infra/gw|80+host
   infra/gw|81:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|81+lists+vhds
+    name: infra/gw|81+host
   infra/gw|82:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|82+lists+vhds
+    name: infra/gw|82+host
 virtualHosts:
   infra/gw|80/g1.example.com:
     proxy: infra/gw

@@ -106,19 +106,19 @@ routeTables:
   infra/guarded|443|apps/guarded/own:
     proxy: infra/guarded
     discovery: vhds
-    name: infra/guarded|443|apps/guarded/own+lists+vhds
+    name: infra/guarded|443|apps/guarded/own+host
   infra/gw|443|any:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|any+lists+vhds
+    name: infra/gw|443|any+host
   infra/gw|443|apps/granted/one:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|apps/granted/one+lists+vhds
+    name: infra/gw|443|apps/granted/one+host
   infra/gw|443|apps/granted/own:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|apps/granted/own+lists+vhds
+    name: infra/gw|443|apps/granted/own+host
 virtualHosts:
   infra/guarded|443|apps/guarded/own/own.example.com:
     proxy: infra/guarded

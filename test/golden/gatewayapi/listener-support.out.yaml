@@ -155,19 +155,19 @@ routeTables:
   infra/clients|80:
     proxy: infra/clients
     discovery: vhds
-    name: infra/clients|80+lists+vhds
+    name: infra/clients|80+host
   infra/clients|8443|open:
     proxy: infra/clients
     discovery: vhds
-    name: infra/clients|8443|open+lists+vhds
+    name: infra/clients|8443|open+host
   infra/kinds|80:
     proxy: infra/kinds
     discovery: vhds
-    name: infra/kinds|80+lists+vhds
+    name: infra/kinds|80+host
   infra/protocols|80:
     proxy: infra/protocols
     discovery: vhds
-    name: infra/protocols|80+lists+vhds
+    name: infra/protocols|80+host
 virtualHosts:
   infra/kinds|80/b.example.com:
     proxy: infra/kinds

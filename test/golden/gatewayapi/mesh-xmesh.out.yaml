@@ -88,15 +88,15 @@ routeTables:
   nodes|7070|shop/cart:
     proxy: nodes
     discovery: inline
-    name: nodes|7070|shop/cart+lists
+    name: nodes|7070|shop/cart+list
   nodes|80|shop/cart:
     proxy: nodes
     discovery: inline
-    name: nodes|80|shop/cart+lists
+    name: nodes|80|shop/cart+list
   nodes|81|shop/cart:
     proxy: nodes
     discovery: inline
-    name: nodes|81|shop/cart+lists
+    name: nodes|81|shop/cart+list
 virtualHosts:
   nodes|7070|shop/cart/*:
     proxy: nodes

@@ -149,27 +149,27 @@ routeTables:
   nodes|7070|shop/cart:
     proxy: nodes
     discovery: inline
-    name: nodes|7070|shop/cart+lists
+    name: nodes|7070|shop/cart+list
   nodes|8080|shop/cart:
     proxy: nodes
     discovery: inline
-    name: nodes|8080|shop/cart+lists
+    name: nodes|8080|shop/cart+list
   nodes|8080|shop/cart@blog:
     proxy: nodes
     discovery: inline
-    name: nodes|8080|shop/cart@blog+lists
+    name: nodes|8080|shop/cart@blog+list
   nodes|80|shop/cart:
     proxy: nodes
     discovery: inline
-    name: nodes|80|shop/cart+lists
+    name: nodes|80|shop/cart+list
   nodes|80|shop/cart@blog:
     proxy: nodes
     discovery: inline
-    name: nodes|80|shop/cart@blog+lists
+    name: nodes|80|shop/cart@blog+list
   nodes|80|shop/single@empty:
     proxy: nodes
     discovery: inline
-    name: nodes|80|shop/single@empty+lists
+    name: nodes|80|shop/single@empty+list
 virtualHosts:
   nodes|7070|shop/cart/*:
     proxy: nodes

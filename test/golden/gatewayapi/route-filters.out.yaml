@@ -28,7 +28,7 @@ routeTables:
   team-a/gw|80:
     proxy: team-a/gw
     discovery: vhds
-    name: team-a/gw|80+lists+vhds
+    name: team-a/gw|80+host
 virtualHosts:
   team-a/gw|80/backends.example.com:
     proxy: team-a/gw

@@ -42,11 +42,11 @@ routeTables:
   team-a/gw|80:
     proxy: team-a/gw
     discovery: vhds
-    name: team-a/gw|80+lists+vhds
+    name: team-a/gw|80+host
   team-a/gw|8080:
     proxy: team-a/gw
     discovery: vhds
-    name: team-a/gw|8080+lists+vhds
+    name: team-a/gw|8080+host
 virtualHosts:
   team-a/gw|80/a.example.com:
     proxy: team-a/gw

@@ -28,7 +28,7 @@ routeTables:
   infra/gw|80:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|80+lists+vhds
+    name: infra/gw|80+host
 virtualHosts:
   infra/gw|80/part.example.com:
     proxy: infra/gw

@@ -52,11 +52,11 @@ routeTables:
   team-a/gw|80:
     proxy: team-a/gw
     discovery: vhds
-    name: team-a/gw|80+lists+vhds
+    name: team-a/gw|80+host
   team-a/narrow|80:
     proxy: team-a/narrow
     discovery: vhds
-    name: team-a/narrow|80+lists+vhds
+    name: team-a/narrow|80+host
 virtualHosts:
   team-a/gw|80/*:
     proxy: team-a/gw

@@ -14,23 +14,25 @@ export const parseListenerKey = (key: string): { readonly proxy: ConfigurationKe
 export const routeTableKey = (proxy: ConfigurationKey, port: number, httpsListener?: string): string =>
   httpsListener === undefined ? `${proxy}|${port}` : `${proxy}|${port}|${httpsListener}`;
 
-const vhdsMark = "+vhds";
+/** They are short, because the name of each virtual host repeats one. */
+const marks = { inline: "+list", vhds: "+host" } as const;
 
-/** The filter chains of earlier releases name tables without it, and read filters in another form. */
-const layoutMark = "+lists";
+/** The filter chains of earlier releases, which read filters in another form, name tables with this mark or none. */
+const earlierVhdsMark = "+vhds";
 
 /**
  * A route table's name in Envoy. It includes the discovery mode and the form of filters, so that Envoy warms a new table before it drops the
  * old one when either changes.
  */
-export const routeTableName = (key: string, discovery: "inline" | "vhds"): string =>
-  key + layoutMark + (discovery === "vhds" ? vhdsMark : "");
+export const routeTableName = (key: string, discovery: "inline" | "vhds"): string => key + marks[discovery];
 
-export const discoveryOf = (name: string): "inline" | "vhds" => (name.endsWith(vhdsMark) ? "vhds" : "inline");
+export const discoveryOf = (name: string): "inline" | "vhds" =>
+  name.endsWith(marks.vhds) || name.endsWith(earlierVhdsMark) ? "vhds" : "inline";
 
-export const isOfEarlierChain = (name: string): boolean => !name.includes(layoutMark);
+export const isOfEarlierChain = (name: string): boolean => !name.endsWith(marks.inline) && !name.endsWith(marks.vhds);
 
-export const routeTableKeyOf = (name: string): string => name.replace(vhdsMark, "").replace(layoutMark, "");
+export const routeTableKeyOf = (name: string): string =>
+  name.replace(marks.inline, "").replace(marks.vhds, "").replace(earlierVhdsMark, "");
 
 /** A virtual host's name as a resource (VHDS): `<route table's name>/<host>`, as Envoy requests it. */
 export const virtualHostName = (routeTable: string, host: string): string => `${routeTable}/${host}`;

@@ -52,7 +52,7 @@ function fixture() {
 describe("route tables", () => {
   it("exist for listeners without routes", () => {
     const { table } = fixture();
-    assert.deepEqual(table(), { proxy: gatewayKey, discovery: "vhds", name: `${webTable}+lists+vhds` });
+    assert.deepEqual(table(), { proxy: gatewayKey, discovery: "vhds", name: `${webTable}+host` });
   });
 
   it("do not change when hosts are added or removed", () => {
@@ -71,9 +71,9 @@ describe("route tables", () => {
     configure({ virtualHostDiscovery: { threshold: 3 } });
     for (let index = 0; index < 2; index++)
       put(httpRoute(`r${index}`, [to("app")], { hostnames: [`h${index}.example.com`] }));
-    assert.deepEqual(table(), { proxy: gatewayKey, discovery: "inline", name: `${webTable}+lists` });
+    assert.deepEqual(table(), { proxy: gatewayKey, discovery: "inline", name: `${webTable}+list` });
     put(httpRoute("r2", [to("app")], { hostnames: ["h2.example.com"] }));
-    assert.deepEqual(table(), { proxy: gatewayKey, discovery: "vhds", name: `${webTable}+lists+vhds` });
+    assert.deepEqual(table(), { proxy: gatewayKey, discovery: "vhds", name: `${webTable}+host` });
     configure({ virtualHostDiscovery: { threshold: 4 } });
     assert.equal(table()?.discovery, "inline");
     configure({ virtualHostDiscovery: { threshold: 3 } });
