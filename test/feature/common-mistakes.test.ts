@@ -7,6 +7,7 @@ const object = (kind: string, spec: string, metadata = "") =>
   `apiVersion: gateway.networking.k8s.io/v1\nkind: ${kind}\nmetadata: {name: a, ${metadata}}\nspec: {${spec}}\n`;
 const gateway = (listener: string, metadata = "") =>
   object("Gateway", `gatewayClassName: gatewright, listeners: [{name: a, port: 80, ${listener}}]`, metadata);
+const filter = (spec: string) => object("HTTPFilter", spec).replace("gateway.networking.k8s.io", "config.aether.io");
 const owned = "ownerReferences: [{apiVersion: v1, kind: Service, name: a}]";
 const controller = (name: string) => `{apiVersion: v1, kind: Service, name: ${name}, uid: ${name}, controller: true}`;
 
@@ -18,6 +19,8 @@ const mistakes = {
   "protocol http is not supported; write HTTP": gateway("protocol: http"),
   "ConfigMaps have group": object("ReferenceGrant", "from: [{group: a, kind: A, namespace: a}], to: [{kind: Secret}]"),
   "a group has no version": object("HTTPRoute", "parentRefs: [{group: gateway.networking.k8s.io/v1, name: a}]"),
+  "use forwardAuth, or the filter ExternalAuth": filter("extAuthz: {contextExtensions: {policy: rw}}"),
+  "omit scope: with targetRefs": filter("scope: SCOPE_INBOUND, targetRefs: [{name: a}], rbac: {policies: [{name: a}]}"),
   "Required value: must not be empty": gateway("protocol: HTTP", owned),
   "Only one reference can have Controller": gateway(
     "protocol: HTTP",

@@ -354,6 +354,18 @@ describe("typed forms of an HTTPFilter", () => {
     assert.equal(said({ basicAuth: { usersFrom: { name: "users", namespace: "vault" } } }, grant), "valid");
   });
 
+  for (const [action, mode, plain] of [
+    ["ACTION_DENY", "MODE_AUDIT", { action: "DENY", mode: "AUDIT" }],
+    ["ACTION_ALLOW", "MODE_ENFORCE", { action: "ALLOW", mode: "ENFORCE" }],
+    ["ACTION_UNSPECIFIED", "MODE_UNSPECIFIED", {}],
+  ] as const)
+    it(`reads the spellings ${action} and ${mode} of rbac`, () => {
+      const policies = [{ name: "all" }];
+      const expected = translate({ rbac: { ...plain, policies } });
+      assert.equal(expected?.kind, "valid");
+      assert.deepEqual(translate({ rbac: { action, mode, policies } }), expected);
+    });
+
   describe("valuesFrom", () => {
     const opaque = (fields: object, ...valuesFrom: NonNullable<HTTPFilterSpec["valuesFrom"]>): HTTPFilterSpec => ({
       filter: "envoy.filters.http.api_key_auth",

@@ -2,17 +2,19 @@ package v1
 
 // RBAC allows or denies requests by who sends them and what they ask for.
 type RBAC struct {
-	// Action is `ALLOW` to allow only requests that match a policy, or `DENY` to deny them.
+	// Action is `ALLOW` to allow only requests that match a policy, or `DENY` to deny them. The prefix `ACTION_`
+	// changes nothing; `ACTION_UNSPECIFIED` means `ALLOW`.
 	//
 	// +optional
 	// +kubebuilder:default=ALLOW
 	Action RBACAction `json:"action,omitempty"`
 
-	// Mode is `ENFORCE`, or `AUDIT` to only count denied requests in Envoy's statistics.
+	// Mode is `ENFORCE`, or `AUDIT` to only count denied requests in Envoy's statistics. The prefix `MODE_` changes
+	// nothing; `MODE_UNSPECIFIED` means `ENFORCE`.
 	//
 	// +optional
 	// +kubebuilder:default=ENFORCE
-	Mode EnforcementMode `json:"mode,omitempty"`
+	Mode RBACMode `json:"mode,omitempty"`
 
 	// Policies match requests.
 	//
@@ -26,7 +28,7 @@ type RBAC struct {
 
 // RBACAction says what happens to requests that match a policy.
 //
-// +kubebuilder:validation:Enum=ALLOW;DENY
+// +kubebuilder:validation:Enum=ALLOW;DENY;ACTION_UNSPECIFIED;ACTION_ALLOW;ACTION_DENY
 type RBACAction string
 
 const (
@@ -35,6 +37,11 @@ const (
 	// RBACActionDeny denies requests that match a policy.
 	RBACActionDeny RBACAction = "DENY"
 )
+
+// RBACMode says whether denied requests are refused.
+//
+// +kubebuilder:validation:Enum=ENFORCE;AUDIT;MODE_UNSPECIFIED;MODE_ENFORCE;MODE_AUDIT
+type RBACMode string
 
 // RBACPolicy matches requests by one of its principals and one of its permissions.
 type RBACPolicy struct {

@@ -5,11 +5,12 @@ import { claimsKey, type TypedForm } from "../kit/index.ts";
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/rbac_filter */
 export const form: TypedForm<"rbac"> = {
   field: "rbac",
-  config: ({ action = "ALLOW", mode = "ENFORCE", policies }) => {
+  config: ({ action: stated = "ALLOW", mode = "ENFORCE", policies }) => {
+    const action = stated === "ACTION_UNSPECIFIED" ? "ALLOW" : stated.replace(/^ACTION_/, "");
     const rules = { action, policies: Object.fromEntries(policies.map((one) => [one.name, policy(one, action)])) };
     return {
       "@type": "type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBACPerRoute",
-      rbac: mode === "ENFORCE" ? { rules } : { shadowRules: rules },
+      rbac: mode === "AUDIT" || mode === "MODE_AUDIT" ? { shadowRules: rules } : { rules },
     };
   },
   places: {

@@ -27,6 +27,11 @@ export function hintFor(message: string, { source, lineText }: Placed): string {
 const commonMistakes: readonly (readonly [RegExp, string])[] = [
   [/sessionPersistence\.sessionName"$/, "since Gateway API v1.7 this is cookie.name or header.name"],
   [/sessionPersistence\.cookieConfig"$/, "since Gateway API v1.7 this is cookie"],
+  [/"spec\.extAuthz"$/, "use forwardAuth, or the filter ExternalAuth of an HTTPRoute"],
+  [
+    /scope: Unsupported value: "SCOPE_INBOUND"/,
+    "omit scope: with targetRefs, a filter applies to all requests that Gatewright sends to the Service",
+  ],
   [/Invalid value: "[^"]*\$\{[A-Z]\w*\}/, "a variable was not substituted: run envsubst first"],
   [/hostname(?:s\[\d+\])?: Invalid value: "\*"/, "omit it to match all hosts"],
   [/(?:\.to|CertificateRefs)\[\d+\]\.group: Required value$/, 'Services, Secrets and ConfigMaps have group: ""'],
