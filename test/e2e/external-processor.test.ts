@@ -183,7 +183,8 @@ describe("an external processor", function () {
     servers = [echo, app, grpc, secret];
     app.server.on("upgrade", ({ headers }, socket) => {
       socket.on("error", () => socket.destroy());
-      if (headers["x-decline"]) return void socket.end("HTTP/1.1 200 OK\r\ncontent-length: 3\r\n\r\nabc");
+      const status = headers["x-decline"];
+      if (status) return void socket.end(`HTTP/1.1 ${String(status)} No\r\ncontent-length: 3\r\n\r\nabc`);
       socket.write("HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n");
       socket.pipe(socket);
     });
@@ -277,8 +278,11 @@ describe("an external processor", function () {
     });
 
     it(`withholds the unprocessed body of a declined upgrade at ${host}`, async () => {
-      const { status, body } = await ask(host, {}, { headers: { ...upgrade, "x-decline": "1" } });
-      assert.deepEqual([status, body], [200, ""]);
+      for (const type of ["websocket", "spdy/3.1"])
+        for (const status of [200, 404]) {
+          const answer = await ask(host, {}, { headers: { ...upgrade, upgrade: type, "x-decline": String(status) } });
+          assert.deepEqual([answer.status, answer.body], [status, ""], type);
+        }
     });
   }
 
