@@ -8,4 +8,5 @@ export { madeKinds, OperatorRoles, readKinds, reportedKinds } from "./operator-r
 export { type MonitoringOptions, OperatorAlerts, OperatorServiceMonitor } from "./operator-monitoring.ts";
 export { MeshNetworkPolicy, OperatorNetworkPolicy } from "./operator-network-policy.ts";
 export { OperatorWebhook } from "./operator-webhook.ts";
+export { RateLimitService } from "./rate-limit.ts";
 export { UserRoles } from "./user-roles.ts";

@@ -11,6 +11,8 @@ export type Extras = {
   readonly webhook: boolean;
   readonly userRoles: boolean;
   readonly networkPolicy: boolean;
+  /** The service that `globalRateLimit` needs. */
+  readonly rateLimit?: boolean;
   readonly serviceMonitor: boolean;
   readonly alerts: boolean;
   readonly monitoringLabels: Readonly<Record<string, string>>;
@@ -73,11 +75,21 @@ export function readValues(text: string, given: object = {}): InstallOptions | s
   // An empty string means unset.
   const stated = Object.fromEntries(Object.entries(values).filter(([, value]) => value !== ""));
   if (!isComplete(stated)) return "image is missing";
-  const { guard, webhook, userRoles, networkPolicy, serviceMonitor, alerts, monitoringLabels, ...operator } = stated;
+  const {
+    guard,
+    webhook,
+    userRoles,
+    networkPolicy,
+    rateLimit = false,
+    serviceMonitor,
+    alerts,
+    monitoringLabels,
+    ...operator
+  } = stated;
   // Empty resources stop the operator's own defaults from applying: the values already include them.
   return {
     operator: { resources: {}, meshResources: {}, ...operator },
-    extras: { guard, webhook, userRoles, networkPolicy, serviceMonitor, alerts, monitoringLabels },
+    extras: { guard, webhook, userRoles, networkPolicy, rateLimit, serviceMonitor, alerts, monitoringLabels },
   };
 }
 

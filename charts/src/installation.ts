@@ -10,6 +10,7 @@ import type { OperatorOptions } from "./operator-options.ts";
 import { OperatorRoles } from "./operator-roles.ts";
 import { Operator } from "./operator.ts";
 import { OperatorWebhook } from "./operator-webhook.ts";
+import { RateLimitService } from "./rate-limit.ts";
 import { UserRoles } from "./user-roles.ts";
 
 export type Installation = {
@@ -38,6 +39,7 @@ export function installation({ channel, overlay, extensionCrds, operator, extras
     new Operator(app, "operator", operator),
     ...(operator.mesh ? [new MeshNodes(app, "mesh-nodes", operator)] : []),
     ...(operator.mesh && extras.networkPolicy ? [new MeshNetworkPolicy(app, "mesh-policy", operator)] : []),
+    ...(extras.rateLimit ? [new RateLimitService(app, "rate-limit", operator)] : []),
     ...(extras.serviceMonitor ? [new OperatorServiceMonitor(app, "service-monitor", monitoring)] : []),
     ...(extras.alerts ? [new OperatorAlerts(app, "alerts", monitoring)] : []),
   ];

@@ -55,6 +55,15 @@ const alerts: readonly Alert[] = [
     summary: "Gatewright cannot apply the objects of a Gateway",
     description: "The condition Programmed of the Gateway has the reason.",
   },
+  {
+    name: "GatewrightRateLimitFails",
+    severity: "warning",
+    for: "5m",
+    // Envoys run in any namespace.
+    expression: "sum by (namespace) (rate(envoy_cluster_ratelimit_error[2m])) > 0",
+    summary: "Envoys in {{ $labels.namespace }} get no answer from the rate limit service",
+    description: "Global limits allow all requests, or answer 503 if their failureMode is Closed.",
+  },
 ];
 
 export type MonitoringOptions = Pick<OperatorOptions, "namespace"> & {

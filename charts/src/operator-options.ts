@@ -33,6 +33,10 @@ export type OperatorOptions = {
   readonly meshSourceAddress?: string;
   /** Of each node's pod. Undefined: 100m CPU and 256Mi requested. */
   readonly meshResources?: ResourceRequirements;
+  /** Of envoyproxy/ratelimit, in the chart `RateLimitService`. */
+  readonly rateLimitImage?: string;
+  /** Of the Valkey that has its counts. */
+  readonly rateLimitStoreImage?: string;
   /** Serves the dashboard, which also needs the chart `OperatorDashboard`. */
   readonly dashboard?: boolean;
 };

@@ -45,6 +45,9 @@ export const EnvoyFilter = {
   /** Answers 429 to requests that exceed a rate. */
   localRateLimit: (localRateLimit: Form<"localRateLimit">): EnvoyFilter => ({ localRateLimit }),
 
+  /** Answers 429 to requests that exceed a rate across all Envoys. */
+  globalRateLimit: (globalRateLimit: Form<"globalRateLimit">): EnvoyFilter => ({ globalRateLimit }),
+
   /** Allows or denies requests by client and by request attributes. */
   rbac: (rbac: Form<"rbac">): EnvoyFilter => ({ rbac }),
 

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { buildImage } from "../../image/src/build-image.ts";
 import { ownArchitecture } from "../../image/src/platform.ts";
-import { buildPrograms, helmProgram, labPrograms, openLab, preflight } from "../lab/index.ts";
+import { buildPrograms, helmProgram, labPrograms, openLab, preflight, rateLimitProgram } from "../lab/index.ts";
 import type { Options } from "./arguments.ts";
 import { exitCodes } from "./run.ts";
 import { suiteProgram } from "./suite-program.ts";
@@ -11,7 +11,7 @@ export async function prepare({ lab: name, output }: Options, report: (line: str
   const problems = await preflight();
   for (const { what, remedy } of problems) report(`${what}: ${remedy}`);
   if (problems.length > 0) return exitCodes.notRun;
-  await buildPrograms([...labPrograms, suiteProgram, helmProgram], { report });
+  await buildPrograms([...labPrograms, suiteProgram, helmProgram, rateLimitProgram], { report });
   await buildImage({ output: path.join(output, "image", "layout"), architectures: [ownArchitecture], report });
   const lab = openLab({ name, report });
   const wasUp = (await lab.status()).kind === "up";

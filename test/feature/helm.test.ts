@@ -41,6 +41,8 @@ const cases: Readonly<Record<string, object>> = {
     networkPolicy: true,
     serviceMonitor: true,
     alerts: true,
+    rateLimit: true,
+    rateLimitImage: "registry.example/ratelimit:1",
     monitoringLabels: { release: "prometheus" },
   },
   "defaults that are removed": {

@@ -93,5 +93,15 @@ export const helmProgram = {
   coldMinutes: 4,
 } as const satisfies GoProgram;
 
+/** envoyproxy/ratelimit, for the tests of `globalRateLimit`, which build it. */
+export const rateLimitProgram = {
+  name: "ratelimit",
+  module: folder("ratelimit"),
+  package: "github.com/envoyproxy/ratelimit/src/service_cmd",
+  flags: ["-ldflags=-s -w"],
+  environment: go126,
+  coldMinutes: 2,
+} as const satisfies GoProgram;
+
 /** Paths of the lab's programs by name. */
 export type LabPrograms = Readonly<Record<(typeof labPrograms)[number]["name"], string>>;

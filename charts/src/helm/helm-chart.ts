@@ -9,6 +9,7 @@ import { MeshNetworkPolicy, OperatorNetworkPolicy } from "../operator-network-po
 import { OperatorRoles } from "../operator-roles.ts";
 import { OperatorWebhook } from "../operator-webhook.ts";
 import { Operator } from "../operator.ts";
+import { RateLimitService } from "../rate-limit.ts";
 import { UserRoles } from "../user-roles.ts";
 import { channelCheck } from "./channel-check.ts";
 import { crdGuard, crdGuardRemoval, guarded, type Manifest } from "./crd-guard.ts";
@@ -97,6 +98,7 @@ function commonFiles(app: App, image: string): readonly File[] {
       new MeshNetworkPolicy(app, "mesh-policy", markedOptions),
       "and .Values.mesh .Values.networkPolicy",
     ),
+    "rate-limit": templateOfChart(new RateLimitService(app, "rate-limit", markedOptions), ".Values.rateLimit"),
     "service-monitor": templateOfChart(
       new OperatorServiceMonitor(app, "monitor", markedOptions),
       ".Values.serviceMonitor",

@@ -28,6 +28,8 @@ export const markedOptions = {
   meshEnvoyImage: mark("meshEnvoyImage"),
   meshSourceAddress: mark("meshSourceAddress"),
   meshResources: { limits: { [mark("meshResources")]: "" } },
+  rateLimitImage: mark("rateLimitImage"),
+  rateLimitStoreImage: mark("rateLimitStoreImage"),
   dashboard: true,
   monitoringLabels: { [mark("monitoringLabels")]: "" },
 } as const satisfies OperatorOptions & Readonly<Record<string, unknown>>;
@@ -56,6 +58,8 @@ const forms: Readonly<Record<string, Form>> = {
   logLevel: "optional",
   logFormat: "optional",
   meshEnvoyImage: "text",
+  rateLimitImage: "text",
+  rateLimitStoreImage: "text",
   meshSourceAddress: "optional",
   imagePullSecrets: "tree",
   resources: "tree",

@@ -1,6 +1,7 @@
 import type { Schema } from "@gatewright/crd-types/schema";
 import { meshDefaults } from "../mesh-nodes.ts";
 import { defaultResources } from "../operator.ts";
+import { rateLimitDefaults } from "../rate-limit.ts";
 
 type Value = { readonly default: unknown; readonly description: string; readonly schema: Schema };
 
@@ -86,6 +87,21 @@ export const valuesOf = (image: string) =>
       schema: text({ enum: ["client", "node"] }),
     },
     meshResources: { default: meshDefaults.resources, description: "Of the mesh's pod on each node", schema: free },
+    rateLimit: {
+      default: false,
+      description: "envoyproxy/ratelimit and a Valkey, which keep the counts of globalRateLimit",
+      schema: flag,
+    },
+    rateLimitImage: {
+      default: rateLimitDefaults.image,
+      description: "The image of envoyproxy/ratelimit",
+      schema: text({ minLength: 1 }),
+    },
+    rateLimitStoreImage: {
+      default: rateLimitDefaults.storeImage,
+      description: "Valkey's image",
+      schema: text({ minLength: 1 }),
+    },
     dashboard: {
       default: false,
       description: "The read-only dashboard, for gatewright dashboard and gatewright explain --live",

@@ -75,6 +75,7 @@ export const rootProtoFiles: readonly string[] = [
   "envoy/extensions/filters/http/lua/v3/",
   "envoy/extensions/filters/http/oauth2/v3/",
   "envoy/extensions/filters/http/on_demand/v3/",
+  "envoy/extensions/filters/http/ratelimit/v3/",
   "envoy/extensions/filters/http/rbac/v3/",
   "envoy/extensions/filters/http/router/v3/",
   "envoy/extensions/filters/http/set_filter_state/v3/",

@@ -16,6 +16,7 @@ export { externalAuth } from "./external-auth/index.ts";
 export { externalProcessor } from "./external-processor/index.ts";
 export { fault } from "./fault/index.ts";
 export { forwardAuth } from "./forward-auth/index.ts";
+export { globalRateLimit } from "./global-ratelimit/index.ts";
 export { grpcHttp1Bridge } from "./grpc-http1-bridge/index.ts";
 export { grpcHttp1ReverseBridge } from "./grpc-http1-reverse-bridge/index.ts";
 export { grpcJsonTranscoder } from "./grpc-json-transcoder/index.ts";

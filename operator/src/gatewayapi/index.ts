@@ -28,7 +28,7 @@ export type { ExtensionProblem, ExtensionSpec } from "../core/ir/index.ts";
 /** Programs that were written against release 0.1 know it by this name. */
 export { configurationOf as proxyKeyOf } from "../core/ir/index.ts";
 export { backendOfCluster, hasPortOf, isSameDestination, withoutCertificate } from "./backends/index.ts";
-export { dataRefsOf, hasChainScope, judgeFilter } from "./filters/index.ts";
+export { dataRefsOf, defaultRateLimitService, hasChainScope, judgeFilter } from "./filters/index.ts";
 export { extensionContent, type ExtensionPlans, judgeExtension } from "./extensions/index.ts";
 export { judgeMeshConfig } from "./mesh-config.ts";
 export { addressRequest, assumedAddresses } from "./gateway/index.ts";

@@ -29,6 +29,7 @@ import {
   createFilters,
   createFilterServers,
   createProviderOrders,
+  createRateLimitService,
   createServiceFilters,
   providersOf,
   indexUrlBackends,
@@ -251,9 +252,11 @@ export function createGatewaySide(
     { ...backendTls, ...servicePolicies },
     inputs.settings.clusterDomain,
   );
-  const filters = createFilters(graph, inputs, grants, readService);
+  const rateLimitService = createRateLimitService(graph, classes, inputs.settings.rootNamespace);
+  const filters = createFilters(graph, inputs, grants, readService, rateLimitService);
   const readBackend = withUrlBackends(readService, filters);
-  const asked = createListenerBackends(graph, inputs.store, own, readBackend, [indexUrlBackends(graph, filters)]);
+  const filterServers = createFilterServers(graph, inputs.store.objects.HTTPFilter, rateLimitService);
+  const asked = createListenerBackends(graph, inputs.store, own, readBackend, [indexUrlBackends(graph, filters)], filterServers);
   const attachedFilters = createAttachedFilters(graph, inputs.store.objects.HTTPFilter);
   const filterTables = { filters, classFilters, attachedFilters, listenerBackends: asked.listenerBackends };
   // Parameters decide whether a Gateway is served at all.
@@ -304,6 +307,7 @@ export function createGatewaySide(
     clientSettings,
     backendLimits,
     filters,
+    filterServers,
     backendTls,
     servicePolicies,
     readBackend,
@@ -345,6 +349,8 @@ export type RouteSources = {
   readonly routeObjects: RouteObjects;
   /** By HTTPFilter key. */
   readonly filters: Table<FilterView>;
+  /** The keys of the backends that each HTTPFilter calls. */
+  readonly filterServers?: Table<readonly string[]>;
   readonly backendTls: BackendTls;
   readonly readBackend: BackendReader;
   /** Tables whose keys are those of the backends that listeners refer to. */
@@ -364,7 +370,7 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
   const grantsOf = createNodesGrants(grants, gatewaySide.mesh);
   // Only routes to our Gateways: a cluster may have many routes of other implementations.
   const own = graph.index("ownRoutes", attachments, ({ parents }, key) => (parents.length > 0 ? [key] : []));
-  const servers = createFilterServers(graph, store.objects.HTTPFilter);
+  const servers = gatewaySide.filterServers ?? createFilterServers(graph, store.objects.HTTPFilter);
   const backendsOfRoute = graph.derive("backendsOfRoute", {
     sharesParts: true,
     keysOf: [own],

@@ -33,6 +33,11 @@ type LocalRateLimit struct {
 	// +optional
 	PerClient *PerClientLimit `json:"perClient,omitempty"`
 
+	// Keys gives each combination of their values a bucket of its own. It cannot be combined with `perClient`.
+	//
+	// +optional
+	Keys *RateLimitKeys `json:"keys,omitempty"`
+
 	// Status is the status of responses to requests beyond the limit. Default: 429.
 	//
 	// +optional

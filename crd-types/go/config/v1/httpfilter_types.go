@@ -50,7 +50,7 @@ type HTTPFilterList struct {
 // HTTPFilterSpec is the filter and where it applies.
 //
 // +kubebuilder:validation:XValidation:message="filter and typedConfig go together",rule="has(self.filter) == has(self.typedConfig)"
-// +kubebuilder:validation:XValidation:message="exactly one form is needed: filter with typedConfig, or one of apiKeyAuth, basicAuth, bodyLimit, compression, errorPages, externalProcessor, forwardAuth, headerMutation, headerToMetadata, idleTimeout, jwt, localRateLimit, moduleOverride, oidc, pathRewrite and rbac",rule="[has(self.filter) || has(self.typedConfig), has(self.apiKeyAuth), has(self.basicAuth), has(self.bodyLimit), has(self.compression), has(self.errorPages), has(self.externalProcessor), has(self.forwardAuth), has(self.headerMutation), has(self.headerToMetadata), has(self.idleTimeout), has(self.jwt), has(self.localRateLimit), has(self.moduleOverride), has(self.oidc), has(self.pathRewrite), has(self.rbac)].exists_one(form, form)"
+// +kubebuilder:validation:XValidation:message="exactly one form is needed: filter with typedConfig, or one of apiKeyAuth, basicAuth, bodyLimit, compression, errorPages, externalProcessor, forwardAuth, globalRateLimit, headerMutation, headerToMetadata, idleTimeout, jwt, localRateLimit, moduleOverride, oidc, pathRewrite and rbac",rule="[has(self.filter) || has(self.typedConfig), has(self.apiKeyAuth), has(self.basicAuth), has(self.bodyLimit), has(self.compression), has(self.errorPages), has(self.externalProcessor), has(self.forwardAuth), has(self.globalRateLimit), has(self.headerMutation), has(self.headerToMetadata), has(self.idleTimeout), has(self.jwt), has(self.localRateLimit), has(self.moduleOverride), has(self.oidc), has(self.pathRewrite), has(self.rbac)].exists_one(form, form)"
 // +kubebuilder:validation:XValidation:message="valuesFrom needs typedConfig",rule="!has(self.valuesFrom) || size(self.valuesFrom) == 0 || has(self.typedConfig)"
 // +kubebuilder:validation:XValidation:message="a filter of scope chain needs targetRefs",rule="!has(self.scope) || !(self.scope in ['chain', 'CHAIN', 'SCOPE_CHAIN']) || (has(self.targetRefs) && size(self.targetRefs) > 0)"
 type HTTPFilterSpec struct {
@@ -109,6 +109,11 @@ type HTTPFilterSpec struct {
 	//
 	// +optional
 	ForwardAuth *ForwardAuth `json:"forwardAuth,omitempty"`
+
+	// GlobalRateLimit limits the number of requests across all Envoys.
+	//
+	// +optional
+	GlobalRateLimit *GlobalRateLimit `json:"globalRateLimit,omitempty"`
 
 	// HeaderMutation changes headers and query parameters.
 	//

@@ -98,6 +98,12 @@ type MeshConfigSpec struct {
 	// +optional
 	Backends *BackendPolicy `json:"backends,omitempty"`
 
+	// RateLimitService keeps the counts of `globalRateLimit`, for all classes: of several that name one, the first by name
+	// counts. Default: port 8081 of `gatewright-ratelimit`, which the chart can deploy.
+	//
+	// +optional
+	RateLimitService *RateLimitService `json:"rateLimitService,omitempty"`
+
 	// Mesh says whether routes whose parent is a Service apply to the requests of pods. Only one GatewayClass can enable
 	// it: of several, the first by name counts.
 	//

@@ -76,7 +76,7 @@ export async function explainCluster(options: SourceOptions, io: Io): Promise<Ex
   const { changes, forbidden, isUnread } = snapshot;
   if (forbidden.includes("Gateway") && !changes.some(({ kind }) => kind === "Gateway"))
     throw new ExplainError("you may not list Gateways; name their namespace with -n, or ask the operator with --live");
-  const standIns = await standInsFor(snapshot, options.controllerName);
+  const standIns = await standInsFor(snapshot, options.controllerName, options.operatorNamespace);
   const explainer = await translate([...changes, ...standIns], { isUnread }, options, io);
   const notes = [
     ...explainer.notes,

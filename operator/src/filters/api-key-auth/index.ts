@@ -8,9 +8,10 @@ import {
 import { isFields } from "../../core/lib/index.ts";
 import { answers, type FilterReplay, lacks, mayAnswer, unpack } from "../../core/replay/index.ts";
 import { checkChangeable, checkEach, checkHeaderValues, envoyFilter, type Prepared } from "../kit/index.ts";
+import { ownHeader, recordClient } from "./client.ts";
 import { form } from "./form.ts";
 
-const prepare = ({ forwarding, keySources }: ApiKeyAuth): Partial<Prepared> => ({
+const helpersOf = ({ forwarding, keySources }: ApiKeyAuth): Partial<Prepared> => ({
   identityHeaders: { sets: [forwarding?.header ?? ""], reads: keySources.map(({ header }) => header) },
   schemes: keySources.some(({ header }) => header.toLowerCase() === "authorization")
     ? [{ header: "authorization", scheme: "Bearer" }]
@@ -25,7 +26,8 @@ const replay: FilterReplay = (config, request) => {
   if (names.length > 0 && names.every((name) => name !== "" && lacks(request, name)))
     return answers(401, "missing_api_key", `the request has no ${names.join(" or ")} header`);
   if (forwarding?.hideCredentials) for (const name of names) request.headers.delete(name);
-  if (forwarding?.header) request.headers.set(forwarding.header.toLowerCase(), [undefined]);
+  if (forwarding?.header && forwarding.header !== ownHeader)
+    request.headers.set(forwarding.header.toLowerCase(), [undefined]);
   return mayAnswer(401, "the key is missing or unknown");
 };
 
@@ -59,7 +61,7 @@ export const apiKeyAuth = envoyFilter({
     }),
   ],
   form,
-  prepare,
+  prepare: (config) => ({ ...helpersOf(config), followers: [recordClient(config)] }),
   replay,
   redact: ({ credentials, ...config }) => ({
     ...config,

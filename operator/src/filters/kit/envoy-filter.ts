@@ -85,12 +85,13 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
 }
 
 function withHelpers(name: string, prepared: Prepared): readonly NamedFilter[] {
-  const { identityHeaders, schemes, needsLength } = prepared;
+  const { identityHeaders, schemes, needsLength, followers = [] } = prepared;
   const own = preservingQuery(name, prepared);
   return [
     ...(identityHeaders ? removeForgedHeaders(identityHeaders) : []),
     ...normalizeSchemes(schemes),
     ...(needsLength ? skippingUnknownLength(own) : own),
+    ...followers,
   ];
 }
 

@@ -1,5 +1,6 @@
 import type { Any } from "@bufbuild/protobuf/wkt";
 import type { KeyValueMutation } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
+import type { NamedFilter } from "./filter.ts";
 
 /** The request headers that a guard sets, and those that it reads. */
 export type IdentityHeaders = { readonly sets: readonly string[]; readonly reads: readonly string[] };
@@ -11,6 +12,8 @@ export type AuthScheme = { readonly header: string; readonly scheme: string };
 export type Prepared = {
   readonly typedConfig: Any;
   readonly identityHeaders?: IdentityHeaders;
+  /** Instant filters that run after it. */
+  readonly followers?: readonly NamedFilter[];
   readonly schemes?: readonly AuthScheme[];
   /** It holds a response back until its end, so it must skip those of unknown length. */
   readonly needsLength?: true;
@@ -26,3 +29,6 @@ export type Prepared = {
 
 /** The metadata key under which `rbac` finds a token's claims. */
 export const claimsKey = "claims";
+
+/** The metadata with the client whose API key is verified. The filter that writes it is named after the namespace. */
+export const apiKeyClient = { namespace: "gatewright.api_key", key: "client" } as const;

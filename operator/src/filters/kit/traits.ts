@@ -12,6 +12,12 @@ export type Traits = {
   readonly authenticates?: true;
   /** It counts across requests, so all routes of a rule must share one instance. That takes a slot of its own: it is never instant. */
   readonly isLimit?: true;
+  /** A server counts for it, so it needs no shared instance. Like other limits, it can count the failed attempts at a login. */
+  readonly isSharedLimit?: true;
+  /** It reads who the client is, so it runs after the filters of its list that authenticate. */
+  readonly needsIdentity?: true;
+  /** Envoy skips it unless the route has a backend. So on a listener it waits until the route is final. */
+  readonly needsBackend?: true;
   /** It changes what the backend or the client gets. */
   readonly changesMessages?: true;
   /** Its server may change any header but its `guardedHeaders`. */
@@ -44,7 +50,8 @@ export type Traits = {
 /** It lets only some clients through. A body limit keeps no client out. */
 export const restrictsAccess = ({ isGuard, limitsBody }: Traits): boolean => isGuard === true && limitsBody !== true;
 
-export const isRateLimit = ({ isLimit, isGuard }: Traits): boolean => isLimit === true && isGuard === true;
+export const isRateLimit = ({ isLimit, isSharedLimit, isGuard }: Traits): boolean =>
+  (isLimit ?? isSharedLimit) === true && isGuard === true;
 
 /** Envoy selects the route again after it. */
 export const reselectsRoute = ({ choosesRouteAnew, isBridge }: Traits): boolean =>

@@ -21,9 +21,10 @@ export type FormProblem = { readonly field: string; readonly message: string };
 
 /** A server that a filter calls. */
 export type ServerRef = {
-  /** Relative to its form. */
+  /** Relative to its form. Empty if the form does not name the server. */
   readonly field: string;
-  readonly ref: BackendObjectReference;
+  /** A reference, or the server that the administrator has for all HTTPFilters. */
+  readonly ref: BackendObjectReference | "rateLimitService";
   /** Default: `http`. */
   readonly transport?: "http" | "grpc";
   /** Clients get its responses, past any guard of its own. */

@@ -20,12 +20,14 @@ export function withEarlyAuthentication(route: Route): Route {
 
 const authenticates = (filter: RequestFilter): boolean => traitsOf(filter).authenticates === true;
 
-/** Earlier filters that can share their slot move too, since they may prepare the credentials. So does a limit that must precede them. */
+/** Earlier filters that can share their slot move too, since they may prepare the credentials. So does a local limit that must precede them. */
 function mark<F extends RequestFilter>(filters: readonly F[]): readonly F[] {
   if (filters.some(isLoginServer)) return filters;
   const last = filters.findLastIndex(authenticates);
   return filters.map((filter, at) =>
-    at <= last && ("precedes" in filter || (traitsOf(filter).isInstant && !reselectsRoute(traitsOf(filter))))
+    at <= last &&
+    (("precedes" in filter && traitsOf(filter).isLimit) ||
+      (traitsOf(filter).isInstant && !reselectsRoute(traitsOf(filter))))
       ? { ...filter, isEarly: true }
       : filter,
   );

@@ -9,6 +9,7 @@ import type { Problem } from "../problem.ts";
 import type { FilterView } from "../views.ts";
 import { parseForm } from "./form.ts";
 import { withProviders } from "./providers.ts";
+import { defaultRateLimitService, type RateLimitService } from "./rate-limit-service.ts";
 import { createServerResolver } from "./servers.ts";
 import { withUrlServer } from "./url-server.ts";
 import { createValueReader, type ValueNotes } from "./values.ts";
@@ -22,9 +23,10 @@ export function createFilters(
   inputs: Inputs,
   grants: Grants,
   readBackend: BackendReader = createBackendReader(graph, inputs.store, noPolicies),
+  rateLimitService: RateLimitService = () => defaultRateLimitService(inputs.settings.rootNamespace),
 ): Table<FilterView> {
   const { store, quarantine, checkExtension } = inputs;
-  const serversOf = createServerResolver(graph, store, grants, readBackend);
+  const serversOf = createServerResolver(graph, store, grants, readBackend, rateLimitService);
   return graph.derive<FilterView>("filters", {
     keysOf: [store.objects.HTTPFilter],
     compute: (key) => {

@@ -17,6 +17,7 @@ export { judgeFilter } from "./judge.ts";
 export type { ClassFilters, FilterNeed } from "../views.ts";
 export { dataRefsOf } from "./data-refs.ts";
 export type { RuleSetting } from "../views.ts";
+export { createRateLimitService, defaultRateLimitService } from "./rate-limit-service.ts";
 export { createFilterServers, serverAt, serverKeysOf } from "./servers.ts";
 export { countedFor, requestFilterOf } from "./request-filter.ts";
 export { createProviderOrders, describeKeys, providersOf } from "./providers.ts";

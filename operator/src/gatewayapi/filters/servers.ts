@@ -5,22 +5,24 @@ import type { Store } from "../../core/store/index.ts";
 import { restrictsAccess, type ServerRef, typedForms } from "../../filters/index.ts";
 import { backendKeyOf, type BackendReader, createResolver, formatBackendKey } from "../backends/index.ts";
 import type { Problem } from "../problem.ts";
-import type { Grants } from "../refs/index.ts";
+import type { GrantFrom, Grants } from "../refs/index.ts";
 import type { FilterView } from "../views.ts";
 import { isMeantTo } from "./guard.ts";
+import type { RateLimitService } from "./rate-limit-service.ts";
 import { targetsOf } from "./targets.ts";
 
 /** The servers that an HTTPFilter refers to, with the paths of their fields. */
 const serverRefsOf = ({ spec }: HTTPFilter): readonly ServerRef[] =>
   typedForms(spec).flatMap(({ field, servers }) =>
-    servers.map((server) => ({ ...server, field: `spec.${field}.${server.field}` })),
+    servers.map((server) => ({ ...server, field: `spec.${field}${server.field && "."}${server.field}` })),
   );
 
 /** The keys of their backends, permitted or not. */
-export const serverKeysOf = (filter: HTTPFilter): readonly string[] =>
-  serverRefsOf(filter).flatMap(
-    ({ ref, transport }) => backendKeyOf(ref, filter.metadata.namespace ?? "", transport) ?? [],
-  );
+export const serverKeysOf = (filter: HTTPFilter, rateLimitService?: RateLimitService): readonly string[] =>
+  serverRefsOf(filter).flatMap(({ ref, transport }) => {
+    const target = ref === "rateLimitService" ? rateLimitService?.() : ref;
+    return (target && backendKeyOf(target, filter.metadata.namespace ?? "", transport)) ?? [];
+  });
 
 type Servers = NonNullable<(FilterView & { kind: "valid" })["servers"]>;
 
@@ -30,16 +32,24 @@ export function createServerResolver(
   { objects }: Store,
   grants: Grants,
   read: BackendReader,
+  rateLimitService: RateLimitService,
 ): (filter: HTTPFilter) => Servers | Problem {
   const guarded = graph.index("guardedServices", objects.HTTPFilter, (filter) =>
     isMeantTo(restrictsAccess, filter.spec) ? targetsOf(filter).map(({ service }) => service) : [],
   );
+  /** The administrator names it, so it needs no grant. */
+  function resolveRateLimitService(from: GrantFrom, transport: ServerRef["transport"]) {
+    const ref = rateLimitService();
+    const target = createResolver({ ...from, namespace: ref.namespace }, grants, read)(ref, transport);
+    const remedy = "an administrator sets the chart's value rateLimit, or rateLimitService in the MeshConfig";
+    return target.kind === "unresolved" ? { ...target, message: `${target.message}; ${remedy}` } : target;
+  }
   return (filter) => {
     const from = { group: "config.aether.io", kind: "HTTPFilter", namespace: filter.metadata.namespace ?? "" };
     const resolve = createResolver(from, grants, read);
     const servers: Servers[number][] = [];
     for (const { field, ref, transport, isForClients } of serverRefsOf(filter)) {
-      const target = resolve(ref, transport);
+      const target = ref === "rateLimitService" ? resolveRateLimitService(from, transport) : resolve(ref, transport);
       if (target.kind === "unresolved") {
         const { kind: _, reason, ...problem } = target;
         return { ...problem, field, reason: reason === "BackendNotFound" ? "RefNotFound" : reason };
@@ -59,12 +69,16 @@ export const serverAt = ({ name, origin }: Cluster): Server => ({
 });
 
 /** `serverKeysOf` by HTTPFilter key. Filters without a server cost nothing. */
-export const createFilterServers = (graph: Graph, filters: Table<HTTPFilter>): Table<readonly string[]> =>
+export const createFilterServers = (
+  graph: Graph,
+  filters: Table<HTTPFilter>,
+  rateLimitService?: RateLimitService,
+): Table<readonly string[]> =>
   graph.derive<readonly string[]>("filterServers", {
     keysOf: [graph.index("callingFilters", filters, (filter, key) => (serverRefsOf(filter).length > 0 ? [key] : []))],
     compute: (key) => {
       const filter = filters.get(key);
-      return filter && serverKeysOf(filter);
+      return filter && serverKeysOf(filter, rateLimitService);
     },
     equal: deepEqual,
   });

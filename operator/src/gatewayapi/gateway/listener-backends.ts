@@ -2,7 +2,7 @@ import type { Gateway, Listener, ListenerEntry } from "@gatewright/crd-types/gat
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { backendKeyOf, type BackendReader, type BackendView, createBackends, presenting } from "../backends/index.ts";
-import { serverKeysOf } from "../filters/index.ts";
+import { createFilterServers } from "../filters/index.ts";
 import { backendsCalledBy, serversAskedBy } from "../routes/index.ts";
 import type { GatewaySide, ListenerGroup } from "../views.ts";
 import { filtersOf } from "./listener-filters.ts";
@@ -22,10 +22,11 @@ export function createListenerBackends(
   read: BackendReader,
   /** Tables whose keys are those of further servers of filters. */
   others: readonly Table<unknown>[] = [],
+  filterServers = createFilterServers(graph, objects.HTTPFilter),
 ): ListenerBackends {
   const listenerBackendKeys = [
     ...others,
-    graph.index("backendsOfFilter", objects.HTTPFilter, serverKeysOf),
+    graph.index("backendsOfFilter", filterServers, (keys) => keys),
     graph.index("backendsOfGateway", own, ({ metadata, spec }) => keysIn(spec.listeners, metadata.namespace)),
     graph.index("backendsOfListenerSet", objects.ListenerSet, ({ metadata, spec }) =>
       keysIn(spec.listeners, metadata.namespace),

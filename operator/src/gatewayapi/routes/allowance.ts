@@ -85,10 +85,12 @@ function inOrder<F extends RequestFilter>(filters: readonly F[], order: readonly
       placeIn(order, left.filter) - placeIn(order, right.filter) ||
       compareText(left.filter, right.filter),
   );
-  const limit = sorted.find((filter) => loginsAfter(filter).length > 0);
-  if (limit === undefined) return sorted;
-  const place = sorted.findIndex((filter) => filter === limit || loginsAfter(limit).includes(filter.filter));
-  return sorted.filter((filter) => filter !== limit).toSpliced(place, 0, limit);
+  return sorted.filter((filter) => loginsAfter(filter).length > 0).reduce(beforeItsLogins<F>, sorted);
+}
+
+function beforeItsLogins<F extends RequestFilter>(filters: readonly F[], limit: F): readonly F[] {
+  const place = filters.findIndex((filter) => filter === limit || loginsAfter(limit).includes(filter.filter));
+  return filters.filter((filter) => filter !== limit).toSpliced(place, 0, limit);
 }
 
 const loginsAfter = (filter: RequestFilter) => filter.precedes ?? [];

@@ -1,7 +1,17 @@
 import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
 import type { Subject } from "../../gatewayapi/index.ts";
 import type { Change, Store } from "../../core/store/index.ts";
-import { allReferences, changeOf, grantFor, type Ref, type Reference, standInFor } from "../overview/index.ts";
+import {
+  allReferences,
+  changeOf,
+  grantFor,
+  impliedReferences,
+  namespaceOf,
+  objectAt,
+  type Ref,
+  type Reference,
+  standInFor,
+} from "../overview/index.ts";
 import type { ConditionOptions } from "./conditions.ts";
 import type { Reporter } from "./reporter.ts";
 import { tellTranslated } from "./tell.ts";
@@ -66,7 +76,10 @@ function standInsFor(lacks: readonly Lack[], store: Store, controllerName: strin
   );
   return [...distinct.values()].flatMap(({ from, subject }) => {
     if (subject.trouble === "not-granted") return grantFor(from, subject);
-    const uses: readonly Reference[] = usesOf.get(nameOf(subject)) ?? [{ from, to: subject, fields: {} }];
+    const uses: readonly Reference[] = usesOf.get(nameOf(subject)) ?? [
+      { from, to: subject, fields: {} },
+      ...impliedReferences(from, objectAt(store, from), namespaceOf(subject.key)),
+    ];
     switch (subject.kind) {
       case "Namespace":
         return changeOf(subject, {}, wantedLabels(store));

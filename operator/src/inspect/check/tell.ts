@@ -4,6 +4,7 @@ import { tellDeadEnds } from "./dead-ends.ts";
 import { tellUncopiedHeaders } from "./external-auth.ts";
 import { tellFilterOrder } from "./filter-order.ts";
 import { tellHostnames } from "./hostnames.ts";
+import { tellIdleLimits } from "./limits.ts";
 import { tellMatches } from "./matches.ts";
 import type { Translated } from "./translate.ts";
 
@@ -17,4 +18,5 @@ export function tellTranslated(translated: Translated, options: ConditionOptions
   tellConnections(translated, reporter);
   tellUncopiedHeaders(translated, reporter);
   tellFilterOrder(translated, reporter);
+  tellIdleLimits(translated, reporter);
 }

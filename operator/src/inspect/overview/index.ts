@@ -2,7 +2,15 @@ export { withDefaultClass } from "./default-class.ts";
 export { listenersOf } from "./listeners-of.ts";
 export { createLooseEnds, type LooseEnds } from "./loose-ends.ts";
 export { invalidObjects, placeIn, problemsOfFiles } from "./manifests.ts";
-export { allReferences, namespaceOf, objectAt, type Ref, type Reference, referencesOf } from "./references.ts";
+export {
+  allReferences,
+  impliedReferences,
+  namespaceOf,
+  objectAt,
+  type Ref,
+  type Reference,
+  referencesOf,
+} from "./references.ts";
 export {
   formatProblem,
   type GatewayRow,

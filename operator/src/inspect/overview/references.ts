@@ -1,5 +1,6 @@
 import { fieldOf, type Fields, isFields, textOf } from "../../core/lib/index.ts";
 import { isStoredKind, type Store, storedKinds } from "../../core/store/index.ts";
+import { defaultRateLimitService } from "../../gatewayapi/index.ts";
 
 /** An object, or a field of it. */
 export type Ref = { readonly kind: string; readonly key: string; readonly field?: string | undefined };
@@ -15,7 +16,7 @@ export const objectAt = ({ objects }: Store, { kind, key }: Ref): unknown =>
 /** The kinds of references that name none, by the name of their field. */
 const defaultKinds: readonly (readonly [RegExp, string])[] = [
   [/^parentRefs?$/, "Gateway"],
-  [/^(backend|target)Refs?$/, "Service"],
+  [/^((backend|target)Refs?|rateLimitService)$/, "Service"],
   [/^clusterTrustBundleRef$/, "ClusterTrustBundle"],
   [/(Refs?|From)$/, "Secret"],
 ];
@@ -47,6 +48,14 @@ export function referencesOf({ kind, key }: Ref, object: unknown): readonly Refe
       "Service",
     );
   return found;
+}
+
+/** The reference that a global limit implies, unless a MeshConfig names another Service. */
+export function impliedReferences({ kind, key }: Ref, object: unknown, rootNamespace: string): readonly Reference[] {
+  if (kind !== "HTTPFilter" || fieldOf(fieldOf(object, "spec"), "globalRateLimit") === undefined) return [];
+  const fields = defaultRateLimitService(rootNamespace);
+  const to = { kind: "Service", key: `${rootNamespace}/${fields.name}` };
+  return [{ from: { kind, key, field: "spec.globalRateLimit" }, to, fields }];
 }
 
 export const allReferences = (store: Store): readonly Reference[] =>

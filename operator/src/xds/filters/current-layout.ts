@@ -21,8 +21,7 @@ export function currentLayout(host: VirtualHost): Layout {
   const needsSlots = (steps: readonly Step[]) => reroutes || steps.some(({ forUpgrades }) => forUpgrades);
   const place = (steps: readonly Step[]) =>
     needsSlots(steps) ? (inSlots(steps) ?? inSlots(closed) ?? merged()) : inLists(steps);
-  const ofListener = (steps: readonly Step[]) =>
-    inListsOfListener([...steps, { filters: reroutes ? [chooseRoute] : [] }]);
+  const ofListener = (steps: readonly Step[]) => inListsOfListener(reroutes ? choosingRoute(steps) : steps);
   const ofUpgrades = host.filters?.some(treatsUpgradesApart) && [
     ...stepsOfListener(host.filters).map(asForUpgrades),
     { filters: [markFiltered] },
@@ -46,6 +45,13 @@ export function currentLayout(host: VirtualHost): Layout {
     reroutes,
   };
 }
+
+/** The first route of a request may have no backend although its final one has. */
+const choosingRoute = (steps: readonly Step[]): readonly Step[] => [
+  ...steps.filter(({ needsBackend }) => !needsBackend),
+  { filters: [chooseRoute] },
+  ...steps.filter(({ needsBackend }) => needsBackend),
+];
 
 /** A filter of the listener can change the route by its path, or by headers and parameters that some route matches. */
 const mayReroute = ({ rerouting, filters, routes }: VirtualHost): boolean =>

@@ -7,6 +7,8 @@ export type Step = {
   readonly filters: readonly NamedFilter[];
   /** It may hold back a request or a response. */
   readonly waits?: true;
+  /** Envoy skips it unless the route has a backend. */
+  readonly needsBackend?: true;
   /** Runs instead for an upgrade, such as a WebSocket. */
   readonly forUpgrades?: readonly NamedFilter[];
   /** It counts across routes, so the route table has its instance. */
@@ -29,6 +31,7 @@ function stepsOfFilter(filter: RequestFilter): readonly Step[] {
   const step: Step = {
     ...built,
     ...(mayWait(filter) && { waits: true }),
+    ...(traitsOf(filter).needsBackend && { needsBackend: true }),
     ...(origin && counter !== undefined && { limit: { counter, origin } }),
     ...(origin && isEarly && { early: origin }),
   };
@@ -54,7 +57,16 @@ export const treatsUpgradesApart = (filter: RequestFilter): boolean =>
 
 const waitsFirst = (filter: RequestFilter): boolean => traitsOf(filter).waitsFirst === true;
 
-function inRunningOrder(filters: readonly RequestFilter[]): readonly RequestFilter[] {
+const needsIdentity = (filter: RequestFilter): boolean => traitsOf(filter).needsIdentity === true;
+
+function withIdentityFirst(filters: readonly RequestFilter[]): readonly RequestFilter[] {
+  const end = filters.findLastIndex((filter) => traitsOf(filter).authenticates) + 1;
+  const head = filters.slice(0, end);
+  return [...head.filter((filter) => !needsIdentity(filter)), ...head.filter(needsIdentity), ...filters.slice(end)];
+}
+
+function inRunningOrder(stated: readonly RequestFilter[]): readonly RequestFilter[] {
+  const filters = withIdentityFirst(stated);
   const waiting = filters.findIndex((filter) => mayWait(filter) && !waitsFirst(filter));
   if (waiting === -1) return filters;
   const rest = filters.slice(waiting);

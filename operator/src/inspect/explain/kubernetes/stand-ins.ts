@@ -1,16 +1,18 @@
 import type { Change } from "../../../core/store/index.ts";
-import { grantFor, namespaceOf, referencesOf, standInFor } from "../../overview/index.ts";
+import { grantFor, impliedReferences, namespaceOf, referencesOf, standInFor } from "../../overview/index.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** Valid objects in the place of those that are referred to and may not be read. */
 export function standInsFor(
   { changes, forbidden, isUnread }: Snapshot,
   controllerName: string,
+  rootNamespace = "gatewright-system",
 ): Promise<readonly Change[]> {
   if (forbidden.length === 0) return Promise.resolve([]);
   const present = new Set(changes.map(({ kind, key }) => `${kind} ${key}`));
   const references = changes.flatMap((change) => referencesOf(change, change.object));
-  const unread = references.filter(
+  const implied = changes.flatMap((change) => impliedReferences(change, change.object, rootNamespace));
+  const unread = [...references, ...implied].filter(
     ({ to }) => isUnread(to.kind, namespaceOf(to.key)) && !present.has(`${to.kind} ${to.key}`),
   );
   const objects = [...Map.groupBy(unread, ({ to }) => `${to.kind} ${to.key}`).values()].flatMap((uses) => {

@@ -14,7 +14,7 @@ import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/
 import type { HttpFilter } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { FilterStateInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
 import { HttpRequestHeaderMatchInputSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/http_inputs_pb";
-import { knownReplays } from "../../../filters/index.ts";
+import { apiKeyClient, knownReplays } from "../../../filters/index.ts";
 import { backstopFilter, dotSegmentsFilter, knownFilters, unreadableAddress } from "../../../xds/index.ts";
 import type { LocalResponse } from "../explanation.ts";
 import {
@@ -105,9 +105,9 @@ const filtersOfEntry = (entry: HttpFilter, run: ChainRun): Iterable<Filter> =>
         entry.configType.case === "configDiscovery" ? { ...run, levels: [] } : run,
       );
 
-/** What these refuse is told with its cause: an address, a program that moves the request to another route, or a limit. */
+/** What these refuse is told with its cause: an address, a program that moves the request to another route, a limit, or a key. */
 const isUnexplained = (name: string): boolean =>
-  [unreadableAddress, "gatewright.rerouting"].includes(name) || name.startsWith(backstopFilter);
+  [unreadableAddress, "gatewright.rerouting", apiKeyClient.namespace].includes(name) || name.startsWith(backstopFilter);
 
 /** The filters that run for this request. It is lazy, because a filter can decide what a later slot runs. */
 function* filtersOf({ name, typedConfig: own }: Filter, run: ChainRun): Generator<Filter> {

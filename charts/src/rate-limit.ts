@@ -1,0 +1,131 @@
+import type { Container } from "@gatewright/crd-types/core/v1";
+import { ApiObject, Chart } from "cdk8s";
+import type { Construct } from "constructs";
+import { name as product, type OperatorOptions } from "./operator-options.ts";
+
+export const rateLimitDefaults = {
+  image: "docker.io/envoyproxy/ratelimit:3fb70258",
+  storeImage: "docker.io/valkey/valkey:8.1.4-alpine",
+} as const;
+
+/** The operator looks for this Service and port, unless a MeshConfig names others. */
+const [service, grpcPort] = ["ratelimit", 8081];
+const [store, storePort] = ["ratelimit-store", 6379];
+const healthPort = 8080;
+
+/** Limits come with each call. The service only needs their domain: it allows all requests of an unknown one. */
+export const rateLimitFiles = { "gatewright.yaml": "domain: gatewright\n" };
+
+/** The service reads its files from `config` in `root`. https://github.com/envoyproxy/ratelimit#readme */
+export const rateLimitEnvironment = (root: string, storeAddress: string): Readonly<Record<string, string>> => ({
+  RUNTIME_ROOT: root,
+  RUNTIME_WATCH_ROOT: "false",
+  RUNTIME_IGNOREDOTFILES: "true",
+  HEALTHY_WITH_AT_LEAST_ONE_CONFIG_LOADED: "true",
+  REDIS_SOCKET_TYPE: "tcp",
+  REDIS_URL: storeAddress,
+  DISABLE_STATS: "true",
+  DEBUG_HOST: "127.0.0.1",
+  // Counts need not outlive their period.
+  EXPIRATION_JITTER_MAX_SECONDS: "10",
+});
+
+const selectorOf = (component: string) => ({
+  "app.kubernetes.io/name": product,
+  "app.kubernetes.io/component": component,
+});
+
+type Part = {
+  readonly replicas: number;
+  readonly port: { readonly name: string; readonly port: number };
+  readonly container: Omit<Container, "name">;
+  readonly volume: { readonly mountPath: string; readonly source: object };
+};
+
+/** envoyproxy/ratelimit, and a Valkey for its counts: what `globalRateLimit` needs. */
+export class RateLimitService extends Chart {
+  readonly #options: OperatorOptions;
+
+  constructor(scope: Construct, id: string, options: OperatorOptions) {
+    super(scope, id);
+    this.#options = options;
+    const { rateLimitImage = rateLimitDefaults.image, rateLimitStoreImage = rateLimitDefaults.storeImage } = options;
+    const environment = rateLimitEnvironment("/etc/ratelimit", `${product}-${store}:${storePort}`);
+    this.#add("v1", "ConfigMap", service, { data: rateLimitFiles });
+    this.#run(service, {
+      replicas: 2,
+      port: { name: "grpc", port: grpcPort },
+      container: {
+        image: rateLimitImage,
+        command: ["/bin/ratelimit"],
+        env: Object.entries(environment).map(([name, value]) => ({ name, value })),
+        readinessProbe: { httpGet: { path: "/healthcheck", port: healthPort }, periodSeconds: 5 },
+      },
+      volume: { mountPath: "/etc/ratelimit/config", source: { configMap: { name: `${product}-${service}` } } },
+    });
+    this.#run(store, {
+      replicas: 1,
+      port: { name: "valkey", port: storePort },
+      container: {
+        image: rateLimitStoreImage,
+        command: ["valkey-server", "--dir", "/data", "--appendonly", "yes", "--protected-mode", "no"],
+        args: ["--maxmemory", "200mb", "--maxmemory-policy", "volatile-lru"],
+        readinessProbe: { tcpSocket: { port: storePort }, periodSeconds: 5 },
+      },
+      volume: { mountPath: "/data", source: { emptyDir: {} } },
+    });
+    // Neither asks for credentials. Envoys run in any namespace, and in the network of nodes.
+    this.#admit(service, { ports: [{ port: grpcPort }] });
+    this.#admit(store, { from: [{ podSelector: { matchLabels: selectorOf(service) } }], ports: [{ port: storePort }] });
+  }
+
+  #add(apiVersion: string, kind: string, component: string, rest: object): void {
+    const labels = { ...selectorOf(component), "app.kubernetes.io/part-of": product };
+    const metadata = { name: `${product}-${component}`, namespace: this.#options.namespace, labels };
+    new ApiObject(this, `${component}-${kind}`, { apiVersion, kind, metadata, ...rest });
+  }
+
+  #admit(component: string, ingress: object): void {
+    const spec = { podSelector: { matchLabels: selectorOf(component) }, policyTypes: ["Ingress"], ingress: [ingress] };
+    this.#add("networking.k8s.io/v1", "NetworkPolicy", component, { spec });
+  }
+
+  #run(component: string, { replicas, port, container, volume }: Part): void {
+    const { imagePullSecrets = [], nodeSelector = {}, tolerations = [], priorityClassName } = this.#options;
+    const labels = selectorOf(component);
+    const pod = {
+      automountServiceAccountToken: false,
+      enableServiceLinks: false,
+      securityContext: { runAsNonRoot: true, runAsUser: 65_532, seccompProfile: { type: "RuntimeDefault" } },
+      ...(imagePullSecrets.length > 0 && { imagePullSecrets }),
+      ...(Object.keys(nodeSelector).length > 0 && { nodeSelector }),
+      ...(tolerations.length > 0 && { tolerations }),
+      ...(priorityClassName !== undefined && { priorityClassName }),
+      containers: [
+        {
+          name: component,
+          ...container,
+          ports: [{ name: port.name, containerPort: port.port }],
+          resources: { requests: { cpu: "50m", memory: "64Mi" }, limits: { memory: "512Mi" } },
+          securityContext: {
+            allowPrivilegeEscalation: false,
+            readOnlyRootFilesystem: true,
+            capabilities: { drop: ["ALL"] },
+          },
+          volumeMounts: [{ name: "files", mountPath: volume.mountPath }],
+        },
+      ],
+      volumes: [{ name: "files", ...volume.source }],
+    };
+    this.#add("apps/v1", "Deployment", component, {
+      spec: {
+        replicas,
+        // Two stores would each have a part of the counts.
+        ...(replicas === 1 && { strategy: { type: "Recreate" } }),
+        selector: { matchLabels: labels },
+        template: { metadata: { labels }, spec: pod },
+      },
+    });
+    this.#add("v1", "Service", component, { spec: { selector: labels, ports: [port] } });
+  }
+}

@@ -1,0 +1,94 @@
+package v1
+
+// GlobalRateLimit limits the number of requests across all Envoys. Further requests are answered 429.
+//
+// An HTTPFilter has one count, wherever it is used. The rate limit service of the installation keeps it.
+type GlobalRateLimit struct {
+	// Requests is the number of requests that are allowed in each period.
+	//
+	// +required
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=1000000000
+	Requests int64 `json:"requests"`
+
+	// Per is the period. It starts with the full second, minute, hour or day in UTC.
+	//
+	// +optional
+	// +kubebuilder:default="1s"
+	// +kubebuilder:validation:Enum="1s";"1m";"1h";"24h"
+	Per string `json:"per,omitempty"`
+
+	// Keys gives each combination of their values a count of its own. Default: all requests count together.
+	//
+	// +optional
+	Keys *RateLimitKeys `json:"keys,omitempty"`
+
+	// FailureMode says what happens if the service does not answer in time: `Open` allows the request, and `Closed`
+	// answers 503.
+	//
+	// +optional
+	// +kubebuilder:default=Open
+	// +kubebuilder:validation:Enum=Open;Closed
+	FailureMode string `json:"failureMode,omitempty"`
+
+	// Timeout is how long Envoy waits for the service.
+	//
+	// +optional
+	// +kubebuilder:default="250ms"
+	Timeout Duration `json:"timeout,omitempty"`
+
+	// Mode is `ENFORCE`, or `AUDIT` to only count requests beyond the limit in Envoy's statistics.
+	//
+	// +optional
+	// +kubebuilder:default=ENFORCE
+	Mode EnforcementMode `json:"mode,omitempty"`
+
+	// RateLimitHeaders adds `X-RateLimit-Limit`, `X-RateLimit-Remaining` and `X-RateLimit-Reset` to responses.
+	//
+	// +optional
+	RateLimitHeaders bool `json:"rateLimitHeaders,omitempty"`
+}
+
+// RateLimitKeys are the values by which a limit tells requests apart. Requests that lack a value count together.
+type RateLimitKeys struct {
+	// ClientAddress counts for each client address.
+	//
+	// +optional
+	ClientAddress bool `json:"clientAddress,omitempty"`
+
+	// Headers are request headers. A client can choose their values, unless a filter before the limit sets them.
+	//
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=4
+	Headers []HeaderName `json:"headers,omitempty"`
+
+	// Claims are claims of a token that a filter has verified, such as `sub`. Each issuer has its own counts.
+	//
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=4
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=256
+	Claims []string `json:"claims,omitempty"`
+
+	// APIKeyClient counts for each client whose key `apiKeyAuth` has verified.
+	//
+	// +optional
+	APIKeyClient bool `json:"apiKeyClient,omitempty"`
+}
+
+// RateLimitService is a port of a Service that leads to envoyproxy/ratelimit.
+type RateLimitService struct {
+	// Name is the name of the Service. It is in the namespace of the MeshConfig.
+	//
+	// +required
+	Name ObjectName `json:"name"`
+
+	// Port is its port for gRPC.
+	//
+	// +required
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=65535
+	Port int32 `json:"port"`
+}

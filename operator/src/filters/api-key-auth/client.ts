@@ -1,0 +1,21 @@
+// Envoy tells whose key it has verified only in a header, which later filters can change. Limits read a copy in metadata.
+import { create } from "@bufbuild/protobuf";
+import {
+  type ApiKeyAuth,
+  ForwardingSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/api_key_auth/v3/api_key_auth_pb";
+import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_to_metadata/v3/header_to_metadata_pb";
+import { packAny } from "../../core/proto/index.ts";
+import { apiKeyClient, type NamedFilter } from "../kit/index.ts";
+
+/** Carries the name where the backend is not to get it. */
+export const ownHeader = "x-gatewright-client";
+
+/** Makes `config` set a header, and returns the filter that copies it. */
+export function recordClient(config: ApiKeyAuth): NamedFilter {
+  config.forwarding ??= create(ForwardingSchema);
+  const header = (config.forwarding.header ||= ownHeader);
+  const onHeaderPresent = { metadataNamespace: apiKeyClient.namespace, key: apiKeyClient.key };
+  const requestRules = [{ header, onHeaderPresent, remove: header === ownHeader }];
+  return { name: apiKeyClient.namespace, typedConfig: packAny(ConfigSchema, { requestRules }) };
+}

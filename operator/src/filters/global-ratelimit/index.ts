@@ -1,0 +1,97 @@
+// The limit travels in each call to envoyproxy/ratelimit, which needs no file for it: docs/adr/0052-global-limits-travel-in-the-request.md
+import { durationFromMs } from "@bufbuild/protobuf/wkt";
+import type { GlobalRateLimit } from "@gatewright/crd-types/config/v1";
+import { ApiVersion } from "@gatewright/crd-types/proto/envoy/config/core/v3/config_source_pb";
+import {
+  RateLimit_XRateLimitHeadersRFCVersion as HeadersVersion,
+  RateLimitSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ratelimit/v3/rate_limit_pb";
+import { StatusCode } from "@gatewright/crd-types/proto/envoy/type/v3/http_status_pb";
+import { RateLimitUnit } from "@gatewright/crd-types/proto/envoy/type/v3/ratelimit_unit_pb";
+import type { RequestFilter } from "../../core/ir/index.ts";
+import { parseDurationMs } from "../../core/lib/index.ts";
+import { packAny } from "../../core/proto/index.ts";
+import { type FilterReplay, passes, unpack } from "../../core/replay/index.ts";
+import { type Filter, type NamedFilter, serverOf, typedForm } from "../kit/index.ts";
+import { digestKeys, keyActions, needsIdentity } from "./keys.ts";
+
+/** The service allows all requests of a domain that none of its files declares. */
+const domain = "gatewright";
+
+const units: Readonly<Record<string, RateLimitUnit>> = {
+  "1s": RateLimitUnit.SECOND,
+  "1m": RateLimitUnit.MINUTE,
+  "1h": RateLimitUnit.HOUR,
+  "24h": RateLimitUnit.DAY,
+};
+
+const timeoutMsOf = ({ timeout = "250ms" }: GlobalRateLimit): number => parseDurationMs(timeout) ?? 0;
+
+/** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/rate_limit_filter */
+function askService(filter: RequestFilter<GlobalRateLimit>): NamedFilter {
+  const { config, origin } = filter;
+  const { requests, per = "1s", keys = {}, failureMode, mode, rateLimitHeaders } = config;
+  const { cluster: clusterName, authority } = serverOf(filter);
+  // The service joins entries with `_`, which no name, address or digest contains.
+  const owner = { descriptorKey: "filter", descriptorValue: `${origin?.namespace}/${origin?.name}` };
+  const actions = [{ case: "genericKey", value: owner } as const, ...keyActions(keys)];
+  const limit = { requestsPerUnit: requests, unit: units[per] ?? RateLimitUnit.SECOND };
+  const typedConfig = packAny(RateLimitSchema, {
+    domain,
+    rateLimitService: {
+      grpcService: { targetSpecifier: { case: "envoyGrpc", value: { clusterName, authority } } },
+      transportApiVersion: ApiVersion.V3,
+    },
+    rateLimits: [
+      {
+        actions: actions.map((actionSpecifier) => ({ actionSpecifier })),
+        limit: { overrideSpecifier: { case: "rateLimit", value: limit } },
+      },
+    ],
+    timeout: durationFromMs(timeoutMsOf(config)),
+    ...(mode === "AUDIT" ? { filterEnforced: { defaultValue: {} } } : { failureModeDeny: failureMode === "Closed" }),
+    statusOnError: { code: StatusCode.ServiceUnavailable },
+    ...(rateLimitHeaders === true && { enableXRatelimitHeaders: HeadersVersion.DRAFT_VERSION_03 }),
+    disableXEnvoyRatelimitedHeader: true,
+    enableRetryAfterHeader: true,
+    // gRPC clients would otherwise get UNAVAILABLE, and try again at once.
+    rateLimitedAsResourceExhausted: true,
+  });
+  return { name: "envoy.filters.http.ratelimit", typedConfig };
+}
+
+const replay: FilterReplay = (config) => {
+  const { filterEnforced, failureModeDeny } = unpack(RateLimitSchema, config);
+  if (filterEnforced !== undefined) return { text: "counts the request, and never refuses it" };
+  const failure = { on: "server", status: 503, text: "503, if the service does not answer" } as const;
+  return {
+    text: `if the limit is not reached${failureModeDeny ? "" : " or the service does not answer"}, the request goes on`,
+    branches: [
+      { on: "server", status: 429, text: "429, if the limit is reached and the request is for a backend" },
+      ...(failureModeDeny ? [failure] : []),
+    ],
+  };
+};
+
+const traits = { keepsPath: true, isGuard: true, needsBackend: true, isRepeatable: true } as const;
+
+export const globalRateLimit: Filter<GlobalRateLimit> = {
+  name: "globalRateLimit",
+  traits: { ...traits, isSharedLimit: true },
+  traitsFor: ({ keys = {} }) => (needsIdentity(keys) ? { ...traits, needsIdentity: true } : globalRateLimit.traits),
+  form: typedForm({
+    field: "globalRateLimit",
+    problem: (spec) => {
+      const timeoutMs = timeoutMsOf(spec);
+      return timeoutMs > 0 && timeoutMs <= 60_000 ? undefined : { field: "timeout", message: "must be from 1ms to 1m" };
+    },
+    servers: () => [{ field: "", ref: "rateLimitService", transport: "grpc" }],
+    config: (spec) => spec,
+  }),
+  build: (filter) => ({ filters: [...digestKeys(filter.config.keys ?? {}), askService(filter)] }),
+  headersOf: ({ keys }) => ({
+    writes: [],
+    reads: (header) => (keys?.headers ?? []).some((name) => name.toLowerCase() === header),
+  }),
+  replays: { ratelimit: replay, limit_key: passes },
+};

@@ -1,0 +1,19 @@
+import type { Graph, Table } from "../../core/lib/index.ts";
+import type { ClassView } from "../views.ts";
+
+/** Returns the Service that keeps the counts of all global limits. A table that calls it follows its changes. */
+export type RateLimitService = () => { readonly namespace: string; readonly name: string; readonly port: number };
+
+/** The one that the chart deploys. */
+export const defaultRateLimitService = (namespace: string) => ({ namespace, name: "gatewright-ratelimit", port: 8081 });
+
+/** An HTTPFilter has one count for all its Gateways, so the installation has one service: that of the first class that names one. */
+export function createRateLimitService(graph: Graph, classes: Table<ClassView>, namespace: string): RateLimitService {
+  const naming = graph.index("rateLimitClasses", classes, ({ isInEffect, mesh }) =>
+    isInEffect && mesh?.spec?.rateLimitService !== undefined ? [namespace] : [],
+  );
+  return () => {
+    const [first = ""] = [...(naming.get(namespace) ?? [])].toSorted();
+    return { ...defaultRateLimitService(namespace), ...classes.get(first)?.mesh?.spec?.rateLimitService };
+  };
+}

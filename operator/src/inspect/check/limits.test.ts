@@ -1,0 +1,59 @@
+import assert from "node:assert/strict";
+import { check } from "./check.ts";
+
+const api = "gateway.networking.k8s.io/v1";
+const ref = (name: string) => ({
+  type: "ExtensionRef",
+  extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
+});
+const backendRefs = [{ name: "app", port: 80 }];
+const byClaim = { globalRateLimit: { requests: 1, keys: { claims: ["sub"] } } };
+const onGateway = { targetRefs: [{ kind: "Gateway", name: "gw" }] };
+
+function findings(limit: object, rule: object): readonly string[] {
+  const objects = [
+    ["v1", "Service", "app", { ports: [{ port: 80 }] }],
+    [api, "Gateway", "gw", { gatewayClassName: "gatewright", listeners: [{ name: "a", port: 80, protocol: "HTTP" }] }],
+    [api, "HTTPRoute", "app", { parentRefs: [{ name: "gw" }], rules: [rule] }],
+    ["config.aether.io/v1", "HTTPFilter", "limit", limit],
+    ["config.aether.io/v1", "HTTPFilter", "login", { forwardAuth: { backendRef: backendRefs[0] } }],
+  ] as const;
+  const text = objects
+    .map(([apiVersion, kind, name, spec]) =>
+      JSON.stringify({ apiVersion, kind, metadata: { name, namespace: "a" }, spec }),
+    )
+    .join("\n---\n");
+  return check([{ name: "a.yaml", bytes: Buffer.from(text) }], {
+    channel: "experimental",
+    isComplete: false,
+    controllerName: "gatewright.dev/gateway-controller",
+    gatewayClass: "gatewright",
+    rootNamespace: "gatewright-system",
+    nowMs: 0,
+  })
+    .findings.filter(({ name, rule: id }) => name === "limit" && id !== "not-among-files")
+    .map(({ severity, field, message }) => `${severity} ${field}: ${message}`);
+}
+
+describe("check: global limits", () => {
+  it("accepts a limit by identity that is written before the login of its rule", () =>
+    assert.deepEqual(findings(byClaim, { backendRefs, filters: [ref("limit"), ref("login")] }), []));
+
+  it("warns of a limit by identity without a login before it", () => {
+    const expected = [
+      "warning spec: no login runs before it for HTTPRoute a/app, so all those requests count together",
+    ];
+    assert.deepEqual(findings(byClaim, { backendRefs, filters: [ref("limit")] }), expected);
+    assert.deepEqual(findings({ ...byClaim, ...onGateway }, { backendRefs, filters: [ref("login")] }), expected);
+  });
+
+  it("warns of a limit on a redirect", () => {
+    const filters = [ref("limit"), { type: "RequestRedirect", requestRedirect: { hostname: "b.test" } }];
+    assert.match(findings({ globalRateLimit: { requests: 1 } }, { filters }).join(), /does not count the redirects/);
+  });
+
+  it("rejects a timeout of 0, with which Envoy would wait forever", () =>
+    assert.deepEqual(findings({ globalRateLimit: { requests: 1, timeout: "0s" }, ...onGateway }, { backendRefs }), [
+      "error spec.globalRateLimit.timeout: must be from 1ms to 1m",
+    ]));
+});
