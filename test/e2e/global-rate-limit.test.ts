@@ -13,6 +13,7 @@ import { hasCondition, type Standalone, startStandalone } from "./support/standa
 const root = "gatewright-system";
 const limit = (name: string, more = {}, spec = {}) =>
   typedFilter(name, { globalRateLimit: { requests: 2, per: "24h", timeout: "8s", ...more }, ...spec });
+const local = (name: string, keys: object) => typedFilter(name, { localRateLimit: { requests: 2, per: "24h", keys } });
 const rule = (path: string, filters: readonly string[] = [path], backend = "app") => ({
   ...atPath(`/${path}`),
   filters: filters.map(filterRef),
@@ -52,6 +53,9 @@ const filters = [
   limit("of-listener", {}, { targetRefs: [{ kind: "Gateway", name: "gw", sectionName: "whole" }] }),
   limit("open", { requests: 1e6, timeout: "100ms" }),
   limit("closed", { requests: 1e6, timeout: "1s", failureMode: "Closed" }),
+  local("local-header", { headers: ["x-a"], clientAddress: true }),
+  local("local-claim", { claims: ["sub"] }),
+  local("local-client", { apiKeyClient: true }),
   typedFilter("move", { headerMutation: { request: { set: [{ name: "x-moved", value: "1" }] } } }),
   typedFilter("deny", { rbac: { action: "DENY", policies: [{ name: "all" }] } }),
   typedFilter("token", { jwt: { providers, optional: true } }),
@@ -62,6 +66,12 @@ const filters = [
 ];
 
 const routes = [
+  route(
+    "local",
+    rule("local-header"),
+    rule("local-claim", ["local-claim", "token"]),
+    rule("local-client", ["local-client", "key"]),
+  ),
   httpRoute(
     "moved",
     "moved.test",
@@ -254,6 +264,15 @@ describe("globalRateLimit, with two Envoys and the real service", function () {
       const names = [echo?.headers["x-gatewright-client"], echo?.headers["x-client"], echo?.headers["x-api-key"]];
       assert.deepEqual(names, path === "named" ? [undefined, "bob", undefined] : [undefined, undefined, "2"]);
     }
+  });
+
+  it("has the same keys as a localRateLimit", async () => {
+    const host = "shop.test";
+    for (const headers of [{}, { "x-a": "1" }, { "x-a": "2" }]) await answers("local-header", twice, { host, headers });
+    await answers("local-header", twice, { host, from: "127.0.0.2" });
+    for (const headers of [{}, bearing({ sub: "ann" }), bearing({ sub: "bob" })])
+      await answers("local-claim", twice, { host, headers });
+    for (const key of ["1", "2"]) await answers("local-client", twice, { host, headers: { "x-api-key": key } });
   });
 
   it("counts failed logins if it is written first, and lets no request past the guards behind it", async () => {

@@ -1,7 +1,9 @@
 // The limit travels in each call to envoyproxy/ratelimit, which needs no file for it: docs/adr/0052-global-limits-travel-in-the-request.md
+import { fromJson } from "@bufbuild/protobuf";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { GlobalRateLimit } from "@gatewright/crd-types/config/v1";
 import { ApiVersion } from "@gatewright/crd-types/proto/envoy/config/core/v3/config_source_pb";
+import { RateLimit_ActionSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import {
   RateLimit_XRateLimitHeadersRFCVersion as HeadersVersion,
   RateLimitSchema,
@@ -11,9 +13,17 @@ import { RateLimitUnit } from "@gatewright/crd-types/proto/envoy/type/v3/ratelim
 import type { RequestFilter } from "../../core/ir/index.ts";
 import { parseDurationMs } from "../../core/lib/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { type FilterReplay, passes, unpack } from "../../core/replay/index.ts";
-import { type Filter, type NamedFilter, serverOf, typedForm } from "../kit/index.ts";
-import { digestKeys, keyActions, needsIdentity } from "./keys.ts";
+import { type FilterReplay, unpack } from "../../core/replay/index.ts";
+import {
+  buildDigest,
+  digestNameOf,
+  type Filter,
+  isOfIdentity,
+  keyEntries,
+  type NamedFilter,
+  serverOf,
+  typedForm,
+} from "../kit/index.ts";
 
 /** The service allows all requests of a domain that none of its files declares. */
 const domain = "gatewright";
@@ -30,11 +40,11 @@ const timeoutMsOf = ({ timeout = "250ms" }: GlobalRateLimit): number => parseDur
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/rate_limit_filter */
 function askService(filter: RequestFilter<GlobalRateLimit>): NamedFilter {
   const { config, origin } = filter;
-  const { requests, per = "1s", keys = {}, failureMode, mode, rateLimitHeaders } = config;
+  const { requests, per = "1s", keys, failureMode, mode, rateLimitHeaders } = config;
   const { cluster: clusterName, authority } = serverOf(filter);
   // The service joins entries with `_`, which no name, address or digest contains.
   const owner = { descriptorKey: "filter", descriptorValue: `${origin?.namespace}/${origin?.name}` };
-  const actions = [{ case: "genericKey", value: owner } as const, ...keyActions(keys)];
+  const actions = [{ genericKey: owner }, ...keyEntries(keys).map(({ action }) => action)];
   const limit = { requestsPerUnit: requests, unit: units[per] ?? RateLimitUnit.SECOND };
   const typedConfig = packAny(RateLimitSchema, {
     domain,
@@ -44,7 +54,7 @@ function askService(filter: RequestFilter<GlobalRateLimit>): NamedFilter {
     },
     rateLimits: [
       {
-        actions: actions.map((actionSpecifier) => ({ actionSpecifier })),
+        actions: actions.map((action) => fromJson(RateLimit_ActionSchema, action)),
         limit: { overrideSpecifier: { case: "rateLimit", value: limit } },
       },
     ],
@@ -73,12 +83,12 @@ const replay: FilterReplay = (config) => {
   };
 };
 
-const traits = { keepsPath: true, isGuard: true, needsBackend: true, isRepeatable: true } as const;
+const traits = { keepsPath: true, isGuard: true, isSharedLimit: true, needsBackend: true, isRepeatable: true } as const;
 
 export const globalRateLimit: Filter<GlobalRateLimit> = {
   name: "globalRateLimit",
-  traits: { ...traits, isSharedLimit: true },
-  traitsFor: ({ keys = {} }) => (needsIdentity(keys) ? { ...traits, needsIdentity: true } : globalRateLimit.traits),
+  traits,
+  traitsFor: ({ keys }) => (isOfIdentity(digestNameOf(keys)) ? { ...traits, needsIdentity: true } : traits),
   form: typedForm({
     field: "globalRateLimit",
     problem: (spec) => {
@@ -88,10 +98,13 @@ export const globalRateLimit: Filter<GlobalRateLimit> = {
     servers: () => [{ field: "", ref: "rateLimitService", transport: "grpc" }],
     config: (spec) => spec,
   }),
-  build: (filter) => ({ filters: [...digestKeys(filter.config.keys ?? {}), askService(filter)] }),
+  build: (filter) => {
+    const digest = digestNameOf(filter.config.keys);
+    return { filters: [...(digest === "" ? [] : [buildDigest(digest)]), askService(filter)] };
+  },
   headersOf: ({ keys }) => ({
     writes: [],
     reads: (header) => (keys?.headers ?? []).some((name) => name.toLowerCase() === header),
   }),
-  replays: { ratelimit: replay, limit_key: passes },
+  replays: { ratelimit: replay },
 };

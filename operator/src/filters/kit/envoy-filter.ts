@@ -67,10 +67,14 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
     ...rest,
     prepare: prepared,
     ...(form && { form: typedForm(form) }),
-    build: ({ config }) => ({
-      filters: withHelpers(name, prepared(config.value)),
-      ...(traits.limitsBody && { forUpgrades: [] }),
-    }),
+    build: ({ config }) => {
+      const parts = prepared(config.value);
+      return {
+        ...(parts.before && { before: parts.before }),
+        filters: withHelpers(name, parts),
+        ...(traits.limitsBody && { forUpgrades: [] }),
+      };
+    },
     headersOf: ({ value }) => {
       const { identityHeaders, changedHeaders = [] } = prepared(value);
       // A filter that depends on a header has its name somewhere in its configuration.
@@ -95,9 +99,10 @@ function withHelpers(name: string, prepared: Prepared): readonly NamedFilter[] {
   ];
 }
 
-/** For the scripts that `withHelpers` adds. */
+/** For the scripts that support other filters. */
 export const helperReplays: Filter["replays"] = {
   auth_scheme: replayAuthScheme,
+  limit_key: passes,
   query_credentials: passes,
   query_mutation: replayQueryMutation,
   unknown_length: passes,

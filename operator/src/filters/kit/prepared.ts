@@ -12,6 +12,8 @@ export type AuthScheme = { readonly header: string; readonly scheme: string };
 export type Prepared = {
   readonly typedConfig: Any;
   readonly identityHeaders?: IdentityHeaders;
+  /** Instant filters that run before it, in a step of their own. */
+  readonly before?: readonly NamedFilter[];
   /** Instant filters that run after it. */
   readonly followers?: readonly NamedFilter[];
   readonly schemes?: readonly AuthScheme[];
@@ -30,5 +32,5 @@ export type Prepared = {
 /** The metadata key under which `rbac` finds a token's claims. */
 export const claimsKey = "claims";
 
-/** The metadata with the client whose API key is verified. The filter that writes it is named after the namespace. */
-export const apiKeyClient = { namespace: "gatewright.api_key", key: "client" } as const;
+/** The metadata with the client whose API key is verified. HTTPFilters cannot write to its namespace, which also names the filter that does. */
+export const apiKeyClient = { namespace: "gatewright.route.client", key: "client" } as const;

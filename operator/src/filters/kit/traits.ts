@@ -50,8 +50,9 @@ export type Traits = {
 /** It lets only some clients through. A body limit keeps no client out. */
 export const restrictsAccess = ({ isGuard, limitsBody }: Traits): boolean => isGuard === true && limitsBody !== true;
 
-export const isRateLimit = ({ isLimit, isSharedLimit, isGuard }: Traits): boolean =>
-  (isLimit ?? isSharedLimit) === true && isGuard === true;
+/** A limit by identity is none: it never runs before a login. */
+export const isRateLimit = ({ isLimit, isSharedLimit, isGuard, needsIdentity }: Traits): boolean =>
+  (isLimit ?? isSharedLimit) === true && isGuard === true && needsIdentity !== true;
 
 /** Envoy selects the route again after it. */
 export const reselectsRoute = ({ choosesRouteAnew, isBridge }: Traits): boolean =>

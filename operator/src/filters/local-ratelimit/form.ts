@@ -1,7 +1,7 @@
 import type { PerClientLimit } from "@gatewright/crd-types/config/v1";
 import { parseRanges, withMappedRanges } from "../../core/ir/index.ts";
 import { parseDurationMs } from "../../core/lib/index.ts";
-import type { TypedForm } from "../kit/index.ts";
+import { keyEntries, type TypedForm } from "../kit/index.ts";
 
 const all = { defaultValue: { numerator: 100 } };
 const none = { defaultValue: {} };
@@ -9,14 +9,17 @@ const none = { defaultValue: {} };
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/local_rate_limit_filter */
 export const form: TypedForm<"localRateLimit"> = {
   field: "localRateLimit",
-  config: ({ requests, per = "1s", burst = requests, mode = "ENFORCE", perClient, status }) => {
+  problem: ({ keys, perClient }) =>
+    keys && perClient && { field: "keys", message: "cannot be combined with perClient; use keys.clientAddress" },
+  config: ({ requests, per = "1s", burst = requests, mode = "ENFORCE", perClient, keys, status }) => {
     // An invalid duration becomes 0, which validation rejects.
     const fillInterval = `${(parseDurationMs(per) ?? 0) / 1000}s`;
     const tokenBucket = { maxTokens: burst, tokensPerFill: requests, fillInterval };
+    const entries = perClient === undefined ? keyEntries(keys) : [addressEntry(perClient)];
     return {
       "@type": "type.googleapis.com/envoy.extensions.filters.http.local_ratelimit.v3.LocalRateLimit",
       statPrefix: "http_filter",
-      ...(perClient === undefined ? { tokenBucket } : bucketsOfClients(tokenBucket, perClient)),
+      ...(entries.length === 0 ? { tokenBucket } : bucketsOfClients(tokenBucket, entries)),
       ...(status !== undefined && { status: { code: status } }),
       filterEnabled: all,
       filterEnforced: mode === "ENFORCE" ? all : none,
@@ -41,7 +44,9 @@ const maxClients = 10_000;
 /** Exempt clients have no descriptor, and use this bucket. */
 const endless = { maxTokens: 4_294_967_295, tokensPerFill: 4_294_967_295, fillInterval: "1s" };
 
-function bucketsOfClients(tokenBucket: object, { exempt = [] }: PerClientLimit): object {
+type Entry = { readonly key: string; readonly action: object };
+
+function addressEntry({ exempt = [] }: PerClientLimit): Entry {
   const key = "remote_address";
   const ranges = withMappedRanges(parseRanges(exempt)).map((range) => ({
     addressPrefix: range.address,
@@ -52,11 +57,15 @@ function bucketsOfClients(tokenBucket: object, { exempt = [] }: PerClientLimit):
     descriptorValue: "%DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%",
     addressMatcher: { ranges, invertMatch: true },
   };
+  return { key, action: ranges.length === 0 ? { remoteAddress: {} } : { remoteAddressMatch } };
+}
+
+function bucketsOfClients(tokenBucket: object, entries: readonly Entry[]): object {
   return {
     tokenBucket: endless,
     alwaysConsumeDefaultTokenBucket: false,
-    rateLimits: [{ actions: [ranges.length === 0 ? { remoteAddress: {} } : { remoteAddressMatch }] }],
-    descriptors: [{ entries: [{ key }], tokenBucket }],
+    rateLimits: [{ actions: entries.map(({ action }) => action) }],
+    descriptors: [{ entries: entries.map(({ key }) => ({ key })), tokenBucket }],
     maxDynamicDescriptors: maxClients,
   };
 }

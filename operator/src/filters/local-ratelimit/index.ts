@@ -1,16 +1,36 @@
-import { LocalRateLimitSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
+import { fromBinary } from "@bufbuild/protobuf";
+import {
+  type LocalRateLimit,
+  LocalRateLimitSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
 import { mayAnswer, unpack } from "../../core/replay/index.ts";
-import { envoyFilter } from "../kit/index.ts";
+import { buildDigest, digestNamespace, envoyFilter, isOfIdentity } from "../kit/index.ts";
 import { rateLimitChecks } from "./checks.ts";
 import { form } from "./form.ts";
+
+const traits = { keepsPath: true, isLimit: true, isGuard: true } as const;
+
+/** The names of the digests by which it counts. */
+const digestsOf = ({ rateLimits }: LocalRateLimit): readonly string[] =>
+  rateLimits
+    .flatMap(({ actions }) => actions)
+    .flatMap(({ actionSpecifier: action }) => (action.case === "metadata" ? (action.value.metadataKey ?? []) : []))
+    .flatMap(({ key, path }) => (key === digestNamespace ? path.slice(0, 1) : []))
+    .map(({ segment }) => String(segment.value));
+
+/** Translation asks often, so it decodes only the few configurations with a digest. */
+const needsIdentity = (bytes: Uint8Array): boolean =>
+  Buffer.from(bytes).includes(digestNamespace) && digestsOf(fromBinary(LocalRateLimitSchema, bytes)).some(isOfIdentity);
 
 export const localRatelimit = envoyFilter({
   name: "envoy.filters.http.local_ratelimit",
   does: "answers 429 to requests beyond a number in a time",
   reason: "can only refuse requests",
   byDefault: true,
-  traits: { keepsPath: true, isLimit: true, isGuard: true },
+  traits,
+  traitsFor: ({ value }) => (needsIdentity(value) ? { ...traits, needsIdentity: true } : traits),
   perRoute: LocalRateLimitSchema,
+  prepare: (config) => (digestsOf(config).length > 0 ? { before: digestsOf(config).map(buildDigest) } : {}),
   checks: rateLimitChecks,
   form,
   replay: (config) => mayAnswer(unpack(LocalRateLimitSchema, config).status?.code ?? 429, "the limit is reached"),

@@ -35,7 +35,7 @@ function findings(limit: object, rule: object): readonly string[] {
     .map(({ severity, field, message }) => `${severity} ${field}: ${message}`);
 }
 
-describe("check: global limits", () => {
+describe("check: rate limits", () => {
   it("accepts a limit by identity that is written before the login of its rule", () =>
     assert.deepEqual(findings(byClaim, { backendRefs, filters: [ref("limit"), ref("login")] }), []));
 
@@ -51,6 +51,12 @@ describe("check: global limits", () => {
     const filters = [ref("limit"), { type: "RequestRedirect", requestRedirect: { hostname: "b.test" } }];
     assert.match(findings({ globalRateLimit: { requests: 1 } }, { filters }).join(), /does not count the redirects/);
   });
+
+  it("rejects a local limit with both keys and perClient", () =>
+    assert.deepEqual(
+      findings({ localRateLimit: { requests: 1, keys: {}, perClient: {} }, ...onGateway }, { backendRefs }),
+      ["error spec.localRateLimit.keys: cannot be combined with perClient; use keys.clientAddress"],
+    ));
 
   it("rejects a timeout of 0, with which Envoy would wait forever", () =>
     assert.deepEqual(findings({ globalRateLimit: { requests: 1, timeout: "0s" }, ...onGateway }, { backendRefs }), [

@@ -35,7 +35,11 @@ function stepsOfFilter(filter: RequestFilter): readonly Step[] {
     ...(origin && counter !== undefined && { limit: { counter, origin } }),
     ...(origin && isEarly && { early: origin }),
   };
-  return [...(before ? [{ filters: before }] : []), step, ...(after ? [{ filters: after }] : [])];
+  return [
+    ...(before ? [{ filters: before, ...(step.early && { early: step.early }) }] : []),
+    step,
+    ...(after ? [{ filters: after }] : []),
+  ];
 }
 
 /** The filters of Envoy that speak for it. */

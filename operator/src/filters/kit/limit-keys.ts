@@ -1,0 +1,52 @@
+// Clients choose the values of headers, which may be long, secret or no UTF-8. So limits count by a digest of them.
+import type { JsonObject } from "@bufbuild/protobuf";
+import type { RateLimitKeys } from "@gatewright/crd-types/config/v1";
+import { claimPaths } from "../../core/lib/index.ts";
+import type { NamedFilter } from "./filter.ts";
+import { apiKeyClient, claimsKey } from "./prepared.ts";
+import { buildScript, luaFiles } from "./script.ts";
+
+const source = luaFiles("kit/sha256.lua", "kit/limit-key.lua");
+
+/** The metadata in which the script leaves digests. HTTPFilters cannot write to it. */
+export const digestNamespace = "gatewright.route.digests";
+
+/** A digest is named after what it is made of: `header=x-a&claim=sub`. Empty: the keys need none. */
+export function digestNameOf({ headers = [], claims = [], apiKeyClient: byClient }: RateLimitKeys = {}): string {
+  // The order of names does not matter, so that an edit of it keeps the counts.
+  const name = new URLSearchParams();
+  for (const header of headers.map((each) => each.toLowerCase()).toSorted()) name.append("header", header);
+  for (const claim of claims.toSorted()) name.append("claim", claim);
+  if (byClient === true) name.append("client", "");
+  return name.toString();
+}
+
+export const isOfIdentity = (digestName: string): boolean => /(^|&)(claim|client)=/.test(digestName);
+
+/** Computes a digest. It runs before the limit. */
+export function buildDigest(digestName: string): NamedFilter {
+  const parts = new URLSearchParams(digestName);
+  const inToken = (claim: string) =>
+    claimPaths(claim).map((path) => ["envoy.filters.http.jwt_authn", claimsKey, ...path]);
+  return buildScript("limit_key", source, {
+    namespace: digestNamespace,
+    key: digestName,
+    headers: parts.getAll("header").map((name) => (name === "host" ? ":authority" : name)),
+    metadata: [
+      ...(parts.has("claim") ? ["iss", ...parts.getAll("claim")] : []).map(inToken),
+      ...(parts.has("client") ? [[[apiKeyClient.namespace, apiKeyClient.key]]] : []),
+    ],
+  });
+}
+
+/** The entries of a descriptor, with their actions as JSON. Without a default, Envoy would not count a request that lacks the digest. */
+export function keyEntries(keys: RateLimitKeys = {}) {
+  const name = digestNameOf(keys);
+  const metadataKey = { key: digestNamespace, path: [{ key: name }] };
+  const metadata = { descriptorKey: "key", metadataKey, defaultValue: "none" };
+  const ofAddress: Entry = { key: "remote_address", action: { remoteAddress: {} } };
+  const ofDigest: Entry = { key: metadata.descriptorKey, action: { metadata } };
+  return [...(keys.clientAddress === true ? [ofAddress] : []), ...(name === "" ? [] : [ofDigest])];
+}
+
+type Entry = { readonly key: string; readonly action: JsonObject };
