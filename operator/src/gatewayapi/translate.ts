@@ -256,7 +256,14 @@ export function createGatewaySide(
   const filters = createFilters(graph, inputs, grants, readService, rateLimitService);
   const readBackend = withUrlBackends(readService, filters);
   const filterServers = createFilterServers(graph, inputs.store.objects.HTTPFilter, rateLimitService);
-  const asked = createListenerBackends(graph, inputs.store, own, readBackend, [indexUrlBackends(graph, filters)], filterServers);
+  const asked = createListenerBackends(
+    graph,
+    inputs.store,
+    own,
+    readBackend,
+    [indexUrlBackends(graph, filters)],
+    filterServers,
+  );
   const attachedFilters = createAttachedFilters(graph, inputs.store.objects.HTTPFilter);
   const filterTables = { filters, classFilters, attachedFilters, listenerBackends: asked.listenerBackends };
   // Parameters decide whether a Gateway is served at all.
