@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
 import { runCli } from "../../operator/src/commands/cli/index.ts";
 import { validate } from "../../operator/src/serve/admission/validators.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../e2e/support/manifests.ts";
+import { envoyBinary } from "../support/envoy.ts";
 import { parseManifests, toChange } from "../support/translation.ts";
 import { captureIo } from "../support/capture-io.ts";
 import { run } from "./support/command.ts";
@@ -56,6 +59,18 @@ describe("an HTTPFilter with oidc", () => {
     const secrets = await printed(["translate", "--kind", "secret"]);
     assert.equal(secrets.match(/\[redacted\]/g)?.length, 2, secrets);
     assert.doesNotMatch(secrets + (await printed(["translate", "--kind", "virtualHost"])), /hunter2/);
+  });
+
+  it("is printed by translate as a configuration that Envoy accepts, with and without its secrets", async function () {
+    this.timeout(60_000);
+    for (const flags of [[], ["--show-secrets"]]) {
+      const whole = await printed(["translate", "-o", "json", ...flags], {
+        clientAuthentication: "Basic",
+        cookieDomain: "a.io",
+      });
+      assert.deepEqual([whole.includes("hmac_secret"), whole.includes("hunter2")], [true, flags.length > 0]);
+      await promisify(execFile)(await envoyBinary(), ["--mode", "validate", "--config-yaml", whole]);
+    }
   });
 
   it("is validated by the webhook", () => {

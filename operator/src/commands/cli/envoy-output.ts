@@ -39,7 +39,7 @@ const isObject = (json: Json | undefined): json is JsonObject =>
 const staticSecrets = (whole: JsonObject): readonly JsonObject[] =>
   list(members(whole["static_resources"])["secrets"]).filter(isObject);
 
-/** Removes private keys by referring to certificates over ADS, as the running product does. Envoy would reject a placeholder key. */
+/** Removes private keys by referring to secrets over ADS, as the running product does. Envoy would reject a placeholder key. */
 function withoutSecrets(whole: JsonObject, configuration: ConfigurationKey): JsonObject {
   const { secrets, ...resources } = members(whole["static_resources"]);
   if (secrets === undefined) return whole;
@@ -64,12 +64,21 @@ const list = (json: Json | undefined): readonly Json[] => (Array.isArray(json) ?
 
 const adsSource: Json = { ads: {}, resource_api_version: "V3", initial_fetch_timeout: "0s" };
 
+/** The fields that name secrets. */
+const secretFields = new Set([
+  "tls_certificate_sds_secret_configs",
+  "validation_context_sds_secret_config",
+  "token_secret",
+  "hmac_secret",
+]);
+
+const overAds = (json: Json): Json =>
+  Array.isArray(json) ? json.map(overAds) : isObject(json) ? { ...json, sds_config: adsSource } : json;
+
 function askByName(resources: JsonObject): JsonObject {
   const entries = Object.entries(resources).map(([name, value]): [string, Json] => [
     name,
-    name === "tls_certificate_sds_secret_configs" && Array.isArray(value)
-      ? value.map((secret) => (isObject(secret) ? { ...secret, sds_config: adsSource } : secret))
-      : walk(value),
+    secretFields.has(name) ? overAds(value) : walk(value),
   ]);
   return Object.fromEntries(entries);
 }
