@@ -1,6 +1,13 @@
 import type { HTTPFilterSpec, TargetRef } from "@gatewright/crd-types/config/v1";
 import type { ExtensionSpec } from "../../core/ir/index.ts";
-import { traitsOf, traitsOfName, typedFormFields, typedForms, type ValueReader } from "../../filters/index.ts";
+import {
+  knownFilters,
+  traitsOf,
+  traitsOfName,
+  typedFormFields,
+  typedForms,
+  type ValueReader,
+} from "../../filters/index.ts";
 import type { RuleSetting } from "../views.ts";
 import { builtInFields, builtInFieldsOf, translateBuiltIn } from "./built-in.ts";
 import { withValues } from "./values-from.ts";
@@ -59,7 +66,11 @@ function parseTyped(stated: HTTPFilterSpec, scope: "route" | "chain", values: Va
   if (traitsOfName(typed.filter).replacesResponses && stated.targetRefs?.some(isService))
     return problem("spec.targetRefs", `Services do not support ${typed.field}; refer to the filter from a rule`);
   const spec = typed.specOf(values);
-  if (stated.targetRefs?.length && traitsOf({ filter: spec.filter, config: spec.typedConfig }).rewritesPath)
+  // The configuration of one of Envoy's filters is not encoded yet.
+  const traits = knownFilters.has(spec.filter)
+    ? traitsOfName(spec.filter)
+    : traitsOf({ filter: spec.filter, config: spec.typedConfig });
+  if (stated.targetRefs?.length && traits.rewritesPath)
     return problem("spec.targetRefs", "a filter that may change the path cannot have targets; refer to it from a rule");
   return { kind: "form", spec, scope, typed: true, authorsPath: typed.authorsPath };
 }
