@@ -66,12 +66,12 @@ export function agree({ kind }: Case, ours: Verdict, theirs: Verdict): boolean {
   return ours === (kind === "Namespace" ? theirs.replace(" metadata.labels metadata.name", " metadata.name") : theirs);
 }
 
-export const isMeantToDiffer = (one: Case): boolean => hasListAsBytes(one) || hasTypeOfOtherType(one);
+export const isMeantToDiffer = (one: Case): boolean => hasListAsBytes(one) || hasInvalidType(one);
 
-/** The CRD cannot have a schema for `@type`, because `cdk8s import` rejects the name. We still require a string. */
-function hasTypeOfOtherType({ kind, object }: Case): boolean {
+/** The CRD cannot have a schema for `@type`, because `cdk8s import` rejects the name. We still require a string of 1 to 512 characters. */
+function hasInvalidType({ kind, object }: Case): boolean {
   const type = fieldOf(fieldOf(object["spec"], "typedConfig"), "@type");
-  return kind === "HTTPFilter" && type !== undefined && typeof type !== "string";
+  return kind === "HTTPFilter" && type !== undefined && (typeof type !== "string" || !/^.{1,512}$/su.test(type));
 }
 
 /** Go accepts a list of numbers as the bytes of a Secret or ConfigMap. We reject it as a likely mistake. */
