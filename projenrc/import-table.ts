@@ -271,20 +271,16 @@ const translationBoundaries = [
   inTranslation("**/*.test.ts"),
 ];
 
+const ofConstructs = ["@gatewright/check", "@gatewright/crd-types", "@bufbuild/protobuf", "cdk8s", "constructs"];
+
 /** The table as rules of the linter. */
 export const boundaries = [
   restrict("crd-types/src/**/*.ts", [forbidLibraries("crd-types", [])]),
   restrict("crd-types/src/protobuf/**/*.ts", [forbidLibraries("crd-types/protobuf", ["@bufbuild/protobuf"])]),
   restrict("crd-types/src/rules/**/*.ts", [forbidLibraries("crd-types/rules", ["@bufbuild/cel"])]),
-  restrict("constructs/src/**/*.ts", [
-    forbidLibraries("constructs", [
-      "@gatewright/check",
-      "@gatewright/crd-types",
-      "@bufbuild/protobuf",
-      "cdk8s",
-      "constructs",
-    ]),
-  ]),
+  restrict("constructs/src/**/*.ts", [forbidLibraries("constructs", ofConstructs)]),
+  // Its tests combine our constructs with those of cdk8s-plus, as apps do.
+  restrict("constructs/src/**/*.test.ts", [forbidLibraries("constructs", [...ofConstructs, "cdk8s-plus-28"])]),
   // `check` publishes the operator's validation without its dependencies.
   restrict("check/src/**/*.ts", [forbidLibraries("check", [])]),
   restrict("charts/src/**/*.ts", [

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { schemas } from "@gatewright/crd-types/schemas";
 import type { Schema } from "@gatewright/crd-types/schema";
-import { isStoredKind } from "../../../operator/src/core/store/index.ts";
+import { isServed } from "./rule-cases.ts";
 import type { Case } from "./corpus.ts";
 import { essence, isMeantToDiffer, ourVerdict, type Verdict } from "./verdict.ts";
 
@@ -33,7 +33,7 @@ describe("manifests, compared with the code of kubectl and the API server", () =
   it("have broken every rule of the kinds that are served", () => {
     const said = (kind: string) => (groups.get(kind) ?? []).flatMap(({ problems }) => problems).join("\n");
     const unbroken = Object.entries(schemas)
-      .filter(([kind]) => isStoredKind(kind))
+      .filter(([kind]) => isServed(kind))
       .flatMap(([kind, schema]) => [...rulesOf(schema)].map((message) => ({ kind, message })))
       .filter(({ kind, message }) => !said(kind).includes(message) && !beforehand.has(message));
     assert.deepEqual(unbroken, []);

@@ -1,7 +1,7 @@
 import { schemas } from "@gatewright/crd-types/schemas";
 import type { Schema } from "@gatewright/crd-types/schema";
 import fc from "fast-check";
-import { storedKinds } from "../../../operator/src/core/store/index.ts";
+import { storedKinds, unsupportedKinds } from "../../../operator/src/core/store/index.ts";
 import { validValues } from "../structural-schema/values.ts";
 import type { Case } from "./corpus.ts";
 import { edgeCases } from "./edge-cases.ts";
@@ -304,6 +304,11 @@ export const writtenRuleCases: readonly Case[] = [
     { hops: 1, addresses: ["192.0.2.10"] },
     {},
   ].map((trustedProxies) => object("MeshConfig", "config.aether.io/v1", { clients: { trustedProxies } })),
+  ...[{ name: "a" }, xBackend].map((reference) =>
+    object("HTTPFilter", "config.aether.io/v1", {
+      jwt: { providers: [{ name: "a", issuer: "https://a.example", backendRef: reference }] },
+    }),
+  ),
   ...extensionCases,
   ...edgeCases,
 ];
@@ -318,9 +323,13 @@ const versions: Readonly<Record<string, string>> = {
   EnvoyFilter: "networking.istio.io/v1alpha3",
 };
 
+/** Unsupported kinds are stored only to say so in their status, and are not validated. */
+export const isServed = (kind: string): boolean =>
+  kind in storedKinds && !unsupportedKinds.some((each) => each === kind);
+
 /** Objects that fit their schemas, but may violate CEL rules. */
 export function inventedRuleCases(seed: number, runs: number): readonly Case[] {
-  const withRules = Object.entries(schemas).filter(([kind, schema]) => kind in storedKinds && hasRules(schema));
+  const withRules = Object.entries(schemas).filter(([kind, schema]) => isServed(kind) && hasRules(schema));
   return withRules.flatMap(([kind, schema]) =>
     fc.sample(validValues(schema), { seed, numRuns: runs }).map((value): Case => {
       const { status: _, ...rest } = JSON.parse(JSON.stringify(value));
