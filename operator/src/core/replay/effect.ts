@@ -1,15 +1,7 @@
 import type { Any } from "@bufbuild/protobuf/wkt";
 import type { FractionalPercent } from "@gatewright/crd-types/proto/envoy/type/v3/percent_pb";
-import type { Dependency, Request } from "./request.ts";
-
-export type LocalResponse = {
-  readonly status: number;
-  /** Envoy's RESPONSE_CODE_DETAILS, without any part in brackets. */
-  readonly details: string;
-  readonly location?: string;
-  /** The reason in the status of the object that causes it, such as `BackendNotFound`. */
-  readonly reason?: string;
-};
+import type { Dependency, LocalResponse } from "./outcome.ts";
+import type { Request } from "./request.ts";
 
 /** What a filter does with a request, besides changing it. */
 export type Effect = {

@@ -3,4 +3,5 @@ export * from "./effect.ts";
 export * from "./headers.ts";
 export * from "./known-fields.ts";
 export * from "./matchers.ts";
+export * from "./outcome.ts";
 export * from "./request.ts";

@@ -1,4 +1,5 @@
 import type { Any } from "@bufbuild/protobuf/wkt";
+import type { Dependency } from "./outcome.ts";
 
 /** The lines of each header. A line is undefined if its value is not known. */
 export type Headers = Map<string, readonly (string | undefined)[]>;
@@ -19,8 +20,6 @@ export type Request = {
   /** Headers that a filter may or may not have changed; `*` stands for all. */
   readonly unsettled: Set<string>;
 };
-
-export type Dependency = "share" | "server" | "filter" | "program" | "header" | "client" | "gateway" | "assumption";
 
 /** Something that happens to a request. With `on`, it only may happen. */
 export type Event = {

@@ -1,5 +1,6 @@
-// The answers of `explain`, as `-o json` prints them. docs/explain.schema.json describes the same. Browsers use this file: it imports nothing.
-import type { Dependency, LocalResponse } from "../../core/replay/index.ts";
+// The answers of `explain`, as `-o json` prints them. docs/explain.schema.json describes the same. Browsers use this file.
+// oxlint-disable-next-line no-restricted-imports -- the folder's index needs Node's types, which the page lacks.
+import type { Dependency, LocalResponse } from "../../core/replay/outcome.ts";
 
 export type { Dependency, LocalResponse };
 

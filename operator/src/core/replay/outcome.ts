@@ -1,0 +1,12 @@
+// The dashboard's page is compiled against this file, which must import nothing.
+
+export type Dependency = "share" | "server" | "filter" | "program" | "header" | "client" | "gateway" | "assumption";
+
+export type LocalResponse = {
+  readonly status: number;
+  /** Envoy's RESPONSE_CODE_DETAILS, without any part in brackets. */
+  readonly details: string;
+  readonly location?: string;
+  /** The reason in the status of the object that causes it, such as `BackendNotFound`. */
+  readonly reason?: string;
+};
