@@ -38,6 +38,7 @@ describe("programKey()", () => {
       ["go.mod", "module example.com/one // v2\n"],
       ["go.sum", "x\n"],
       ["internal/a.go", "package other\n"],
+      ["embedded/a.yaml", "kind: Gateway\n"],
     ] as const;
     for (const [file, content] of edits) {
       await write(file, content);
@@ -47,7 +48,7 @@ describe("programKey()", () => {
     keys.add(await programKey(program()));
     keys.add(await programKey(program({ flags: ["-ldflags=-s"] })));
     keys.add(await programKey(program({ environment: { GOTOOLCHAIN: "go9" } })));
-    assert.equal(keys.size, 7);
+    assert.equal(keys.size, 8);
   });
 
   it("ignores files that are not part of the program", async () => {

@@ -8,7 +8,7 @@ export async function programKey(program: GoProgram): Promise<string> {
   const hash = createHash("sha256");
   const recipe = [program.package, program.test === true, program.flags, program.environment, process.arch];
   hash.update(JSON.stringify(recipe));
-  const files = ["go.mod", "go.sum", ...(program.own === true ? await goFiles(program) : [])];
+  const files = ["go.mod", "go.sum", ...(program.own === true ? await sourceFiles(program) : [])];
   for (const file of files) {
     hash.update(`\0${file}\0`);
     hash.update(await readFile(path.join(program.module, file)));
@@ -16,7 +16,8 @@ export async function programKey(program: GoProgram): Promise<string> {
   return hash.digest("hex").slice(0, 16);
 }
 
-async function goFiles({ module, test }: GoProgram): Promise<string[]> {
+/** Go files, and the manifests that they embed. */
+async function sourceFiles({ module, test }: GoProgram): Promise<string[]> {
   const all = await readdir(module, { recursive: true });
-  return all.filter((file) => file.endsWith(".go") && (test === true || !file.endsWith("_test.go"))).toSorted();
+  return all.filter((file) => /\.(go|yaml)$/.test(file) && (test === true || !file.endsWith("_test.go"))).toSorted();
 }
