@@ -515,6 +515,8 @@ for (const delivery of ["Mirror", "Agent"] as const)
         await greets("cold");
         await use((await pushForBoth("warm")).module);
         await greets("warm");
+        // Envoy may load the files again until it has applied the whole edit.
+        await reports(/Programmed=True/);
         await registry.stop();
         try {
           await rm(join(folder, "pod/modules"), { recursive: true });
