@@ -1,6 +1,7 @@
 // From a TrafficExtension and a real registry to a real Envoy, by the mirror and by the agent.
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createServer, type Server } from "node:http";
 import { type ClientHttp2Session, connect } from "node:http2";
@@ -314,10 +315,14 @@ for (const delivery of ["Mirror", "Agent"] as const)
       const module = await push("configured");
       await use(module);
       await greets("configured");
-      const requests = registry.requests().length;
+      // Each pull starts at the tag. Builds of earlier tests may still be fetched.
+      const pulls = () =>
+        registry.requests().filter((request) => JSON.stringify(request).includes("configured")).length;
+      const earlier = pulls();
+      assert.ok(earlier > 0);
       await use({ ...module, filterConfig: { a: 1 } });
       await eventually(target, "/", ({ headers }) => headers["x-greeting-config"] === '{"a":1}');
-      assert.equal(registry.requests().length, requests);
+      assert.equal(pulls(), earlier);
     });
 
     it("loads an image in the layout of Built on Envoy, pinned by its index", async () => {
@@ -515,11 +520,16 @@ for (const delivery of ["Mirror", "Agent"] as const)
         await greets("cold");
         await use((await pushForBoth("warm")).module);
         await greets("warm");
-        // Envoy may load the files again until it has applied the whole edit.
+        // The new agent has never served the first build. One that has may offer its deleted file: see docs/modules.md.
+        await restartProxy();
+        await greets("warm");
         await reports(/Programmed=True/);
+        // The agent fetches replaced builds too, and must have finished.
+        const { sha256 } = await buildModule("http", { GREETING: "cold", ABI: "v0.1.0" });
+        await until(() => existsSync(join(folder, `pod/modules/${sha256}.so`)), 30_000);
         await registry.stop();
         try {
-          await rm(join(folder, "pod/modules"), { recursive: true });
+          await rm(join(folder, "pod/modules"), { recursive: true, maxRetries: 5 });
           await use(cold);
           await reports(/Programmed=False FetchFailed.*previous code keeps running/);
           await greets("warm");
