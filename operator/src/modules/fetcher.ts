@@ -1,4 +1,4 @@
-import type { Clock, Sensitive } from "../core/lib/index.ts";
+import { type Clock, namespaceOf, type Sensitive } from "../core/lib/index.ts";
 import type { ModuleCache } from "./cache/module-cache.ts";
 import type { PeerCache } from "./cache/peer-cache.ts";
 import { ModuleFault } from "./fault.ts";
@@ -64,7 +64,7 @@ export function createFetcher(cache: ModuleCache, clock: Clock, options: Fetcher
 
   async function limited<T>({ url, requester }: WantedModule["request"], download: () => Promise<T>): Promise<T> {
     const [host = ""] = url.replace(/^\w+:\/\//, "").split("/");
-    const key = `${host} ${requester.split("/")[0]}`;
+    const key = `${host} ${namespaceOf(requester)}`;
     const turnstile = turnstiles.get(key) ?? new Turnstile(maxDownloads);
     turnstiles.set(key, turnstile);
     const count = (result: "Success" | ModuleFailureReason) =>

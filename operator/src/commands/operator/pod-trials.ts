@@ -17,6 +17,7 @@ import {
   fieldOf,
   growingPause,
   messageOf,
+  namespaceOf,
   pause,
   textOf,
 } from "../../core/lib/index.ts";
@@ -71,9 +72,8 @@ export function createPodTrials(options: PodTrialsOptions): TryModule {
     if (others.length === proxies.length && !others.includes(nodesConfiguration))
       throw new Error("its Gateways have another image or environment than their class");
     const run = { ...options, signal, onWait, nowMs, askedMs: nowMs(), pods };
-    const [namespace = ""] = candidate.wanted.request.requester.split("/");
     const failure = await enqueue(
-      namespace,
+      namespaceOf(candidate.wanted.request.requester),
       () => runPod(run, candidate),
       signal,
       () => onWait("other trials to end"),

@@ -35,6 +35,7 @@ export {
 export { isAbsolutePath, isPreciseHostname } from "./http-syntax.ts";
 export { normalPath, normalPathRegex } from "./normal-path.ts";
 export { type Logger, silentLogger } from "./logger.ts";
+export { namespaceOf, objectKey } from "./object-key.ts";
 export { allowsPlainHttp, isListedHost } from "./plain-http.ts";
 export { parsePem, type PemBlock } from "./pem.ts";
 export { more } from "./more.ts";

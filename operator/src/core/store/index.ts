@@ -1,3 +1,4 @@
+export { objectKey } from "../lib/index.ts";
 export {
   type BackendKind,
   backendKinds,
@@ -11,5 +12,5 @@ export {
   storedKinds,
 } from "./kinds.ts";
 export { type FieldPlace, type OptionalField, optionalFields } from "./optional-fields.ts";
-export { type Change, createStore, keyOf, objectKey, type Store, watchChanges } from "./store.ts";
+export { type Change, createStore, keyOf, type Store, watchChanges } from "./store.ts";
 export { type MaybeUnread, type UnreadField, unreadFieldsOf } from "./unread.ts";

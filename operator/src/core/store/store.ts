@@ -1,4 +1,4 @@
-import { deepEqual, type Graph, isFields, type Source } from "../lib/index.ts";
+import { deepEqual, type Graph, isFields, objectKey, type Source } from "../lib/index.ts";
 import { type StoredKind, type StoredKinds, storedKinds } from "./kinds.ts";
 
 /** An object was added, changed or removed. */
@@ -69,8 +69,6 @@ function entriesIn(status: unknown, field: "parents" | "ancestors"): readonly un
     ? list.map((entry) => (isFields(entry) ? { ...entry, conditions: undefined } : entry))
     : [];
 }
-
-export const objectKey = (namespace: string, name: string): string => `${namespace}/${name}`;
 
 export const keyOf = ({
   metadata,

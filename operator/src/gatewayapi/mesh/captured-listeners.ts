@@ -12,14 +12,14 @@ import {
   type Telemetry,
   withTelemetry,
 } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { deepEqual, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import { keptSlashes } from "../gateway/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { parseRouteKey, type RouteObject, type RouteObjects } from "../route-objects.ts";
 import type { AttachmentView, RulesView } from "../views.ts";
 import type { FilteredPorts } from "./mesh-routes.ts";
 import type { MeshView } from "./mesh.ts";
-import { clusterIPsOf, isForConnections, namespaceOf } from "./service-ports.ts";
+import { clusterIPsOf, isForConnections } from "./service-ports.ts";
 
 export type CaptureSources = {
   readonly mesh: Table<MeshView>;

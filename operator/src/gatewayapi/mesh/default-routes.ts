@@ -1,13 +1,13 @@
 import type { ServicePort } from "@gatewright/crd-types/core/v1";
 import { nodesConfiguration } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { deepEqual, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import { keyOf, type Store } from "../../core/store/index.ts";
 import { targetedServices } from "../refs/index.ts";
 import { targetsOf } from "../filters/index.ts";
 import { routeKey, type RouteObject, type RouteObjects } from "../route-objects.ts";
 import type { MeshView } from "./mesh.ts";
 import { carriesRequests, isNamedHttp2 } from "./port-protocol.ts";
-import { isForConnections, namespaceOf, type PortClaims, tcpPortsOf } from "./service-ports.ts";
+import { isForConnections, type PortClaims, tcpPortsOf } from "./service-ports.ts";
 
 /** The HTTP ports that HTTPFilters or TrafficExtensions target while the mesh is enabled, by Service key. */
 export function createFilteredPorts(

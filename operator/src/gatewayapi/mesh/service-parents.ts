@@ -8,7 +8,7 @@ import {
   RouteReasonUnsupportedValue,
 } from "@gatewright/crd-types/gateway/v1";
 import { capturedRouteTable, gatewayOf, nodesConfiguration } from "../../core/ir/index.ts";
-import type { Table } from "../../core/lib/index.ts";
+import { namespaceOf, type Table } from "../../core/lib/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { whyUnwatched } from "../unwatched.ts";
 import { anyHost, type RouteName, type ServiceParents } from "../attach/index.ts";
@@ -18,7 +18,7 @@ import type { Subject } from "../problem.ts";
 import type { RouteKindName } from "../route-objects.ts";
 import type { AttachedListener, DesiredCondition, ParentView } from "../views.ts";
 import type { MeshView } from "./mesh.ts";
-import { fittingPorts, namespaceOf, type PortClaims, selectedPorts, serviceOf, tcpPortsOf } from "./service-ports.ts";
+import { fittingPorts, type PortClaims, selectedPorts, serviceOf, tcpPortsOf } from "./service-ports.ts";
 
 /** Conflicts are a proposal of the GEP; the API has no constant for them yet. */
 const reasonConflicted = "Conflicted";

@@ -12,8 +12,6 @@ import { carriesRequests, carriesTls } from "./port-protocol.ts";
 export const serviceOf = ({ namespace, name }: ParentReference, local: string): string =>
   objectKey(namespace === undefined || namespace === "" ? local : namespace, name);
 
-export const namespaceOf = (service: string): string => service.slice(0, service.indexOf("/"));
-
 /** Headless Services and external names have none. */
 export const clusterIPsOf = ({ spec = {} }: Service): readonly string[] =>
   spec.type === "ExternalName"

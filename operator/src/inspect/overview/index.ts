@@ -1,3 +1,4 @@
+export { namespaceOf } from "../../core/lib/index.ts";
 export { withDefaultClass } from "./default-class.ts";
 export { listenersOf } from "./listeners-of.ts";
 export { createLooseEnds, type LooseEnds } from "./loose-ends.ts";
@@ -6,7 +7,6 @@ export { withOpenRoutes } from "./open-routes.ts";
 export {
   allReferences,
   impliedReferences,
-  namespaceOf,
   objectAt,
   type Ref,
   type Reference,

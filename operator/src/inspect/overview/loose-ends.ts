@@ -12,7 +12,7 @@ import {
   type Subject,
   targetedBackend,
 } from "../../gatewayapi/index.ts";
-import { createGraph, deepEqual, fieldOf, type Table } from "../../core/lib/index.ts";
+import { createGraph, deepEqual, fieldOf, namespaceOf, type Table } from "../../core/lib/index.ts";
 import {
   type BackendKind,
   backendKinds,
@@ -22,7 +22,6 @@ import {
   podLabelsOf,
   type StoredKind,
 } from "../../core/store/index.ts";
-import { namespaceOf } from "./references.ts";
 import type { Problem, RowContext } from "./rows.ts";
 
 /**

@@ -1,8 +1,7 @@
 import type { ForeignPolicy, PolicyTarget } from "../../cluster/source/index.ts";
-import { type Fields, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
+import { type Fields, fieldsOf, listOf, namespaceOf, textOf } from "../../core/lib/index.ts";
 import { isStoredKind, type Store } from "../../core/store/index.ts";
 import { matchesSelector, parseParentKey, parseRouteKey, type Translation } from "../../gatewayapi/index.ts";
-import { namespaceOf } from "./references.ts";
 
 type Served = Pick<Translation, "attachments"> & { readonly store: Store };
 type Place = { readonly kind: string; readonly key: string; readonly listener?: string };

@@ -1,11 +1,9 @@
-import { fieldOf, type Fields, isFields, textOf } from "../../core/lib/index.ts";
+import { fieldOf, type Fields, isFields, namespaceOf, textOf } from "../../core/lib/index.ts";
 import { isStoredKind, type Store, storedKinds } from "../../core/store/index.ts";
 import { defaultRateLimitService, sliceOwners } from "../../gatewayapi/index.ts";
 
 /** An object, or a field of it. */
 export type Ref = { readonly kind: string; readonly key: string; readonly field?: string | undefined };
-
-export const namespaceOf = (key: string): string => key.slice(0, Math.max(0, key.indexOf("/")));
 
 /** `from.field` is where the reference stands. */
 export type Reference = { readonly from: Ref; readonly to: Ref; readonly fields: Fields };

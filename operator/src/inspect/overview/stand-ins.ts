@@ -2,10 +2,10 @@
 import { createPrivateKey, createPublicKey } from "node:crypto";
 import { kinds } from "@gatewright/crd-types";
 import { readObjects } from "../../cluster/source/index.ts";
-import { fieldOf, type Fields, textOf } from "../../core/lib/index.ts";
+import { fieldOf, type Fields, namespaceOf, textOf } from "../../core/lib/index.ts";
 import { type BackendKind, type Change, isBackendKind, isStoredKind, storedKinds } from "../../core/store/index.ts";
 import { definitionOf } from "../../gatewayapi/index.ts";
-import { namespaceOf, type Ref, type Reference, referencesOf } from "./references.ts";
+import { type Ref, type Reference, referencesOf } from "./references.ts";
 
 /** Self-signed, a CA, and valid from 1970 to 9999. Its private key is the number 1. */
 const certificate = `-----BEGIN CERTIFICATE-----

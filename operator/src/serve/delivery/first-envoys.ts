@@ -1,5 +1,5 @@
 // docs/adr/0087-one-envoy-first.md
-import { compareText } from "../../core/lib/index.ts";
+import { compareText, namespaceOf } from "../../core/lib/index.ts";
 import type { ModuleFailure } from "../../modules/index.ts";
 import { isSameRuntime, type Runtime } from "./witnesses.ts";
 
@@ -30,8 +30,8 @@ export function chooseFirst(fleet: Fleet, runtime: Runtime): readonly string[] {
       return fit.map(({ envoy }) => envoy).toSorted(compareText)[0] ?? [];
     });
   // Namespaces take turns, so that the idle Gateways of one cannot take all places.
-  const byNamespace = Map.groupBy(chosen, (envoy) => envoy.split("/")[0]);
-  const turnOf = (envoy: string) => byNamespace.get(envoy.split("/")[0])?.indexOf(envoy) ?? 0;
+  const byNamespace = Map.groupBy(chosen, namespaceOf);
+  const turnOf = (envoy: string) => byNamespace.get(namespaceOf(envoy))?.indexOf(envoy) ?? 0;
   return chosen.toSorted((left, right) => turnOf(left) - turnOf(right)).slice(0, maxFirst);
 }
 

@@ -1,5 +1,5 @@
 import type { ExtensionPlans } from "../../gatewayapi/index.ts";
-import type { Clock, Source } from "../../core/lib/index.ts";
+import { type Clock, namespaceOf, type Source } from "../../core/lib/index.ts";
 import type { ModuleState, ModuleStore } from "../../modules/index.ts";
 
 export type ModuleFeed = {
@@ -17,8 +17,6 @@ const patienceMs = 2_000;
 const trialPatienceMs = 14_000;
 /** How long they wait for one namespace, however many extensions it creates meanwhile. The Envoys of the mesh serve all namespaces. */
 const namespacePatienceMs = 30_000;
-
-const namespaceOf = (key: string): string => key.split("/")[0] ?? "";
 
 type ModuleInputs = { readonly states: Source<ReadonlyMap<string, ModuleState>>; readonly slow: Source<true> };
 
