@@ -1,0 +1,34 @@
+import { systemClock } from "../../../core/lib/index.ts";
+import { objectKey } from "../../../core/store/index.ts";
+import { type AuthorityKeeper, createAuthorityKeeper } from "../authority.ts";
+import { createSecretKeeper, type SecretKeeper } from "../kept-secret.ts";
+import type { OperatorOptions } from "../options.ts";
+import { sessionKeySecret } from "../session-key.ts";
+import { storePassword } from "../store-password.ts";
+import type { Replica } from "./replica.ts";
+import type { Workloads } from "./workloads.ts";
+import type { Writers } from "./writers.ts";
+
+/** The parts that keep the operator's own Secrets: the CA, the session key and the store's password. */
+export type Keepers = { readonly authority: AuthorityKeeper; readonly secrets: readonly SecretKeeper[] };
+
+export function createKeepers(
+  options: OperatorOptions,
+  { api, namespace, identity, sessionKey, election, reconciler }: Replica,
+  { events }: Writers,
+  { proxies }: Workloads,
+): Keepers {
+  const authority = createAuthorityKeeper({
+    identity,
+    secret: objectKey(namespace, options.identitySecret),
+    isLeader: election.isLeader,
+    events,
+    logger: options.logger,
+    clock: systemClock,
+    onRenewed: proxies.updateAll,
+  });
+  const secrets = [{ ...sessionKeySecret, initial: sessionKey, onChange: reconciler.useSessionKey }, storePassword].map(
+    (kept) => createSecretKeeper({ api, namespace, events, logger: options.logger, clock: systemClock }, kept),
+  );
+  return { authority, secrets };
+}

@@ -1,0 +1,89 @@
+import { authorizeProxy } from "../../../cluster/identity/index.ts";
+import { findClusterDomain, systemClock } from "../../../core/lib/index.ts";
+import { createProviderStore, type ProviderStore } from "../../../providers/index.ts";
+import {
+  type AdsServer,
+  createAdsServer,
+  createLogService,
+  keyMethods,
+  type LogService,
+} from "../../../serve/ads/index.ts";
+import type { Delivery, TryModule } from "../../../serve/delivery/index.ts";
+import { createReconciler, type Reconciler } from "../../../serve/reconcile/index.ts";
+import { checkExtension, keepingEarlierSockets } from "../../../xds/index.ts";
+import { createEnvoyPods, type EnvoyPods } from "../envoy-pods.ts";
+import type { Ground } from "../ground.ts";
+import { createOperatorDelivery } from "../module-delivery.ts";
+import { watchesSomeNamespaces } from "../namespaces.ts";
+import type { OperatorOptions } from "../options.ts";
+import type { RuntimeOf } from "../proxy-crashes.ts";
+import { createSavedKeys, type SavedKeys } from "../saved-keys.ts";
+
+/** The loop, the xDS server that it publishes to, and the parts that fetch modules and keys for it. */
+export type Pipeline = {
+  readonly pods: EnvoyPods;
+  readonly modules: Delivery;
+  readonly savedKeys: SavedKeys;
+  readonly providers: ProviderStore;
+  readonly clusterDomain: string | undefined;
+  readonly ads: AdsServer;
+  readonly logs: LogService;
+  readonly reconciler: Reconciler;
+};
+
+/** What a part needs from parts that are created after it. It must not call these while it is created. */
+export type Later = {
+  readonly isServing: () => boolean;
+  readonly isLeader: () => boolean;
+  readonly runtimeOf: RuntimeOf;
+  readonly tryModule: TryModule;
+};
+
+export async function createPipeline(options: OperatorOptions, ground: Ground, later: Later): Promise<Pipeline> {
+  const { logger, controllerName, dashboardPort } = options;
+  const { api, namespace, sessionKey } = ground;
+  const { isServing, isLeader } = later;
+  const pods = createEnvoyPods(later.runtimeOf);
+  const modules = createOperatorDelivery(
+    options,
+    ground,
+    { isServing, isLeader, podsOf: pods.podsOf },
+    later.tryModule,
+  );
+  const savedKeys: SavedKeys = createSavedKeys({
+    ...options,
+    api,
+    namespace,
+    isWanted: (id) => providers.isWanted(id),
+    isLeader,
+    clock: systemClock,
+  });
+  const providers = createProviderStore({ logger, memory: savedKeys });
+  const clusterDomain = await findClusterDomain();
+  const logs = createLogService();
+  const ads = createAdsServer({
+    logger,
+    authorize: authorizeProxy,
+    tailorOf: keepingEarlierSockets,
+    ...modules.serving,
+    methods: { ...modules.serving.methods, ...logs.methods, ...keyMethods(providers.fetchKeys) },
+  });
+  const reconciler = createReconciler({
+    logger,
+    settings: {
+      controllerName,
+      rootNamespace: namespace,
+      sessionKey: sessionKey.value,
+      ...(options.routeMetrics && { observation: {} }),
+      ...(watchesSomeNamespaces(options) && { watchesSomeNamespaces: true }),
+      ...(clusterDomain !== undefined && { clusterDomain }),
+      ...(dashboardPort !== undefined && { observation: { logsToOperator: true } }),
+    },
+    checkExtension,
+    startsFast: true,
+    publisher: ads,
+    modules,
+    providers,
+  });
+  return { pods, modules, savedKeys, providers, clusterDomain, ads, logs, reconciler };
+}

@@ -1,0 +1,38 @@
+import { systemClock } from "../../../core/lib/index.ts";
+import { instanceOf } from "../election.ts";
+import { withSightings } from "../module-delivery.ts";
+import { createModuleRecords, type ModuleRecords } from "../module-records.ts";
+import type { OperatorOptions } from "../options.ts";
+import { createRejectionSharing, type RejectionSharing } from "../rejection-sharing.ts";
+import type { Later } from "./pipeline.ts";
+import type { Replica } from "./replica.ts";
+
+/** What replicas tell each other through ConfigMaps: what their Envoys have rejected, and how trials have ended. */
+export type SharedState = { readonly refusals: RejectionSharing; readonly records: ModuleRecords };
+
+export function createSharedState(options: OperatorOptions, replica: Replica, { isServing }: Later): SharedState {
+  const { api, namespace, election, modules, reconciler } = replica;
+  const refusals = createRejectionSharing({
+    api,
+    namespace,
+    instance: instanceOf(options),
+    podUid: options.env["POD_UID"],
+    controllerName: options.controllerName,
+    version: options.version,
+    reconciler: withSightings(reconciler, modules),
+    isLeader: election.isLeader,
+    logger: options.logger,
+    clock: systemClock,
+    now: () => new Date(),
+  });
+  const records = createModuleRecords({
+    ...options,
+    api,
+    namespace,
+    modules,
+    isServing,
+    isLeader: election.isLeader,
+    clock: systemClock,
+  });
+  return { refusals, records };
+}

@@ -1,0 +1,36 @@
+import type { Assembly } from "./assembly.ts";
+
+/** How long proxies get to move to other replicas during shutdown. */
+const adsGraceMs = 1_000;
+
+/** Stops all parts, in an order that lets other replicas take over without a gap. */
+export async function shutDown(parts: Assembly): Promise<void> {
+  const { api, discovery, namespaces, election, others, reconciler, ads, modules, providers, savedKeys } = parts;
+  const { statuses, events, applier, finalizers, nodes, refusals, records, authority, secrets } = parts;
+  const { dashboard, admission, availability, source, endpointEvents } = parts;
+  dashboard?.close();
+  authority.close();
+  savedKeys.close();
+  records.close();
+  endpointEvents.close();
+  nodes?.close();
+  availability.close();
+  source.close();
+  namespaces.close();
+  discovery.close();
+  // The webhook keeps serving while the rest shuts down.
+  const admissionClosed = admission.close();
+  // Stop writers first, so that the next leader can start; then move proxies to other replicas; then stop the rest.
+  await Promise.all([statuses.close(), applier.close(), finalizers.close(), ...secrets.map((each) => each.close())]);
+  await events.close();
+  others?.close();
+  await election.stop();
+  await ads.close(adsGraceMs);
+  // Other replicas have taken over the proxies and their rejections.
+  await refusals.close();
+  await reconciler.close();
+  providers.close();
+  await modules.close();
+  await admissionClosed;
+  api.close();
+}

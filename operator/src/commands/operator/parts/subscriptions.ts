@@ -1,0 +1,48 @@
+import type { Metrics } from "../../../core/telemetry/index.ts";
+import { logDiscardedExtensions } from "../discarded-extensions.ts";
+import { defineMetrics } from "../metrics.ts";
+import type { OperatorOptions } from "../options.ts";
+import type { Assembly } from "./assembly.ts";
+
+/** Subscribes the parts to each other's events, and defines their metrics. Resolves after the loop's first round. */
+export function subscribe(options: OperatorOptions, parts: Assembly, metrics: Metrics): Promise<void> {
+  const { reconciler, ads, modules, providers, savedKeys, identity, discovery, namespaces, election, others } = parts;
+  const { statuses, events, applier, finalizers, proxies, runtimes, refusals, records, authority } = parts;
+  const { admission, availability, source, endpointEvents } = parts;
+  reconciler.onRound(endpointEvents.update);
+  election.onChange(endpointEvents.update);
+
+  const translated = Promise.withResolvers<void>();
+  reconciler.onRound(logDiscardedExtensions(reconciler.translation.extensionPlans, options.logger));
+  reconciler.onRound(({ wanted, statuses: changed, lacksStatuses }) => {
+    proxies.update(wanted);
+    if (!lacksStatuses) statuses.update(changed);
+    refusals.update();
+    translated.resolve();
+  });
+  election.onChange((leads) => {
+    proxies.updateAll();
+    if (leads) {
+      statuses.compareAll();
+      finalizers.compareAll();
+    }
+    records.update();
+    savedKeys.update();
+    authority.update();
+    admission.update();
+  });
+  others?.onChange(statuses.compareAll);
+  namespaces.onChange((each) => {
+    if (!namespaces.has(each)) statuses.leave(each);
+  });
+  identity.onChange(proxies.updateAll);
+  ads.onConnection(({ proxy, streams }) => reconciler.attend(proxy, streams > 0));
+
+  discovery.onChange(availability.update);
+  defineMetrics(metrics, { version: options.version, reconciler, source, ads, election, statuses, events, applier });
+  for (const definition of [...modules.metrics, ...providers.metrics]) metrics.define(definition);
+  modules.onSightings(refusals.update);
+  modules.onSightings(records.update);
+  modules.onSightings(() => proxies.update(runtimes.takeReleased()));
+  return translated.promise;
+}

@@ -1,0 +1,69 @@
+import { infraKinds, labelValue, reservedPorts } from "../../../cluster/infra/index.ts";
+import {
+  type Applier,
+  type ClassFinalizers,
+  createApplier,
+  createClassFinalizers,
+  createEventRecorder,
+  createStatusWriter,
+  type EventRecorder,
+  type StatusWriter,
+} from "../../../cluster/writer/kubernetes/index.ts";
+import { systemClock } from "../../../core/lib/index.ts";
+import { instanceOf } from "../election.ts";
+import type { OperatorOptions } from "../options.ts";
+import { crashesIn } from "../proxy-crashes.ts";
+import { createReporter } from "../reporter.ts";
+import type { Later } from "./pipeline.ts";
+import type { Replica } from "./replica.ts";
+
+/** The parts through which the leader writes statuses, events, the objects of Gateways and finalizers. */
+export type Writers = {
+  readonly statuses: StatusWriter;
+  readonly events: EventRecorder;
+  readonly applier: Applier;
+  readonly finalizers: ClassFinalizers;
+};
+
+export function createWriters(options: OperatorOptions, replica: Replica, { runtimeOf }: Later): Writers {
+  const { api, namespace, discovery, reconciler, modules, pods, namespaces, others } = replica;
+  const { isLeader } = replica.election;
+  const { logger, controllerName } = options;
+  const common = { api, logger, isLeader, clock: systemClock };
+  const applier = createApplier({
+    ...common,
+    controllerName,
+    isOwnClass: (label) =>
+      [...reconciler.store.objects.GatewayClass.keys()].some(
+        (name) =>
+          labelValue(name) === label &&
+          reconciler.store.objects.GatewayClass.get(name)?.spec.controllerName === controllerName,
+      ),
+    kinds: infraKinds,
+    namespaces,
+    reservedPorts,
+    // While its class is missing, the Gateway may still be ours.
+    isOurs: (gateway) =>
+      reconciler.statuses.get(`Gateway ${gateway}`) !== undefined || reconciler.unclaimed.get(gateway) !== undefined,
+    onPlacement: reconciler.place,
+    onState: reconciler.report,
+    onPods: (events) => {
+      pods.observe(events);
+      for (const crash of crashesIn(events, () => reconciler.ir.proxies.keys(), runtimeOf))
+        modules.trials.crashed(crash);
+    },
+  });
+  const now = () => new Date();
+  const events = createEventRecorder({ ...common, controllerName, instance: instanceOf(options), now });
+  const statuses = createStatusWriter({
+    ...common,
+    now,
+    statuses: reconciler.statuses,
+    store: reconciler.store,
+    versionOf: (kind) => discovery.served().get(kind)?.version,
+    controllerName,
+    ...(others && { isReporter: createReporter(namespace, others) }),
+    onWritten: events.record,
+  });
+  return { statuses, events, applier, finalizers: createClassFinalizers({ ...common, controllerName }) };
+}
