@@ -1,12 +1,9 @@
 // The admission webhook in a cluster: when it is called, and its behavior while replicas start and stop.
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import path from "node:path";
 import { filterWith, mutation } from "../../operator/src/serve/admission/testing/reviews.ts";
 import { release, writeRelease } from "../../charts/src/release.ts";
 import { imageName, loadImage } from "../conformance/installation.ts";
-import { openLab } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
@@ -14,6 +11,7 @@ import { type AskedProgram, startAskedProgram } from "./support/asked-program.ts
 import type { MoverOptions, MoverOrder, MoverReport } from "./support/endpoint-mover.ts";
 import type { WriterOptions, WriterOrder, WriterReport } from "./support/filter-writer.ts";
 import { backend, gateway, meshConfig, route, secret, systemNamespace } from "./support/manifests.ts";
+import { ownLab } from "./support/own-lab.ts";
 
 describeInLab("admission in a cluster", function () {
   this.timeout(30 * 60_000);
@@ -25,8 +23,7 @@ const good = mutation(["x-a"]);
 const bad = mutation(["", "a b"]);
 
 function describeAdmission(): void {
-  const lab = openLab({ name: "admission" });
-  let folder = "";
+  const { lab, folder, startLab, removeLab } = ownLab("admission");
   let writer: AskedProgram<WriterOrder, WriterReport> | undefined;
 
   const apply = (items: readonly object[], ...args: readonly string[]) =>
@@ -75,10 +72,8 @@ function describeAdmission(): void {
   };
 
   before(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "admission-"));
-    await lab.down();
-    await lab.up();
-    const tag = await loadImage(lab, { report: () => undefined, version: "0.2.0" });
+    await startLab();
+    const tag = await loadImage(lab, { version: "0.2.0" });
     writeRelease(folder, release({ version: "0.2.0", image: `${imageName}:${tag}` }));
     const established = () => lab.kubectl(["wait", "--for=condition=Established", "crds", "--all"]);
     const file = (name: string) => `--filename=${path.join(folder, name)}`;
@@ -97,8 +92,7 @@ function describeAdmission(): void {
   });
   after(async () => {
     await writer?.close();
-    await lab.down();
-    await rm(folder, { recursive: true, force: true });
+    await removeLab();
   });
 
   it("refuses invalid TrafficExtensions, leaves Istio's alone, and reports on its own", async () => {

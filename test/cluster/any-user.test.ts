@@ -1,10 +1,7 @@
 // Pods get their user as from OpenShift's restricted-v2.
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import path from "node:path";
 import { installGatewright } from "../conformance/installation.ts";
-import { openLab } from "../lab/index.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
@@ -20,6 +17,7 @@ import {
   secret,
   systemNamespace,
 } from "./support/manifests.ts";
+import { ownLab } from "./support/own-lab.ts";
 import { startSteadyLoad, type SteadyLoad } from "./support/steady-load.ts";
 
 describeInLab("a platform that assigns users", function () {
@@ -28,9 +26,8 @@ describeInLab("a platform that assigns users", function () {
 });
 
 function describeAnyUser(): void {
-  const lab = openLab({ name: "any-user" });
+  const { lab, folder, startLab, removeLab } = ownLab("any-user");
   const host = "steady.example";
-  let folder = "";
   let load: SteadyLoad | undefined;
   const apply = (items: readonly object[]) =>
     lab.kubectl(
@@ -47,22 +44,17 @@ function describeAnyUser(): void {
   const install = (version: string) =>
     installGatewright(lab, {
       folder: path.join(folder, version),
-      report: () => undefined,
-      signal: new AbortController().signal,
       replicas: 1,
       version,
     });
 
   after(async () => {
     await load?.close();
-    await lab.down();
-    await rm(folder, { recursive: true, force: true });
+    await removeLab();
   });
 
   it("runs operator, Envoys and agents, and upgrades them without a failed request", async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "any-user-"));
-    await lab.down();
-    await lab.up();
+    await startLab();
     const user = await assignUser(lab);
     await install("0.1.0");
     await apply(classWithModules({ delivery: "Agent" }));

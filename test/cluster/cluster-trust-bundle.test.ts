@@ -1,10 +1,9 @@
 // ClusterTrustBundles in a real cluster, which has none, gets them and loses them while the operator runs.
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { installGatewright } from "../conformance/installation.ts";
-import { type Lab, mustRun, openLab } from "../lab/index.ts";
+import { mustRun } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { type Certificate, makeCertificate } from "../support/certificates.ts";
@@ -19,6 +18,7 @@ import {
   secret,
   systemNamespace,
 } from "./support/manifests.ts";
+import { ownLab } from "./support/own-lab.ts";
 
 describeInLab("ClusterTrustBundles of a cluster", function () {
   this.timeout(600_000);
@@ -47,8 +47,7 @@ type WithStatus = {
 type AuditEvent = { readonly user: { readonly username: string }; readonly verb: string; readonly requestURI: string };
 
 function describeBundles(): void {
-  let lab: Lab;
-  let folder: string;
+  const { lab, folder, startLab, removeLab } = ownLab("bundles");
   const authority = (name: string) => makeCertificate({ dnsNames: [name], authority: true });
   const [ours, clients] = [authority("ours"), authority("clients")];
   const client = makeCertificate({ dnsNames: ["client"], issuer: clients });
@@ -197,12 +196,8 @@ function describeBundles(): void {
 
   before(async function () {
     this.timeout(30 * 60_000);
-    lab = openLab({ name: "bundles" });
-    folder = await mkdtemp(path.join(tmpdir(), "bundles-"));
-    await lab.down();
-    await lab.up({ clusterTrustBundle: false });
-    const { signal } = new AbortController();
-    await installGatewright(lab, { folder, report: () => undefined, signal, replicas: 1, version: "test" });
+    await startLab({ clusterTrustBundle: false });
+    await installGatewright(lab, { folder, replicas: 1, version: "test" });
     // Often enough for a test.
     await addArgument("--discovery-seconds=2");
     await writeFile(path.join(folder, "client.crt"), client.certificate);
@@ -222,10 +217,7 @@ function describeBundles(): void {
     );
     await kubectl("rollout", "status", "deployment/echo", "--timeout=240s");
   });
-  after(async () => {
-    await lab?.down();
-    if (folder !== undefined) await rm(folder, { recursive: true, force: true });
-  });
+  after(removeLab);
 
   it("are an invalid kind without their API, are not requested, and block nothing", async () => {
     await answers("configured.example", "200");

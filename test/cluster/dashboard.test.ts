@@ -2,21 +2,20 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { createPrivateKey, createPublicKey } from "node:crypto";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile, writeFile } from "node:fs/promises";
 import type { Browser, Page } from "playwright-core";
 import { parse } from "yaml";
 import { extensionFilterNames } from "../../operator/src/filters/index.ts";
 import { charts, imageName, loadImage } from "../conformance/installation.ts";
 import { findChromium, launchBrowser, openTab, visit } from "../dashboard/support/browser.ts";
 import { allowingClass, badTemplate, filterRef, httpFilter } from "../e2e/support/filters.ts";
-import { openLab } from "../lab/index.ts";
 import { pkiFiles } from "../lab/pki.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { backend, gateway, httpListener, meshConfig, route, systemNamespace } from "./support/manifests.ts";
 import path from "node:path";
+import { ownLab } from "./support/own-lab.ts";
 
 describeInLab("the dashboard in a cluster", function () {
   this.timeout(15 * 60_000);
@@ -35,9 +34,8 @@ function routeOf(name: string, host = name, filters: readonly object[] = []) {
 }
 
 function describeDashboard(): void {
-  const lab = openLab({ name: "dashboard" });
+  const { lab, folder, startLab, removeLab } = ownLab("dashboard");
   const commands: ChildProcess[] = [];
-  let folder = "";
   let image = "";
   let browser: Browser;
   let admin: Page;
@@ -126,10 +124,8 @@ function describeDashboard(): void {
     })()`);
 
   before(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "dashboard-"));
-    await lab.down();
-    await lab.up({ maxGraceSeconds: 2 });
-    image = `${imageName}:${await loadImage(lab, { report: () => undefined, version: "test" })}`;
+    await startLab({ maxGraceSeconds: 2 });
+    image = `${imageName}:${await loadImage(lab, { version: "test" })}`;
     await kubectl(applying, await charts("crds"));
     await kubectl("wait --for=condition=Established crd --all --timeout=60s");
     const launcher = path.join(folder, "chromium");
@@ -140,8 +136,7 @@ function describeDashboard(): void {
   after(async () => {
     await browser?.close();
     for (const command of commands) command.kill();
-    await lab.down();
-    await rm(folder, { recursive: true, force: true });
+    await removeLab();
   });
 
   const operatorAddress = () =>

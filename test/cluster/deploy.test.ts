@@ -1,19 +1,18 @@
 // `npm run deploy` with a real registry and cluster.
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { defaultOutput } from "../../image/src/arguments.ts";
 import { ownArchitecture } from "../../image/src/platform.ts";
 import { projectRoot } from "../../image/src/project.ts";
 import { unpackImage } from "../../image/src/unpack.ts";
 import { imageName } from "../conformance/installation.ts";
-import { openLab } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { type Registry, startRegistry } from "../support/registry.ts";
 import { makePlace } from "./support/case-places.ts";
 import { gateway, route, systemNamespace } from "./support/manifests.ts";
+import { ownLab } from "./support/own-lab.ts";
 
 describeInLab("one command to a cluster", function () {
   this.timeout(20 * 60_000);
@@ -21,9 +20,8 @@ describeInLab("one command to a cluster", function () {
 });
 
 function describeDeploy(): void {
-  const lab = openLab({ name: "deploy" });
+  const { lab, folder, startLab, removeLab } = ownLab("deploy");
   const host = "127.0.0.1:5000";
-  let folder = "";
   let registry: Registry;
   let stopServing: (() => Promise<void>) | undefined;
 
@@ -36,9 +34,7 @@ function describeDeploy(): void {
     );
 
   before(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "deploy-"));
-    await lab.down();
-    await lab.up();
+    await startLab();
     const kubectl = (await lab.kubectlCommand([])).find((part) => part.endsWith("/kubectl"));
     await symlink(kubectl ?? assert.fail(), path.join(folder, "kubectl"));
     registry = await startRegistry();
@@ -48,8 +44,7 @@ function describeDeploy(): void {
   after(async () => {
     await stopServing?.();
     await registry?.remove();
-    await lab.down();
-    await rm(folder, { recursive: true, force: true });
+    await removeLab();
   });
 
   it("rejects wrong values before it builds", async () => {

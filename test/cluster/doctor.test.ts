@@ -1,15 +1,14 @@
 // `gatewright doctor` with a real API server, before and after an installation.
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { parse } from "yaml";
 import type { Diagnosis } from "../../operator/src/inspect/doctor/index.ts";
 import { installGatewright } from "../conformance/installation.ts";
-import { openLab } from "../lab/index.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { systemNamespace } from "./support/manifests.ts";
+import { ownLab } from "./support/own-lab.ts";
 
 const main = path.join(import.meta.dirname, "../../operator/src/main.ts");
 
@@ -51,8 +50,7 @@ describeInLab("gatewright doctor in a cluster", function () {
 });
 
 function describeDoctor(): void {
-  const lab = openLab({ name: "doctor" });
-  let folder = "";
+  const { lab, folder, startLab, removeLab } = ownLab("doctor");
   const kubectl = (line: string, input?: string) => lab.kubectl(line.split(" "), input);
 
   /** Waits until its exit code and results, one on a line, match all patterns. */
@@ -78,14 +76,9 @@ function describeDoctor(): void {
     );
 
   before(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "gatewright-doctor-"));
-    await lab.down();
-    await lab.up({ maxGraceSeconds: 2 });
+    await startLab({ maxGraceSeconds: 2 });
   });
-  after(async () => {
-    await lab.down();
-    await rm(folder, { recursive: true, force: true });
-  });
+  after(removeLab);
 
   it("finds nothing in an empty cluster, and stores nothing", async () => {
     await says([/^exit 0/, /installer-rights ok/, /operator ok .*not installed/], "--strict", "--mesh");
@@ -113,8 +106,7 @@ function describeDoctor(): void {
   });
 
   it("finds nothing in a working installation", async () => {
-    const { signal } = new AbortController();
-    await installGatewright(lab, { folder, report: () => undefined, signal, replicas: 1, version: "v0", mesh: true });
+    await installGatewright(lab, { folder, replicas: 1, version: "v0", mesh: true });
     const metadata = { name: `gatewright-operator-${systemNamespace}` };
     const webhook = { apiVersion: "admissionregistration.k8s.io/v1", kind: "ValidatingWebhookConfiguration", metadata };
     await kubectl("create --filename=-", JSON.stringify(webhook));

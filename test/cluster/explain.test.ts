@@ -1,17 +1,16 @@
 // `explain --context` and `--live` with a real API server and the operator's image.
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile, writeFile } from "node:fs/promises";
 import { parse } from "yaml";
 import { extensionFilterNames } from "../../operator/src/filters/index.ts";
 import type { RequestExplanation } from "../../operator/src/inspect/explain/index.ts";
 import { charts, imageName, loadImage } from "../conformance/installation.ts";
 import { allowingClass, badTemplate, filterRef, httpFilter } from "../e2e/support/filters.ts";
-import { openLab } from "../lab/index.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { backend, gateway, httpListener, meshConfig, route } from "./support/manifests.ts";
 import path from "node:path";
+import { ownLab } from "./support/own-lab.ts";
 
 describeInLab("explain in a cluster", function () {
   this.timeout(10 * 60_000);
@@ -19,10 +18,9 @@ describeInLab("explain in a cluster", function () {
 });
 
 function describeExplain(): void {
-  const lab = openLab({ name: "explain" });
+  const { lab, folder, startLab, removeLab } = ownLab("explain");
   const main = path.join(import.meta.dirname, "../../operator/src/main.ts");
   const url = "http://shop.example/";
-  let folder = "";
 
   const kubectl = (line: string, input?: string) => lab.kubectl(line.split(" "), input);
   const applying = "apply --server-side --force-conflicts --filename=-";
@@ -44,10 +42,8 @@ function describeExplain(): void {
   }
 
   before(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "explain-"));
-    await lab.down();
-    await lab.up({ maxGraceSeconds: 2 });
-    const tag = await loadImage(lab, { report: () => undefined, version: "test" });
+    await startLab({ maxGraceSeconds: 2 });
+    const tag = await loadImage(lab, { version: "test" });
     const values = path.join(folder, "values.yaml");
     await writeFile(values, "{webhook: false, replicas: 1, dashboard: true}");
     await kubectl(applying, await charts("crds"));
@@ -65,10 +61,7 @@ function describeExplain(): void {
     await kubectl("wait --for=condition=Programmed gateway/web -n team-a --timeout=240s");
     await kubectl("rollout status deployment -n team-a --timeout=240s");
   });
-  after(async () => {
-    await lab.down();
-    await rm(folder, { recursive: true, force: true });
-  });
+  after(removeLab);
 
   it("gets the same answer from the objects and from the operator, and says which it is", async () => {
     const [read, live] = [await explain(url), await explain(url, "--live")];

@@ -1,16 +1,16 @@
 // The mesh as the charts install it, in a lab with two nodes. Clients run on the second node, backends on the first.
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile, rm } from "node:fs/promises";
 import path from "node:path";
 import { installGatewright } from "../conformance/installation.ts";
 import { httpFilter, stamp } from "../e2e/support/filters.ts";
 import { route } from "../e2e/support/mesh-shop.ts";
-import { mustRun, openLab } from "../lab/index.ts";
+import { mustRun } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { podOf, shellImage } from "../lab/testing/pod.ts";
 import { until } from "../lab/testing/until.ts";
 import { systemNamespace } from "./support/manifests.ts";
+import { ownLab } from "./support/own-lab.ts";
 
 describeInLab("the mesh in a cluster", function () {
   this.timeout(10 * 60_000);
@@ -101,8 +101,7 @@ const matches = (read: () => Promise<string>, pattern: RegExp) =>
 const plain = /^HTTP\/1.1 200(?!.*x-route)/s;
 
 function describeMesh(): void {
-  const lab = openLab({ name: "mesh" });
-  let folder = "";
+  const { lab, folder, startLab, removeLab } = ownLab("mesh");
   const kubectl = (namespace: string, ...args: readonly string[]) => lab.kubectl([`--namespace=${namespace}`, ...args]);
   const apply = (namespace: string, text: string) =>
     lab.kubectl([`--namespace=${namespace}`, "apply", "--filename=-"], `---\n${text}`);
@@ -152,13 +151,11 @@ function describeMesh(): void {
   }
 
   before(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "gatewright-mesh-"));
-    await lab.up({ secondNode: true });
+    await startLab({ secondNode: true });
     await lab.addImage(shellImage);
     // The operator and Gateways stay on the first node; the DaemonSet tolerates this.
     await lab.kubectl(["cordon", "node-2"]);
-    const { signal } = new AbortController();
-    await installGatewright(lab, { folder, report: () => undefined, signal, replicas: 1, version: "v0", mesh: true });
+    await installGatewright(lab, { folder, replicas: 1, version: "v0", mesh: true });
     for (const namespace of ["shop", "blog"]) {
       await lab.kubectl(["create", "namespace", namespace]);
       await until("the default account", () => apply(namespace, client("client")));
@@ -167,10 +164,7 @@ function describeMesh(): void {
     for (const namespace of ["shop", "blog"]) await matches(curl(namespace), plain);
   });
 
-  after(async () => {
-    await lab.down();
-    await rm(folder, { recursive: true, force: true });
-  });
+  after(removeLab);
 
   it("runs on both nodes with NET_ADMIN as its only capability", async () => {
     assert.equal(await field(nodes, "daemonset/gatewright-node", ".status.numberReady")(), "2");

@@ -1,12 +1,11 @@
 // Ships each kind of bad module under load, and prints the lost requests and the time until the status is right.
 import assert from "node:assert/strict";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pause } from "../../operator/src/core/lib/index.ts";
 import { installGatewright } from "../conformance/installation.ts";
 import { type ExtendedGateway, startExtendedGateway } from "../e2e/support/extensions.ts";
-import { addresses, type Lab, openLab } from "../lab/index.ts";
+import { addresses } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { extension } from "../support/extension-manifests.ts";
@@ -17,6 +16,7 @@ import { pushImage } from "../support/push-image.ts";
 import { type Registry, startRegistry } from "../support/registry.ts";
 import { type AskedProgram, startAskedProgram } from "./support/asked-program.ts";
 import { backend, gateway, meshConfig, route, systemNamespace } from "./support/manifests.ts";
+import { ownLab } from "./support/own-lab.ts";
 
 /** Neighbours differ in their reason, so that no status is left over from the row before. */
 const failures = [
@@ -56,8 +56,7 @@ describeInLab("bad modules under load", function () {
 function describeFailures(): void {
   const host = `${addresses.node}:5000`;
   const rows: string[] = [];
-  let lab: Lab;
-  let folder: string;
+  const { lab, folder, startLab, removeLab } = ownLab("module-failures");
   let registry: Registry;
   let stopRegistry: () => Promise<void>;
   let standalone: ExtendedGateway;
@@ -143,14 +142,10 @@ function describeFailures(): void {
   }
 
   before(async () => {
-    lab = openLab({ name: "module-failures" });
-    folder = await mkdtemp(join(tmpdir(), "module-failures-"));
-    await lab.down();
-    await lab.up();
+    await startLab();
     const crds = join(import.meta.dirname, "../../crd-types/src/generated/crds/istio");
     await lab.kubectl(["apply", "--server-side", `--filename=${crds}`]);
-    const { signal } = new AbortController();
-    await installGatewright(lab, { folder, report: () => undefined, signal, replicas: 2, version: "test" });
+    await installGatewright(lab, { folder, replicas: 2, version: "test" });
     registry = await startRegistry([addresses.node]);
     stopRegistry = await registry.serveAt(host, lab.inside);
     await apply(systemNamespace, pullSecret(registry.dockerConfig.replace(registry.host, host)));
@@ -169,8 +164,7 @@ function describeFailures(): void {
     process.stdout.write(`\nLost of all requests, and the time until the status is right:\n${table.join("")}`);
     await Promise.all([client?.close(), standalone?.close(), stopRegistry?.()]);
     await registry?.remove();
-    await lab.down();
-    await rm(folder, { recursive: true, force: true });
+    await removeLab();
   });
 
   const hasSeveral = ({ name }: Site) => name.endsWith("-3");

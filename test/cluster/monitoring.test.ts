@@ -1,19 +1,19 @@
 // The chart's value `monitoring` by effect: a real Prometheus scrapes operator, Gateways and mesh.
 import assert from "node:assert/strict";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { parseAllDocuments } from "yaml";
 import { charts, imageName, loadImage } from "../conformance/installation.ts";
 import { filterRef } from "../e2e/support/filters.ts";
-import { openLab } from "../lab/index.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { podOf, shellImage } from "../lab/testing/pod.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { type Collector, startCollector } from "../support/collector.ts";
+import { bareManifest } from "../support/manifest.ts";
 import { checkMetrics } from "../support/promtool.ts";
 import { backend, gateway, httpListener, httpsListener, route, secret, systemNamespace } from "./support/manifests.ts";
+import { ownLab } from "./support/own-lab.ts";
 import { type Monitoring, type Prometheus, startPrometheus } from "./support/prometheus.ts";
 
 describeInLab("monitoring in a cluster", function () {
@@ -21,16 +21,11 @@ describeInLab("monitoring in a cluster", function () {
   describeMonitoring();
 });
 
-const object = (apiVersion: string, kind: string, name: string, spec: object) => ({
-  apiVersion,
-  kind,
-  metadata: { name },
-  spec,
-});
-const own = (kind: string, name: string, spec: object) => object("config.aether.io/v1", kind, name, spec);
-const withoutPods = (name: string, port = 8080) => object("v1", "Service", name, { ports: [{ name: "http", port }] });
+const own = (kind: string, name: string, spec: object) => bareManifest("config.aether.io/v1", kind, name, spec);
+const withoutPods = (name: string, port = 8080) =>
+  bareManifest("v1", "Service", name, { ports: [{ name: "http", port }] });
 const inMesh = (name: string) =>
-  object("gateway.networking.k8s.io/v1", "HTTPRoute", `to.${name}`, {
+  bareManifest("gateway.networking.k8s.io/v1", "HTTPRoute", `to.${name}`, {
     parentRefs: [{ group: "", kind: "Service", name }],
     rules: [{ name: "all", backendRefs: [{ name, port: 8080 }] }],
   });
@@ -81,8 +76,7 @@ type Target = { readonly expr: string; readonly legendFormat?: string };
 type Installed = Monitoring & { readonly apiVersion: string; readonly data?: Readonly<Record<string, string>> };
 
 function describeMonitoring(): void {
-  const lab = openLab({ name: "monitoring" });
-  let folder = "";
+  const { lab, folder, startLab, removeLab } = ownLab("monitoring");
   let prometheus: Prometheus;
   let collector: Collector;
   let dashboards: readonly Dashboard[] = [];
@@ -97,7 +91,7 @@ function describeMonitoring(): void {
     until(what, async () => (assert.deepEqual((await read()).map(String).toSorted(), expected), true), 120_000);
 
   async function install(): Promise<readonly Monitoring[]> {
-    const image = `${imageName}:${await loadImage(lab, { report: () => undefined, version: "test" })}`;
+    const image = `${imageName}:${await loadImage(lab, { version: "test" })}`;
     await kubectl(applying, await charts("crds"));
     await kubectl("wait --for=condition=Established crd --all --timeout=60s");
     const values = path.join(folder, "values.yaml");
@@ -136,7 +130,7 @@ function describeMonitoring(): void {
         hostAccess: { namespaces: ["shop"] },
         telemetry: { tracing, accessLog: { collector: provider } },
       }),
-      object("gateway.networking.k8s.io/v1", "GatewayClass", "gatewright", {
+      bareManifest("gateway.networking.k8s.io/v1", "GatewayClass", "gatewright", {
         controllerName: "gatewright.dev/gateway-controller",
         parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "class", namespace: systemNamespace },
       }),
@@ -144,9 +138,7 @@ function describeMonitoring(): void {
   }
 
   before(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "monitoring-"));
-    await lab.down();
-    await lab.up({ maxGraceSeconds: 2 });
+    await startLab({ maxGraceSeconds: 2 });
     await lab.addImage(shellImage);
     const monitoring = await install();
     await configure();
@@ -161,8 +153,7 @@ function describeMonitoring(): void {
   after(async () => {
     collector?.close();
     await prometheus?.close();
-    await lab.down();
-    await rm(folder, { recursive: true, force: true });
+    await removeLab();
   });
 
   it("scrapes the operator, a Gateway and a node, and has no target that it cannot reach", async () => {

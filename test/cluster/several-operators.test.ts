@@ -1,10 +1,8 @@
 // Two operators in one cluster, each with its own namespace, controller name and class.
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { charts, imageName, loadImage } from "../conformance/installation.ts";
-import { openLab } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
@@ -19,6 +17,7 @@ import {
   secret,
   systemNamespace,
 } from "./support/manifests.ts";
+import { ownLab } from "./support/own-lab.ts";
 import { startSteadyLoad, type SteadyLoad } from "./support/steady-load.ts";
 
 describeInLab("two operators in one cluster", function () {
@@ -59,8 +58,7 @@ type AuditEvent = {
 };
 
 function describeOperators(): void {
-  const lab = openLab({ name: "operators" });
-  let folder = "";
+  const { lab, folder, startLab, removeLab } = ownLab("operators");
   let installed: readonly string[] = [];
   const places = new Map<Side, Place>();
   const loads: SteadyLoad[] = [];
@@ -87,10 +85,8 @@ function describeOperators(): void {
   }
 
   before(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "operators-"));
-    await lab.down();
-    await lab.up();
-    const tag = await loadImage(lab, { report: () => undefined, version: "test" });
+    await startLab();
+    const tag = await loadImage(lab, { version: "test" });
     await lab.kubectl(["apply", "--server-side", "--filename=-"], await charts("crds"));
     await lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=60s"]);
     // The roles of users are there once.
@@ -112,8 +108,7 @@ function describeOperators(): void {
   });
   after(async () => {
     for (const load of loads) await load.close();
-    await lab.down();
-    await rm(folder, { recursive: true, force: true });
+    await removeLab();
   });
 
   /** No request to either Gateway fails meanwhile. */

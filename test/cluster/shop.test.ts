@@ -1,14 +1,14 @@
 // The example of docs/reference/constructs.md in a cluster: what it writes is applied by kubectl, and served.
 import assert from "node:assert/strict";
-import { mkdtemp, readdir, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readdir } from "node:fs/promises";
 import path from "node:path";
 import { installGatewright } from "../conformance/installation.ts";
-import { mustRun, openLab } from "../lab/index.ts";
+import { mustRun } from "../lab/index.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { secret } from "./support/manifests.ts";
+import { ownLab } from "./support/own-lab.ts";
 
 const host = "shop.example.com";
 const root = path.resolve(import.meta.dirname, "../..");
@@ -19,20 +19,13 @@ describeInLab("the example of a shop", function () {
 });
 
 function describeShop(): void {
-  const lab = openLab({ name: "shop" });
-  let folder = "";
+  const { lab, folder, startLab, removeLab } = ownLab("shop");
 
   before(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "shop-"));
-    await lab.down();
-    await lab.up();
-    const { signal } = new AbortController();
-    await installGatewright(lab, { folder, report: () => undefined, signal, replicas: 1, version: "test" });
+    await startLab();
+    await installGatewright(lab, { folder, replicas: 1, version: "test" });
   });
-  after(async () => {
-    await lab.down();
-    await rm(folder, { recursive: true, force: true });
-  });
+  after(removeLab);
 
   it("serves over TLS, by path, with its redirect", async () => {
     for (const namespace of ["edge", "shop"]) await lab.kubectl(["create", "namespace", namespace]);

@@ -1,15 +1,15 @@
 // What the operator says about objects that it cannot serve as written, with a real API server.
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import path from "node:path";
 import { release, writeRelease } from "../../charts/src/release.ts";
 import { imageName, loadImage } from "../conformance/installation.ts";
-import { buildPrograms, helmProgram, openLab, runCommand } from "../lab/index.ts";
+import { buildPrograms, helmProgram, runCommand } from "../lab/index.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
+import { bareManifest } from "../support/manifest.ts";
 import { secret, systemNamespace } from "./support/manifests.ts";
+import { ownLab } from "./support/own-lab.ts";
 
 describeInLab("statuses in a cluster", function () {
   this.timeout(10 * 60_000);
@@ -18,20 +18,15 @@ describeInLab("statuses in a cluster", function () {
 
 const report = () => undefined;
 const gatewayApi = "gateway.networking.k8s.io/v1";
-const object = (kind: string, name: string, spec: object, apiVersion = gatewayApi) => ({
-  apiVersion,
-  kind,
-  metadata: { name },
-  spec,
-});
+const object = (kind: string, name: string, spec: object, apiVersion = gatewayApi) =>
+  bareManifest(apiVersion, kind, name, spec);
 const ours = (kind: string, name: string, spec: object) => object(kind, name, spec, "config.aether.io/v1");
 const redirect = (hostname: string) => ({ type: "RequestRedirect", requestRedirect: { hostname } });
 const route = (name: string, rule: object) =>
   object("HTTPRoute", name, { parentRefs: [{ name: "web" }], rules: [rule] });
 
 function describeStatuses(): void {
-  const lab = openLab({ name: "statuses" });
-  let folder = "";
+  const { lab, folder, startLab, removeLab } = ownLab("statuses");
   let helm = "";
   let address = "";
 
@@ -89,10 +84,8 @@ function describeStatuses(): void {
   });
 
   before(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "statuses-"));
     ({ helm } = await buildPrograms([helmProgram], { report }));
-    await lab.down();
-    await lab.up({ maxGraceSeconds: 2 });
+    await startLab({ maxGraceSeconds: 2 });
     const tag = await loadImage(lab, { report, version: "0.1.0" });
     writeRelease(folder, release({ version: "0.1.0", image: `${imageName}:${tag}` }));
     const installed = await runHelm("install --create-namespace --set=replicas=1");
@@ -113,10 +106,7 @@ function describeStatuses(): void {
     await kubectl("wait --for=condition=Programmed gateway/web --timeout=240s");
     address = await kubectl("get gateway/web --output=jsonpath={.status.addresses[0].value}");
   });
-  after(async () => {
-    await lab.down();
-    await rm(folder, { recursive: true, force: true });
-  });
+  after(removeLab);
 
   it("does not call a certificate that was issued after the operator's start not yet valid", async () => {
     assert.doesNotMatch(await statusBecomes("gateway/web", /"name":"https"/), /not valid before/);

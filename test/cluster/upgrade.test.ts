@@ -1,12 +1,11 @@
 // An upgrade from each release that users have, as docs/guides/upgrade.md says, under load.
 import assert from "node:assert/strict";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { supportedReleases } from "@gatewright/crd-types";
 import { release, writeRelease } from "../../charts/src/release.ts";
 import { charts, imageName, loadImage } from "../conformance/installation.ts";
-import { openLab, type UpOptions } from "../lab/index.ts";
+import type { UpOptions } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
@@ -22,6 +21,7 @@ import {
   secret,
   systemNamespace,
 } from "./support/manifests.ts";
+import { ownLab } from "./support/own-lab.ts";
 import { createReleasedState, type ReleasedState } from "./support/released-state.ts";
 import { buildReleasedVersion, releases } from "./support/released-version.ts";
 import { startSteadyLoad, type SteadyLoad } from "./support/steady-load.ts";
@@ -98,8 +98,7 @@ function describeUpgrade(
   options: UpOptions = {},
   watchNamespaces: readonly string[] = [],
 ): void {
-  const lab = openLab({ name: "upgrade" });
-  let folder = "";
+  const { lab, folder, startLab, removeLab } = ownLab("upgrade");
   let installed = "";
   let place: Place;
   let load: SteadyLoad | undefined;
@@ -140,10 +139,8 @@ function describeUpgrade(
   ];
 
   before(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "upgrade-"));
     const released = await buildReleasedVersion(commit);
-    await lab.down();
-    await lab.up(options);
+    await startLab(options);
     await lab.addImage({ match: "gatewright/released", ...released.image });
     const crds = await released.charts("crds", ...(hasLogins ? ["--channel=experimental", "--extension-crds"] : []));
     await lab.kubectl(["apply", "--server-side", "--filename=-"], crds);
@@ -172,8 +169,7 @@ function describeUpgrade(
   after(async () => {
     await load?.close();
     await state?.close();
-    await lab.down();
-    await rm(folder, { recursive: true, force: true });
+    await removeLab();
   });
 
   it("fails no request, and keeps guards, stored objects, the CA, Services and addresses", async () => {

@@ -8,8 +8,8 @@ import { unpackedImage } from "./unpacked-image.ts";
 export type InstallOptions = {
   /** For the files of the installation. */
   readonly folder: string;
-  readonly report: (line: string) => void;
-  readonly signal: AbortSignal;
+  readonly report?: (line: string) => void;
+  readonly signal?: AbortSignal;
   readonly replicas: number;
   /** Also installs the DaemonSet of the mesh, and enables it with consumer routes. */
   readonly mesh?: boolean;
@@ -19,6 +19,7 @@ export type InstallOptions = {
 
 export const imageName = "gatewright/operator";
 const root = path.resolve(import.meta.dirname, "../..");
+const ignore = () => undefined;
 
 /** Returns the output of `npm run charts`. */
 export const charts = (...args: readonly string[]): Promise<string> =>
@@ -27,7 +28,7 @@ export const charts = (...args: readonly string[]): Promise<string> =>
 /** Registers the image of these sources in the lab. Returns a tag for its content, so that a reused lab replaces pods only if it changed. */
 export async function loadImage(
   lab: Lab,
-  { report, version }: Pick<InstallOptions, "report" | "version">,
+  { report = ignore, version }: Pick<InstallOptions, "report" | "version">,
 ): Promise<string> {
   const { id, ...unpacked } = await unpackedImage(report);
   await lab.addImage({ match: imageName, ...unpacked });
@@ -36,9 +37,9 @@ export async function loadImage(
 
 /** Applies the charts, and returns the name of the GatewayClass once it has been accepted. */
 export async function installGatewright(lab: Lab, options: InstallOptions): Promise<string> {
-  const { report, signal, replicas } = options;
+  const { report = ignore, signal, replicas } = options;
   const apply = async (manifests: string) => {
-    signal.throwIfAborted();
+    signal?.throwIfAborted();
     await lab.kubectl(["apply", "--server-side", "--force-conflicts", "--filename=-"], manifests);
   };
   report("building the operator's image");

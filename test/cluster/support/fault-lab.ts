@@ -1,10 +1,9 @@
 // A cluster with Gatewright from its image and charts, a fault proxy between it and the API server, and a Gateway under constant load.
 import assert from "node:assert/strict";
-import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import { installGatewright } from "../../conformance/installation.ts";
-import { addresses, type Lab, openLab } from "../../lab/index.ts";
+import { addresses, type Lab } from "../../lab/index.ts";
 import { pkiFiles } from "../../lab/pki.ts";
 import { until } from "../../lab/testing/until.ts";
 import { type Certificate, makeCertificate } from "../../support/certificates.ts";
@@ -21,6 +20,7 @@ import {
   secret,
   systemNamespace,
 } from "./manifests.ts";
+import { type OwnLab, ownLab } from "./own-lab.ts";
 import type { RivalOptions, RivalReport } from "./rival.ts";
 import { startSteadyLoad } from "./steady-load.ts";
 
@@ -102,21 +102,18 @@ export type Operator = { readonly pod: string; readonly ip: string };
 export type AskOptions = { readonly address?: string; readonly tls?: boolean };
 
 export async function openFaultLab(name: string): Promise<FaultLab> {
-  const lab = openLab({ name });
-  const folder = await mkdtemp(path.join(tmpdir(), "faults-"));
-  await lab.down();
+  const own = ownLab(name);
   try {
-    return await openIn(lab, folder);
+    return await openIn(own);
   } catch (error) {
-    await lab.down();
+    await own.removeLab();
     throw error;
   }
 }
 
-async function openIn(lab: Lab, folder: string): Promise<FaultLab> {
-  await lab.up();
-  const { signal } = new AbortController();
-  await installGatewright(lab, { folder, report: () => undefined, signal, replicas: 2, version: "test" });
+async function openIn({ lab, folder, startLab, removeLab }: OwnLab): Promise<FaultLab> {
+  await startLab();
+  await installGatewright(lab, { folder, replicas: 2, version: "test" });
   const proxy = await putProxyBetween(lab);
 
   const kubectl = (...args: readonly string[]) => lab.kubectl([...args, `--namespace=${namespace}`]);
@@ -316,8 +313,7 @@ async function openIn(lab: Lab, folder: string): Promise<FaultLab> {
     close: async () => {
       await load.close();
       await proxy.close();
-      await lab.down();
-      await rm(folder, { recursive: true, force: true });
+      await removeLab();
     },
   };
 }

@@ -1,13 +1,12 @@
 // A lab with a release of these sources, which tests install with Helm or kubectl.
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import path from "node:path";
 import { release, writeRelease } from "../../../charts/src/release.ts";
 import { imageName, loadImage } from "../../conformance/installation.ts";
-import { buildPrograms, helmProgram, type Lab, mustRun, openLab, type UpOptions } from "../../lab/index.ts";
+import { buildPrograms, helmProgram, type Lab, mustRun, type UpOptions } from "../../lab/index.ts";
 import { until } from "../../lab/testing/until.ts";
 import { patienceMs } from "./case-places.ts";
 import { systemNamespace } from "./manifests.ts";
+import { ownLab } from "./own-lab.ts";
 
 export type HelmLab = {
   readonly lab: Lab;
@@ -24,22 +23,16 @@ const report = () => undefined;
 
 /** Starts the lab before the tests of a suite, and removes it after them. */
 export function useHelmLab(name: string, options: UpOptions = {}): HelmLab {
-  const lab = openLab({ name });
-  let folder = "";
+  const { lab, folder, startLab, removeLab } = ownLab(name);
   let helm = "";
 
   before(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), `${name}-`));
     ({ helm } = await buildPrograms([helmProgram], { report }));
-    await lab.down();
-    await lab.up(options);
+    await startLab(options);
     const tag = await loadImage(lab, { report, version: "0.1.0" });
     writeRelease(folder, release({ version: "0.1.0", image: `${imageName}:${tag}` }));
   });
-  after(async () => {
-    await lab.down();
-    await rm(folder, { recursive: true, force: true });
-  });
+  after(removeLab);
 
   return {
     lab,

@@ -4,6 +4,7 @@ import { spawn } from "node:child_process";
 import { addresses, type Lab } from "../../lab/index.ts";
 import { until } from "../../lab/testing/until.ts";
 import { makeSigningKey } from "../../support/key-provider.ts";
+import { bareManifest } from "../../support/manifest.ts";
 import { classWithModules, moduleExtension, pullSecret } from "../../support/module-manifests.ts";
 import { buildModule } from "../../support/native-module.ts";
 import { pushImage } from "../../support/push-image.ts";
@@ -18,13 +19,6 @@ const provider = { issuer, keysURL: `${issuer}/keys`, backendRef: { name: "id", 
 const experimental = "gateway.networking.x-k8s.io";
 const echo = { group: "", kind: "Service", name: "echo" };
 
-const object = (apiVersion: string, kind: string, name: string, spec: object) => ({
-  apiVersion,
-  kind,
-  metadata: { name },
-  spec,
-});
-
 const filters = Object.entries({
   sso: {
     oidc: {
@@ -38,7 +32,7 @@ const filters = Object.entries({
   tokens: { jwt: { providers: [{ name: "id", ...provider }] } },
   compressed: { compression: {} },
   limited: { bodyLimit: { maxSize: "1Mi" } },
-}).map(([name, spec]) => object("config.aether.io/v1", "HTTPFilter", name, spec));
+}).map(([name, spec]) => bareManifest("config.aether.io/v1", "HTTPFilter", name, spec));
 
 const routes = filters.map(({ kind, metadata: { name } }) =>
   route(name, {
@@ -50,28 +44,28 @@ const routes = filters.map(({ kind, metadata: { name } }) =>
 const objects = [
   ...filters,
   ...routes,
-  object("config.aether.io/v1", "ServicePolicy", "echo", { targetRefs: [echo], tcpKeepalive: "30s" }),
-  object(`${experimental}/v1alpha1`, "XBackendTrafficPolicy", "echo", {
+  bareManifest("config.aether.io/v1", "ServicePolicy", "echo", { targetRefs: [echo], tcpKeepalive: "30s" }),
+  bareManifest(`${experimental}/v1alpha1`, "XBackendTrafficPolicy", "echo", {
     targetRefs: [echo],
     retryConstraint: { budget: { percent: 5 } },
   }),
-  object(`${experimental}/v1alpha1`, "XTelemetryPolicy", "steady", {
+  bareManifest(`${experimental}/v1alpha1`, "XTelemetryPolicy", "steady", {
     targetRefs: [{ group: "gateway.networking.k8s.io", kind: "Gateway", name: "steady" }],
     tracing: { mode: "Disabled" },
   }),
-  object(`${experimental}/v1alpha1`, "XBackend", "pods", {
+  bareManifest(`${experimental}/v1alpha1`, "XBackend", "pods", {
     type: "EndpointSelector",
     endpointSelector: { matchLabels: { app: "echo" } },
     port: { number: 3000 },
   }),
-  object("gateway.networking.k8s.io/v1", "HTTPRoute", "pods", {
+  bareManifest("gateway.networking.k8s.io/v1", "HTTPRoute", "pods", {
     ...route("pods", { gateway: "steady" }).spec,
     rules: [{ backendRefs: [{ group: experimental, kind: "XBackend", name: "pods" }] }],
   }),
 ];
 
 const providerObjects = [
-  object("v1", "Service", "id", { ports: [{ name: "http", port: 80 }] }),
+  bareManifest("v1", "Service", "id", { ports: [{ name: "http", port: 80 }] }),
   {
     apiVersion: "discovery.k8s.io/v1",
     kind: "EndpointSlice",
