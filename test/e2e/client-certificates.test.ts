@@ -7,13 +7,11 @@ import { type Certificate, makeCertificate, makeRevocationList } from "../suppor
 import { freePort } from "../support/free-port.ts";
 import { eventually } from "../support/http-client.ts";
 import { type HttpServer, startHttpServer } from "../support/http-server.ts";
+import { manifestText } from "../support/manifest.ts";
 import { askByTls, type TlsTarget } from "../support/tls-client.ts";
 import { allowingClass, rules } from "./support/filters.ts";
 import { httpRoute, joinDocuments, service } from "./support/manifests.ts";
 import { type Standalone, startStandalone } from "./support/standalone.ts";
-
-const object = (apiVersion: string, kind: string, name: string, rest: object) =>
-  JSON.stringify({ apiVersion, kind, metadata: { name, namespace: "team-a" }, ...rest });
 
 const authority = (name: string, issuer?: Certificate) =>
   makeCertificate({ dnsNames: [name], authority: true, ...(issuer && { issuer }) });
@@ -41,7 +39,7 @@ const trust = {
 } satisfies Record<string, [Certificate[], string?]>;
 
 const configMap = (name: string, authorities: readonly Certificate[], lists?: string) =>
-  object("v1", "ConfigMap", name, {
+  manifestText("v1", "ConfigMap", name, {
     data: { "ca.crt": authorities.map(({ certificate }) => certificate).join(""), "ca.crl": lists },
   });
 
@@ -96,8 +94,8 @@ describe("client certificates", function () {
     const { edited, ...lasting } = trust;
     objects = joinDocuments(
       allowingClass([], { clients }),
-      object("v1", "Secret", "server", { type: "kubernetes.io/tls", stringData }),
-      object("gateway.networking.k8s.io/v1", "Gateway", "gw", {
+      manifestText("v1", "Secret", "server", { type: "kubernetes.io/tls", stringData }),
+      manifestText("gateway.networking.k8s.io/v1", "Gateway", "gw", {
         spec: { gatewayClassName: "gatewright", listeners, tls: { frontend: { default: {}, perPort } } },
       }),
       httpRoute("app", undefined, rules({ backendRefs: [{ name: "app", port: 80 }] })),

@@ -9,6 +9,7 @@ import { makeCertificate } from "../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually, startLoad } from "../support/http-client.ts";
+import { manifestText } from "../support/manifest.ts";
 import { type ControlPlane, type DataPlane, startControlPlane, startDataPlane } from "./support/control-plane.ts";
 import { allowingClass, atPath, filterRef, guard, httpFilter, rules } from "./support/filters.ts";
 import { httpRoute, joinDocuments, service } from "./support/manifests.ts";
@@ -17,8 +18,6 @@ const host = "app.example.com";
 const { certificate: ca, privateKey } = makeCertificate({ dnsNames: [host] });
 const app = { backendRefs: [{ name: "app", port: 80 }] };
 const base64 = (text: string) => Buffer.from(text).toString("base64");
-const object = (apiVersion: string, kind: string, name: string, rest: object) =>
-  JSON.stringify({ apiVersion, kind, metadata: { name, namespace: "team-a" }, ...rest });
 
 type State = { readonly threshold?: number; readonly listener?: object; readonly gateway?: object };
 
@@ -44,12 +43,12 @@ describe("a connection whose route table is removed", function () {
     await control.apply(
       joinDocuments(
         allowingClass(["envoy.filters.http.rbac"], { virtualHostDiscovery: { threshold } }),
-        object("v1", "Secret", "tls", {
+        manifestText("v1", "Secret", "tls", {
           type: "kubernetes.io/tls",
           data: { "tls.crt": base64(ca), "tls.key": base64(privateKey) },
         }),
-        object("v1", "ConfigMap", "ca", { data: { "ca.crt": ca } }),
-        object("gateway.networking.k8s.io/v1", "Gateway", "gw", {
+        manifestText("v1", "ConfigMap", "ca", { data: { "ca.crt": ca } }),
+        manifestText("gateway.networking.k8s.io/v1", "Gateway", "gw", {
           spec: { gatewayClassName: "gatewright", listeners, ...gateway },
         }),
         service("app", [backend]),

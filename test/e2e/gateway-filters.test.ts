@@ -5,14 +5,13 @@ import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually, send } from "../support/http-client.ts";
 import { openHttp1, openHttp2 } from "../support/kept-connections.ts";
+import { manifestText } from "../support/manifest.ts";
 import { gatewayClass, joinDocuments, service } from "./support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "./support/standalone.ts";
 
 const group = "gateway.networking.k8s.io";
-const manifest = (apiVersion: string, kind: string, name: string, rest: object, namespace = "team-a") =>
-  JSON.stringify({ apiVersion, kind, metadata: { name, namespace }, ...rest });
-const filter = (name: string, spec: object, namespace?: string) =>
-  manifest("config.aether.io/v1", "HTTPFilter", name, { spec }, namespace);
+const filter = (name: string, spec: object, namespace = "team-a") =>
+  manifestText("config.aether.io/v1", "HTTPFilter", name, { spec }, { namespace });
 
 const onGateway = (sectionName?: string) => ({ targetRefs: [{ group, kind: "Gateway", name: "gw", sectionName }] });
 const needs = (header: string) => ({
@@ -23,7 +22,7 @@ const pass = { "x-pass": "1" };
 
 const listener = (name: string, port: number) => ({ name, port, protocol: "HTTP", hostname: `${name}.io` });
 const route = (namespace: string, parent: object, ...filters: readonly string[]) =>
-  manifest(
+  manifestText(
     `${group}/v1`,
     "HTTPRoute",
     "app",
@@ -41,7 +40,7 @@ const route = (namespace: string, parent: object, ...filters: readonly string[])
         ],
       },
     },
-    namespace,
+    { namespace },
   );
 
 const hosts = ["shop.io", "blog.io", "tenant.io"];
@@ -80,8 +79,8 @@ describe("HTTPFilters on a Gateway, with real traffic", function () {
     };
     const base = joinDocuments(
       gatewayClass,
-      manifest(`${group}/v1`, "Gateway", "gw", { spec }),
-      manifest(`${group}/v1`, "ListenerSet", "set", { spec: set }, "team-b"),
+      manifestText(`${group}/v1`, "Gateway", "gw", { spec }),
+      manifestText(`${group}/v1`, "ListenerSet", "set", { spec: set }, { namespace: "team-b" }),
       route("team-b", { kind: "ListenerSet", name: "set" }),
       service("app", [app]),
       service("app", [app], "team-b"),
@@ -151,7 +150,7 @@ describe("HTTPFilters on a Gateway, with real traffic", function () {
     await gateway.statusWhen("ListenerSet", "team-b", "set", ({ status }) =>
       hasCondition(status.listeners?.[0]?.conditions, "ResolvedRefs", "False", "InvalidFilter"),
     );
-    await write(login, manifest("v1", "Secret", "keys", { stringData: { anna: "secret" } }));
+    await write(login, manifestText("v1", "Secret", "keys", { stringData: { anna: "secret" } }));
     await answer([401, 401, 401]);
     await answer([200, 200, 200], { "x-api-key": "secret" });
   });

@@ -8,15 +8,14 @@ import { extension, onRequest } from "../support/extension-manifests.ts";
 import { freePort } from "../support/free-port.ts";
 import type { Answer } from "../support/http-client.ts";
 import { type Http3Client, type SecureRequest, sendHttp2, startHttp3Client } from "../support/http3-client.ts";
+import { manifestText } from "../support/manifest.ts";
 import { allowingClass, atPath, filterRef, guard, httpFilter, rules } from "./support/filters.ts";
 import { httpRoute, joinDocuments, service } from "./support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "./support/standalone.ts";
 
 const api = "gateway.networking.k8s.io/v1";
-const object = (apiVersion: string, kind: string, name: string, rest: object) =>
-  JSON.stringify({ apiVersion, kind, metadata: { name, namespace: "team-a" }, ...rest });
 const secret = (name: string, { certificate, privateKey }: Certificate) =>
-  object("v1", "Secret", name, {
+  manifestText("v1", "Secret", name, {
     type: "kubernetes.io/tls",
     stringData: { "tls.crt": certificate, "tls.key": privateKey },
   });
@@ -63,8 +62,8 @@ describe("HTTP/3", function () {
 
   const gatewayWith = (clients: object, ...listeners: readonly object[]) =>
     joinDocuments(
-      object("config.aether.io/v1", "MeshConfig", "own", { spec: { clients } }),
-      object(api, "Gateway", "gw", {
+      manifestText("config.aether.io/v1", "MeshConfig", "own", { spec: { clients } }),
+      manifestText(api, "Gateway", "gw", {
         spec: {
           gatewayClassName: "gatewright",
           infrastructure: { parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "own" } },
@@ -136,7 +135,7 @@ describe("HTTP/3", function () {
           allowingClass(["envoy.filters.http.rbac"], { clients: { http3: { enabled: true } } }),
           secret("wild", makeCertificate({ dnsNames: ["*.test"] })),
           ...[...certificates].map(([name, certificate]) => secret(name, certificate)),
-          object("v1", "ConfigMap", "ca", { data: { "ca.crt": authority.certificate } }),
+          manifestText("v1", "ConfigMap", "ca", { data: { "ca.crt": authority.certificate } }),
           service("app", [backend]),
           httpFilter("guard", guard("x-key")),
           httpFilter("member", ["rbac", "RBACPerRoute", { rbac }]),
@@ -277,7 +276,7 @@ describe("HTTP/3", function () {
         joinDocuments(
           gatewayWith({}, { name: "udp", port, protocol: "UDP" }),
           service("echo", [echo.address()]).replaceAll("name: http,", "name: udp, protocol: UDP,"),
-          object(api, "UDPRoute", "echo", {
+          manifestText(api, "UDPRoute", "echo", {
             spec: { parentRefs: [{ name: "gw" }], rules: [{ backendRefs: [{ name: "echo", port: 80 }] }] },
           }),
         ),

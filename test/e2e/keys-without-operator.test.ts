@@ -15,11 +15,9 @@ import { extensionClass } from "../support/extension-manifests.ts";
 import { freePort } from "../support/free-port.ts";
 import { send } from "../support/http-client.ts";
 import { type KeyProvider, makeSigningKey, type SigningKey, startKeyProvider } from "../support/key-provider.ts";
+import { manifestText } from "../support/manifest.ts";
 import { type ControlPlane, startControlPlane, startDataPlane } from "./support/control-plane.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "./support/manifests.ts";
-
-const object = (apiVersion: string, kind: string, name: string, content: object) =>
-  JSON.stringify({ apiVersion, kind, metadata: { name, namespace: "team-a" }, ...content });
 
 /** The host `NAME.test`, behind the HTTPFilter `NAME`. */
 function guarded(name: string, source: object): string {
@@ -28,7 +26,7 @@ function guarded(name: string, source: object): string {
   const caFrom = { kind: "ConfigMap", name: "ca", key: "ca.crt" };
   const jwt = { providers: [{ name: "main", issuer: name, caFrom, ...source }] };
   return joinDocuments(
-    object("config.aether.io/v1", "HTTPFilter", name, { spec: { jwt } }),
+    manifestText("config.aether.io/v1", "HTTPFilter", name, { spec: { jwt } }),
     httpRoute(name, `${name}.test`, `  rules: ${JSON.stringify(rules)}`),
   );
 }
@@ -115,7 +113,7 @@ describe("a new key of a provider, without an operator", function () {
         extensionClass({}),
         httpGateway(port),
         service("app", [app]),
-        object("v1", "ConfigMap", "ca", { data: { "ca.crt": authority.certificate } }),
+        manifestText("v1", "ConfigMap", "ca", { data: { "ca.crt": authority.certificate } }),
         ...names.map((name) => guarded(name, at("localhost", name))),
         guarded("same", at("localhost", "ended")),
         guarded("address", at("127.0.0.1", "ended")),

@@ -5,19 +5,18 @@ import { makeCertificate } from "../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually, send } from "../support/http-client.ts";
+import { manifestText } from "../support/manifest.ts";
 import { askByTls, type TlsTarget } from "../support/tls-client.ts";
 import { allowingClass, rules } from "./support/filters.ts";
 import { httpRoute, joinDocuments, service } from "./support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "./support/standalone.ts";
 
-const object = (apiVersion: string, kind: string, name: string, rest: object) =>
-  JSON.stringify({ apiVersion, kind, metadata: { name, namespace: "team-a" }, ...rest });
 const api = "gateway.networking.k8s.io/v1";
 
 function authority(name: string) {
   const issuer = makeCertificate({ dnsNames: [name], authority: true });
   return {
-    configMap: object("v1", "ConfigMap", name, { data: { "ca.crt": issuer.certificate } }),
+    configMap: manifestText("v1", "ConfigMap", name, { data: { "ca.crt": issuer.certificate } }),
     client: makeCertificate({ dnsNames: ["client"], issuer }),
   };
 }
@@ -74,20 +73,22 @@ describe("settings of listeners", function () {
     ];
     const rule = { backendRefs: [{ name: "app", port: 80 }] };
     const objects = [
-      object("v1", "Secret", "server", {
+      manifestText("v1", "Secret", "server", {
         type: "kubernetes.io/tls",
         stringData: { "tls.crt": certificate, "tls.key": privateKey },
       }),
-      object(api, "Gateway", "gw", {
+      manifestText(api, "Gateway", "gw", {
         spec: { gatewayClassName: "gatewright", listeners, allowedListeners: { namespaces: { from: "Same" } } },
       }),
-      object(api, "ListenerSet", "set", {
+      manifestText(api, "ListenerSet", "set", {
         spec: {
           parentRef: { name: "gw" },
           listeners: [listener("partners", { "client-ca": "ConfigMap/team-a/partners" })],
         },
       }),
-      object(api, "HTTPRoute", "set", { spec: { parentRefs: [{ kind: "ListenerSet", name: "set" }], rules: [rule] } }),
+      manifestText(api, "HTTPRoute", "set", {
+        spec: { parentRefs: [{ kind: "ListenerSet", name: "set" }], rules: [rule] },
+      }),
       httpRoute("app", undefined, rules(rule)),
       httpRoute("stream", "stream.example", rules(rule)).replace("HTTPRoute", "TLSRoute"),
       service("app", [echo]),

@@ -4,14 +4,13 @@ import { makeCertificate } from "../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually, send } from "../support/http-client.ts";
+import { manifestText } from "../support/manifest.ts";
 import { checkMetrics } from "../support/promtool.ts";
 import { allowingClass } from "./support/filters.ts";
 import { joinDocuments } from "./support/manifests.ts";
 import { type Standalone, startStandalone } from "./support/standalone.ts";
 
 const [group, xGroup, ownGroup] = ["gateway.networking.k8s.io", "gateway.networking.x-k8s.io", "config.aether.io"];
-const object = (apiVersion: string, kind: string, name: string, content: object, metadata = {}) =>
-  JSON.stringify({ apiVersion, kind, metadata: { name, namespace: "team-a", ...metadata }, ...content });
 
 /** They differ only after the dot, and would be the same in the name of a metric. */
 const names = ["shop.dotted.a", "shop.dotted-a"];
@@ -21,20 +20,20 @@ function objectsNamed(name: string, backendPort: number): readonly string[] {
   const { certificate, privateKey } = makeCertificate({ dnsNames: [name] });
   const filters = { lua: { inlineCode }, localRateLimit: { requests: 100, per: "1s" } };
   return [
-    object("v1", "Secret", name, {
+    manifestText("v1", "Secret", name, {
       type: "kubernetes.io/tls",
       stringData: { "tls.crt": certificate, "tls.key": privateKey },
     }),
-    object(`${xGroup}/v1alpha1`, "XBackend", name, {
+    manifestText(`${xGroup}/v1alpha1`, "XBackend", name, {
       spec: { type: "EndpointSelector", endpointSelector: { matchLabels: { a: "a" } }, port: { number: backendPort } },
     }),
-    object("extensions.istio.io/v1alpha1", "TrafficExtension", name, {
+    manifestText("extensions.istio.io/v1alpha1", "TrafficExtension", name, {
       spec: { targetRefs: [{ group, kind: "Gateway", name: "gw.dotted" }], lua: { inlineCode } },
     }),
     ...Object.entries(filters).map(([form, settings], index) =>
-      object(`${ownGroup}/v1`, "HTTPFilter", `${name}.${index}`, { spec: { [form]: settings } }),
+      manifestText(`${ownGroup}/v1`, "HTTPFilter", `${name}.${index}`, { spec: { [form]: settings } }),
     ),
-    object(`${group}/v1`, "HTTPRoute", name, {
+    manifestText(`${group}/v1`, "HTTPRoute", name, {
       spec: {
         parentRefs: [{ name: "gw.dotted" }],
         hostnames: [name],
@@ -76,11 +75,11 @@ describe("Envoy's metrics, if names have dots", function () {
     const status = { podIP: "127.0.0.1", conditions: [{ type: "Ready", status: "True" }] };
     const objects = joinDocuments(
       allowingClass([], { trafficExtensions: { luaNamespaces: ["team-a"] } }),
-      object(`${group}/v1`, "Gateway", "gw.dotted", {
+      manifestText(`${group}/v1`, "Gateway", "gw.dotted", {
         spec: { gatewayClassName: "gatewright", listeners, infrastructure },
       }),
-      object(`${ownGroup}/v1`, "MeshConfig", "own", { spec: { telemetry: { routeMetrics: true } } }),
-      object("v1", "Pod", "app", { status }, { labels: { a: "a" } }),
+      manifestText(`${ownGroup}/v1`, "MeshConfig", "own", { spec: { telemetry: { routeMetrics: true } } }),
+      manifestText("v1", "Pod", "app", { status }, { labels: { a: "a" } }),
       ...names.flatMap((name) => objectsNamed(name, app.port)),
     );
     gatewright = await startStandalone({ args: ["--admin-port", String(admin)], files: { "all.yaml": objects } });

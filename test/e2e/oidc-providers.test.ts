@@ -8,14 +8,13 @@ import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { onRequest } from "../support/extension-manifests.ts";
 import { freePort } from "../support/free-port.ts";
 import { type Answer, eventually, send } from "../support/http-client.ts";
+import { manifestText } from "../support/manifest.ts";
 import { type Habits, type StrictProvider, startStrictProvider } from "../support/strict-provider.ts";
 import { gatewayClass, httpGateway, joinDocuments, service } from "./support/manifests.ts";
 import { type Standalone, startStandalone } from "./support/standalone.ts";
 
 const group = "gateway.networking.k8s.io";
-const manifest = (apiVersion: string, kind: string, name: string, rest: object, namespace = "team-a") =>
-  JSON.stringify({ apiVersion, kind, metadata: { name, namespace }, ...rest });
-const filter = (name: string, spec: object) => manifest("config.aether.io/v1", "HTTPFilter", name, { spec });
+const filter = (name: string, spec: object) => manifestText("config.aether.io/v1", "HTTPFilter", name, { spec });
 const rule = (path: string, filters: readonly string[], backend = "app") => ({
   matches: [{ path: { value: path } }],
   filters: filters.map((name) => ({
@@ -25,7 +24,7 @@ const rule = (path: string, filters: readonly string[], backend = "app") => ({
   backendRefs: [{ name: backend, port: 80 }],
 });
 const route = (host: string, ...rules: readonly object[]) =>
-  manifest(`${group}/v1`, "HTTPRoute", host, {
+  manifestText(`${group}/v1`, "HTTPRoute", host, {
     spec: { parentRefs: gateways.map((name) => ({ name })), hostnames: [`${host}.test`], rules },
   });
 
@@ -150,15 +149,15 @@ describe("an HTTPFilter with oidc, at a strict provider", function () {
       gatewayClass,
       ...gateways.map((name) => httpGateway(ports[name], name)),
       ...["app", "behind-login", "behind-jwt"].map((name) => service(name, [app])),
-      manifest("v1", "Secret", "client", {
+      manifestText("v1", "Secret", "client", {
         stringData: { "client-secret": secret, empty: "", long: "/".repeat(60_000) },
       }),
-      manifest(
+      manifestText(
         "extensions.istio.io/v1alpha1",
         "TrafficExtension",
         "first",
         { spec: { phase: "AUTHN", selector, ...onRequest("") } },
-        "gatewright-system",
+        { namespace: "gatewright-system" },
       ),
       ...simple.flatMap((name) => [login(name, own[name]), route(name, rule("/", [name]))]),
       login("plain"),

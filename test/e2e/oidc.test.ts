@@ -14,15 +14,15 @@ import { type Echo, type EchoBackend, startEchoBackend } from "../support/echo-b
 import { onRequest } from "../support/extension-manifests.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually, send, startLoad } from "../support/http-client.ts";
+import { manifestText } from "../support/manifest.ts";
 import { type OidcProvider, startOidcProvider } from "../support/oidc-provider.ts";
 import { gatewayClass, httpGateway, joinDocuments, service } from "./support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "./support/standalone.ts";
 
 const group = "gateway.networking.k8s.io";
-const manifest = (apiVersion: string, kind: string, name: string, rest: object) =>
-  JSON.stringify({ apiVersion, kind, metadata: { name, namespace: "team-a" }, ...rest });
-const filter = (name: string, spec: object) => manifest("config.aether.io/v1", "HTTPFilter", name, { spec });
-const secret = (value: string) => manifest("v1", "Secret", "client", { stringData: { "client-secret": `${value}\n` } });
+const filter = (name: string, spec: object) => manifestText("config.aether.io/v1", "HTTPFilter", name, { spec });
+const secret = (value: string) =>
+  manifestText("v1", "Secret", "client", { stringData: { "client-secret": `${value}\n` } });
 const rule = (path: string, filters: readonly string[], backend = "app") => ({
   matches: [{ path: { value: path } }],
   filters: filters.map((name) => ({
@@ -32,13 +32,13 @@ const rule = (path: string, filters: readonly string[], backend = "app") => ({
   backendRefs: [{ name: backend, port: 80 }],
 });
 const route = (name: string, gateways: readonly string[], ...rules: readonly object[]) =>
-  manifest(`${group}/v1`, "HTTPRoute", name, {
+  manifestText(`${group}/v1`, "HTTPRoute", name, {
     spec: { parentRefs: gateways.map((each) => ({ name: each })), hostnames: [`${name}.localhost`], rules },
   });
 /** A Gateway whose class has these settings. */
 const gatewayWith = (name: string, port: number, spec: object) =>
   joinDocuments(
-    manifest("config.aether.io/v1", "MeshConfig", name, { spec }).replace("team-a", "gatewright-system"),
+    manifestText("config.aether.io/v1", "MeshConfig", name, { spec }).replace("team-a", "gatewright-system"),
     JSON.stringify({
       apiVersion: `${group}/v1`,
       kind: "GatewayClass",
@@ -434,7 +434,7 @@ describe("an HTTPFilter with oidc, in a browser", function () {
     });
     const tokenEndpoint = `https://localhost:${await listen(server)}/token`;
     const write = async (path: string, ca: string) => {
-      const trusted = manifest("v1", "ConfigMap", "ca", { data: { "ca.crt": ca } });
+      const trusted = manifestText("v1", "ConfigMap", "ca", { data: { "ca.crt": ca } });
       const more = login("more", { tokenEndpoint, caFrom: { kind: "ConfigMap", name: "ca", key: "ca.crt" } });
       await gateway.write("more.yaml", joinDocuments(trusted, more, route("more", ["a"], rule(path, ["more"]))));
       await guarded("more", path);

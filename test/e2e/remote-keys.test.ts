@@ -9,12 +9,11 @@ import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually, send, startLoad } from "../support/http-client.ts";
 import { type KeyProvider, makeSigningKey, type SigningKey, startKeyProvider } from "../support/key-provider.ts";
+import { manifestText } from "../support/manifest.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "./support/manifests.ts";
 import { type Standalone, startStandalone } from "./support/standalone.ts";
 
-const object = (apiVersion: string, kind: string, name: string, content: object) =>
-  JSON.stringify({ apiVersion, kind, metadata: { name, namespace: "team-a" }, ...content });
-const filter = (name: string, spec: object) => object("config.aether.io/v1", "HTTPFilter", name, { spec });
+const filter = (name: string, spec: object) => manifestText("config.aether.io/v1", "HTTPFilter", name, { spec });
 const reference = (name: string) => ({
   type: "ExtensionRef",
   extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
@@ -51,7 +50,7 @@ describe("JWT keys from a URL", function () {
     // The admin interfaces of two later Gateways take the next ports.
     await Promise.all([freePort(), freePort()]);
     cache = await mkdtemp(join(tmpdir(), "gatewright-keys-"));
-    const ca = object("v1", "ConfigMap", "ca", { data: { "ca.crt": authority.certificate } });
+    const ca = manifestText("v1", "ConfigMap", "ca", { data: { "ca.crt": authority.certificate } });
     gatewright = await startStandalone({
       files: {
         "base.yaml": joinDocuments(gatewayClass, httpGateway(port), service("app", [backend]), ca, route("open")),
@@ -214,7 +213,7 @@ describe("JWT keys from a URL", function () {
     const provider = await provide(next, certificate);
     const issuer = (provider.issuer = "https://id.invalid");
     const policy = (name: string, hostname: string) =>
-      object("gateway.networking.k8s.io/v1", "BackendTLSPolicy", name, {
+      manifestText("gateway.networking.k8s.io/v1", "BackendTLSPolicy", name, {
         spec: {
           targetRefs: [{ group: "", kind: "Service", name }],
           validation: { hostname, caCertificateRefs: [{ group: "", kind: "ConfigMap", name: "ca" }] },

@@ -11,21 +11,21 @@ import { type Echo, type EchoBackend, startEchoBackend } from "../support/echo-b
 import { freePort } from "../support/free-port.ts";
 import { callGrpc, type GrpcBackend, startGrpcBackend } from "../support/grpc-call.ts";
 import { eventually, send, startLoad } from "../support/http-client.ts";
+import { manifestText } from "../support/manifest.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "./support/manifests.ts";
 import { type Standalone, startStandalone } from "./support/standalone.ts";
 
 const group = "gateway.networking.k8s.io";
-const object = (apiVersion: string, kind: string, name: string, content: object, metadata = {}) =>
-  JSON.stringify({ apiVersion, kind, metadata: { name, namespace: "team-a", ...metadata }, ...content });
 const policy = (name: string, tracing: object, metadata = {}) =>
-  object(
+  manifestText(
     "gateway.networking.x-k8s.io/v1alpha1",
     "XTelemetryPolicy",
     name,
     { spec: { targetRefs: [{ group, kind: "Gateway", name: "gw" }], tracing } },
     metadata,
   );
-const settings = (telemetry: object) => object("config.aether.io/v1", "MeshConfig", "own", { spec: { telemetry } });
+const settings = (telemetry: object) =>
+  manifestText("config.aether.io/v1", "MeshConfig", "own", { spec: { telemetry } });
 const to = (name: string, more = {}) => ({ backendRef: { name, port: 80, ...more } });
 const percent = (numerator: number) => ({ numerator });
 const traced = (more: object = {}) => ({ mode: "Enabled", provider: to("otel"), samplingRate: percent(100), ...more });
@@ -63,7 +63,7 @@ describe("telemetry", function () {
           service("app", [app]),
           service("grpc", [grpc]),
           service("otel", [collector]),
-          object("config.aether.io/v1", "HTTPFilter", "nobody", { spec: deny }),
+          manifestText("config.aether.io/v1", "HTTPFilter", "nobody", { spec: deny }),
           httpRoute("shop.v1", "shop.test", rules),
           httpRoute("calls", "calls.test", "  rules: [{backendRefs: [{name: grpc, port: 80}]}]").replace(
             "HTTP",
@@ -87,7 +87,7 @@ describe("telemetry", function () {
   /** Applies an edit, and waits until new connections have it: the same edit changes the limit of headers, which shows. */
   async function apply(telemetry: object, ...others: string[]): Promise<void> {
     const maxRequestHeadersKiB = 10 + 2 * ++marks;
-    const own = object("config.aether.io/v1", "MeshConfig", "own", {
+    const own = manifestText("config.aether.io/v1", "MeshConfig", "own", {
       spec: { telemetry, clients: { maxRequestHeadersKiB, requestID: "Preserve" } },
     });
     await gatewright.write("own.yaml", joinDocuments(own, ...others));
@@ -317,8 +317,8 @@ describe("telemetry", function () {
       service("down", [{ port: await freePort() }]),
       service("silent", [silent.address() as AddressInfo]),
       service("secure", [secure]),
-      object("v1", "ConfigMap", "ca", { data: { "ca.crt": certificate.certificate } }),
-      object(`${group}/v1`, "BackendTLSPolicy", "secure", {
+      manifestText("v1", "ConfigMap", "ca", { data: { "ca.crt": certificate.certificate } }),
+      manifestText(`${group}/v1`, "BackendTLSPolicy", "secure", {
         spec: { targetRefs: [{ group: "", kind: "Service", name: "secure" }], validation },
       }),
     ];
@@ -357,8 +357,8 @@ describe("telemetry", function () {
     await apply(
       {},
       policy("pods", traced({ provider: { backendRef: { group: xGroup, kind: "XBackend", name: "pods" } } })),
-      object(`${xGroup}/v1alpha1`, "XBackend", "pods", { spec }),
-      object("v1", "Pod", "otel", { status }, { labels }),
+      manifestText(`${xGroup}/v1alpha1`, "XBackend", "pods", { spec }),
+      manifestText("v1", "Pod", "otel", { status }, { labels }),
     );
     await says("XTelemetryPolicy", "pods", /ResolvedRefs=True/);
     await spanOf((await parentAtBackend())?.split("-")[1]);

@@ -16,6 +16,7 @@ import { until } from "../lab/testing/until.ts";
 import { type Echo, type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually } from "../support/http-client.ts";
+import { manifestText } from "../support/manifest.ts";
 import { clientSecret, type Kind, type RealProvider, usualLifetime } from "./real-provider.ts";
 
 /** By the name of their host and HTTPFilter. */
@@ -30,9 +31,7 @@ const logins = {
 type Host = keyof typeof logins;
 const hosts = Object.keys(logins) as Host[];
 
-const object = (apiVersion: string, kind: string, name: string, rest: object) =>
-  JSON.stringify({ apiVersion, kind, metadata: { name, namespace: "team-a" }, ...rest });
-const filter = (name: string, spec: object) => object("config.aether.io/v1", "HTTPFilter", name, { spec });
+const filter = (name: string, spec: object) => manifestText("config.aether.io/v1", "HTTPFilter", name, { spec });
 const rule = (path: string, ...filters: readonly string[]) => ({
   matches: [{ path: { value: path } }],
   filters: filters.map((name) => ({
@@ -43,7 +42,7 @@ const rule = (path: string, ...filters: readonly string[]) => ({
 });
 const site = (host: Host, settings: object) => [
   filter(host, { oidc: { ...settings, ...logins[host], claimsToHeaders: [{ claim: "email", header: "x-email" }] } }),
-  object("gateway.networking.k8s.io/v1", "HTTPRoute", host, {
+  manifestText("gateway.networking.k8s.io/v1", "HTTPRoute", host, {
     spec: {
       parentRefs: [{ name: "a" }, { name: "b" }],
       hostnames: [`${host}.localhost`],
@@ -89,7 +88,7 @@ function describeScenarios({ name: product, start, scopes, selectors, wrongSecre
       gatewayClass,
       ...envoys.map((each, index) => httpGateway(each, index === 0 ? "a" : "b")),
       service("app", [app]),
-      object("v1", "Secret", "client", { stringData: { "client-secret": clientSecret, wrong: "wrong" } }),
+      manifestText("v1", "Secret", "client", { stringData: { "client-secret": clientSecret, wrong: "wrong" } }),
       filter("admins", {
         rbac: { policies: [{ name: "admins", principals: [{ claim: { name: "groups", value: "admins" } }] }] },
       }),

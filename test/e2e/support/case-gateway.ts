@@ -6,6 +6,7 @@ import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.t
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, type SendOptions } from "../../support/http-client.ts";
 import { type Http3Client, startHttp3Client } from "../../support/http3-client.ts";
+import { manifestText } from "../../support/manifest.ts";
 import { allowingClass } from "./filters.ts";
 import { joinDocuments, service } from "./manifests.ts";
 import { type Standalone, startStandalone } from "./standalone.ts";
@@ -44,7 +45,7 @@ export function useCaseGateway(
   let gateway: Standalone;
 
   const object = (apiVersion: string, kind: string, name: string, rest: object) =>
-    void documents.push(JSON.stringify({ apiVersion, kind, metadata: { name, namespace: "team-a" }, ...rest }));
+    void documents.push(manifestText(apiVersion, kind, name, rest));
 
   const cases = {
     ports,

@@ -1,5 +1,6 @@
 // A Gateway with guards in all forms, as data: the manifests for it, and the requests that it refuses.
 import { extension, extensionClass, grant, onRequest, root } from "../../support/extension-manifests.ts";
+import { manifestText } from "../../support/manifest.ts";
 import { atPath, filterRef, httpFilter, rules } from "./filters.ts";
 import { httpRoute } from "./manifests.ts";
 
@@ -73,7 +74,7 @@ export const host = "app.example";
 export const nameOf = ({ alias }: Guard, at: number): string => `guard-${at}${alias}`;
 
 const object = (apiVersion: string, kind: string, namespace: string, name: string, spec: object): string =>
-  JSON.stringify({ apiVersion, kind, metadata: { name, namespace }, spec });
+  manifestText(apiVersion, kind, name, { spec }, { namespace });
 
 export function manifestsOf(setup: Setup, surroundings: Surroundings): readonly string[] {
   const references = (...wanted: readonly Guard["form"][]) =>
