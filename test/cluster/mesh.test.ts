@@ -1,6 +1,6 @@
 // The mesh as the charts install it, in a lab with two nodes. Clients run on the second node, backends on the first.
 import assert from "node:assert/strict";
-import { readFile, rm } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { installGatewright } from "../conformance/installation.ts";
 import { httpFilter, stamp } from "../e2e/support/filters.ts";
