@@ -7,6 +7,7 @@ const layout = [
   { folders: ["modules", "providers", "filters", "gatewayapi", "xds"] },
   { group: "cluster", folders: ["kubernetes", "source", "discovery", "lease", "identity", "infra", "writer"] },
   { group: "serve", folders: ["reconcile", "ads", "delivery", "agent", "admission", "envoy"] },
+  { group: "mesh", folders: ["nodes"] },
   { group: "inspect", folders: ["overview", "explain", "check", "dashboard", "doctor"] },
   { group: "commands", folders: ["node", "capture-test", "standalone", "import", "module", "operator", "cli"] },
 ] as const;
@@ -127,6 +128,22 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     libraries: ["@gatewright/crd-types"],
   },
   writer: { folders: ["gatewayapi", "kubernetes", "lib", "store"], libraries: ["@gatewright/crd-types", "yaml"] },
+  nodes: {
+    folders: [
+      "ads",
+      "discovery",
+      "gatewayapi",
+      "identity",
+      "ir",
+      "kubernetes",
+      "lease",
+      "lib",
+      "reconcile",
+      "store",
+      "xds",
+    ],
+    libraries: ["@gatewright/crd-types"],
+  },
   overview: { folders: ["gatewayapi", "lib", "source", "store"], libraries: ["@gatewright/crd-types"] },
   explain: {
     folders: [

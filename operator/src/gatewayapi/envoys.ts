@@ -43,6 +43,13 @@ export function onNodes(
   return [...conditions.map((each) => (each === accepted ? (verdict ?? each) : each)), programmed];
 }
 
+/** The conditions of something that the Envoys of a Gateway, or of the mesh, apply. */
+export const appliedBy = (
+  gateway: string,
+  conditions: readonly DesiredCondition[],
+  inputs: Pick<Inputs, "meshNodes">,
+): readonly DesiredCondition[] => (gateway === nodesConfiguration ? onNodes(conditions, inputs) : conditions);
+
 /** Why no Envoy of a Gateway, or of the mesh, runs. Undefined if one does, or if that is not known. */
 export function absentEnvoys(inputs: Pick<Inputs, "meshNodes" | "proxyStates">, gateway: string): string | undefined {
   if (gateway !== nodesConfiguration)

@@ -59,6 +59,7 @@ export {
   unsupportedPatches,
   validateExtension,
 } from "./extensions/index.ts";
+export { meshSettingsOf } from "./mesh/index.ts";
 export { validateMeshConfig } from "./mesh-config.ts";
 export { addressRequest, assumedAddresses, authorityDataOf } from "./gateway/index.ts";
 export { problemsIn } from "./conditions.ts";

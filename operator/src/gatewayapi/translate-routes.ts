@@ -61,7 +61,7 @@ export type RouteSide = RouteTables & {
 /** Tables that routes share with listeners. */
 export type RouteSources = {
   readonly proxies: Table<Proxy, GatewayKey>;
-  /** At `nodesConfiguration`. */
+  /** Read it with `meshSettingsOf`. */
   readonly mesh: Table<MeshView>;
   readonly routeObjects: RouteObjects;
   /** By HTTPFilter key. */

@@ -136,7 +136,7 @@ export type Translation = {
   readonly classFilters: Table<ClassFilters>;
   /** By BackendTLSPolicy key. */
   readonly tlsPolicies: Table<BackendTlsView>;
-  /** At `nodesConfiguration`, while the mesh is enabled. */
+  /** Read it with `meshSettingsOf`. */
   readonly mesh: Table<MeshView>;
   /** By name; only ours. */
   readonly xmeshes: Table<XMeshView>;

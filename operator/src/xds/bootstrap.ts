@@ -15,12 +15,7 @@ import { FixedHeapConfigSchema } from "@gatewright/crd-types/proto/envoy/extensi
 import { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
 import { defaultHeapBytes, maxModuleBytes, maxRegexProgramSize } from "../core/ir/index.ts";
 import { type AdsIdentity, adsTransportSocket } from "./ads-identity.ts";
-import {
-  type CapturePoint,
-  captureListener,
-  originalDestinationCluster,
-  portsApartFromClients,
-} from "./capture-listener.ts";
+import { type CapturePoint, captureListener, originalDestinationCluster, portsApartFromClients } from "./mesh/index.ts";
 import { backendResolver, systemResolver } from "./dns-discovery.ts";
 import { adminPaths, adminUpstream, type DrainHook, probeListener } from "./probe-listener.ts";
 import { adsConfigSource, type Init, messageToJson, packAny } from "../core/proto/index.ts";

@@ -9,7 +9,7 @@ import { connectionBufferBytes } from "../filters/index.ts";
 import { boundAddress } from "./bound-address.ts";
 import { type ChainBuild, isEncrypted, matchesOf } from "./filter-chain.ts";
 import { type Init, packAny, typeUrl } from "../core/proto/index.ts";
-import { capturing } from "./captured-connections.ts";
+import { capturing } from "./mesh/index.ts";
 import { tcpKeepalive } from "./keepalive.ts";
 import { chainsOf } from "./listener-chains.ts";
 import {

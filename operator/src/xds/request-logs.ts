@@ -3,7 +3,7 @@ import {
   Config_Histogram_Unit,
   ConfigSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/access_loggers/stats/v3/stats_pb";
-import { type HttpConnectionManager, nodesConfiguration, parseRouteTableKey } from "../core/ir/index.ts";
+import { configurationTraits, type HttpConnectionManager, parseRouteTableKey } from "../core/ir/index.ts";
 import { buildAccessLog, safeDetails } from "./access-log.ts";
 import { adsCluster } from "./bootstrap.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
@@ -18,7 +18,7 @@ export function buildRequestLogs({ observation, routeTable }: HttpConnectionMana
   if (observation === undefined) return [];
   const { logPath: path, logsToOperator } = observation;
   const json = { ...fields, table: routeTable };
-  const isSent = logsToOperator && parseRouteTableKey(routeTable).proxy !== nodesConfiguration;
+  const isSent = logsToOperator && configurationTraits(parseRouteTableKey(routeTable).proxy).isInDashboard;
   return [
     counters(),
     ...(path === undefined ? [] : [buildAccessLog({ path, json })]),

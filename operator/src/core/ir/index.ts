@@ -15,6 +15,7 @@ export {
   nodesConfiguration,
   parseConfigurationKey,
 } from "./configuration.ts";
+export { configurationTraits } from "./configuration-traits.ts";
 /** Programs that were written against release 0.1 know it by this name. */
 export type { ConfigurationKey as ProxyKey } from "./configuration.ts";
 export {

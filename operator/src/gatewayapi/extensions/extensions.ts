@@ -1,4 +1,4 @@
-import { type Listener, nodesConfiguration, type TrafficExtension, type VirtualHost } from "../../core/ir/index.ts";
+import { configurationTraits, type Listener, type TrafficExtension, type VirtualHost } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
 import { backendOfCallout } from "../backends/index.ts";
@@ -71,8 +71,7 @@ const isSlow = ({ extension: { origin } }: Running, { slowModules }: Inputs): bo
 function standInFor(pending: Running, key: string, { proxy }: Listener, inputs: Inputs): readonly TrafficExtension[] {
   const { extension: fallback, isGuard, needsSignature } = pending;
   const before = inputs.inEffect?.extensions?.get(key)?.filter((each) => deepEqual(each.origin, fallback.origin));
-  // A Service's new listener does not wait, because the Service had traffic before the mesh captured it.
-  const kept = before ?? (proxy === nodesConfiguration ? [] : undefined);
+  const kept = before ?? (configurationTraits(proxy).hasEarlierTraffic ? [] : undefined);
   if (kept === undefined || kept.some(({ code }) => code.kind === "pending"))
     return [isSlow(pending, inputs) ? fallback : { ...fallback, code: { kind: "pending" } }];
   // The store no longer offers a module that is kept here, so its signature may be refused.

@@ -9,7 +9,7 @@ import {
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { ModulePolicy, WantedModule } from "../../modules/index.ts";
 import type { Inputs } from "../inputs.ts";
-import type { MeshView } from "../mesh/index.ts";
+import { meshSettingsOf, type MeshView } from "../mesh/index.ts";
 import { modulePolicyOf } from "../module-policy.ts";
 import type { AttachmentView, ClassView } from "../views.ts";
 
@@ -83,7 +83,7 @@ export function createSites(
   );
 
   function serviceSite(key: string): Site | undefined {
-    const view = mesh.get(nodesConfiguration);
+    const view = meshSettingsOf(mesh);
     const service = store.objects.Service.get(key);
     if (view === undefined || service === undefined) return undefined;
     const { namespace = "", name = "" } = service.metadata;

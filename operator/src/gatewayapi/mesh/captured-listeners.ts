@@ -1,6 +1,6 @@
 import {
-  capturedListenerKey,
   type CapturedConnections,
+  capturedListenerKey,
   capturedRouteTable,
   type ClientSettings,
   consumerChain,
@@ -18,7 +18,7 @@ import type { Inputs } from "../inputs.ts";
 import { parseRouteKey, type RouteObject, type RouteObjects } from "../route-objects.ts";
 import type { AttachmentView, RulesView } from "../views.ts";
 import type { FilteredPorts } from "./mesh-routes.ts";
-import type { MeshView } from "./mesh.ts";
+import { meshSettingsOf, type MeshView } from "./mesh.ts";
 import { clusterIPsOf, isForConnections } from "./service-ports.ts";
 
 export type CaptureSources = {
@@ -63,7 +63,7 @@ export function createCapturedListeners(
   return graph.derive<Listener>("capturedListeners", {
     keysOf: [routesOf],
     compute: (key) => {
-      const view = mesh.get(nodesConfiguration);
+      const view = meshSettingsOf(mesh);
       const { service, port } = parseKey(key);
       const object = store.objects.Service.get(service);
       const [address, ...furtherAddresses] = object === undefined ? [] : clusterIPsOf(object);

@@ -1,11 +1,10 @@
 import type { ServicePort } from "@gatewright/crd-types/core/v1";
-import { nodesConfiguration } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import { keyOf, type Store } from "../../core/store/index.ts";
 import { targetedServices } from "../refs/index.ts";
 import { targetsOf } from "../filters/index.ts";
 import { routeKey, type RouteObject, type RouteObjects } from "../route-objects.ts";
-import type { MeshView } from "./mesh.ts";
+import { meshSettingsOf, type MeshView } from "./mesh.ts";
 import { carriesRequests, isNamedHttp2 } from "./port-protocol.ts";
 import { isForConnections, type PortClaims, tcpPortsOf } from "./service-ports.ts";
 
@@ -22,7 +21,7 @@ export function createFilteredPorts(
   return graph.derive<readonly ServicePort[]>("filteredPorts", {
     keysOf: [filtersOf, extended],
     compute: (service) => {
-      if (mesh.get(nodesConfiguration) === undefined) return undefined;
+      if (meshSettingsOf(mesh) === undefined) return undefined;
       const targets = [...(filtersOf.get(service) ?? [])]
         .flatMap((key) => objects.HTTPFilter.get(key) ?? [])
         .flatMap((filter) => targetsOf(filter).filter((target) => target.service === service));

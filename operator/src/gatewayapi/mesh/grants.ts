@@ -1,10 +1,9 @@
-import { nodesConfiguration } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
 import { isServiceParent } from "../attach/index.ts";
 import type { Grants } from "../refs/index.ts";
 import type { RouteObject } from "../route-objects.ts";
-import type { MeshView } from "./mesh.ts";
+import { meshSettingsOf, type MeshView } from "./mesh.ts";
 import { serviceOf } from "./service-ports.ts";
 
 /**
@@ -18,7 +17,7 @@ export const createNodesGrants =
     const { namespace = "" } = metadata;
     const { parentRefs = [] } = spec;
     const isOnlyInMesh = parentRefs.every(isServiceParent) && spec.useDefaultGateways !== "All";
-    if (!isOnlyInMesh || mesh.get(nodesConfiguration)?.allowsConsumerRoutes !== true) return grants;
+    if (!isOnlyInMesh || meshSettingsOf(mesh)?.allowsConsumerRoutes !== true) return grants;
     const called = new Set(parentRefs.map((ref) => serviceOf(ref, namespace)));
     return {
       ...grants,

@@ -1,5 +1,5 @@
 export { createCapturedListeners, indexCapturedTables } from "./captured-listeners.ts";
 export { createNodesGrants } from "./grants.ts";
-export { createMesh, type MeshView, withNodes } from "./mesh.ts";
+export { createMesh, meshSettingsOf, type MeshView, withNodes } from "./mesh.ts";
 export { createMeshRoutes, type FilteredPorts } from "./mesh-routes.ts";
 export { createXMeshes, type XMeshView } from "./xmeshes.ts";

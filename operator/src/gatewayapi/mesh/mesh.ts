@@ -6,7 +6,7 @@ import type { ClassFilters } from "../filters/index.ts";
 import type { ClassView } from "../views.ts";
 import type { XMeshView } from "./xmeshes.ts";
 
-/** Settings of the mesh: those of the XMesh or GatewayClass that enables it. At `nodesConfiguration`, or nowhere. */
+/** Settings of the mesh: those of the XMesh or GatewayClass that enables it. */
 export type MeshView = {
   /** For `describeClass`. */
   readonly className: string;
@@ -15,6 +15,9 @@ export type MeshView = {
   readonly failureMode: CapturedConnections["failureMode"];
   readonly filters: ClassFilters;
 };
+
+/** Undefined while the mesh is not enabled. */
+export const meshSettingsOf = (mesh: Table<MeshView>): MeshView | undefined => mesh.get(nodesConfiguration);
 
 /** An XMesh takes precedence over classes that enable the mesh; of those, the first by name counts. */
 export function createMesh(

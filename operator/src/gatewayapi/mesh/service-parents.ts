@@ -17,7 +17,7 @@ import { describeClass, listed } from "../messages.ts";
 import type { Subject } from "../problem.ts";
 import type { RouteKindName } from "../route-objects.ts";
 import type { AttachedListener, DesiredCondition, ParentView } from "../views.ts";
-import type { MeshView } from "./mesh.ts";
+import { meshSettingsOf, type MeshView } from "./mesh.ts";
 import { fittingPorts, type PortClaims, selectedPorts, serviceOf, tcpPortsOf } from "./service-ports.ts";
 
 /** Conflicts are a proposal of the GEP; the API has no constant for them yet. */
@@ -46,7 +46,7 @@ export function createServiceParents(
 
   return (ref, route) => {
     const { kind, namespace } = route;
-    const settings = mesh.get(nodesConfiguration);
+    const settings = meshSettingsOf(mesh);
     if (settings === undefined) return undefined;
     const service = serviceOf(ref, namespace);
     const answer = (accepted: DesiredCondition, listeners: readonly AttachedListener[] = []): ParentView => ({

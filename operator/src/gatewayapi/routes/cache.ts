@@ -1,7 +1,7 @@
 import {
+  configurationTraits,
   filtersOfRoute,
   gatewayOf,
-  nodesConfiguration,
   type RequestFilter,
   type VirtualHost,
 } from "../../core/ir/index.ts";
@@ -12,10 +12,10 @@ import type { ClassFilters } from "../views.ts";
 
 const isCache = (filter: RequestFilter): boolean => traitsOf(filter).storesResponses === true;
 
-/** Nodes get no cache: it would answer pods that a NetworkPolicy keeps away from the backend. */
+/** Without limits, a `cache` stores nothing. */
 export function withCacheLimits(host: VirtualHost, classFilters: Table<ClassFilters>): VirtualHost {
   const hasCache = host.filters?.some(isCache) || host.routes.some((route) => filtersOfRoute(route).some(isCache));
-  if (!hasCache || host.proxy === nodesConfiguration) return host;
+  if (!hasCache || !configurationTraits(host.proxy).hasCache) return host;
   const cacheLimits = classFilters.get(gatewayOf(host.proxy))?.cacheLimits ?? translateCacheLimits(undefined).limits;
   return { ...host, cacheLimits };
 }

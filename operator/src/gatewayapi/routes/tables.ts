@@ -1,10 +1,10 @@
 import {
+  configurationTraits,
   filtersOfRoute,
   gatewayOf,
-  nodesConfiguration,
   parseRouteTableKey,
-  routeTableName,
   type RouteTable,
+  routeTableName,
   useKey,
   type VirtualHost,
 } from "../../core/ir/index.ts";
@@ -68,9 +68,7 @@ export function createRouteTables(
       const threshold = settingsOf(key)?.spec?.virtualHostDiscovery?.threshold ?? defaultVhdsThreshold;
       const hosts = virtualHostsOf.get(key)?.size ?? 0;
       const { proxy } = parseRouteTableKey(key);
-      // A node's table has one virtual host for all names. Clients know a Service by many names, and with VHDS Envoy
-      // would ask for each.
-      const discovery = hosts >= threshold && proxy !== nodesConfiguration ? "vhds" : "inline";
+      const discovery = hosts >= threshold && configurationTraits(proxy).discoversHosts ? "vhds" : "inline";
       return { proxy, discovery, name: routeTableName(key, discovery) };
     },
     equal: deepEqual,

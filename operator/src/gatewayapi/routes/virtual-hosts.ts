@@ -1,7 +1,7 @@
 import {
   type ConfigurationKey,
+  configurationTraits,
   gatewayOf,
-  nodesConfiguration,
   parseConfigurationKey,
   parseRouteTableKey,
   parseVirtualHostKey,
@@ -99,10 +99,9 @@ export function createVirtualHosts(
       const { proxy, port, httpsListener } = parseRouteTableKey(routeTable);
       const place = { proxy, routeTable, host };
       if (misdirectedHosts.get(key) !== undefined) return { ...place, routes: [misdirected(proxy)] };
-      const listener: ListenerFacts =
-        proxy === nodesConfiguration
-          ? { port, scheme: "http", hasForwardingClients: true }
-          : { port, scheme: httpsListener === undefined ? "http" : "https" };
+      const listener: ListenerFacts = configurationTraits(proxy).hasForwardingClients
+        ? { port, scheme: "http", hasForwardingClients: true }
+        : { port, scheme: httpsListener === undefined ? "http" : "https" };
       const certificate = clientCertificates.get(gatewayOf(proxy));
       const cookies = sessionCookies.get(gatewayOf(proxy));
       const settle = (route: Route) =>

@@ -1,5 +1,5 @@
 import { GroupName, type PolicyAncestorStatus } from "@gatewright/crd-types/gateway/v1";
-import { nodesConfiguration } from "../../core/ir/index.ts";
+import { configurationTraits } from "../../core/ir/index.ts";
 import { observedAt } from "../conditions.ts";
 import type { DesiredCondition } from "../views.ts";
 import { storedKinds } from "../../core/store/index.ts";
@@ -31,7 +31,7 @@ export function ancestorsStatus(
   if (ancestors.length === 0 && foreign === present.length) return {};
   const entries = ancestors.flatMap(({ gateway, conditions }) => {
     const refs =
-      gateway === nodesConfiguration
+      configurationTraits(gateway).parentKind === "Service"
         ? services.map(parseBackendName).map(({ kind, key }) => refTo(storedKinds[kind].group, kind, key))
         : [refTo(GroupName, "Gateway", gateway)];
     return refs.map((each) => ({ [ref]: each, controllerName, conditions: observedAt(generation, conditions) }));
@@ -43,7 +43,10 @@ export function ancestorsStatus(
 export const inMesh = (
   services: readonly string[],
   gatewaysOf: (services: readonly string[]) => readonly string[],
-): readonly string[] => services.filter((service) => gatewaysOf([service]).includes(nodesConfiguration));
+): readonly string[] =>
+  services.filter((service) =>
+    gatewaysOf([service]).some((each) => configurationTraits(each).parentKind === "Service"),
+  );
 
 function refTo(group: string, kind: string, key: string) {
   const [namespace = "", name = ""] = key.split("/");

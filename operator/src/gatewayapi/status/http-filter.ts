@@ -37,8 +37,8 @@ import { createLostPaths } from "./lost-paths.ts";
 import { createOrderGaps } from "./order-gaps.ts";
 import type { Reach } from "./parent-targets.ts";
 import type { Inputs } from "../inputs.ts";
-import { captureFailed, onNodes } from "../envoys.ts";
-import type { MeshView } from "../mesh/index.ts";
+import { appliedBy, captureFailed } from "../envoys.ts";
+import { meshSettingsOf, type MeshView } from "../mesh/index.ts";
 import type { GapsOf } from "./guard-gaps.ts";
 import type { SkipsOf } from "./skipped-guards.ts";
 
@@ -152,7 +152,7 @@ export function createFilterStatus(
     const ancestors = [...problems.keys()].toSorted().map((gateway) => {
       const rejection = own.status === "True" ? problems.get(gateway) : undefined;
       const conditions = [rejection === undefined ? own : isFalse(HTTPFilterConditionAccepted, rejection)];
-      return { gateway, conditions: gateway === nodesConfiguration ? onNodes(conditions, inputs) : conditions };
+      return { gateway, conditions: appliedBy(gateway, conditions, inputs) };
     });
     const atGateways = ancestors.flatMap(({ conditions }) => conditions);
     // A filter that no Gateway or node applies is not accepted.
@@ -201,7 +201,7 @@ const servicesOf = (filter: HTTPFilter): readonly string[] => [
 /** The filters that some class or the mesh allows. Undefined while there is no class. */
 export function allowedAnywhere(classes: Table<ClassView>, mesh: Table<MeshView>): readonly string[] | undefined {
   const views = [...classes.keys()].flatMap((name) => classes.get(name) ?? []).filter(({ isInEffect }) => isInEffect);
-  const ofMesh = mesh.get(nodesConfiguration)?.filters.allowed ?? [];
+  const ofMesh = meshSettingsOf(mesh)?.filters.allowed ?? [];
   return views.length === 0 ? undefined : [...new Set([...views.flatMap((view) => allowedBy(view.mesh)), ...ofMesh])];
 }
 

@@ -1,4 +1,4 @@
-import { nodesConfiguration, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
+import { configurationTraits, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { cachingOf, shortNameOf } from "../../filters/index.ts";
 
 /**
@@ -11,7 +11,7 @@ export function whyIdle(
   { proxy, filters: ofListener = [] }: VirtualHost,
   { origin, action }: Route,
 ): readonly [kind: string, reason: string] | undefined {
-  if (proxy === nodesConfiguration) return ["mesh", "only Gateways have a cache, and the mesh has none"];
+  if (!configurationTraits(proxy).hasCache) return ["mesh", "only Gateways have a cache, and the mesh has none"];
   if (origin.kind === "GRPCRoute" || action.kind !== "forward")
     return ofListener.includes(cache)
       ? undefined

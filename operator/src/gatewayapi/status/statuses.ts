@@ -1,18 +1,12 @@
 import { MeshConfigConditionAccepted, MeshConfigReasonAccepted } from "@gatewright/crd-types/config/v1";
-import {
-  configurationOf,
-  type Listener,
-  nodesConfiguration,
-  type Proxy,
-  type VirtualHost,
-} from "../../core/ir/index.ts";
+import { configurationOf, type Listener, type Proxy, type VirtualHost } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { isFalse, isTrue, observedAt, problemsIn } from "../conditions.ts";
 import { type BackendLimits, type Http3View, listenerKeyOf, type OverlapsOf, rulesWithin } from "../gateway/index.ts";
 import { keyOf, type OptionalField, type StoredKind } from "../../core/store/index.ts";
 import { contentOf, type Inputs } from "../inputs.ts";
 import { type RateLimitService, unusedServiceProblem } from "../filters/index.ts";
-import type { MeshView, XMeshView } from "../mesh/index.ts";
+import { meshSettingsOf, type MeshView, type XMeshView } from "../mesh/index.ts";
 import type { BackendTrafficPolicies, ServicePolicies } from "../policies/index.ts";
 import { createRemarkableFilters, type Failover, remarksAt, rulesWhere } from "../routes/index.ts";
 import { meshConfigProblem, neglectedPart, overriddenFields } from "../mesh-config.ts";
@@ -50,7 +44,7 @@ import { createPrimaries, servicePolicyStatus } from "./service-policy.ts";
 import { telemetryPolicyStatus } from "./telemetry-policy.ts";
 import { backendFeaturesWhere, featuresWhere } from "./supported-features.ts";
 import { createXMeshStatuses } from "./xmesh.ts";
-import { onNodes } from "../envoys.ts";
+import { appliedBy, onNodes } from "../envoys.ts";
 import { createGuardGaps } from "./guard-gaps.ts";
 import { createSkips } from "./skipped-guards.ts";
 import type { ReportedBackendKind } from "../backend-objects.ts";
@@ -235,7 +229,7 @@ function createRouteStatuses(
       const parents = entries.map(({ parentRef, gateway, conditions }) => ({
         parentRef,
         controllerName,
-        conditions: observedAt(generation, gateway === nodesConfiguration ? onNodes(conditions, inputs) : conditions),
+        conditions: observedAt(generation, appliedBy(gateway, conditions, inputs)),
       }));
       return { generation, status: { parents } };
     },
@@ -447,7 +441,7 @@ function createMeshConfigStatuses(
       const conditions = [
         isTrue(MeshConfigConditionAccepted, MeshConfigReasonAccepted, [...overriddenFields(object), ...ofTelemetry]),
       ];
-      const inEffect = mesh.get(nodesConfiguration)?.config;
+      const inEffect = meshSettingsOf(mesh)?.config;
       return statusOf(object, inEffect && keyOf(inEffect) === key ? onNodes(conditions, inputs) : conditions);
     },
   });

@@ -1,4 +1,4 @@
-import { type ConfigurationKey, gatewayOf, nodesConfiguration, parseUseKey } from "../../core/ir/index.ts";
+import { type ConfigurationKey, configurationTraits, gatewayOf, parseUseKey } from "../../core/ir/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import { reportedBackendKinds } from "../../gatewayapi/index.ts";
 import { staticConfig } from "../../xds/index.ts";
@@ -42,7 +42,11 @@ export async function askEnvoy(rendering: Rendering, validate: Validate): Promis
   const { xds } = rendering.translated;
   const told: Told[] = [];
   for (const proxy of new Set([...xds.listener.keys()].map((key) => parseUseKey(key).proxy))) {
-    if (proxy !== nodesConfiguration && rendering.translated.gateways.get(gatewayOf(proxy)) === undefined) continue;
+    if (
+      configurationTraits(proxy).parentKind === "Gateway" &&
+      rendering.translated.gateways.get(gatewayOf(proxy)) === undefined
+    )
+      continue;
     if ((await validate(staticConfig(xds, proxy))) !== undefined)
       told.push(...(await blame(proxy, rendering, validate)));
   }
@@ -71,7 +75,7 @@ async function blame(
 }
 
 const ownerOf = (proxy: ConfigurationKey, { mesh }: Translated) =>
-  proxy === nodesConfiguration
+  configurationTraits(proxy).parentKind === "Service"
     ? { kind: "GatewayClass", key: mesh.get(proxy)?.className ?? "" }
     : { kind: "Gateway", key: gatewayOf(proxy) };
 

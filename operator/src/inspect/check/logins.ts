@@ -1,9 +1,9 @@
 // Logins that are valid, and that nobody can complete.
 import {
+  configurationTraits,
   filtersOfRoute,
   gatewayOf,
   listenerKey,
-  nodesConfiguration,
   parseRouteTableKey,
   type RequestFilter,
   type VirtualHost,
@@ -111,7 +111,7 @@ function plainPlaceOf(
   assumed: ReadonlySet<string>,
 ): string | undefined {
   const { proxy, port, httpsListener } = parseRouteTableKey(routeTable);
-  if (httpsListener !== undefined || proxy === nodesConfiguration || isLocal(host)) return undefined;
+  if (httpsListener !== undefined || !configurationTraits(proxy).isAtEdge || isLocal(host)) return undefined;
   const gateway = `Gateway ${gatewayOf(proxy)}`;
   if (assumed.has(gateway) || ir.listeners.get(listenerKey(proxy, port))?.clients?.trustedProxies) return undefined;
   return `${host === anyHost ? "" : `${host} on `}port ${port} of ${gateway}`;

@@ -1,5 +1,5 @@
-import { compareSpecificity, covers, ownerOfHost, problemsIn } from "../../gatewayapi/index.ts";
-import { nodesConfiguration, routeTableKeyOf, secretOfCertificate } from "../../core/ir/index.ts";
+import { compareSpecificity, covers, meshSettingsOf, ownerOfHost, problemsIn } from "../../gatewayapi/index.ts";
+import { routeTableKeyOf, secretOfCertificate } from "../../core/ir/index.ts";
 import { describeCluster, shareLabel } from "./backends.ts";
 import { findMalformed } from "./codec.ts";
 import { type Context, isVisible, nameOf, type Ref, sentTo, sourceOf } from "./context.ts";
@@ -146,7 +146,7 @@ function tellUncaptured({ context, draft }: Attempt, { owner, port }: Entry): vo
     draft.summary = `No connection: ${nameOf(context, owner)} has no port ${port}.`;
     return;
   }
-  const cause = context.mesh.get(nodesConfiguration)
+  const cause = meshSettingsOf(context.mesh)
     ? "no route applies to this port and client"
     : "no MeshConfig enables the mesh";
   draft.summary = `Directly to ${nameOf(context, owner)}, without Envoy: ${cause}.`;

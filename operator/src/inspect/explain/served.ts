@@ -1,8 +1,8 @@
 import { compareSpecificity, type GatewayListener, listenersOfGateway, ownerOfHost } from "../../gatewayapi/index.ts";
 import {
+  configurationTraits,
   type FilterChain,
   type Listener,
-  nodesConfiguration,
   type Route,
   type RouteMatch,
   type ValueMatch,
@@ -47,7 +47,7 @@ export function servedBy(context: Context, subject: Ref): readonly Row[] {
       const stated = listenersOfGateway(context.listenerGroups, proxy).filter(
         (each) => each.port === port && (each.protocol === "UDP") === (udp !== undefined),
       );
-      const gateway = proxy !== nodesConfiguration &&
+      const gateway = configurationTraits(proxy).parentKind === "Gateway" &&
         isVisible(context, { kind: "Gateway", key: proxy }) && { gateway: proxy };
       const chains = udp
         ? [{ name: "", serverNames: [] }]

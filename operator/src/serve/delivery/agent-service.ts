@@ -6,7 +6,7 @@ import {
   frameMessage,
   status,
 } from "../ads/index.ts";
-import { nodesConfiguration } from "../../core/ir/index.ts";
+import { configurationTraits } from "../../core/ir/index.ts";
 import { ownArchitecture, type RunningModuleStore } from "../../modules/index.ts";
 import { type AgentOrder, encodeOrders, parseReport } from "./agent-protocol.ts";
 import { buildKey, type Order, type Orders, ordersFor } from "./orders.ts";
@@ -50,8 +50,8 @@ export function serveAgent(call: Call, { store, orders, roster, authorize, watch
     if (report === undefined) return call.end(status.invalidArgument, "the report cannot be decoded");
     const authorization = authorize({ ...report, peer: call.peer() });
     if (authorization.kind === "refused") return call.end(status.permissionDenied, authorization.message);
-    // Their key is in Envoy, where a dynamic module could use it to ask for pull secrets.
-    if (authorization.key === nodesConfiguration) return call.end(status.permissionDenied, "nodes have no agent");
+    if (!configurationTraits(authorization.key).hasAgent)
+      return call.end(status.permissionDenied, "nodes have no agent");
     const seen = (agent ??= { proxy: authorization.key, envoyVersion: report.envoyVersion });
     nodeId = report.nodeId;
     const ids = [...(orders.byProxy.get(seen.proxy)?.keys() ?? [])];

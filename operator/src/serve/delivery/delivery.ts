@@ -1,5 +1,5 @@
 import type { AdsServerOptions, Relay, RelayClient } from "../ads/index.ts";
-import { nodesConfiguration } from "../../core/ir/index.ts";
+import { configurationTraits } from "../../core/ir/index.ts";
 import { deepEqual, fieldsOf, systemClock, textOf } from "../../core/lib/index.ts";
 import {
   createModuleStore,
@@ -118,7 +118,7 @@ export function deliverFrom(store: RunningModuleStore, options: DeliveryOptions)
     const envoy = { proxy, envoyVersion: envoyVersionOf(node) };
     // The process that has restarted this Envoy says how the one before it ended. In a Gateway's pod, its owner could say anything.
     const { atMs, message } = fieldsOf(node.metadata?.["lastCrash"]);
-    if (atMs !== undefined && (options.cluster === undefined || proxy === nodesConfiguration))
+    if (atMs !== undefined && (options.cluster === undefined || configurationTraits(proxy).isInstalled))
       trials.crashed({ proxy, atMs: Number(atMs), message: textOf(message).slice(0, 512) });
     const disconnect = trials.witnesses.connected(proxy, node.id);
     const sightings = roster.open();

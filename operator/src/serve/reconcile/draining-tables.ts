@@ -2,11 +2,11 @@
 import { misdirected, type Placement } from "../../gatewayapi/index.ts";
 import {
   capturedRouteTable,
+  configurationTraits,
   discoveryOf,
   gatewayOf,
   type Ir,
   isOfEarlierChain,
-  nodesConfiguration,
   parseCapturedRouteTable,
   parseRouteTableKey,
   parseUseKey,
@@ -105,7 +105,7 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
       keysOf: [tableUses],
       compute: (key) => {
         const { proxy, name } = parseUseKey(key);
-        const table = proxy === nodesConfiguration ? buildForNodes(name) : buildForGateway(name);
+        const table = configurationTraits(proxy).parentKind === "Service" ? buildForNodes(name) : buildForGateway(name);
         // The publisher notices the flag only with a new version.
         return table && { ...table, name, version: `${table.version}-draining`, isDraining: true };
       },

@@ -1,6 +1,5 @@
-import { nodesConfiguration } from "../../core/ir/index.ts";
 import { createGraph, systemClock } from "../../core/lib/index.ts";
-import { quarantineKeyIn } from "../../gatewayapi/index.ts";
+import { meshSettingsOf, quarantineKeyIn } from "../../gatewayapi/index.ts";
 import { createAnswers } from "./answers.ts";
 import { createInbox } from "./inbox.ts";
 import { createLoop, type Lane } from "./loop.ts";
@@ -161,7 +160,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
           loop.between(resolve);
         }),
       ),
-    needsPods: () => translation.mesh.get(nodesConfiguration)?.allowsConsumerRoutes === true,
+    needsPods: () => meshSettingsOf(translation.mesh)?.allowsConsumerRoutes === true,
     refusals: answers.refusals,
     settled: loop.settled,
     onRound: (listener) => {

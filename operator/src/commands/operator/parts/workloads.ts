@@ -3,7 +3,7 @@ import { imageUser } from "../../../cluster/infra/index.ts";
 import { absoluteName, systemClock } from "../../../core/lib/index.ts";
 import type { TryModule } from "../../../serve/delivery/index.ts";
 import { createHeldRuntimes } from "../held-runtimes.ts";
-import { createNodes, type Nodes } from "../nodes.ts";
+import { createNodes, type Nodes } from "../../../mesh/nodes/index.ts";
 import type { OperatorOptions } from "../options.ts";
 import { createPodTrials } from "../pod-trials.ts";
 import { createProxies, type Proxies } from "../proxies.ts";

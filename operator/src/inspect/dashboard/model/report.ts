@@ -1,5 +1,5 @@
 import type { AdsClient } from "../../../serve/ads/index.ts";
-import { nodesConfiguration } from "../../../core/ir/index.ts";
+import { configurationTraits } from "../../../core/ir/index.ts";
 import { inParallel } from "../in-parallel.ts";
 import type { RequestItem, Traffic } from "../items.ts";
 import { createFailureMeter, type FailingClusters, parseAttempts } from "./connections.ts";
@@ -36,7 +36,7 @@ export function createReporting({ replica, clients, scrape }: ReportOptions): ()
     const tables = new Map<string, CountTable>();
     const attempts = new Map<string, ReturnType<typeof parseAttempts>>();
     let unread = 0;
-    const counting = clients().filter(({ proxy }) => proxy !== nodesConfiguration);
+    const counting = clients().filter(({ proxy }) => configurationTraits(proxy).isInDashboard);
     await inParallel(counting, async (client) => {
       const text = await scrape(client, countersPath);
       const envoy = `${client.proxy} ${client.nodeId}`;

@@ -11,11 +11,11 @@ import {
   type Listener,
   passedOnChain,
   type PodAddress,
-} from "../core/ir/index.ts";
-import type { Resource } from "../core/lib/index.ts";
-import { boundAddress } from "./bound-address.ts";
-import { encode, type Init, packAny } from "../core/proto/index.ts";
-import { encodedBody } from "./resource.ts";
+} from "../../core/ir/index.ts";
+import type { Resource } from "../../core/lib/index.ts";
+import { boundAddress } from "../bound-address.ts";
+import { encode, type Init, packAny } from "../../core/proto/index.ts";
+import { encodedBody } from "../resource.ts";
 
 /**
  * The fields of a listener that takes captured connections, as all nodes share them. A matcher selects the filter chain: pods come and go,

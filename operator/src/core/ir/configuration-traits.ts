@@ -1,0 +1,53 @@
+import { type ConfigurationKey, type ConfigurationOwner, nodesConfiguration } from "./configuration.ts";
+
+/** How the Envoys of a Gateway differ from those of the mesh's nodes. Other code asks for a trait, not for the kind of its Envoys. */
+export type ConfigurationTraits = {
+  /** What routes, filters and policies attach to, and what their statuses name. */
+  readonly parentKind: "Gateway" | "Service";
+  /** Whether the parent gets traffic before it has a listener, so that a new listener must not wait for anything. */
+  readonly hasEarlierTraffic: boolean;
+  /** Whether clients may be proxies that forward for others, whatever the settings say. */
+  readonly hasForwardingClients: boolean;
+  /** Whether clients connect from outside of the cluster. */
+  readonly isAtEdge: boolean;
+  readonly hasCache: boolean;
+  /** Whether Envoy may get virtual hosts one by one (VHDS). */
+  readonly discoversHosts: boolean;
+  /** Whether the dashboard counts and shows the requests. */
+  readonly isInDashboard: boolean;
+  /** Whether an agent may run beside Envoy, and so get pull secrets. */
+  readonly hasAgent: boolean;
+  /** Whether only the installation decides what runs in the pods, so that their word about a crash counts. */
+  readonly isInstalled: boolean;
+};
+
+const traits: Readonly<Record<ConfigurationOwner["kind"], ConfigurationTraits>> = {
+  Gateway: {
+    parentKind: "Gateway",
+    hasEarlierTraffic: false,
+    hasForwardingClients: false,
+    isAtEdge: true,
+    hasCache: true,
+    discoversHosts: true,
+    isInDashboard: true,
+    hasAgent: true,
+    isInstalled: false,
+  },
+  Nodes: {
+    parentKind: "Service",
+    hasEarlierTraffic: true,
+    hasForwardingClients: true,
+    isAtEdge: false,
+    // It would answer pods that a NetworkPolicy keeps away from the backend.
+    hasCache: false,
+    // A table has one virtual host for all names. Clients know a Service by many names, and Envoy would ask for each.
+    discoversHosts: false,
+    isInDashboard: false,
+    // A node's key is in Envoy, where a dynamic module could use it.
+    hasAgent: false,
+    isInstalled: true,
+  },
+};
+
+export const configurationTraits = (key: ConfigurationKey): ConfigurationTraits =>
+  key === nodesConfiguration ? traits.Nodes : traits.Gateway;
