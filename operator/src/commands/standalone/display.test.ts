@@ -72,6 +72,24 @@ describe("createLogDisplay()", () => {
     display.showFileProblems([]);
     assert.deepEqual(lines, ["WARN  a.yaml:3: not YAML", "INFO  solved: a.yaml:3: not YAML"]);
   });
+
+  it("does not call a problem solved if only its message changes", () => {
+    const board = createBoard(context());
+    const display = createLogDisplay(logger);
+    for (const message of ["one", "two"]) {
+      display.show(board.update([["HTTPRoute demo/app", routeStatus("app", message)]]));
+      display.showFileProblems([{ place: "a.yaml:3", message }]);
+    }
+    display.showFileProblems([{ place: "b.yaml:3", message: "two" }]);
+    assert.deepEqual(lines.slice(1), [
+      "WARN  routes.yaml:7 HTTPRoute demo/app: one (BackendNotFound)",
+      "WARN  a.yaml:3: one",
+      "WARN  routes.yaml:7 HTTPRoute demo/app: two (BackendNotFound)",
+      "WARN  a.yaml:3: two",
+      "WARN  b.yaml:3: two",
+      "INFO  solved: a.yaml:3: two",
+    ]);
+  });
 });
 
 describe("a problem that moves to another line", () => {

@@ -21,8 +21,11 @@ export function createLogDisplay(logger: Logger): Display {
   let fileProblems: Problems = new Map();
 
   function showProblems(before: Problems, after: Problems): void {
-    limited(linesOnlyIn(after, before), "problem", (line) => logger.warn({}, line), tellsAll);
-    limited(linesOnlyIn(before, after), "solved problem", (line) => logger.info({}, `solved: ${line}`));
+    const added = onlyIn(after, before);
+    const reworded = new Set(added.map(topicOf));
+    const solved = onlyIn(before, after).filter((problem) => !reworded.has(topicOf(problem)));
+    limited(added.map(formatProblem), "problem", (line) => logger.warn({}, line), tellsAll);
+    limited(solved.map(formatProblem), "solved problem", (line) => logger.info({}, `solved: ${line}`));
   }
 
   function limited(lines: readonly string[], what: string, say: (line: string) => void, hint = ""): void {
@@ -46,22 +49,25 @@ export function createLogDisplay(logger: Logger): Display {
   };
 }
 
-/** The text of each problem, by an identity without the line number: a problem that moved is neither new nor solved. */
-type Problems = ReadonlyMap<string, string>;
+/** By an identity without the line number: a problem that moved is neither new nor solved. */
+type Problems = ReadonlyMap<string, Problem>;
+
+function identityOf(problem: Problem): string {
+  const file = problem.place?.replace(/(?::\d+)+$/, "");
+  return formatProblem({ ...problem, ...(file === undefined ? {} : { place: file }) });
+}
+
+/** A problem is not solved if it gives way to one of the same topic, which differs only in its message. */
+const topicOf = (problem: Problem): string => identityOf({ ...problem, message: problem.isWarning ? "warning" : "" });
 
 const byIdentity = (problems: readonly Problem[]): Problems =>
-  new Map(
-    problems.map((problem) => {
-      const file = problem.place?.replace(/(?::\d+)+$/, "");
-      return [formatProblem({ ...problem, ...(file === undefined ? {} : { place: file }) }), formatProblem(problem)];
-    }),
-  );
+  new Map(problems.map((problem) => [identityOf(problem), problem]));
 
 const problemsIn = (changes: readonly RowChange[], side: "before" | "after"): Problems =>
   byIdentity(changes.flatMap((change) => change[side]?.problems ?? []));
 
-const linesOnlyIn = (problems: Problems, others: Problems): readonly string[] =>
-  [...problems].flatMap(([identity, line]) => (others.has(identity) ? [] : [line]));
+const onlyIn = (problems: Problems, others: Problems): readonly Problem[] =>
+  [...problems].flatMap(([identity, problem]) => (others.has(identity) ? [] : [problem]));
 
 const isGateway = (row: Row | undefined): boolean => row?.kind === "gateway" && row.name === row.gateway;
 
