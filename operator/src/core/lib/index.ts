@@ -22,6 +22,7 @@ export { deepEqual } from "./equal.ts";
 export { fieldOf, type Fields, fieldsOf, isFields, listOf, parseJson, textOf } from "./fields.ts";
 export { controlHeaders, framingHeaders, isFraming, isHeaderValue, isToken, whyLeftOut } from "./header-syntax.ts";
 export { type Backoff, type BackoffOptions, createBackoff, growingPause, pause, retry } from "./retry.ts";
+export { halves } from "./halves.ts";
 export { GrowingBuffer } from "./growing-buffer.ts";
 export {
   type Changes,

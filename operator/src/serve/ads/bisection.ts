@@ -1,4 +1,4 @@
-import { mentions } from "../../core/lib/index.ts";
+import { halves, mentions } from "../../core/lib/index.ts";
 import type { Resource } from "./resource.ts";
 
 /** An error that mentions more names than this does not say which resource is bad. */
@@ -80,10 +80,4 @@ function firstGroups(
   const proven = rejected.filter(isProven);
   if (proven.length === 0 || proven.length === rejected.length) return halves(rejected);
   return [proven, ...halves(rejected.filter((resource) => !isProven(resource)))];
-}
-
-function halves(group: readonly Resource[]): (readonly Resource[])[] {
-  if (group.length === 1) return [group];
-  const middle = Math.ceil(group.length / 2);
-  return [group.slice(0, middle), group.slice(middle)];
 }

@@ -1,4 +1,5 @@
 // Each build that routes configure needs its own verdict on each override.
+import { halves } from "../../core/lib/index.ts";
 import type { ReadyModule, RouteSettings, WantedModule, WithheldOverride } from "../../modules/index.ts";
 import { idOf, type Verdict } from "./trial-record.ts";
 
@@ -32,13 +33,12 @@ export async function* judgeOverrides(
   pairs: readonly Pair[],
   load: (overrides: readonly RouteSettings[]) => Promise<Verdict>,
 ): AsyncGenerator<{ readonly kind: "judged"; readonly verdicts: Verdicts }> {
-  const batches = [[...pairs]];
-  for (let batch = batches.pop(); batch?.length; batch = batches.pop()) {
+  const batches = [pairs];
+  for (let batch = batches.shift(); batch?.length; batch = batches.shift()) {
     const overrides = batch.map(({ override }) => override);
     const isTooLong = batch.length > 1 && JSON.stringify(overrides).length > maxBatchLength;
     const verdict = isTooLong ? undefined : await load(overrides);
-    if (verdict === undefined || (verdict.failure && batch.length > 1))
-      batches.push(batch.splice(Math.floor(batch.length / 2)), batch);
+    if (verdict === undefined || (verdict.failure && batch.length > 1)) batches.unshift(...halves(batch));
     else yield { kind: "judged", verdicts: verdictsFor(batch, verdict) };
   }
 }

@@ -1,3 +1,5 @@
+import { halves } from "../../core/lib/index.ts";
+
 /**
  * Finds the bad ones among several suspects when only all of them together can be tried.
  *
@@ -21,7 +23,7 @@ export type Search = {
 export function createSearch(suspects: readonly string[]): Search {
   const held = new Set(suspects);
   // Groups to try after `current`. The first trial is the one with everything held back.
-  const queue: (readonly string[])[] = suspects.length > 1 ? halve(suspects) : [];
+  const queue: (readonly string[])[] = suspects.length > 1 ? halves(suspects) : [];
   let current: readonly string[] = [];
   let open = true;
 
@@ -43,14 +45,9 @@ export function createSearch(suspects: readonly string[]): Search {
     failed: () => {
       const group = current;
       for (const suspect of group) held.add(suspect);
-      if (group.length > 1) queue.unshift(...halve(group));
+      if (group.length > 1) queue.unshift(...halves(group));
       next();
       return group.length === 1 ? group[0] : undefined;
     },
   };
-}
-
-function halve(group: readonly string[]): (readonly string[])[] {
-  const middle = Math.ceil(group.length / 2);
-  return [group.slice(0, middle), group.slice(middle)].filter((half) => half.length > 0);
 }
