@@ -156,6 +156,8 @@ export type ReadyModule = {
   readonly warning?: string;
   /** Why it serves without a trial. */
   readonly untried?: string;
+  /** An Envoy of this configuration has crashed with it. That withdraws nothing, because a webhook or a person has changed its pod. */
+  readonly ignoredCrashAt?: string;
   /** Gateways get the new image or environment of their class after it has passed a trial there. */
   readonly isOnRetrial?: true;
   /** Only these Envoys have it so far, and for this long. */

@@ -33,6 +33,12 @@ describe("isAsDeployed()", () => {
     assert.ok(isAsDeployed(JSON.parse(stored), proxy, settings));
   });
 
+  it("accepts the sidecars and init containers of the class", () => {
+    const sidecars = [{ ...other, env: [{ name: "A", value: "b" }] }];
+    const own = { ...proxy, deployment: { sidecars, initContainers: [{ ...other, name: "first" }] } };
+    assert.ok(isAsDeployed(JSON.parse(JSON.stringify(podSpec(own, settings))), own, settings));
+  });
+
   const changes: Record<string, Partial<PodSpec>> = {
     command: withEnvoy({ command: ["envoy"] }),
     argument: withEnvoy({ args: [...(envoy.args ?? []), "--config-yaml", "{}"] }),

@@ -45,7 +45,12 @@ export function extensionConditions(
 function trialNotes(state: ModuleState): readonly string[] {
   if (state.kind !== "ready") return [];
   if (state.isOnRetrial) return ["Gateways get the new image or environment of the class after its trial there"];
-  return state.untried === undefined ? [] : [`it had no trial: ${state.untried}`];
+  const { untried, ignoredCrashAt } = state;
+  const whyKept = "it is not withdrawn, because that pod differs from what the operator deploys";
+  return [
+    ...(untried === undefined ? [] : [`it had no trial: ${untried}`]),
+    ...(ignoredCrashAt === undefined ? [] : [`an Envoy of ${ignoredCrashAt} has crashed with it, but ${whyKept}`]),
+  ];
 }
 
 function programmedAt(sites: readonly MatchedSite[], notes: readonly string[], inputs: Inputs): DesiredCondition {

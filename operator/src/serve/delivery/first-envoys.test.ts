@@ -19,6 +19,13 @@ describe("the first Envoys", () => {
     assert.deepEqual(chooseFirst([foreign], runtime), ["x"]);
   });
 
+  it("are pods that a webhook has changed only if no other pod can go first", () => {
+    const changed = [pod("a", { runtime: undefined }), pod("b", { runtime: undefined })];
+    const foreign = ["x", "y"].map((name) => pod(name, { runtime: { image: "theirs", env: {} } }));
+    assert.deepEqual(chooseFirst([changed, foreign, [pod("single")]], runtime), ["a"]);
+    assert.deepEqual(chooseFirst([changed, [pod("c"), pod("d")]], runtime), ["c"]);
+  });
+
   it("come from all namespaces in turn, and from their largest Gateways", () => {
     const gateway = (name: string, count: number) => Array.from({ length: count }, (_, at) => pod(`${name}-${at}`));
     const idle = Array.from({ length: 9 }, (_, at) => gateway(`aaa/g${at}`, 4));

@@ -11,6 +11,7 @@ export type EnvoyPod = {
   /** Its ID as a client of xDS. */
   readonly envoy: string;
   readonly isReady: boolean;
+  /** Undefined if the pod differs from what the operator deploys in more than that. */
   readonly runtime: Runtime | undefined;
   /** Undefined if it does not answer. */
   readonly answers: () => Promise<Answers | undefined>;
@@ -21,14 +22,15 @@ export type Fleet = readonly (readonly EnvoyPod[])[];
 
 /** One ready Envoy of each Gateway that has several. A pod with another image cannot withdraw a module for other Gateways. */
 export function chooseFirst(fleet: Fleet, runtime: Runtime): readonly string[] {
-  const chosen = fleet
+  const groups = fleet
     .map((pods) => pods.filter(({ isReady }) => isReady))
     .filter((ready) => ready.length > 1)
-    .toSorted((left, right) => right.length - left.length)
-    .flatMap((ready) => {
-      const fit = ready.filter((pod) => fleet.length === 1 || isSameRuntime(runtime, pod.runtime));
-      return fit.map(({ envoy }) => envoy).toSorted(compareText)[0] ?? [];
-    });
+    .toSorted((left, right) => right.length - left.length);
+  const oneOfEach = (fits: (pod: EnvoyPod) => boolean) =>
+    groups.flatMap((ready) => ready.flatMap((pod) => (fits(pod) ? [pod.envoy] : [])).toSorted(compareText)[0] ?? []);
+  const usual = oneOfEach((pod) => fleet.length === 1 || isSameRuntime(runtime, pod.runtime));
+  // A webhook may change all pods of a cluster, which must not switch the wait off.
+  const chosen = usual.length > 0 ? usual : oneOfEach((pod) => pod.runtime === undefined);
   // Namespaces take turns, so that the idle Gateways of one cannot take all places.
   const byNamespace = Map.groupBy(chosen, namespaceOf);
   const turnOf = (envoy: string) => byNamespace.get(namespaceOf(envoy))?.indexOf(envoy) ?? 0;

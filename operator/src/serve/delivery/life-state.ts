@@ -6,23 +6,35 @@ import { usableOf } from "./resolution.ts";
 /** The states of the files: of the revision that Envoys get, and of the one that is to be tried. */
 export type Files = { readonly serving: ModuleState | undefined; readonly candidate: ModuleState | undefined };
 
+/** What only the status needs to know. */
+export type Notes = {
+  /** What a trial waits for. */
+  awaits?: string;
+  /** A changed pod of this configuration has crashed with the revision that has served since then. */
+  ignoredCrash?: { readonly proxy: string; readonly sinceMs: number };
+};
+
 /** The builds that routes configure. */
 export function configuredBuilds({ serving }: Files): readonly ReadyModule[] {
   const module = usableOf(serving);
   return module ? [module, ...(module.replaced ?? [])].filter((build) => build.acceptsRouteConfig) : [];
 }
 
-/** What translation and the status learn of an extension. `awaits` is what its trial waits for. */
-export function stateOf(life: Life, files: Files, awaits: string | undefined): ModuleState | undefined {
+/** What translation and the status learn of an extension. */
+export function stateOf(life: Life, files: Files, { awaits, ignoredCrash }: Notes): ModuleState | undefined {
   const onTrial = { kind: "pending", isOnTrial: true, ...(awaits && { awaits }) } as const;
-  const state = isServed(life) ? servedState(life, files.serving) : candidateState(life, files, onTrial);
+  const state = isServed(life) ? servedState(life, files.serving, ignoredCrash) : candidateState(life, files, onTrial);
   const withheld = withheldOverrides(life, configuredBuilds(files));
   const previous = usableOf(state);
   if (state === undefined || previous === undefined || withheld.length === 0) return state;
   return withheld.every(({ failure }) => failure) ? { ...state, withheld } : { ...onTrial, previous, withheld };
 }
 
-function servedState(life: Life, state: ModuleState | undefined): ModuleState | undefined {
+function servedState(
+  life: Life,
+  state: ModuleState | undefined,
+  crash: Notes["ignoredCrash"],
+): ModuleState | undefined {
   const [latest] = life.served;
   if (state?.kind !== "ready" || latest === undefined) return state;
   const { failure } = life.verdicts[retrialId(life)] ?? {};
@@ -35,6 +47,7 @@ function servedState(life: Life, state: ModuleState | undefined): ModuleState | 
   return {
     ...state,
     ...(untried !== undefined && { untried }),
+    ...(crash?.sinceMs === latest.sinceMs && { ignoredCrashAt: crash.proxy }),
     ...(needsRetrial(life) && { isOnRetrial: true }),
     ...(latest.first && { first: { envoys: latest.first, durationMs: life.wanted.firstEnvoyMs ?? 0 } }),
   };

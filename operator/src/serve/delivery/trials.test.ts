@@ -8,6 +8,7 @@ import { buildModule, type NativeModule } from "../../../../test/support/native-
 import { silentLogger } from "../../core/lib/index.ts";
 import type { WantedModule } from "../../modules/index.ts";
 import { createDelivery, type Delivery } from "./delivery.ts";
+import type { EnvoyPod } from "./first-envoys.ts";
 import { usableOf } from "./resolution.ts";
 import { readTrialRecord } from "./trial-record.ts";
 import type { TryModule } from "./candidate.ts";
@@ -46,9 +47,9 @@ describe("the trials of modules", function () {
     return config === "bad" ? { reason: "Crashed", message: "SIGSEGV" } : undefined;
   };
 
-  const cluster = { defaultImage: "envoy", isLeader: () => true, podsOf: () => [] };
-
-  function open(): Delivery {
+  function open(pods: readonly EnvoyPod[] = []): Delivery {
+    const podsOf = (proxy: string) => (proxy === "b/gw" ? pods : []);
+    const cluster = { defaultImage: "envoy", isLeader: () => true, podsOf };
     const cacheFolder = join(folder, `cache-${opened.length}`);
     const delivery = createDelivery({ logger: silentLogger, cacheFolder, tryModule, nowMs: () => nowMs, cluster });
     opened.push(delivery);
@@ -158,6 +159,29 @@ describe("the trials of modules", function () {
       for (const runtime of [{ image: "theirs", env: {} }, { image: "envoy", env: { LD_PRELOAD: "x" } }, undefined]) {
         assert.equal(await outcome(connect, { runtime }), "ready one");
         assert.equal(await outcome(connect, { runtime }, ["b/gw"]), "CrashedInTraffic none");
+      }
+    });
+
+    it("say so if they keep it because a webhook has changed the pod, until the next revision", async () => {
+      assert.equal(await outcome(connect, { runtime: undefined }), "ready one");
+      const [delivery = assert.fail()] = opened;
+      assert.partialDeepStrictEqual(delivery.state("0"), { ignoredCrashAt: "b/gw" });
+      await use(delivery, "two");
+      assert.equal(usableOf(delivery.state("0"))?.ignoredCrashAt, undefined);
+    });
+
+    it("go back to what the others run if a changed pod has the revision first", async () => {
+      const pod = { isReady: true, runtime: undefined, answers: async () => undefined };
+      const delivery = open(["b/pod", "b/second"].map((envoy) => ({ ...pod, envoy })));
+      connect(delivery);
+      for (const config of ["one", "two"]) {
+        delivery.want(new Map([["0", { ...wanted(config), proxies: ["a/gw", "b/gw"], firstEnvoyMs: 60 * minuteMs }]]));
+        await delivery.settled();
+      }
+      assert.deepEqual(usableOf(delivery.state("0"))?.first?.envoys, ["b/pod"]);
+      for (const expected of ["CrashedInTraffic one", "CrashedInTraffic one"]) {
+        report(delivery, { runtime: undefined });
+        assert.equal(stateOf(delivery), expected);
       }
     });
 

@@ -2,7 +2,7 @@ import { type Clock, compareText, type Logger, pause, systemClock } from "../../
 import type { ModuleFailure, ModuleState, ReadyModule, RouteSettings, WantedModule } from "../../modules/index.ts";
 import { candidateOf, type TryModule, verdictOf } from "./candidate.ts";
 import { chooseFirst, type EnvoyPod, type Fleet, watchFirst } from "./first-envoys.ts";
-import { configuredBuilds, type Files, stateOf } from "./life-state.ts";
+import { configuredBuilds, type Files, type Notes, stateOf } from "./life-state.ts";
 import {
   createLife,
   endOfWait,
@@ -45,12 +45,10 @@ export type TrialsOptions = {
 type Job = (signal: AbortSignal) => AsyncIterable<LifeEvent>;
 type Load = (overrides?: readonly RouteSettings[]) => Promise<Verdict>;
 
-type Entry = {
+type Entry = Notes & {
   readonly key: string;
   life: Life;
   readonly jobs: Map<string, AbortController>;
-  /** What a trial waits for. */
-  awaits?: string;
   /** The last record that this replica has taken over. */
   followed?: TrialRecord | undefined;
 };
@@ -306,12 +304,18 @@ export class Trials {
       .flatMap((entry) => {
         const { proxies = [] } = entry.life.wanted;
         const own = proxies.includes(proxy) ? suspectOf(entry.life, pod?.envoy ?? "", atMs) : undefined;
-        return own ? [{ entry, own, sinceMs: own.sinceMs, proxies, runtime: this.#runtimeOf(entry.life.wanted) }] : [];
+        return own ? [{ ...own, own, entry, proxies, runtime: this.#runtimeOf(entry.life.wanted) }] : [];
       })
       .toSorted((left, right) => right.sinceMs - left.sinceMs);
-    if (!this.witnesses.accuses(crash, suspect) || suspect === undefined) return;
+    const counts = this.witnesses.accuses(crash, suspect);
+    if (suspect === undefined) return;
+    const { entry } = suspect;
     const message = `an Envoy of ${proxy} crashed ${Math.ceil((atMs - suspect.sinceMs) / 1000)} s after it arrived: ${crash.message}`;
-    this.#dispatch(suspect.entry, blame(suspect.own, { reason: "CrashedInTraffic", message }));
+    if (counts) return this.#dispatch(entry, blame(suspect.own, { reason: "CrashedInTraffic", message }));
+    const isChanged = pod !== undefined && pod.runtime === undefined && suspect.proxies.length > 1;
+    if (!isChanged || suspect.first || entry.ignoredCrash?.sinceMs === suspect.sinceMs) return;
+    entry.ignoredCrash = { proxy, sinceMs: suspect.sinceMs };
+    this.#onChange();
   }
 
   keys(): readonly string[] {
@@ -320,7 +324,7 @@ export class Trials {
 
   state(key: string): ModuleState | undefined {
     const entry = this.#entries.get(key);
-    return entry ? stateOf(entry.life, this.#filesOf(entry), entry.awaits) : this.#orders.state(key);
+    return entry ? stateOf(entry.life, this.#filesOf(entry), entry) : this.#orders.state(key);
   }
 
   get isTrying(): boolean {

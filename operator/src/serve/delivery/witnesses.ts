@@ -26,6 +26,8 @@ export type Crash = {
 /** A module that has reached Envoys. */
 type Suspect = {
   readonly sinceMs: number;
+  /** Only these Envoys have it so far. */
+  readonly first?: readonly string[];
   readonly proxies: readonly string[];
   /** Of its class. */
   readonly runtime: Runtime;
@@ -74,14 +76,15 @@ export class Witnesses {
     const { streams, crashesMs } = history;
     history.crashesMs = [...new Set([...crashesMs, atMs])].slice(-32);
     if (suspect === undefined) return false;
-    const { sinceMs, proxies, runtime } = suspect;
+    const { sinceMs, first = [], proxies, runtime } = suspect;
     const fromMs = Math.max(sinceMs, pod.startedMs);
     // This Envoy may have hung in what was withdrawn, and the suspect is older than that.
     if (fromMs < withdrawnMs && atMs < explainedMs + hangMs) return false;
     if (!streams.some(({ openedMs, closedMs }) => openedMs <= atMs && closedMs >= fromMs)) return false;
     if (proxies.every((each) => each === proxy)) return true;
     const wasUnstable = crashesMs.some((ms) => ms > Math.max(explainedMs, sinceMs - probationMs) && ms < sinceMs);
-    return !wasUnstable && isSameRuntime(runtime, pod.runtime);
+    // A first Envoy can only bring back what the others still run.
+    return !wasUnstable && (first.includes(pod.envoy) || isSameRuntime(runtime, pod.runtime));
   }
 
   #historyOf(proxy: string, envoy: string): History {
