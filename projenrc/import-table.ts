@@ -6,7 +6,7 @@ const layout = [
   { group: "core", folders: ["lib", "text", "ir", "store", "telemetry", "proto", "replay"] },
   { folders: ["modules", "providers", "filters", "gatewayapi", "xds"] },
   { group: "cluster", folders: ["kubernetes", "source", "discovery", "lease", "identity", "infra", "writer"] },
-  { group: "serve", folders: ["reconcile", "ads", "delivery", "agent", "admission", "envoy"] },
+  { group: "serve", folders: ["reconcile", "ads", "relay", "delivery", "agent", "admission", "envoy"] },
   { group: "mesh", folders: ["nodes"] },
   { group: "inspect", folders: ["overview", "explain", "check", "dashboard", "doctor"] },
   { group: "commands", folders: ["node", "capture-test", "standalone", "import", "module", "operator", "cli"] },
@@ -115,12 +115,16 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
   },
   lease: { folders: ["kubernetes", "lib"], libraries: ["@gatewright/crd-types"] },
   telemetry: { folders: ["lib"], libraries: ["prom-client"] },
+  relay: {
+    folders: ["ads", "ir", "lib", "modules", "xds"],
+    libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"],
+  },
   delivery: {
-    folders: ["ads", "ir", "lib", "modules", "telemetry", "xds"],
+    folders: ["ads", "ir", "lib", "modules", "relay", "telemetry", "xds"],
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"],
   },
   agent: {
-    folders: ["ads", "delivery", "lib", "modules", "telemetry"],
+    folders: ["ads", "delivery", "lib", "modules", "relay", "telemetry"],
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "@grpc/grpc-js"],
   },
   reconcile: {

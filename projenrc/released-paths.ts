@@ -10,7 +10,7 @@ export const releasedPaths: Readonly<Record<string, string>> = {
   cli: "commands/cli/index",
   dashboard: "inspect/dashboard/index",
   "dashboard/kubernetes": "inspect/dashboard/kubernetes/index",
-  delivery: "serve/delivery/index",
+  delivery: "compat/delivery",
   discovery: "cluster/discovery/index",
   envoy: "compat/envoy",
   explain: "inspect/explain/index",

@@ -1,14 +1,14 @@
 import { existsSync } from "node:fs";
+import type { AgentOrders } from "../delivery/index.ts";
+import { isSignatureReason, ownArchitecture, type RunningModuleStore, type WantedModule } from "../../modules/index.ts";
 import {
-  type AgentOrders,
   mirrorPrefix,
   type ModuleSupply,
   type Order,
   ownerOf,
   type Resolution,
   resolveModule,
-} from "../delivery/index.ts";
-import { isSignatureReason, ownArchitecture, type RunningModuleStore, type WantedModule } from "../../modules/index.ts";
+} from "../relay/index.ts";
 
 /** The modules that the operator has ordered. They outlive connections to it. */
 export type AgentModules = ModuleSupply & {

@@ -15,16 +15,14 @@ import {
 } from "../ads/index.ts";
 import {
   agentFeature,
-  type ConversionCounters,
   encodeReport,
   envoyVersionOf,
   type OperatorAccess,
-  openEnvoyRelay,
-  type OrderFailure,
   ordersMethod,
   parseOrders,
 } from "../delivery/index.ts";
 import { type Logger, messageOf, systemClock } from "../../core/lib/index.ts";
+import { type ConversionCounters, openEnvoyRelay, type OrderFailure } from "../relay/index.ts";
 import type { AgentModules } from "./agent-modules.ts";
 import { type ByteStream, connectToOperator, type OperatorClient } from "./operator-client.ts";
 

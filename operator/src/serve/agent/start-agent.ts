@@ -1,10 +1,11 @@
 import { chmod, mkdir } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { createGrpcServer, keyMethods, methodPaths, removeStaleSocket } from "../ads/index.ts";
-import { createConversionCounters, getFromMirror, mirrorPrefix, moduleMetrics } from "../delivery/index.ts";
+import { getFromMirror, moduleMetrics } from "../delivery/index.ts";
 import type { Logger } from "../../core/lib/index.ts";
 import { createModuleStore, type HttpClient } from "../../modules/index.ts";
 import { createMetrics, serveMetrics } from "../../core/telemetry/index.ts";
+import { createConversionCounters, mirrorPrefix } from "../relay/index.ts";
 import { createAgentModules } from "./agent-modules.ts";
 import { askForKeys } from "./ask-for-keys.ts";
 import { type AccessOptions, readAccess } from "./operator-access.ts";

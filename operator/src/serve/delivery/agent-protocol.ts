@@ -1,8 +1,7 @@
 // Agent and operator exchange JSON on a gRPC stream of their own, so that no xDS resource contains credentials.
 import { fieldOf, fieldsOf, isFields, listOf, parseJson, Sensitive, textOf } from "../../core/lib/index.ts";
 import type { WantedModule } from "../../modules/index.ts";
-import type { Order } from "./orders.ts";
-import type { OrderFailure } from "./roster.ts";
+import type { Order, OrderFailure } from "../relay/index.ts";
 import { readFailure } from "./trial-record.ts";
 
 export const ordersMethod = "/gatewright.modules.v1.Modules/StreamOrders";

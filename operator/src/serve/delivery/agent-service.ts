@@ -8,10 +8,9 @@ import {
 } from "../ads/index.ts";
 import { configurationTraits } from "../../core/ir/index.ts";
 import { ownArchitecture, type RunningModuleStore } from "../../modules/index.ts";
+import { formatReference, type Order, usableOf } from "../relay/index.ts";
 import { type AgentOrder, encodeOrders, parseReport } from "./agent-protocol.ts";
-import { buildKey, type Order, type Orders, ordersFor } from "./orders.ts";
-import { formatReference } from "./reference.ts";
-import { usableOf } from "./resolution.ts";
+import { buildKey, type Orders, ordersFor } from "./orders.ts";
 import type { Roster, Sighting } from "./roster.ts";
 
 export type DeliveryParts = {

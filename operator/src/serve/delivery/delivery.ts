@@ -9,16 +9,21 @@ import {
   type RunningModuleStore,
 } from "../../modules/index.ts";
 import type { MetricDefinition } from "../../core/telemetry/index.ts";
+import {
+  createConversionCounters,
+  type ModuleSupply,
+  openEnvoyRelay,
+  type Order,
+  readyFile,
+  resolveModule,
+  usableOf,
+} from "../relay/index.ts";
 import { agentFeature, ordersMethod } from "./agent-protocol.ts";
 import { type DeliveryParts, serveAgent } from "./agent-service.ts";
-import type { ModuleSupply } from "./envoy-modules.ts";
 import { lifeMetrics, moduleMetrics } from "./metrics.ts";
 import { findMirrored } from "./mirror.ts";
 import { createModuleOrder } from "./module-order.ts";
-import { buildKey, type Order, Orders, ordersFor } from "./orders.ts";
-import { openEnvoyRelay } from "./probing-relay.ts";
-import { createConversionCounters } from "./relay.ts";
-import { readyFile, resolveModule, usableOf } from "./resolution.ts";
+import { buildKey, Orders, ordersFor } from "./orders.ts";
 import { envoyVersionOf, Roster, type Sighting } from "./roster.ts";
 import { Trials, type TrialsOptions } from "./trials.ts";
 

@@ -1,7 +1,7 @@
 import type { ModuleState, ReadyModule } from "../../modules/index.ts";
+import { usableOf } from "../relay/index.ts";
 import { isServed, type Life, needsRetrial, retrialId, withdrawalOf } from "./lifecycle.ts";
 import { pairsOf, withheldOverrides } from "./override-trials.ts";
-import { usableOf } from "./resolution.ts";
 
 /** The states of the files: of the revision that Envoys get, and of the one that is to be tried. */
 export type Files = { readonly serving: ModuleState | undefined; readonly candidate: ModuleState | undefined };

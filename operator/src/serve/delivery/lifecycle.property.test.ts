@@ -16,11 +16,8 @@ import { type Clock, silentLogger } from "../../core/lib/index.ts";
 import type { ModuleState, RunningModuleStore, WantedModule } from "../../modules/index.ts";
 import { frameMessage, type Relay, unframeMessage } from "../ads/index.ts";
 import { createManualClock } from "../ads/testing/index.ts";
-import { filterOf } from "./build.ts";
+import { filterOf, parseReference, typeUrls, usableOf } from "../relay/index.ts";
 import { deliverFrom, type Delivery } from "./delivery.ts";
-import { parseReference } from "./reference.ts";
-import { usableOf } from "./resolution.ts";
-import { typeUrls } from "./response.ts";
 import { readTrialRecord, type TrialRecord } from "./trial-record.ts";
 
 /** The trial accepts the last two, and then one Envoy rejects them: the first, or another. */

@@ -1,6 +1,6 @@
 import type { RunningModuleStore } from "../../modules/index.ts";
 import type { MetricDefinition } from "../../core/telemetry/index.ts";
-import type { ConversionCounters } from "./relay.ts";
+import type { ConversionCounters } from "../relay/index.ts";
 import { type Life, withdrawalOf } from "./lifecycle.ts";
 
 const counter = (

@@ -1,8 +1,7 @@
 import type { Peer } from "../ads/index.ts";
+import { mirrorOrigin, parseReference, usableOf } from "../relay/index.ts";
 import type { DeliveryParts } from "./agent-service.ts";
 import { buildKey } from "./orders.ts";
-import { mirrorOrigin, parseReference } from "./reference.ts";
-import { usableOf } from "./resolution.ts";
 
 export const cachePath = (key: string, part: "record" | "file"): string => `/cache/${key}/${part}`;
 

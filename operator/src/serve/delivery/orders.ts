@@ -6,22 +6,9 @@ import type {
   RunningModuleStore,
   WantedModule,
 } from "../../modules/index.ts";
-import { formatReference, mirrorCluster, ownerOf } from "./reference.ts";
-import { usableOf } from "./resolution.ts";
+import { formatReference, mirrorCluster, type Order, ownerOf, usableOf } from "../relay/index.ts";
 import type { Roster } from "./roster.ts";
 import { idOf } from "./trial-record.ts";
-
-/** The code that one extension asks for. Its id is the same in all replicas, and reveals no credentials. */
-export type Order = {
-  readonly id: string;
-  readonly wanted: WantedModule;
-  /** Envoys are switching away from it. */
-  readonly isReplaced?: boolean;
-  /** It is not among the last good revisions, so it stands in for nothing. */
-  readonly isWithdrawn?: boolean;
-  /** Envoys other than `first` run the order `instead`, or no module if that is "". `ordersFor` tells only them, and names no others. */
-  readonly held?: { readonly first: readonly string[]; readonly instead: string } | undefined;
-};
 
 /** What the life cycle has decided: the last good revisions, of which the first serves, and the only Envoys that get that one. */
 export type LastGood = { readonly revisions: readonly WantedModule[]; readonly first: readonly string[] | undefined };

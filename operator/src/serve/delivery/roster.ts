@@ -1,6 +1,7 @@
 import type { Node } from "../ads/index.ts";
 import { type Clock, compareText } from "../../core/lib/index.ts";
-import { formatEnvoyVersion, type ModuleFailure } from "../../modules/index.ts";
+import { formatEnvoyVersion } from "../../modules/index.ts";
+import type { OrderFailure } from "../relay/index.ts";
 
 /** Envoys of this configuration and version are connected. With `failure`, one of them or its agent cannot get a module. */
 export type Sighting = {
@@ -8,8 +9,6 @@ export type Sighting = {
   readonly envoyVersion: string;
   readonly failure?: OrderFailure;
 };
-
-export type OrderFailure = ModuleFailure & { readonly order: string };
 
 /** `major.minor`. A client that reports no version counts as 0.0, which no native module is built for. */
 export function envoyVersionOf({ userAgentVersionType: agent }: Node): string {

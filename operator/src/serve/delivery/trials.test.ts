@@ -7,9 +7,9 @@ import { NodeSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/bas
 import { buildModule, type NativeModule } from "../../../../test/support/native-module.ts";
 import { silentLogger } from "../../core/lib/index.ts";
 import type { WantedModule } from "../../modules/index.ts";
+import { usableOf } from "../relay/index.ts";
 import { createDelivery, type Delivery } from "./delivery.ts";
 import type { EnvoyPod } from "./first-envoys.ts";
-import { usableOf } from "./resolution.ts";
 import { readTrialRecord } from "./trial-record.ts";
 import type { TryModule } from "./candidate.ts";
 

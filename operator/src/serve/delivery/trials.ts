@@ -1,5 +1,6 @@
 import { type Clock, compareText, type Logger, pause, systemClock } from "../../core/lib/index.ts";
 import type { ModuleFailure, ModuleState, ReadyModule, RouteSettings, WantedModule } from "../../modules/index.ts";
+import { usableOf } from "../relay/index.ts";
 import { candidateOf, type TryModule, verdictOf } from "./candidate.ts";
 import { chooseFirst, type EnvoyPod, type Fleet, watchFirst } from "./first-envoys.ts";
 import { configuredBuilds, type Files, type Notes, stateOf } from "./life-state.ts";
@@ -21,7 +22,6 @@ import {
 } from "./lifecycle.ts";
 import type { LastGood, Orders } from "./orders.ts";
 import { judgeOverrides, pairsOf, untriedPairs, verdictsFor } from "./override-trials.ts";
-import { usableOf } from "./resolution.ts";
 import { idOf, type Served, type TrialRecord, type Verdict, type Withdrawal } from "./trial-record.ts";
 import { type Crash, isSameRuntime, type Runtime, Witnesses } from "./witnesses.ts";
 

@@ -5,11 +5,11 @@ import type { Clock } from "../../core/lib/index.ts";
 import type { Relay, RelayClient } from "../ads/index.ts";
 import { EnvoyModules, type ModuleSupply } from "./envoy-modules.ts";
 import { NetworkFilters } from "./network-filters.ts";
+import type { OrderFailure } from "./order.ts";
 import { Probes } from "./probes.ts";
 import { type ConversionCounters, createModuleRelay, type ModuleRelay } from "./relay.ts";
 import { readHead, typeUrls } from "./response.ts";
 import type { Resolve } from "./rewrite.ts";
-import type { OrderFailure } from "./roster.ts";
 
 export type EnvoyRelay = Relay & Pick<EnvoyModules, "start" | "refresh">;
 

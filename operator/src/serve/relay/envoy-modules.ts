@@ -9,13 +9,12 @@ import {
 } from "../../core/lib/index.ts";
 import type { ModuleFailure } from "../../modules/index.ts";
 import { type Build, buildOf } from "./build.ts";
-import type { Order } from "./orders.ts";
+import type { Order, OrderFailure } from "./order.ts";
 import type { Probes } from "./probes.ts";
 import type { ModuleReference } from "./reference.ts";
 import type { ReadyFile, Resolution } from "./resolution.ts";
 import { typeUrls } from "./response.ts";
 import { rewritten } from "./rewrite.ts";
-import type { OrderFailure } from "./roster.ts";
 
 /** What the operator or an agent has for one Envoy. */
 export type ModuleSupply = {

@@ -88,7 +88,7 @@ type Response = {
   readonly encode: () => Uint8Array;
 };
 
-function decodeResponse(protocol: Protocol, bytes: Uint8Array): Response {
+export function decodeResponse(protocol: Protocol, bytes: Uint8Array): Response {
   if (protocol === "delta") {
     const delta = fromBinary(DeltaDiscoveryResponseSchema, bytes);
     return { ...delta, encode: () => toBinary(DeltaDiscoveryResponseSchema, delta) };

@@ -1,0 +1,19 @@
+export { buildOf, filterOf } from "./build.ts";
+export { decodeResponse } from "./convert.ts";
+export type { ModuleSupply } from "./envoy-modules.ts";
+export type { Order, OrderFailure } from "./order.ts";
+export { Probes } from "./probes.ts";
+export { openEnvoyRelay, withProbes } from "./probing-relay.ts";
+export {
+  formatReference,
+  mirrorCluster,
+  mirrorOrigin,
+  mirrorPrefix,
+  type ModuleReference,
+  ownerOf,
+  parseReference,
+} from "./reference.ts";
+export { type ConversionCounters, createConversionCounters, createModuleRelay } from "./relay.ts";
+export { readyFile, type Resolution, resolveModule, usableOf } from "./resolution.ts";
+export { typeUrls } from "./response.ts";
+export type { Resolve } from "./rewrite.ts";
