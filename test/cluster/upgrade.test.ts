@@ -94,7 +94,7 @@ const backendTrust = (trustBundle: string, hasBundles: boolean) => [
 ];
 
 function describeUpgrade(
-  { commit, hasWebhook, hasLogins }: (typeof releases)[number],
+  { commit, hasWebhook, hasLogins, hasMarkedTables }: (typeof releases)[number],
   options: UpOptions = {},
   watchNamespaces: readonly string[] = [],
 ): void {
@@ -205,6 +205,13 @@ function describeUpgrade(
     const before = [await identities(), await stored()];
     await load?.steadily(async () => {
       await replacingEnvoys(async () => {
+        if (!hasMarkedTables)
+          await lab.kubectl([
+            "delete",
+            "deployment/gatewright",
+            `--namespace=${systemNamespace}`,
+            "--cascade=foreground",
+          ]);
         await lab.kubectl(["apply", "--server-side", "--filename=-"], installed);
         if (!hasWebhook) await lab.kubectl(["delete", "validatingwebhookconfiguration", operatorRole]);
       });

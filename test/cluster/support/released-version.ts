@@ -13,13 +13,21 @@ export const releases = [
     commit: "e5c5bc8004f117a72d34093ebd75a67e127b1a16",
     hasWebhook: false,
     hasLogins: false,
+    hasMarkedTables: false,
   },
-  { title: "46 slots", commit: "eefb9af0738bc6acd6dfe1f2d0615498db674aab", hasWebhook: true, hasLogins: false },
+  {
+    title: "46 slots",
+    commit: "eefb9af0738bc6acd6dfe1f2d0615498db674aab",
+    hasWebhook: true,
+    hasLogins: false,
+    hasMarkedTables: false,
+  },
   {
     title: "logins and modules",
     commit: "a24eb1e54b79b76e02fc5cca2039ad654017d9c7",
     hasWebhook: true,
     hasLogins: true,
+    hasMarkedTables: true,
   },
 ] as const;
 
