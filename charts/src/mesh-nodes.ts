@@ -16,7 +16,7 @@ import { addCaptureTest, testServiceHost } from "./mesh-capture-test.ts";
 import { meshNamespace, name as product, type OperatorOptions, ports } from "./operator-options.ts";
 import { noCapabilities, probesAt, specOf, startupTiming } from "./workload.ts";
 
-/** Also the name of the Secret that the operator writes for the nodes. */
+/** The name of the DaemonSet, and of the Secret that the operator writes for the nodes. */
 const name = "gatewright-node";
 const selector = { "app.kubernetes.io/name": product, "app.kubernetes.io/component": "node" };
 const labels = { ...selector, "app.kubernetes.io/part-of": product };

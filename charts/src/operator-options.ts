@@ -8,7 +8,7 @@ import type {
 
 /** How the operator is installed. The values of the Helm chart have the same names. */
 export type OperatorOptions = {
-  /** Also the root namespace, where MeshConfigs are read. */
+  /** The operator's namespace. It is also the root namespace, where MeshConfigs are read. */
   readonly namespace: string;
   readonly image: string;
   /** Two or more: one writes, all serve proxies. */
@@ -17,7 +17,7 @@ export type OperatorOptions = {
   readonly controllerName: string;
   /** The GatewayClass to create, if any. */
   readonly gatewayClass?: string;
-  /** With either of these, the operator watches only its own namespace and the chosen ones. */
+  /** With this or `watchNamespaceLabel`, the operator watches only its own namespace and the chosen ones. */
   readonly watchNamespaces?: readonly string[];
   /** `name=value`. Each of these namespaces needs a RoleBinding, which the installer cannot create. */
   readonly watchNamespaceLabel?: string;
@@ -44,11 +44,11 @@ export type OperatorOptions = {
   readonly meshEnvoyImage?: string;
   /** The address that backends see in the mesh, `client` or `node`. Undefined: `client`. */
   readonly meshSourceAddress?: string;
-  /** Of each node's pod. Undefined: 100m CPU and 256Mi requested. */
+  /** The resources of each node's pod. Undefined: 100m CPU and 256Mi requested. */
   readonly meshResources?: ResourceRequirements;
-  /** Of envoyproxy/ratelimit, in the chart `RateLimitService`. */
+  /** The image of envoyproxy/ratelimit, in the chart `RateLimitService`. */
   readonly rateLimitImage?: string;
-  /** Of the Valkey that has its counts. */
+  /** The image of the Valkey in which that service keeps its counts. */
   readonly rateLimitStoreImage?: string;
   /** Whether the platform gives each pod a user, as OpenShift does. The pods of `RateLimitService` then name none. */
   readonly assignedUsers?: boolean;

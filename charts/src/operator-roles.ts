@@ -105,7 +105,7 @@ function bindIn(scope: Construct, options: OperatorOptions, namespace: string, s
   );
 }
 
-/** For an operator that does not watch all namespaces: its rights in that of `MeshNodes`. */
+/** Gives an operator that does not watch all namespaces its rights in the namespace of `MeshNodes`. */
 export class MeshRoleBinding extends Chart {
   constructor(scope: Construct, id: string, options: OperatorOptions) {
     super(scope, id);

@@ -1,7 +1,10 @@
 // A reference to an XBackend must have its port in Gatewright's own references to servers, and must not have it in those of
 // the Gateway API. `Backend.fromXBackend` cannot know where its result goes, so synthesis decides.
 
-/** By value, because apps copy references. Any other port stays, and fails validation. */
+/**
+ * The ports that we have put into references ourselves. They are kept by value, because apps copy references. Any other
+ * port stays, and fails validation.
+ */
 const ownPorts = new Set<string>();
 const keyOf = (name: unknown, port: unknown) => JSON.stringify([name, port]);
 

@@ -72,7 +72,7 @@ export function localReference(object: NamedObject): LocalReference {
   return reference;
 }
 
-/** The same for a Gateway or listener that routes name as their parent. */
+/** Turns a route's parent, a Gateway or a listener, into a reference without a namespace. */
 export function localParent(parent: ParentReference): LocalReference & { readonly sectionName?: string } {
   const { group: apiGroup = "gateway.networking.k8s.io", kind = "Gateway", name, namespace, sectionName } = parent;
   if (parent.port !== undefined) throw new Error(`a target cannot have a port; name the listener of ${kind} ${name}`);

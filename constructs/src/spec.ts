@@ -34,7 +34,10 @@ export function objectOf<Spec extends object, Options extends CommonOptions>(
 /** The path that a new construct will have. */
 export const pathOf = ({ node }: Construct, id: string): string => `${node.path}/${id}`;
 
-/** For a construct that reads only these options. Others pass theirs on to the spec, where the checks find unknown fields. */
+/**
+ * Throws on an option that is not in `known`. Constructs that do not call it pass their options on to the spec, where
+ * the checks find unknown fields.
+ */
 export function requireKnown<Options extends CommonOptions>(
   path: string,
   props: ObjectProps<unknown> | Options,

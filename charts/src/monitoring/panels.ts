@@ -47,7 +47,7 @@ function topRules(title: string, unit: Graph["unit"], query: string): Graph {
   const named = `label_replace(${joined}, "name", "$1 rule $2", "name", "(.+/.+)/(.*)")`;
   return panel(title, unit, "{{name}} at {{gateway}}", `label_replace(${named}, "name", "no route", "name", "//")`);
 }
-/** For series that have no route. */
+/** Selects the chosen Gateways in series that have no route. */
 const ofGateways = 'gateway=~"$gateway", gateway!=""';
 
 /** Envoy knows only its heap, a fraction of its memory. The kubelet reports the rest, if Prometheus collects its metrics. */

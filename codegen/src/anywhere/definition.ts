@@ -89,7 +89,7 @@ const isName = (value: unknown, form: RegExp): value is string => typeof value =
 /** The file name that controller-gen gives to a CRD. */
 export const fileOf = ({ group, plural }: Definition): string => `${group}_${plural}.yaml`;
 
-/** By group, then by kind. */
+/** Sorts by group, then by kind. */
 export const sorted = (definitions: readonly Definition[]): readonly Definition[] =>
   definitions.toSorted((left, right) => compare(`${left.group}/${left.kind}`, `${right.group}/${right.kind}`));
 

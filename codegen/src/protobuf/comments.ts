@@ -2,7 +2,7 @@
 import { create } from "@bufbuild/protobuf";
 import { type DescriptorProto, type FileDescriptorProto, SourceCodeInfoSchema } from "@bufbuild/protobuf/wkt";
 
-/** By Go type, and by `GoType.field_name`. */
+/** The comments of the Go sources, by Go type and by `GoType.field_name`. */
 export type Comments = Readonly<Record<string, string>>;
 
 /** A location is a path of field numbers of descriptor.proto, and indexes. */

@@ -52,7 +52,7 @@ export function reportInvalid(findings: Findings, value: unknown, detail: string
   report(findings, "invalid", `Invalid value: ${formatValue(value)}: ${place} in body ${detail}`);
 }
 
-/** For messages in which the API server does not repeat the path. */
+/** Reports an invalid value with a message in which the API server does not repeat the path. */
 export function reportInvalidBare(findings: Findings, value: unknown, detail: string): void {
   report(findings, "invalid", `Invalid value: ${formatValue(value)}: ${detail}`);
 }

@@ -11,7 +11,7 @@ import type { Installation } from "./arguments.ts";
 type Manifest = { readonly apiVersion: string; readonly kind: string; readonly metadata: { readonly name: string } };
 
 export type Cluster = {
-  /** Those of its nodes. */
+  /** The processor architectures of its nodes. */
   readonly architectures: readonly Architecture[];
   readonly install: (image: string) => Promise<void>;
 };

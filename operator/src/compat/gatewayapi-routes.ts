@@ -6,7 +6,7 @@ export * from "../gatewayapi/routes/index.ts";
 export { createRouteSide, type RouteSide, type RouteSources } from "../gatewayapi/translate-routes.ts";
 export type { TableFeatures } from "./gatewayapi-gateway.ts";
 
-/** In this form, a reference has no purpose: it is resolved for requests that pass the backend's guards. */
+/** In this earlier form of `References`, a reference has no purpose: it is resolved for requests that pass the backend's guards. */
 export type References = Omit<routes.References, "backend"> & {
   readonly backend: (
     ref: BackendObjectReference,

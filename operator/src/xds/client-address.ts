@@ -34,8 +34,8 @@ export const bareAddress: Init<typeof HeaderMutationSchema> = {
 export const unreadableAddress = "gatewright.unreadable-address";
 
 /**
- * For connections of trusted proxies: a filter that refuses a request if its `X-Forwarded-For` should name the client,
- * but Envoy could not read an address there.
+ * A filter for the connections of trusted proxies. It refuses a request if its `X-Forwarded-For` should name the
+ * client, but Envoy could not read an address there.
  */
 export function refuseUnreadable(
   trusted: ClientSettings["trustedProxies"],

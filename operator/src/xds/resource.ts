@@ -6,7 +6,7 @@ import { contentVersion } from "./version.ts";
 
 export type { ResourceType };
 
-/** In the order in which a proxy needs them: a resource comes before those that refer to it. */
+/** The types of resources, in the order in which a proxy needs them: a resource comes before those that refer to it. */
 export const resourceTypes = [
   "cluster",
   "endpoint",

@@ -27,7 +27,7 @@ const otherEndpoint: PolicyInit = {
 };
 
 /**
- * For routes without a retry policy: enough immediate retries to get past several endpoints that refuse connections.
+ * Routes without a retry policy get enough immediate retries to get past several endpoints that refuse connections.
  * More would keep a client waiting too long if a Service's only endpoint is on a dead node.
  */
 export const defaultRetryPolicy: PolicyInit = {

@@ -8,7 +8,7 @@ export type Release = {
   readonly version: string;
   /** Host and path, below which the image and the chart are published. */
   readonly registry: string;
-  /** Of the image's index. */
+  /** The digest of the image's index. */
   readonly digest: string;
   readonly platforms: readonly { readonly digest: string; readonly sbom: string }[];
   readonly chart: string;
@@ -29,7 +29,7 @@ export const imageRepository = (registry: string): string => `${registry}/operat
 export const chartsRepository = (registry: string): string => `${registry}/charts`;
 export const isLoopback = (registry: string): boolean => /^(localhost|127\.0\.0\.1)(:\d+)?(\/|$)/.test(registry);
 
-/** As `sha256sum` prints them. The files that sign the list are not in it. */
+/** The checksums of the folder's files, as `sha256sum` prints them. The files that sign the list are not in it. */
 export const checksumsOf = (folder: string): string =>
   readdirSync(fileIn(folder))
     .filter((name) => !name.startsWith(checksumsFile))

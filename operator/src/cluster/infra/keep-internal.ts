@@ -1,7 +1,7 @@
 import type { Service } from "@gatewright/crd-types/core/v1";
 import type { Proxy } from "../../core/ir/index.ts";
 
-/** On the Services of a Gateway that requests only cluster-internal addresses: its `uid/generation`. */
+/** This annotation marks the Services of a Gateway that requests only cluster-internal addresses. Its value is the Gateway's `uid/generation`. */
 const internalAnnotation = "gatewright.dev/internal-generation";
 /** Marks the same Services after the CRD has dropped `routability`, until the Gateway has the field again. */
 const droppedAnnotation = "gatewright.dev/routability-dropped";

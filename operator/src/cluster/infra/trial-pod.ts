@@ -20,7 +20,7 @@ export type TrialPod = {
 
 export const trialFiles = { module: "/module/module.so", bootstrap: "/config/envoy.json" } as const;
 
-/** It downloads a module, loads it in Envoy, and ends. Envoy's container has no credentials. */
+/** The pod of a trial downloads a module, loads it in Envoy, and ends. Envoy's container has no credentials. */
 export function trialPodSpec({ secretName, sha256, architecture, operator, envoy, assignsUsers }: TrialPod): PodSpec {
   const { image = defaultImage, imagePullSecrets = [], env = {}, tolerations = [], args } = envoy;
   const container = (name: string, mounts: Readonly<Record<string, string>>): Container => ({

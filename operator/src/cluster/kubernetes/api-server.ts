@@ -20,7 +20,7 @@ export type ApiServer = {
 
 export type ApiRequest = {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
-  /** Without the path of the server's own URL, for example `/apis/apps/v1/deployments`. See `resourcePath`. */
+  /** The path without that of the server's own URL, for example `/apis/apps/v1/deployments`. See `resourcePath`. */
   readonly path: string;
   readonly query?: Readonly<Record<string, string | number | boolean | undefined>>;
   /** Sent as JSON. */

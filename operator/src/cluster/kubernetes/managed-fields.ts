@@ -1,9 +1,6 @@
 import { isFields } from "../../core/lib/index.ts";
 
-/**
- * It cannot match inside a string, where quotes are escaped. The entries of `managedFields` contain no lists, so the
- * first `]` ends it.
- */
+/** The pattern cannot match inside a string, where quotes are escaped. The entries of `managedFields` contain no lists, so the first `]` ends it. */
 const managedFields = /"managedFields":\[\{[^[\]]*\}\]/g;
 
 /**

@@ -14,7 +14,7 @@ export type NamespacedWatchOptions = ListWatchOptions & {
 export type Namespaces = {
   /** Whether a namespace is chosen, and all watches have listed their objects in it. */
   readonly has: (namespace: string) => boolean;
-  /** Those namespaces in order; undefined: all. */
+  /** The chosen namespaces, in order. Undefined if all are watched. */
   readonly list: () => readonly string[] | undefined;
   /** Watches a namespaced kind, by its path for all namespaces. The objects of a namespace that is no longer watched are reported as gone. */
   readonly watch: (options: NamespacedWatchOptions) => ListWatch;

@@ -2,7 +2,7 @@ import { retry } from "../../core/lib/index.ts";
 import type { ApiRequest, ApiResponse } from "./api-server.ts";
 import type { Cluster } from "./connect.ts";
 
-/** As many as kubectl makes. */
+/** kubectl repeats a request as often as this. */
 const maxRetries = 10;
 const maxPauseMs = 60_000;
 

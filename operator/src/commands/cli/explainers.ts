@@ -24,7 +24,7 @@ export class ExplainError extends Error {
 export type Explainer = {
   readonly ask: (question: Question, maxLost: number) => Promise<Explanation | Invalid>;
   readonly ports: CaseOptions["ports"];
-  /** These apply to all answers. */
+  /** Notes that apply to all answers. */
   readonly notes: readonly string[];
   readonly close: () => Promise<void>;
 };

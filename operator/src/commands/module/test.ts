@@ -61,7 +61,7 @@ export async function testModule(file: string, options: TestModuleOptions): Prom
   return failures.length === 0;
 }
 
-/** Without what refers to the objects of a cluster. */
+/** The extension without the fields that refer to objects of a cluster. */
 function forTest({ spec, ...extension }: Extension, { form }: Build): Extension {
   const { imagePullSecret: _, ...code } = fieldsOf(spec[form]);
   return { ...extension, spec: { phase: spec["phase"], [form]: code } };

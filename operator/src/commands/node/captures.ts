@@ -8,7 +8,7 @@ export type KnownPod = {
   readonly address: string;
   /** Changes when another pod gets the address. */
   readonly id: string;
-  /** Of its consumer routes, if it has any. */
+  /** The filter chain of its consumer routes, if it has any. */
   readonly chain: Chain | undefined;
 };
 

@@ -9,12 +9,15 @@ export const failOpenSets = (families: readonly Family[]): readonly string[] => 
   `add set ${table} down { typeof meta l4proto; flags dynamic, timeout; timeout ${openTimeout}; size 1; }`,
 ];
 
-/** For the output hook. A reset with the sequence number 0 answers a SYN for which no socket listens. */
+/**
+ * A rule for the output hook, which notices that Envoy refuses connections. A reset with the sequence number 0 answers
+ * a SYN for which no socket listens.
+ */
 export const noticeRefusal = ({ ip }: Family, address: string, port: number, capturedMark: number): string =>
   `${ip} saddr ${address} tcp sport ${port} tcp flags & (rst | ack) == rst | ack tcp sequence 0 ` +
   `ct mark & ${capturedMark} != 0 tcp sport != @alive add @down { meta l4proto }`;
 
-/** For the start of each chain that captures or resets connections. */
+/** A rule that lets connections pass while Envoy is down. It goes at the start of each chain that captures or resets connections. */
 export const passWhileDown = ({ suffix, ip }: Family): string =>
   `meta l4proto tcp meta l4proto @down ct original ${ip} daddr . ct original proto-dst @open${suffix} counter accept`;
 

@@ -3,7 +3,7 @@
 import type { Capture } from "./captures.ts";
 import { addDynamicSet, addSet, deleteElements, elementOf, type Family, replaceChain, replaceElements } from "./nft.ts";
 
-/** In a mesh that fails open, the hold ends after this: the operator may be down, or the client may be no pod. */
+/** In a mesh that fails open, a new connection is held for at most this long: the operator may be down, or the client may be no pod. */
 const maxHold = "4s500ms";
 
 /** The discard port. A pod's kernel replies to the node's probe whether or not a program listens there. */
@@ -65,7 +65,7 @@ function holdChain({ suffix, ip }: Family): readonly string[] {
 /** Notes the traits of the pod that has sent a packet. */
 export const learnRule = ({ suffix, ip }: Family): string => `${ip} saddr @pods${suffix} jump learn${suffix}`;
 
-/** For the start of the NAT chain that captures, which sees only the first packet of a connection. */
+/** The rules that hold new connections. They go at the start of the NAT chain that captures, which sees only the first packet of a connection. */
 export function holdRules({ suffix, ip }: Family): readonly string[] {
   const consumed = `${ip} daddr . tcp dport @consumed${suffix}`;
   return [

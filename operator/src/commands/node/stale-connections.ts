@@ -20,7 +20,7 @@ type Paths = ReadonlyMap<
   string,
   Chain & {
     readonly isFiltered: boolean;
-    /** Of the pod, which may have bypassed Envoy until it was reported. */
+    /** The id of the pod, which may have bypassed Envoy until it was reported. */
     readonly id: string;
   }
 >;

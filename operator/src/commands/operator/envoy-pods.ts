@@ -67,7 +67,7 @@ function envoyPodOf(envoy: string, { spec, status }: Pod): Known {
   };
 }
 
-/** From Envoy's statistics. */
+/** Reads an Envoy's counts of responses from its statistics. */
 export function readAnswers(host: string, port: number): Promise<Answers | undefined> {
   const { promise, resolve } = Promise.withResolvers<Answers | undefined>();
   const path = "/stats/prometheus?filter=downstream_rq_.xx";

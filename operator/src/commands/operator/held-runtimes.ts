@@ -5,7 +5,7 @@ import { runtimeOf } from "./proxy-crashes.ts";
 
 export type HeldRuntimesOptions = {
   readonly trials: Pick<Delivery["trials"], "heldBack">;
-  /** Of the Gateway's Deployment or DaemonSet in the cluster. */
+  /** Returns the pod spec of the Gateway's Deployment or DaemonSet in the cluster. */
   readonly podSpecOf: (gateway: GatewayKey) => unknown;
   readonly proxyImage?: string | undefined;
 };

@@ -9,7 +9,7 @@ export type OperatorOptions = {
   /** The namespace if neither flag, pod nor context names one. */
   readonly defaultNamespace: string;
   readonly controllerName: string;
-  /** With either of these, only the chosen namespaces, the operator's and the mesh's are watched. */
+  /** With this or `watchNamespaceLabel`, only the chosen namespaces, the operator's and the mesh's are watched. */
   readonly watchNamespaces?: readonly string[];
   readonly watchNamespaceLabel?: { readonly name: string; readonly value: string };
   /** 0 picks a free port, here and below. */

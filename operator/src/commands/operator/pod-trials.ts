@@ -41,7 +41,7 @@ export type PodTrialsOptions = Pick<TrialPod, "assignsUsers"> & {
 };
 
 const pollMs = 250;
-/** For scheduling, images and the download. */
+/** How long the pod of a trial may take to be scheduled, pull its images and download the module. */
 const startMs = 90_000;
 const requestMs = 10_000;
 const quietMs = 5_000;

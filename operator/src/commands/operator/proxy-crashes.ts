@@ -49,7 +49,10 @@ export function crashesIn(
 /** The operator adds these to the class's environment. */
 const ownVariables: ReadonlySet<unknown> = new Set(["POD_NAME", "POD_NAMESPACE", "GATEWRIGHT_MEMORY_LIMIT"]);
 
-/** From the pod itself, which may be older than its Gateway's parameters. Undefined if it does not state them. */
+/**
+ * Reads Envoy's image and environment from the pod itself, which may be older than its Gateway's parameters. Undefined
+ * if the pod does not state them.
+ */
 export function runtimeOf(spec: unknown): Runtime | undefined {
   const containers = listOf(fieldOf(spec, "containers")).map(fieldsOf);
   const { image, command, env, envFrom } = containers.find(({ name }) => name === "envoy") ?? {};

@@ -16,7 +16,7 @@ export type RetryAtStartOptions = {
   readonly clock?: Clock;
 };
 
-/** For the requests without which the operator cannot start: repeats them while the API server is down, busy or starting. */
+/** Repeats the requests without which the operator cannot start, while the API server is down, busy or starting. */
 export function retryAtStart(api: ApiServer, { logger, signal, clock }: RetryAtStartOptions): ApiServer {
   function request(sent: ApiRequest): Promise<ApiResponse> {
     const backoff = createBackoff({ firstMs: 250, maxMs: 5_000 });

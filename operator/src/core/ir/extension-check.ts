@@ -3,7 +3,7 @@ import type { ExtensionConfig } from "./extension-config.ts";
 /** What an HTTPFilter asks of Envoy. */
 export type ExtensionSpec = { readonly filter: string; readonly typedConfig: unknown };
 
-/** Its violations of Envoy's rules. */
+/** The configuration for an `ExtensionSpec`, or its violations of Envoy's rules. */
 export type ExtensionResult =
   | { readonly kind: "valid"; readonly config: ExtensionConfig }
   | { readonly kind: "invalid"; readonly problems: readonly ExtensionProblem[] };

@@ -32,7 +32,7 @@ export type RequestFilter<Config = unknown> = {
 };
 
 export type KeySource = {
-  /** That of the provider's order. */
+  /** The id of the provider's order. */
   readonly id: string;
   /** Its name in a filter that has several. */
   readonly name?: string;

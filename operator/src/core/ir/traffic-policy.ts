@@ -33,7 +33,7 @@ export type HashSource =
   /** `path` is without the query. */
   | { readonly kind: "address" | "path" };
 
-/** It only connects if it has neither `http` nor `grpc`, or the cluster's protocol does not support them. */
+/** A health check only opens a connection if it has neither `http` nor `grpc`, or the cluster's protocol does not support them. */
 export type HealthCheck = {
   readonly http?: { readonly path: string; readonly host?: string; readonly statuses?: readonly number[] };
   readonly grpc?: { readonly service?: string };

@@ -35,7 +35,7 @@ export function awsUdpProblem({ metadata, spec, status }: Balanced, udpPort: num
   return `AWS's load balancer serves only one of TCP and UDP on port ${udpPort} of Service ${name}; ${remedy}`;
 }
 
-/** The same for the UDP ports that a Service has. */
+/** The problems that AWS's load balancer has with the UDP ports of a Service. */
 export const awsProblemsOf = (service: Balanced): readonly string[] => [
   ...new Set(
     (service.spec?.ports ?? []).flatMap(

@@ -23,7 +23,7 @@ export function missingLibrary(error: string): string | undefined {
   return library ?? (version && `${version} of ${outdated}`);
 }
 
-/** The same with its remedy, for a status. */
+/** Says which library is missing and what to do about it, for a status. */
 export function missingLibraryMessage(error: string): string | undefined {
   const library = missingLibrary(error);
   const remedy = "build the module without it, or set spec.proxy.image in the MeshConfig to an image that has it";

@@ -7,7 +7,7 @@ import { mapEncoded } from "./regex-text.ts";
  */
 export const normalPath = (path: string): string => path.replaceAll(/%[0-9a-fA-F]{2}/g, normalCharacter);
 
-/** The same for a regular expression with encoded characters. It matches digits in either case. */
+/** Normalizes the encoded characters of a regular expression, as `normalPath` does. The result matches hex digits in either case. */
 export const normalPathRegex = (expression: string): string =>
   mapEncoded(expression, (encoded) => {
     const normal = normalCharacter(encoded);

@@ -25,9 +25,9 @@ export type Resource = {
   readonly variantAt?: (location: EnvoyLocation) => Pick<Resource, "version" | "body"> | undefined;
   /** What the builder tells the delivery of modules. */
   readonly facts?: {
-    /** Of a filter or a route table: the names of the filters that run dynamic modules. Each build has its own name. */
+    /** The names of the filters that run dynamic modules, if the resource is a filter or a route table. Each build has its own name. */
     readonly modules?: readonly string[];
-    /** Of a listener: the names of the resources of its network guards. */
+    /** The names of the resources of its network guards, if the resource is a listener. */
     readonly guards?: readonly string[];
   };
 };

@@ -70,7 +70,7 @@ function parseFile(bytes: Uint8Array | undefined, name: string): FileDescriptorP
 type Contents = {
   /** Serialized, by their names. */
   readonly files: ReadonlyMap<string, Uint8Array>;
-  /** Of top-level types. */
+  /** The file of each top-level type. */
   readonly fileOfType: ReadonlyMap<string, string>;
   readonly filesWithExtensions: readonly string[];
 };
@@ -78,7 +78,7 @@ type Contents = {
 // https://github.com/protocolbuffers/protobuf/blob/main/src/google/protobuf/descriptor.proto
 const setFields = { file: 1 };
 const fileFields = { name: 1, package: 2, message: 4, enum: 5, service: 6, extension: 7 };
-/** The same number in descriptors of messages, enums, services and fields (including extensions). */
+/** The field `name` has this number in descriptors of messages, enums, services and fields (including extensions). */
 const nameField = 1;
 
 /** Indexes types by file without decoding anything else. */

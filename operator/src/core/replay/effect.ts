@@ -26,7 +26,7 @@ export const mayAnswer = (status: number, condition: string, on: Dependency = "f
 
 export const passes: FilterReplay = () => ({});
 
-/** For a filter that converts the protocol. */
+/** The replay of a filter that converts the protocol. */
 export const converts: FilterReplay = () => ({
   branches: [{ on: "filter", text: "another method, path and content type, or an error, if it converts the request" }],
 });
@@ -34,7 +34,7 @@ export const converts: FilterReplay = () => ({
 export const limitsBody = ({ method, headers }: Request, condition: string): Effect =>
   ["GET", "HEAD"].includes(method) && !headers.has("content-length") ? {} : mayAnswer(413, condition);
 
-/** From 0 to 1. */
+/** The percentage as a number from 0 to 1. */
 export const fractionOf = ({ numerator, denominator }: FractionalPercent): number =>
   Math.min(1, numerator / 100 ** (denominator + 1));
 

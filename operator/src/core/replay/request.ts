@@ -9,7 +9,7 @@ export type Request = {
   readonly method: string;
   readonly scheme: "http" | "https";
   authority: string;
-  /** With the query. */
+  /** The path and the query. */
   path: string;
   readonly headers: Headers;
   /** The address that the connection comes from, if known. */

@@ -41,7 +41,7 @@ export type StoredKinds = {
   readonly ListenerSet: ListenerSet;
   readonly MeshConfig: MeshConfig;
   readonly Namespace: Namespace;
-  /** Only those with an address, and only what the backends that select pods need of them. */
+  /** Only pods with an address are stored, and only the fields that backends need to select them. */
   readonly Pod: Pod;
   readonly ReferenceGrant: ReferenceGrant;
   readonly Secret: Secret;

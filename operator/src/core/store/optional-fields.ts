@@ -25,5 +25,5 @@ export const optionalFields = {
 /** `value`: the field counts only if its enum has this value. */
 export type FieldPlace = { readonly kind: StoredKind; readonly path: readonly string[]; readonly value?: number };
 
-/** By kind and path; list indexes are omitted. */
+/** Names an optional field by its kind and path; list indexes are omitted. */
 export type OptionalField = keyof typeof optionalFields;

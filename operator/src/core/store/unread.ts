@@ -1,6 +1,6 @@
 /** A field that a cluster has stored and that we cannot read, because its CRD is from another release. docs/adr/0046. */
 export type UnreadField = {
-  /** As in `spec.rules[0].retry`. */
+  /** The path of the field, such as `spec.rules[0].retry`. */
   readonly field: string;
   readonly reason: "UnknownField" | "UnsupportedValue";
   readonly message: string;

@@ -1,4 +1,4 @@
-/** The same document in a form that a strict parser accepts. */
+/** A document, rewritten in a form that a strict parser accepts. */
 export type Relaxed = {
   readonly text: string;
   /** Maps an offset in `text` to one in the original. */

@@ -20,10 +20,10 @@ const settingsOf = ({ defaultTTL, afterLogin, version = "" }: Cache): CacheSetti
 
 const source = luaFiles("cache/fields.lua", "cache/rules.lua", "cache/store.lua", "cache/exchange.lua");
 
-/** With its slash, no virtual host takes it for an entry of the chain. */
+/** The name has a slash, so that no virtual host takes it for an entry of the chain. */
 export const cacheScriptName = "gatewright.cache/script";
 
-/** It does nothing unless the route that a request has by then gives it a `CacheContext`. */
+/** The script does nothing unless the request's current route gives it a `CacheContext`. */
 export const buildCacheScript = (): NamedFilter => ({ ...buildScript("cache", source), name: cacheScriptName });
 
 export type CacheContext = JsonObject & {

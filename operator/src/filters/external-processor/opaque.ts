@@ -44,7 +44,7 @@ function checkFields(config: ExternalProcessor, report: Report): void {
   });
 }
 
-/** Without a list, Envoy would allow every mode. */
+/** Lists the modes to which a server may switch. Without a list, Envoy would allow every mode. */
 const withOverrides = (config: ExternalProcessor): ExternalProcessor =>
   config.allowModeOverride && config.allowedOverrideModes.length === 0
     ? { ...config, allowedOverrideModes: safeOverrides(config.processingMode) }

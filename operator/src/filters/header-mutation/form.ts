@@ -23,7 +23,7 @@ export const form: TypedForm<"headerMutation"> = {
 
 type Direction = "request" | "response";
 
-/** In the order in which they apply. */
+/** The changes, in the order in which they apply. */
 const entriesOf = ({ set = [], add = [], remove = [] }: HeaderChanges, of: Direction) => [
   ...remove.map((name, index) => ({
     field: `${of}.remove[${index}]`,

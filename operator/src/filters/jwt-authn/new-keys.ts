@@ -29,7 +29,7 @@ function withNewKeys({ config, keySources = [] }: RequestFilter<ExtensionConfig>
   return packAny(JwtAuthenticationSchema, message);
 }
 
-/** With that, Envoy's filter may make a request wait, so it must be the last filter of its slot. */
+/** Lets the filter ask for unknown keys. It may then make a request wait, so it must be the last filter of its slot. */
 export const askingForKeys = (jwt: KnownFilter): KnownFilter => ({
   ...jwt,
   build: (filter): Built => {

@@ -5,7 +5,7 @@ import type { Built } from "./filter.ts";
 import { buildScript, luaFiles } from "./script.ts";
 import { normalName, spellingsOf } from "./spellings.ts";
 
-/** In lower case, and with `-` for `_`. */
+/** The names and prefixes are in lower case, and with `-` for `_`. */
 export type FixedHeaders = { readonly names: readonly string[]; readonly prefixes: readonly string[] };
 
 const names = [...controlHeaders, ":method", ":scheme", "forwarded", "x-real-ip"];
@@ -25,10 +25,7 @@ export const patternOf = (fixed: FixedHeaders): string =>
 
 const source = luaFiles("kit/is-fixed.lua", "kit/restore-headers.lua");
 
-/**
- * For a filter that has no rules to limit its changes: notes the fixed headers before that filter, and restores them
- * after it.
- */
+/** Notes the fixed headers before a filter that has no rules to limit its changes, and restores them after it. */
 export function restoring(fixed: FixedHeaders): Required<Pick<Built, "before" | "after">> {
   const context = { names: Object.fromEntries(fixed.names.map((name) => [name, true])), prefixes: [...fixed.prefixes] };
   return {

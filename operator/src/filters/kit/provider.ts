@@ -27,7 +27,7 @@ export const keyTimesOf = ({ refreshInterval = "5m", maxKeyAge = "24h" }: Provid
   maxAgeMs: parseDurationMs(maxKeyAge) ?? 0,
 });
 
-/** Its field is relative to the reference. */
+/** Says what is wrong with a reference to a provider. The result's `field` is relative to the reference. */
 export function providerProblem(ref: ProviderRef): { readonly field: string; readonly message: string } | undefined {
   const { issuer, keysURL, backendRef, caFrom } = ref;
   if (usesDiscovery(ref) && (!isFetchable(issuer) || /[?#]/.test(issuer)))

@@ -15,7 +15,7 @@ export type Kept = {
   readonly place: "listener" | "early" | "route" | "authorization";
   /** Each is a `normalName`. */
   readonly names: readonly string[];
-  /** Those of the headers that the filters in between do not get. */
+  /** The headers among `names` that the filters in between do not get. */
   readonly hidden?: readonly string[];
   readonly restores?: true;
 };

@@ -5,7 +5,7 @@ import type { ListenerGroup, ListenerView } from "../views.ts";
 import { anyHost } from "./hostnames.ts";
 import type { ServedHosts } from "./served-hosts.ts";
 
-/** Only the parts of a Gateway or ListenerSet that routes need, so that a new certificate or condition recomputes no route. By `parentKey`. */
+/** Holds only the parts of a Gateway or ListenerSet that routes need, so that a new certificate or condition recomputes no route. By `parentKey`. */
 export type AttachPoints = {
   /** `Gateway infra/gw` or `ListenerSet apps/set`, for messages. */
   readonly title: string;

@@ -29,7 +29,7 @@ export function parseBackendKey(text: string): BackendId & { readonly transport:
 
 const urlMark = "|url";
 
-/** For a server that is called by URL, by the key of its HTTPFilter or the id of a provider's order. It has no `BackendId`. */
+/** The backend key of a server that is called by URL, made from the key of its HTTPFilter or the id of a provider's order. It has no `BackendId`. */
 export const urlBackendKey = (filter: string): string => filter + urlMark;
 
 /** The inverse of `urlBackendKey`; undefined for any other key. */

@@ -62,8 +62,8 @@ const isWithin = (name: string, domains: readonly string[]): boolean =>
   domains.some((domain) => name === domain || name.endsWith(`.${domain}`));
 
 /**
- * As resolvers read addresses: `127.1`, `0x7f.1`, `017700000001` and `2130706433` are all 127.0.0.1. No name ends in a number.
- * https://url.spec.whatwg.org/#ends-in-a-number-checker
+ * Whether a resolver reads the name as an address: `127.1`, `0x7f.1`, `017700000001` and `2130706433` are all
+ * 127.0.0.1. No name ends in a number. https://url.spec.whatwg.org/#ends-in-a-number-checker
  */
 const isAddress = (name: string): boolean =>
   /(^|\.)(\d+|0x[\da-f]*)$/.test(name) || /^\[?[\da-f.]*:[\da-f:.]*(%.*)?\]?$/.test(name);

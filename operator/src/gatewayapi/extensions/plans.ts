@@ -23,7 +23,7 @@ export type ExtensionPlan =
   | { readonly kind: "invalid"; readonly problem: Problem }
   | { readonly kind: "valid"; readonly callouts: readonly string[]; readonly wanted?: WantedModule };
 
-/** By the key of the TrafficExtension, then by class. */
+/** The plans, by the key of the TrafficExtension, then by class. */
 export type ExtensionPlans = Table<ReadonlyMap<string, ExtensionPlan>>;
 
 export type PlanSources = { readonly grants: Grants; readonly readBackend: BackendReader };

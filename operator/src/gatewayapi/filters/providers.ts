@@ -17,7 +17,7 @@ import type { FilterView, ProviderUse } from "../views.ts";
 import type { ValueNotes } from "./values.ts";
 
 type Sources = {
-  /** That of the HTTPFilter. */
+  /** The namespace of the HTTPFilter. */
   readonly namespace: string;
   readonly resolve: Resolve;
   readonly states: Inputs["providers"];
@@ -105,7 +105,7 @@ const formatTime = (ms: number): string => new Date(ms).toISOString().replace(/\
 export const providersOf = (view: FilterView | undefined): readonly ProviderUse[] =>
   view?.kind === "built-in" ? [] : (view?.providers ?? []);
 
-/** For an index of HTTPFilters. */
+/** Indexes the HTTPFilters that fetch keys by their namespace. */
 export const namespaceIfFetching = (view: FilterView, key: string): readonly string[] =>
   providersOf(view).length > 0 ? [key.slice(0, key.indexOf("/"))] : [];
 

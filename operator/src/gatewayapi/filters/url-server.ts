@@ -64,7 +64,7 @@ export function withUrlServer(key: string, view: FilterView & { kind: "valid" },
   return { ...view, urlCluster: cluster, servers: [...servers, server] };
 }
 
-/** Its keys are those of these backends. */
+/** An index whose keys are those of the backends that are called by URL. */
 export const indexUrlBackends = (graph: Graph, filters: Table<FilterView>): Table<unknown> =>
   graph.index("urlBackends", filters, (view, key) => (urlClusterOf(view) ? [urlBackendKey(key)] : []));
 

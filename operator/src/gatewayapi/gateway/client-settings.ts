@@ -18,7 +18,7 @@ export type ClientSources = {
   readonly parameters: Table<GatewayParameters>;
 };
 
-/** By Gateway key: the client settings of its own MeshConfig, with those of its class as defaults. */
+/** The client settings of each Gateway, by its key: those of its own MeshConfig, with those of its class as defaults. */
 export const createClientSettings = (
   graph: Graph,
   { inEffect }: Inputs,

@@ -24,7 +24,7 @@ export type GatewayTlsView = {
 
 export type GatewayTls = {
   readonly gatewayTls: Table<GatewayTlsView>;
-  /** Only `clientCertificate`, so that other changes do not recompute its readers. */
+  /** Holds only `clientCertificate`, so that other changes do not recompute its readers. */
   readonly clientCertificates: Table<string>;
 };
 

@@ -8,7 +8,7 @@ const text = (format: string): AttributeValue => ({ kind: "text", format });
 const integer = (format: string): AttributeValue => ({ kind: "integer", format });
 const request = (header: string) => `%REQ(${header})%`;
 
-/** Of the request as the client has sent it. */
+/** The scheme and host of the request as the client has sent it. */
 export const origin = `${request("X-FORWARDED-PROTO")}://${request("X-ENVOY-ORIGINAL-HOST?:AUTHORITY")}`;
 
 const authority = `("x-envoy-original-host" in request.headers ? request.headers["x-envoy-original-host"] : request.host)`;

@@ -19,7 +19,7 @@ export const disallowancesOf = ({ rules }: RulesView, filters: ClassFilters | un
     }),
   );
 
-/** Problems that the rules have only at such a Gateway. */
+/** The rules with the problems that they have only at a Gateway whose class does not allow their filters. */
 export function rulesWhere(filters: ClassFilters | undefined, rules: RulesView): RulesView {
   const problems = disallowancesOf(rules, filters);
   const [first] = problems;

@@ -34,7 +34,10 @@ export function presentingRoute(route: Route, certificate: string | undefined): 
   };
 }
 
-/** The same for filters, of a route or a listener. Gateways share a filter that runs in a cluster. */
+/**
+ * Makes the filters of a route or a listener present the Gateway's client certificate to their servers. Gateways share
+ * a filter that runs in a cluster.
+ */
 export const presentingFilters = <F extends RequestFilter>(
   filters: readonly F[],
   certificate: string | undefined,

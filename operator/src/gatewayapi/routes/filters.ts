@@ -31,7 +31,7 @@ export type Filters = {
   readonly cors?: CorsPolicy;
   readonly redirect?: RedirectAction;
   readonly answer?: DirectResponse;
-  /** From URLRewrite, or from setting the `Host` request header. */
+  /** The new host, from URLRewrite or from setting the `Host` request header. */
   readonly host?: string;
   readonly path?: PathChange;
   readonly idleTimeoutMs?: number;

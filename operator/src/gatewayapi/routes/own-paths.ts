@@ -23,7 +23,7 @@ const takes = (route: Route, path: string): boolean => {
   return takesExactly(route, path) || (isBelow && isUnconditional(route));
 };
 
-/** Such a route ranks before all rules of its hostname, and after those of a more specific hostname. */
+/** The route for a path that a filter claims ranks before all rules of its hostname, and after those of a more specific hostname. */
 const rank = {
   path: "exact",
   pathLength: Number.MAX_SAFE_INTEGER,

@@ -144,7 +144,10 @@ function mayCopy({ cluster }: Mirror, backends: readonly WeightedBackend[], { re
   return false;
 }
 
-/** For the routes of a host whose listener has the filters `ofSet`, of a ListenerSet in another namespace than its Gateway. */
+/**
+ * Says which of the filters `ofSet` could read the headers of the route's Services. They belong to a ListenerSet in
+ * another namespace than its Gateway.
+ */
 export const lateReadsOf = (ofSet: readonly RequestFilter[], route: Pick<Route, "action">): readonly string[] =>
   backendsOf(route).flatMap((backend) =>
     ofSet.flatMap((filter) => lateReadOf(filter, backend, filter.origin?.namespace ?? "") ?? []),

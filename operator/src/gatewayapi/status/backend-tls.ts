@@ -35,7 +35,7 @@ export type Ancestors = {
   readonly reaching: (services: readonly string[]) => readonly string[];
   /** The Gateways that send requests there. */
   readonly requesting: (services: readonly string[]) => readonly string[];
-  /** Those of the Gateways whose routes to one of these ports are served. */
+  /** The Gateways whose routes to one of these ports are served. */
   readonly sending: (service: string, ports: readonly number[]) => readonly string[];
 };
 

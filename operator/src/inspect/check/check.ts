@@ -43,7 +43,7 @@ export type CheckResult = {
 export const check = (inputs: readonly Input[], options: CheckOptions): CheckResult =>
   inspect(inputs, options).result();
 
-/** As `check`, and a real Envoy validates the configuration of each Gateway. */
+/** Does what `check` does, and lets a real Envoy validate the configuration of each Gateway. */
 export async function checkWithEnvoy(
   inputs: readonly Input[],
   options: CheckOptions,

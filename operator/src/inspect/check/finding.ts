@@ -51,5 +51,5 @@ export function arrange(findings: readonly Finding[]): readonly Finding[] {
 export const formatIdentity = ({ kind, namespace, name }: Identity): string =>
   [kind, [namespace, name].filter((part) => part !== "").join("/")].filter((part) => part !== "").join(" ");
 
-/** For formats without a field for hints. */
+/** The message with its hint, for formats without a field for hints. */
 export const withHint = ({ message, hint }: Finding): string => (hint === undefined ? message : `${message} (${hint})`);

@@ -23,7 +23,7 @@ export type ListenerItem = {
   readonly protocol: string;
   readonly port: number;
   readonly hostname?: string;
-  /** Of all namespaces, as in the status. */
+  /** Counts the routes of all namespaces, as in the status. */
   readonly attachedRoutes: number;
   /** The HTTPFilters that target it or its Gateway, and are in effect. */
   readonly filters?: readonly ObjectName[];
@@ -48,7 +48,7 @@ export type Attachment = {
   readonly protocol: string;
   readonly port: number;
   readonly hosts: readonly string[];
-  /** Those that no certificate of the listener covers. */
+  /** The hosts that no certificate of the listener covers. */
   readonly uncovered?: readonly string[];
   /** The filters of the listener, and the TrafficExtensions of its port. */
   readonly filters?: readonly FilterUse[];
@@ -181,7 +181,7 @@ export type RequestItem = {
   readonly owner?: ObjectName;
   readonly time: string;
   readonly method: string;
-  /** Without the query. */
+  /** The URL without the query. */
   readonly url: string;
   readonly status: number;
   /** Empty if no route matched. */

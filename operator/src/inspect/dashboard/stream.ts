@@ -5,7 +5,7 @@ import type { Model } from "./model/model.ts";
 import { redact } from "./redact.ts";
 import type { Viewer } from "./viewer.ts";
 
-/** After an update, and after a look that found no change. */
+/** How long the stream pauses after an update, and after a look that found no change. */
 const pauseMs = { sent: 250, idle: 100 };
 /** Without changes, an update still tells the page that it is up to date. */
 const heartbeatMs = 1_000;

@@ -26,7 +26,7 @@ export type Reader = {
   readonly list: <T>(path: ResourcePath, options?: Pick<ApiRequest, "query" | "accept">) => Promise<readonly T[]>;
   /** Resolves to why the API server would reject the request, if it would. */
   readonly dryRun: (method: "POST" | "PATCH", path: ResourcePath, body: object) => Promise<string | undefined>;
-  /** Those of the rights that the subject lacks. Default: the user. */
+  /** Returns the rights that the subject lacks. The default subject is the user. */
   readonly lacking: (rights: readonly Right[], subject?: Subject) => Promise<readonly Right[]>;
   /** Empty if it cannot be read. */
   readonly lastLogLine: (namespace: string, pod: string) => Promise<string>;

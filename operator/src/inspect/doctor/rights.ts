@@ -20,7 +20,7 @@ export const rightsTo = (
     })),
   );
 
-/** As `list, watch secrets in namespace shop; patch gateways/status`. */
+/** Writes rights in the form `list, watch secrets in namespace shop; patch gateways/status`. */
 export function describeRights(rights: readonly Right[]): string {
   const byResource = Map.groupBy(rights, ({ plural, subresource, namespace }) =>
     [plural, subresource && `/${subresource}`, namespace && ` in namespace ${namespace}`].join(""),

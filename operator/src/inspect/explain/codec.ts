@@ -3,7 +3,7 @@ import type { LocalResponse } from "./explanation.ts";
 import type { RequestQuestion } from "./question.ts";
 import { CannotSay, type Request } from "./replay/index.ts";
 
-/** Without a response, Envoy resets the stream. */
+/** A request that Envoy cannot parse. If there is no `response`, Envoy resets the stream. */
 export type Malformed = { readonly cause: string; readonly response?: LocalResponse };
 
 const badRequest = { status: 400, details: "http1.codec_error" };

@@ -25,7 +25,7 @@ export { namespaceOf, type Ref };
 
 export const refOf = ({ kind, namespace, name, field }: Origin): Ref => ({ kind, key: `${namespace}/${name}`, field });
 
-/** Of `Gateway demo/web`. */
+/** Parses a text such as `Gateway demo/web`. */
 export function parseRef(text: string): Ref {
   const [kind = "", key = ""] = text.split(" ");
   return { kind, key };

@@ -17,13 +17,13 @@ export type Draft = Mutable<Omit<RequestExplanation, "steps" | "backends" | "bra
 /** How far a request has come, with nothing hidden: what other routes are compared with. */
 export type Position = {
   readonly entry: Entry | undefined;
-  /** From the Host header, or the SNI of a connection. */
+  /** The host, from the Host header, or the SNI of a connection. */
   host: string;
   listener?: GatewayListener | undefined;
   routeTable?: string | undefined;
   /** The domain of the virtual host. */
   domain?: string | undefined;
-  /** As routes see it. */
+  /** The request as routes see it. */
   request?: Request;
   winner?: Route | undefined;
   /** A route of a user takes it. */

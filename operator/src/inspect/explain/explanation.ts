@@ -75,7 +75,7 @@ export type Backend = Source &
     readonly path?: string;
     /** Headers that the backend receives with another value than the client sent, `host` included. */
     readonly setHeaders?: Readonly<Record<string, string>>;
-    /** Likewise, where the value is generated or may be secret. `*` stands for any header. */
+    /** Changed headers whose value is generated or may be secret. `*` stands for any header. */
     readonly opaqueHeaders?: readonly string[];
     readonly removedHeaders?: readonly string[];
   };

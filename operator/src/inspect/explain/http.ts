@@ -37,7 +37,7 @@ export type HttpScene = {
   readonly position: Position;
   /** The listener, or the Service in a mesh. */
   readonly holder: Ref;
-  /** As the client sends it. */
+  /** The request as the client sends it. */
   readonly original: Request;
 };
 

@@ -6,7 +6,7 @@ export type Target = {
   readonly port: number;
   /** The value of the Host header. */
   readonly authority: string;
-  /** With the query. */
+  /** The path and the query. */
   readonly path: string;
 };
 

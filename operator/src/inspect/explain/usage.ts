@@ -11,10 +11,10 @@ import { allReferences, objectAt, type Reference } from "../overview/index.ts";
 /** An object through which another one takes effect. */
 type Link = { readonly label: string; readonly via: Ref; readonly text: string };
 
-/** With these an object attaches itself to another one, and does not use it. */
+/** Whether an object attaches itself to another one by this reference, rather than uses it. */
 const isAttachment = ({ from }: Reference): boolean => /^(spec\.(target|parent)Ref|metadata)/.test(from.field ?? "");
 
-/** These can take effect without any reference; their status says whether they do. */
+/** Objects of these kinds can take effect without any reference; their status says whether they do. */
 const selectingKinds = new Set(["TrafficExtension", "EnvoyFilter", "XMesh"]);
 
 export function explainUsage(

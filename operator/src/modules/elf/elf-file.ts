@@ -7,7 +7,7 @@ export type SharedLibrary = {
   readonly architecture: string;
   /** Exported functions and data. */
   readonly exports: ReadonlySet<string>;
-  /** Those that it needs from other libraries. */
+  /** The symbols that it needs from other libraries. */
   readonly imports: ReadonlySet<string>;
   /** The libraries that it links, such as `libc.so.6`. */
   readonly libraries: readonly string[];

@@ -57,7 +57,7 @@ export type HttpClient = {
   readonly isInsecure: (url: URL) => boolean;
 };
 
-/** As in containerd. */
+/** containerd follows as many redirects. */
 const maxRedirects = 10;
 
 const resolveHost = async (host: string): Promise<readonly string[]> =>

@@ -8,7 +8,7 @@ import { type Descriptor, digestOf, type Repository } from "./registry.ts";
 export type Image = {
   /** The digests of the index, if any, and of the manifest. Each was verified against the one before. */
   readonly digests: readonly string[];
-  /** Of the manifest, then of its entry in the index. */
+  /** The annotations of the manifest, then those of its entry in the index. */
   readonly annotations: readonly Annotations[];
   readonly config: Descriptor;
   readonly layers: readonly Descriptor[];

@@ -35,6 +35,6 @@ export function parseReference(text: string): ImageReference {
   };
 }
 
-/** As users write it, in messages. */
+/** Formats a reference as users write it, for messages. */
 export const formatReference = ({ registry, repository, tag, digest }: ImageReference): string =>
   `${registry}/${repository}${tag === undefined ? "" : `:${tag}`}${digest === undefined ? "" : `@${digest}`}`;

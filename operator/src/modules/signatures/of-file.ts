@@ -7,7 +7,10 @@ import { judgeFile, type SignedFile } from "./judge-file.ts";
 import type { Signed, Verdict } from "./verify.ts";
 
 const suffixes = [".sigstore.json", ".sig"];
-/** As much as a signature of an image can have. A larger file would stall the event loop, since each key hashes it in one piece. */
+/**
+ * The largest file that is verified on the main thread, which is as large as the signature of an image can be. A larger
+ * one would stall the event loop, since each key hashes it in one piece.
+ */
 const maxInlineBytes = 1024 * 1024;
 /** Each thread holds a whole file in the memory of this process. */
 const threads = new Turnstile(2);

@@ -8,7 +8,7 @@ import { type Found, readBundle, readSignedLayer } from "./signature.ts";
 import { judge, type Signed } from "./verify.ts";
 
 const maxSignatureBytes = 1024 * 1024;
-/** For each place. A registry must not keep the operator busy. */
+/** The limit of downloads for each place where signatures can be. A registry must not keep the operator busy. */
 const maxDownloads = 200;
 
 const bundleType = /^application\/vnd\.dev\.sigstore\.bundle/;

@@ -6,7 +6,7 @@ export type VersionClaim =
   /** The declared value is not a version. */
   | { readonly kind: "unreadable"; readonly text: string };
 
-/** On the manifest, its entry in an index, or as a label of the image. */
+/** This annotation can be on the manifest, on its entry in an index, or a label of the image. */
 export const versionAnnotation = "io.envoyproxy.envoy.version";
 
 /**

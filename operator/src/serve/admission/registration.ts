@@ -213,7 +213,7 @@ export function createRegistration(options: RegistrationOptions): Registration {
   };
 }
 
-/** Without the parts that change in normal operation. */
+/** The webhook without the parts that change in normal operation. */
 const fixedPartOf = (webhook: unknown): unknown => ({
   ...fieldsOf(webhook),
   clientConfig: { ...fieldsOf(fieldOf(webhook, "clientConfig")), caBundle: undefined },

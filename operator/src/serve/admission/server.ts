@@ -27,7 +27,7 @@ export const reviewPath = "/validate";
 
 /** The API server stores no object above 1.5 MiB, and a review has at most two objects. */
 const maxBodyBytes = 8 * 1024 * 1024;
-/** For all pending requests together; beyond it, clients are asked to retry. */
+/** The limit for all pending requests together; beyond it, clients are asked to retry. */
 const maxHeldBytes = 32 * 1024 * 1024;
 const maxConnections = 256;
 /**

@@ -26,7 +26,7 @@ export type LifeEvent =
       readonly first: readonly string[];
       readonly isStuck: boolean;
     }
-  /** That of the serving revision in a new image or environment. */
+  /** The verdict on the serving revision in a new image or environment. */
   | { readonly kind: "retried"; readonly verdict: Verdict }
   | { readonly kind: "judged"; readonly verdicts: Verdicts }
   /** Only these builds still need their verdicts, beside those that the leader has recorded. */

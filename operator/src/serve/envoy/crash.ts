@@ -6,7 +6,7 @@ const faults = ["SIGSEGV", "SIGABRT", "SIGBUS", "SIGILL", "SIGFPE", "SIGTRAP"] a
 /** Go's runtime exits with it after a panic. */
 const panicCode = 2;
 
-/** As shells and Kubernetes report it: 128 plus the number of the signal. */
+/** The exit code as shells and Kubernetes report it: 128 plus the number of the signal. */
 export const exitCodeOf = (code: number | null, signal: NodeJS.Signals | null): number =>
   signal === null ? (code ?? 0) : 128 + constants.signals[signal];
 

@@ -76,7 +76,7 @@ async function chosen(path: string, origin: "option" | "environment", name: stri
 type VersionProbe =
   { readonly kind: "version"; readonly version: string } | { readonly kind: "failed"; readonly message: string };
 
-/** It takes some milliseconds, but half a minute on a node that starts all its pods at once. */
+/** `envoy --version` takes some milliseconds, but half a minute on a node that starts all its pods at once. */
 const versionTimeoutMs = 300_000;
 
 /** Runs `envoy --version`, which also proves that the binary runs on this machine. */

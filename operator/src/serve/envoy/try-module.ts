@@ -15,7 +15,7 @@ type Plugin = { readonly plugin: { readonly vmConfig: object } };
 
 type Native = {
   readonly filterName: string;
-  /** As JSON. */
+  /** The module's configuration, as JSON. */
   readonly config: string;
   readonly doNotClose?: boolean;
   readonly loadGlobally?: boolean;

@@ -237,7 +237,7 @@ const overridesOf = ({ routes }: VirtualHost): readonly Origin[] =>
 
 const routesOf = ({ routes }: VirtualHost): readonly Origin[] => routes.map(({ origin }) => origin);
 
-/** In order and without duplicates. */
+/** The keys of the origins, in order and without duplicates. */
 const keysOf = (origins: readonly Origin[]): readonly string[] => [
   ...new Set(origins.map(({ kind, namespace, name }) => quarantineKey(kind, namespace, name))),
 ];

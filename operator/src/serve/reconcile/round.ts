@@ -4,7 +4,7 @@ import type { ConfigurationKey, GatewayKey } from "../../core/ir/index.ts";
 export type Round = {
   /** Increases by one with each round. */
   readonly sequence: number;
-  /** From the first change until everything was published. */
+  /** The time from the first change until everything was published. */
   readonly durationMs: number;
   /** Configurations with published changes. */
   readonly proxies: readonly ConfigurationKey[];

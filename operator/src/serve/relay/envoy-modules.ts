@@ -169,7 +169,7 @@ export class EnvoyModules {
     for (const { wake } of this.#waits.values()) wake();
   }
 
-  /** Without substitutes. */
+  /** Resolves the module itself, and never another build in its place. */
   #own(id: string): Resolution {
     const order = this.#supply.orders().get(id);
     const supplied = this.#supply.resolve(id);

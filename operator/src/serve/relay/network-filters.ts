@@ -22,10 +22,10 @@ import { readHead, typeUrls } from "./response.ts";
  */
 export class NetworkFilters {
   readonly #probes: Probes;
-  /** Those that Envoy has subscribed to and not got. */
+  /** The filters that Envoy has subscribed to and not got. */
   readonly #awaited = new Set<string>();
   readonly #substituted = new Set<string>();
-  /** Of an unanswered response with listeners, which may subscribe to more. */
+  /** The nonce of an unanswered response with listeners, which may make Envoy subscribe to more filters. */
   #nonce: string | undefined;
 
   constructor(probes: Probes) {

@@ -77,7 +77,7 @@ const limiter = (config: Init<typeof LocalRateLimitSchema>, name = backstopFilte
 const chargeKey = (section: string, backstop: string, index: number): string =>
   `${section}${backstop.slice(backstopFilter.length)}.${index}`;
 
-/** The same for all limits. */
+/** The backstops of one section of the chain. They are the same whatever limits the routes have. */
 export const buildBackstops = (section: string, side: Side): readonly NamedFilter[] =>
   modes.map((mode) => {
     const name = backstopName(side, mode);

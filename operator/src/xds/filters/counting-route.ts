@@ -20,7 +20,7 @@ const marking = (value: string): Step => ({
   filters: [formatFilterState({ [countingMark.key]: value }, { clearRouteCache: true })],
 });
 
-/** The steps of such a limit, which then run where they are written. */
+/** Wraps the steps of a global limit before a listener's login, so that they run on the counting route and at their written position. */
 export const onCountingRoute = (steps: readonly Step[]): readonly Step[] => [
   marking(countingMark.value),
   ...steps.map(({ filters }) => ({ filters })),

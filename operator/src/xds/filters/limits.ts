@@ -23,7 +23,7 @@ export type Limit = {
  */
 export const nameInList = (counter: string): string => `gatewright.limit/${counter}`;
 
-/** For a route table: the limits of all its hosts. In a slot, filter state under the slot's name selects one. */
+/** The limits of all hosts of a route table. In a slot, filter state under the slot's name selects one. */
 export const tableLimits = (limits: readonly Limit[]): Record<string, Any> =>
   Object.fromEntries(
     [...Map.groupBy(limits, ({ place }) => place)]

@@ -2,7 +2,7 @@
 import { filtersOfRoute, type RequestFilter, type VirtualHost } from "../../core/ir/index.ts";
 import { cookiePrefixOf, isLoginServer, type NamedFilter, removeCookies, traitsOf } from "../../filters/index.ts";
 
-/** Such a filter takes the credentials out of a request, so a second run of it would refuse the request. */
+/** Whether a filter takes the credentials out of a request, so that a second run of it would refuse the request. */
 const consumesCredentials = (filter: RequestFilter): boolean =>
   traitsOf(filter).authenticates === true && (!isLoginServer(filter) || cookiePrefixOf(filter) !== undefined);
 

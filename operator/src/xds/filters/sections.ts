@@ -126,7 +126,7 @@ const containing = (filters: readonly NamedFilter[]) =>
 const list = (filters: readonly NamedFilter[]) =>
   packAny(FilterChainConfigPerRouteSchema, { filterChain: { filters: [...filters] } });
 
-/** For a virtual host whose routes configure these names: cuts off the tiers that none of them needs. */
+/** Cuts off the tiers of slots that no route of a virtual host needs. `used` has the names that these routes configure. */
 export function withoutUnusedSlots(used: ReadonlySet<string>): FilterConfigs {
   const { first, middle, last } = routeSection;
   const tiersOf = ({ slots }: Part) => tierStarts.filter((start) => slots.slice(start).some((slot) => used.has(slot)));

@@ -60,7 +60,7 @@ function exceptionsOf(group: Group, record: string) {
   return rest.length === group.length ? undefined : whenRecorded(record, execute(filtersIn(rest)));
 }
 
-/** For the action `SkipFilter`, Envoy would log an error with each request. */
+/** An empty slot runs a filter that does nothing. With the action `SkipFilter`, Envoy would log an error with each request. */
 const execute = (filters: readonly NamedFilter[]): Any =>
   packAny(ExecuteFilterActionSchema, {
     filterChain: { typedConfig: filters.length > 0 ? [...filters] : [doNothing()] },

@@ -22,7 +22,7 @@ export type Step = {
   readonly early?: Origin;
 };
 
-/** For the filters of a rule, a backendRef or a Service. The chain has an entry for their CORS policy. */
+/** The steps for the filters of a rule, a backendRef or a Service. CORS is left out, since the chain has an entry for it. */
 export const stepsOf = (filters: readonly RequestFilter[]): readonly Step[] =>
   inRunningOrder(filters.filter((filter) => !hasOwnEntry(filter))).flatMap(stepsOfFilter);
 
@@ -110,7 +110,7 @@ export const filtersOfRule = ({ filters = [], extensions }: Route): readonly Req
   ...extensions,
 ];
 
-/** For each backend. */
+/** The filters of each backend of the route. */
 export const backendFiltersOf = ({ action }: Route): readonly (BackendFilters | undefined)[] =>
   (action.kind === "forward" ? action.backends : []).map(({ filters }) => filters);
 

@@ -6,7 +6,7 @@ import type { RouteInit } from "./route-init.ts";
 
 // Envoy's CORS filter works on requests that are to be forwarded, and leaves redirects and direct responses alone.
 
-/** For preflights, all of which the filter answers: nothing is forwarded. */
+/** The action of a route for preflights. The CORS filter answers all of them, so nothing is forwarded. */
 export const preflightAction: NonNullable<RouteInit["action"]> = {
   case: "route",
   value: { clusterSpecifier: { case: "cluster", value: "none" } },

@@ -20,7 +20,7 @@ const byRoute: Check = {
   ],
 };
 
-/** Its routes go before those of the host's rules. */
+/** Chooses the host's check for dot segments. The check's routes go before those of the host's rules. */
 export function dotSegmentsCheck({ filters, rerouting, routes }: VirtualHost, { isEarlier }: Layout): Check {
   // These run before the route is final, and must not see such a path either.
   if (isEarlier || filters !== undefined || rerouting !== undefined) return byFilter;
@@ -30,6 +30,6 @@ export function dotSegmentsCheck({ filters, rerouting, routes }: VirtualHost, { 
   return routes.every(forwardsEveryPath) ? none : byFilter;
 }
 
-/** Such a host needs no check: however the backend reads a path, the client could have asked for that path directly. */
+/** A host whose rules all forward every path needs no check: however the backend reads a path, the client could have asked for that path directly. */
 const forwardsEveryPath = ({ match: { path }, action }: Route): boolean =>
   path.kind === "prefix" && path.value === "/" && action.kind === "forward" && action.rewrite?.path === undefined;

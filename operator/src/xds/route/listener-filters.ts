@@ -90,7 +90,10 @@ const newUpgrade: NonNullable<RouteInit["match"]> = {
   ...unfiltered,
 };
 
-/** It keeps the name and the headers of the route, for requests that the listener's filters refuse. */
+/**
+ * A temporary copy of the route, which applies until the listener's filters have run. It keeps the route's name and
+ * headers, for requests that the listener's filters refuse.
+ */
 const untilFiltered = (route: RouteInit): RouteInit => ({
   ...route,
   match: { ...route.match, ...unfiltered },

@@ -17,7 +17,7 @@ const refusal: RouteInit = {
   action: { case: "directResponse", value: { status: 400 } },
 };
 
-/** They go before the routes of the host's rules. */
+/** The routes that refuse methods in lower case. They go before the routes of the host's rules. */
 export const methodCaseRoutes = ({ filters = [], rerouting, routes }: VirtualHost): readonly RouteInit[] =>
   rerouting !== undefined || filters.some(mayDecide) || routes.some(isGuarded) ? [refusal] : [];
 

@@ -24,7 +24,10 @@ type Build = (route: Route) => readonly RouteInit[];
 /** `start` is what all of its paths start with, once a slash is appended to them. */
 type Candidate = { readonly route: Route; readonly guards: Guards; readonly start: string };
 
-/** For the routes of a host. The result adds to what was built for one of them; `build` builds a variant in the same way. */
+/**
+ * Returns a function that adds the routes for path parameters to what was built for one route of a host; `build` builds
+ * a variant in the same way.
+ */
 export function createParameterRoutes(
   routes: readonly Route[],
 ): (index: number, built: readonly RouteInit[], build: Build) => readonly RouteInit[] {
@@ -92,7 +95,7 @@ function companions(own: Candidate, stricter: readonly Candidate[], build: Build
   return build({ ...route, match, action }).map((built) => ({ ...built, match: withParameters(built.match ?? {}) }));
 }
 
-/** Whether the rival's guards apply to such a path for a backend that keeps parameters. */
+/** Whether the rival's guards apply to a path with parameters, as a backend reads it that keeps them. */
 function mayMatchAsSent(rival: Candidate, own: Candidate): boolean {
   const { kind } = rival.route.match.path;
   if (kind !== "prefix") return kind === "regex";

@@ -30,7 +30,7 @@ export type ExtensionGroup =
       readonly mayReroute: boolean;
     };
 
-/** By `useKey(proxy, resource name)`. */
+/** The groups of extensions, by `useKey(proxy, resource name)`. */
 export function createExtensionGroups(graph: Graph, listeners: Table<Listener>): Table<ExtensionGroup> {
   const users = graph.index("xds extension uses", listeners, (listener) => {
     const stages = !listener.quic && listener.filterChains.some(({ http }) => http) ? httpStages : [];

@@ -27,7 +27,7 @@ function unreadField({ kind, path, message }: SchemaProblem): UnreadField {
     : { field, reason: "UnsupportedValue", message: message.replace(`${field}: `, "") };
 }
 
-/** Only the experimental channel has it. Translation validates header values itself. */
+/** Only the CRDs of the experimental channel have this pattern. Translation validates header values itself. */
 const headerValuePattern = String.raw`^[!-~]+([\t ]?[!-~]+)*$`;
 
 const relaxedSchemas = new WeakMap<Schema, Schema>();

@@ -142,7 +142,7 @@ function addBalancing(scope: Scope, backend: Backend): void {
     addPolicy(scope, backend, { loadBalancing: { algorithm: "RoundRobin" } });
 }
 
-/** Without `host`, it is that of the request. */
+/** The backend and path behind a URL. Without `host`, the request keeps its own host. */
 export type UrlTarget = { readonly backend: Backend; readonly path: string; readonly host?: string };
 
 /** Finds the Service behind a URL: by its name in the cluster, through the Ingresses, or as an external name. Else says why there is none. */

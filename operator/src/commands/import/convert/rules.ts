@@ -164,7 +164,7 @@ export const widerHosts = (host: string): readonly string[] =>
     .map((_, index, labels) => [anyHost, ...labels.slice(index + 1)].join("."))
     .filter((wider) => wider !== host);
 
-/** Without a rule, requests would go on to the rules of wider hostnames, which they do not do in nginx. */
+/** Answers 404. Without this rule, requests would go on to the rules of wider hostnames, which they do not do in nginx. */
 function notFound({ server, servers, needs }: Scope, guards: readonly Filter[]): readonly Action[] {
   if (guards.length === 0 && !widerHosts(server.host).some((host) => servers.has(host))) return [];
   needs.add("fault");

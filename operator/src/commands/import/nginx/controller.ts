@@ -58,7 +58,7 @@ export function argumentsOf(workload: SourceObject): Arguments | undefined {
 export const isControllerConfig = ({ kind, name }: SourceObject): boolean =>
   kind === "ConfigMap" && /(?:ingress-nginx|nginx-ingress)(?:.*-controller)?$|^nginx-configuration$/.test(name);
 
-/** Without IngressClasses in the input, the class is `wanted` or `nginx`. */
+/** Finds the controllers of ingress-nginx. If the input has no IngressClasses, the class is `wanted` or `nginx`. */
 export function findControllers(
   objects: readonly SourceObject[],
   lookup: Lookup,

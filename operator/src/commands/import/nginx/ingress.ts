@@ -14,7 +14,7 @@ export type IngressPath = {
 export type Ingress = SourceObject & {
   readonly createdAt: string;
   readonly className: string | undefined;
-  /** With their prefixes. */
+  /** The annotations, whose names keep their prefixes. */
   readonly annotations: ReadonlyMap<string, string>;
   readonly rules: readonly { readonly host: string; readonly paths: readonly IngressPath[] }[];
   readonly tls: readonly { readonly hosts: readonly string[]; readonly secret: string }[];

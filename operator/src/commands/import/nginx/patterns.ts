@@ -26,7 +26,7 @@ function compileRe2(pattern: string): { readonly search: Search; readonly groups
   }
 }
 
-/** For look-arounds and back-references. */
+/** Compiles a pattern with look-arounds or back-references, which only a backtracking engine can run. */
 function compileBacktracking(pattern: string): Search {
   try {
     const regex = new RegExp(pattern.replaceAll("(?i)", ""), pattern.includes("(?i)") ? "i" : "");

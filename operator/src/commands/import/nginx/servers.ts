@@ -25,7 +25,7 @@ export type Server = {
   readonly isRegex: boolean;
   /** Without a Secret, the host has the default certificate. */
   readonly tls: { readonly settings: Settings; readonly secret: Reference | undefined } | undefined;
-  /** These apply to all locations. */
+  /** The statements that apply to all locations of the server. */
   readonly statements: readonly Statement[];
 };
 

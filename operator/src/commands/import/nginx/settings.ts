@@ -23,7 +23,7 @@ export type Settings = {
   readonly own: ReadonlyMap<string, string>;
   readonly get: Setting;
   readonly isOn: (name: string, byDefault?: boolean) => boolean;
-  /** From snippets, address lists, header maps and redirects, in the order in which nginx runs them. */
+  /** The statements from snippets, address lists, header maps and redirects, in the order in which nginx runs them. */
   readonly statements: readonly Statement[];
   /** 0 is no limit. */
   readonly maxBodyBytes: number;

@@ -15,7 +15,7 @@ export const isName = (text: string): boolean =>
 export const isHostname = (text: string): boolean => isName(text.replace(/^\*\./, "")) && isIP(text) === 0;
 export const isReference = ({ namespace, name }: Reference): boolean => isLabel(namespace) && isName(name);
 
-/** As Go's `strconv.ParseBool`. */
+/** Parses a boolean as does Go's `strconv.ParseBool`. */
 export function parseFlag(text = ""): boolean | undefined {
   if (/^(?:1|t|T|true|TRUE|True)$/.test(text)) return true;
   return /^(?:0|f|F|false|FALSE|False)$/.test(text) ? false : undefined;

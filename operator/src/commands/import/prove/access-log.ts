@@ -8,7 +8,7 @@ import type { Expectation, Probe } from "./proof.ts";
 
 export type LogEntry = {
   readonly method: string;
-  /** Without the query, which can have credentials and does not affect routing. */
+  /** The path without the query, which can have credentials and does not affect routing. */
   readonly path: string;
   readonly status: string;
   /** `namespace-service-port`. */

@@ -5,7 +5,7 @@ export type Probe = {
   readonly scheme: Scheme;
   readonly host: string;
   readonly method: string;
-  /** With the query. */
+  /** The path and the query. */
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   /** The address that the client claims by the PROXY protocol. */

@@ -25,7 +25,7 @@ export function startServing(
     await dashboard?.listen();
   }
 
-  /** Only after everything was read: Envoys must not get a partial configuration, and no status may describe one. */
+  /** Starts to serve only after everything was read: Envoys must not get a partial configuration, and no status may describe one. */
   async function serve(): Promise<void> {
     await abortable(Promise.all([translated, applier.synced, nodes?.synced()]), signal);
     // The placements of proxies are known now, so apply them.

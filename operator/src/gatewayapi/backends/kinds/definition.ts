@@ -50,7 +50,7 @@ type Methods<Stored> = {
 export type BackendUse = {
   readonly purpose: Purpose;
   readonly from: GrantFrom;
-  /** That of the backend. */
+  /** The namespace of the backend. */
   readonly namespace: string;
 };
 

@@ -6,7 +6,7 @@ type Failing = NonNullable<BackendItem["failing"]>;
 /** `upstream_rq_total` counts only the requests that got a connection. */
 type Attempts = { failed: number; served: number };
 
-/** By the name that a cluster has in statistics. */
+/** The failing clusters, by the name that a cluster has in statistics. */
 export type FailingClusters = readonly (readonly [cluster: string, failing: Failing])[];
 
 const series =

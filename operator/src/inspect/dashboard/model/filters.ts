@@ -46,7 +46,7 @@ export function extensionsBySite(
   return bySite;
 }
 
-/** Without those that Gatewright adds around them. */
+/** Describes the filters, without those that Gatewright adds around them. */
 export const describeStated = (filters: readonly RequestFilter[]): readonly FilterUse[] =>
   filters.filter(({ filter }) => filter !== keptHeaders.name).map(describeFilter);
 

@@ -24,7 +24,7 @@ import { backendId, listenerId, nameOf, parseName } from "./names.ts";
 
 type StatedRule = { readonly name?: string; readonly backendRefs?: readonly BackendRef[] };
 
-/** By a route's `spec`, so that only the rules of changed routes are described again. */
+/** Caches descriptions by a route's `spec`, so that only the rules of changed routes are described again. */
 const described = new WeakMap<object, { readonly view: RulesView; readonly rules: readonly Rule[] }>();
 
 /** Routes with a parent of ours, and the ports of Services that are their parents in the mesh. */

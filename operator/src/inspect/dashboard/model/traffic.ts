@@ -4,12 +4,12 @@ import type { Counts, Traffic } from "../items.ts";
 /** The counters and histograms of `xds/request-logs.ts`, and those of `connections.ts`. */
 const counters = String.raw`^gatewright\.request|\.upstream_(cx_connect_fail|rq_total)$`;
 
-/** At an Envoy's admin interface or its port for probes. */
+/** The path of the counters, at an Envoy's admin interface or its port for probes. */
 export const countersPath = `/stats/prometheus?usedonly&filter=${encodeURIComponent(counters)}`;
 
 const windowsMs = { rate: 10_000, recent: 60_000 };
 
-/** By `namespace/route/rule`, and by the key of a Gateway for requests without a route. */
+/** The counts, by `namespace/route/rule`, and by the key of a Gateway for requests without a route. */
 export type CountTable = ReadonlyMap<string, Counts>;
 
 export const addTraffic = (left: Traffic, right: Traffic): Traffic => ({

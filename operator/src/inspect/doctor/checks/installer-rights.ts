@@ -13,7 +13,7 @@ const admission = [
 ];
 const write = ["create", "patch"];
 
-/** For the objects of a default installation. */
+/** Checks that the user may create the objects of a default installation. */
 export const checkInstallerRights: Check = async ({ reader, namespace, mesh, installation }) => {
   const { Namespace, GatewayClass, ServiceAccount, Service, Deployment, PodDisruptionBudget, DaemonSet } = kinds;
   // Whoever may not read the Deployment still learns what is lacking.

@@ -15,7 +15,7 @@ import { checkOwnCrds } from "./own-crds.ts";
 import { checkSignatures } from "./signatures.ts";
 import { checkWebhook } from "./webhook.ts";
 
-/** By the names in the output, and in its order. */
+/** The checks, with the names and in the order that the output has. */
 export const checks: Readonly<Record<string, Check>> = {
   kubernetes: checkKubernetes,
   "gateway-api": checkGatewayApi,

@@ -55,7 +55,7 @@ async function readRouting(reader: Reader): Promise<Routing> {
   return { routes, parents: [...gateways, ...sets] };
 }
 
-/** By the key of their Gateway. */
+/** Counts the Envoys, by the key of their Gateway. */
 async function countEnvoys(reader: Reader): Promise<ReadonlyMap<string, number>> {
   const query = { labelSelector: "app.kubernetes.io/managed-by=gatewright,app.kubernetes.io/component=proxy" };
   const deployments = await reader.list<Deployment>(pathOf(kinds.Deployment), { query });

@@ -29,7 +29,7 @@ const made = [
 const stored = Object.values(kinds).filter(({ id }) => Object.hasOwn(storedKinds, id));
 const watch = ["list", "watch"];
 
-/** Of the kinds that it translates. */
+/** The rights that the operator needs for the kinds that it translates. */
 function rightsOfScope(scope: string, namespace?: string): readonly Right[] {
   const read = stored.filter((kind) => kind.scope === scope);
   const reported = read.filter(({ hasStatus, source }) => hasStatus && source !== "kubernetes");

@@ -22,7 +22,7 @@ export type Snapshot = {
   readonly isUnread: (kind: string, namespace: string) => boolean;
 };
 
-/** Only those that something refers to are read. */
+/** Objects of these kinds are read only if something refers to them. */
 const readByName: readonly StoredKind[] = ["Secret", "ConfigMap"];
 
 /** Lists each kind in all namespaces, or else in those that are given, can be listed, or are referred to. */

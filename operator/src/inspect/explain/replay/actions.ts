@@ -57,7 +57,7 @@ function substitute({ pattern, substitution }: RegexMatchAndSubstitute, whole: s
   return replaceRegex(pattern?.regex ?? "", substitution, path) + query;
 }
 
-/** By RedirectResponseCode. */
+/** The statuses, in the order of Envoy's RedirectResponseCode. */
 const redirectStatuses = [301, 302, 303, 307, 308];
 
 export function redirect(route: Route, action: RedirectAction, request: Request): LocalResponse {

@@ -135,7 +135,7 @@ export function followRoute(routing: Routing, route: Route, isSecret: IsSecret):
   });
 }
 
-/** By ClusterNotFoundResponseCode. */
+/** The statuses, in the order of Envoy's ClusterNotFoundResponseCode. */
 const notFoundStatuses = [503, 404, 500];
 
 function runRouter(

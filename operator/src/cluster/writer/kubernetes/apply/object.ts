@@ -27,7 +27,7 @@ export const fieldManager = "gatewright";
 /** The label by which our objects are selected. */
 export const managedBy = { name: "app.kubernetes.io/managed-by", value: "gatewright" } as const;
 
-/** Its value may be a shortened name. */
+/** The label's value may be a shortened name. */
 export const gatewayLabel = "gateway.networking.k8s.io/gateway-name";
 
 const classLabel = "gateway.networking.k8s.io/gateway-class-name";
