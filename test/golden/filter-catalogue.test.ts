@@ -9,9 +9,9 @@ const short = (name: string) => name.slice(name.lastIndexOf(".") + 1);
 const pageOf = (name: string) => new URL(`../../docs/reference/filters/${name}.md`, import.meta.url);
 
 function onService(traits: Traits): string {
-  if (traits.choosesRouteAnew) return "is not for Services or backendRefs. On a rule it runs first";
+  if (traits.choosesRouteAnew) return "It is not for Services or backendRefs. On a rule it runs first";
   const isLast = traits.changesMessages && !traits.hasOwnEntry;
-  return `on a Service [runs ${isLast ? "after" : "before"}](../httpfilter.md#order) a rule's filters`;
+  return `On a Service, it [runs ${isLast ? "after" : "before"}](../httpfilter.md#order) a rule's filters`;
 }
 
 function facts({ name, does, reason, perRoute, byDefault }: KnownFilter): string {
@@ -21,9 +21,10 @@ function facts({ name, does, reason, perRoute, byDefault }: KnownFilter): string
 \`${name}\` ${does}.
 
 - \`@type\`: \`type.googleapis.com/${perRoute.typeName}\`
-- [${byDefault ? "Allowed" : "Not allowed"} by default](../httpfilter.md#allowed-filters): ${reason}.
-- It is ${traits.isGuard ? "a" : "not a"} [guard](../httpfilter.md#invalid-filters), [${traits.isInstant ? "never waits" : "may wait"}](../httpfilter.md#number-of-filters),
-  and ${onService(traits)}.
+- [${byDefault ? "Allowed" : "Not allowed"} by default](../httpfilter.md#allowed-filters), because ${reason.startsWith("a ") ? reason : `it ${reason}`}.
+- It is ${traits.isGuard ? "a" : "not a"} [guard](../httpfilter.md#invalid-filters), so while it is invalid, its targets ${traits.isGuard ? "answer 500" : "are served without it"}.
+- It ${traits.isInstant ? "never makes" : "may make"} a request [wait](../httpfilter.md#number-of-filters).
+- ${onService(traits)}.
 
 `;
 }
