@@ -143,7 +143,7 @@ const operator = (scope: Construct, options: OperatorOptions): ContainerProps =>
     POD_UID: EnvValue.fromFieldRef(EnvFieldPaths.POD_UID),
   },
   ports: (["ads", "health", "metrics", "webhook"] as const).map((port) => ({ name: port, number: ports[port] })),
-  // It answers /healthz early, but may be too busy for that while it translates all routes.
+  // The operator answers /healthz early, but may be too busy for that while it translates all routes.
   ...probesAt(ports.health, "/readyz"),
   securityContext: { capabilities: noCapabilities },
   volumeMounts: [{ volume: Volume.fromEmptyDir(scope, "work", "work"), path: "/tmp" }],

@@ -60,7 +60,7 @@ function buildDashboard({ id, variables, panels }: Panels): string {
         .refresh(VariableRefresh.OnTimeRangeChanged)
         .multi(true)
         .includeAll(true)
-        // It also matches series without the label, such as those of requests without a route.
+        // This value also matches series without the label, such as those of requests without a route.
         .allValue(".*"),
     );
   const selector = variables.labels.map((label) => `${label}=~"$${label}"`).join(", ");

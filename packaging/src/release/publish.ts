@@ -18,7 +18,7 @@ export async function publishRelease({ folder, npmRegistry, key }: PublishOption
   const cosign = (command: string, ...args: readonly string[]) => run(["cosign", command, ...signing, ...args]);
   const release = readRelease(folder);
   const { version, registry } = release;
-  // This comes first, so that a version that is taken keeps its image and its chart.
+  // Ask npm first. If it has this version with other content, publishing stops before it replaces that version's image and chart.
   const arePublished = await Promise.all(
     release.packages.map((each) => isPublished(folder, version, each, npmRegistry)),
   );
@@ -51,7 +51,7 @@ export async function publishRelease({ folder, npmRegistry, key }: PublishOption
   await cosign("attest", ...provenance, chart);
   report(`pushed ${chart}`);
 
-  // These come last, because npm never frees a version.
+  // The npm packages come last, because npm never frees a version.
   const options = [`--tag=${version.includes("-") ? "next" : "latest"}`, `--provenance=${key === undefined}`];
   for (const [index, { name, file }] of release.packages.entries()) {
     if (!arePublished[index])

@@ -25,7 +25,7 @@ export async function createRunFolder(env: NodeJS.ProcessEnv = process.env): Pro
       // mkdtemp creates it with mode 0700.
       return await mkdtemp(join(parent, "gatewright-"));
     } catch {
-      // It does not exist or is not writable: try the next one.
+      // The folder does not exist or is not writable: try the next one.
     }
   }
   throw new Error(`cannot create a folder for sockets in ${candidates.join(", ")}`);

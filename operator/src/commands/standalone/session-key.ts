@@ -11,7 +11,7 @@ export function findSessionKey(folder: string, logger: Logger): Sensitive {
     mkdirSync(folder, { recursive: true });
     writeFileSync(file, made, { flag: "wx", mode: 0o600 });
   } catch {
-    // It exists, or reading fails too.
+    // The file exists, or reading fails too.
   }
   try {
     const stored = readFileSync(file, "utf8").trim();

@@ -42,7 +42,7 @@ export const endpointPicker: Filter<{ readonly failsOpen: boolean }> = {
     const built = buildProcessor(config, fixedHeadersOf(filter));
     return { ...built, before: [withoutClientsChoice(), ...(built.before ?? [])] };
   },
-  // Those of `externalProcessor` and `header_mutation` apply.
+  // The replays of `externalProcessor` and `header_mutation` apply.
   replays: {},
 };
 

@@ -61,7 +61,7 @@ export function callingFilter<Desc extends DescMessage>(definition: Definition<D
     prepare: (bytes) => ({ typedConfig: packAny<DescMessage>(schema, fromBinary(schema, bytes)) }),
     build: (filter) => build(calling(filter.config.value, serverOf(filter)), filter),
     ...(headersOf && { headersOf: ({ value }: ExtensionConfig) => headersOf(fromBinary(schema, value)) }),
-    // Those of the typed form.
+    // The replays of the typed form apply.
     replays: {},
   };
 }

@@ -15,8 +15,9 @@ const end = String.raw`${parameters}(?:\?.*)?`;
 export const anyParameters = `[^?]*(?:;|//|${escapedSlash}).*`;
 
 /**
- * Matches the paths with kept slashes, unless every such path that matches the pattern also matches it in the backend's
- * reading. `ignoringParameters` cannot handle these: RE2 has no way to say that `[^/]+` does not match `%2F`.
+ * Returns an expression for the paths with kept slashes, which a backend may read as other paths. Returns undefined if
+ * that makes no difference, because every such path that matches `pattern` also matches it in the backend's reading.
+ * `ignoringParameters` cannot handle kept slashes: RE2 has no way to say that `[^/]+` does not match `%2F`.
  */
 export function disguisingSlashes(pattern: string): string | undefined {
   const tokens = regexTokens(pattern.replace(/(?<!\\)(?:\.\*|\(\.\*\)|\.\*\)\?)+\$?$/, ""));

@@ -129,8 +129,8 @@ const futileReads = (rule: Treatment, backend: WeightedBackend, { named }: Addit
     );
 
 /**
- * A mirror's copy loses the headers that the filters of Services name. If they may add other headers too, the copy must
- * stay in their namespace.
+ * Whether the mirror may get copies. A copy loses the headers that the filters of the rule's Services name. But a filter
+ * such as a script can add headers that it does not name, so then only a mirror in that filter's namespace gets copies.
  */
 function mayCopy({ cluster }: Mirror, backends: readonly WeightedBackend[], { references, report }: Context): boolean {
   const receiver = references.cluster(cluster)?.origin;

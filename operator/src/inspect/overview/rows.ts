@@ -164,7 +164,7 @@ function gatewayRow(
   const member = context.member(gateway);
   const states = new Map(recordsIn(status["listeners"]).map((entry) => [String(entry["name"]), entry]));
   const isUp = member?.state.kind === "ready";
-  // Its ports may be bound, but for other listeners.
+  // A ListenerSet's ports may be bound, but for other listeners.
   const isLeftOut =
     kind === "ListenerSet" &&
     conditionsOf(status).some(({ type, status: value }) => type === "Accepted" && value === "False");

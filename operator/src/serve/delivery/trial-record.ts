@@ -33,7 +33,7 @@ export type Served = Revision & {
 
 /** Why Envoys do not get what an extension asks for. */
 export type Withdrawal = Pick<ModuleFailure, "reason" | "message"> & {
-  /** It ends with this state of the extension. */
+  /** The withdrawal holds for this version of the extension, and ends with its next edit. */
   readonly edit: string;
   /** The ids of the wanted revision, and of earlier ones that have crashed in its place. */
   readonly revisions: readonly string[];

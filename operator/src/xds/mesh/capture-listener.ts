@@ -37,7 +37,7 @@ export const captureListener = ({
   additionalAddresses: others.map((other) => ({ address: boundAddress({ address: other, port }) })),
   // This adds the listener filter that finds the original destination.
   useOriginalDst: true,
-  // Its socket options stay with a connection that is handed over.
+  // The socket options that this filter sets stay with a connection when Envoy hands it to the listener of its destination.
   listenerFilters:
     mark === undefined
       ? []

@@ -22,7 +22,7 @@ const byRoute: Check = {
 
 /** Chooses the host's check for dot segments. The check's routes go before those of the host's rules. */
 export function dotSegmentsCheck({ filters, rerouting, routes }: VirtualHost, { isEarlier }: Layout): Check {
-  // These run before the route is final, and must not see such a path either.
+  // Filters and extensions of the listener run before the route is final, and must not see such a path either.
   if (isEarlier || filters !== undefined || rerouting !== undefined) return byFilter;
   // A route makes the table larger, but that counts little beside the filters that the table already has for such a
   // host.

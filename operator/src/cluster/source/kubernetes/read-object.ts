@@ -4,7 +4,7 @@ import { schemas } from "@gatewright/crd-types/schemas";
 import { fieldOf, fieldsOf, isFields, textOf } from "../../../core/lib/index.ts";
 import type { RawObject } from "../../kubernetes/index.ts";
 import { type Change, keyOf, type StoredKind } from "../../../core/store/index.ts";
-// These are not imported through their folder's index, whose other checks load the CEL library.
+// The following checks are not imported through their folder's index, whose other checks load the CEL library.
 import { overlaySchemaOf } from "../checks/overlay.ts";
 import { readPod } from "../checks/pod.ts";
 import { findUnreadFields, withTypesOf } from "./unread-fields.ts";

@@ -175,7 +175,7 @@ export function backendItems({ clusters, endpoints }: Ir, failingClusters: Faili
     const cluster = clusters.get(name);
     const backend = backendOfCluster(name);
     if (cluster === undefined || backend === undefined) continue;
-    // These have no endpoints of their own.
+    // Clusters that only choose among other clusters have no endpoints of their own.
     if (cluster.endpoints.kind === "failover" || cluster.endpoints.kind === "attempts") continue;
     const id = backendId(formatBackendName(backend), backend.port);
     const ready = endpoints.get(name)?.addresses.filter(({ isDraining }) => !isDraining).length ?? 0;

@@ -30,7 +30,7 @@ export function forward(
   const format = formatterOf(request);
   for (const level of share === undefined ? [route] : [share, route])
     editHeaders(request.headers, level.requestHeadersToRemove, level.requestHeadersToAdd, format);
-  // These are instructions for the router, which removes them.
+  // These headers are instructions for the router, which removes them.
   for (const name of ["x-envoy-retry-on", "x-envoy-upstream-stream-duration-ms"]) request.headers.delete(name);
 
   const host = share?.hostRewriteSpecifier.value ?? action.hostRewriteSpecifier.value;
