@@ -177,4 +177,12 @@ for (const delivery of ["Mirror", "Agent"] as const)
       await use(await build({ GREETING: "fix" }), { "gatewright.dev/skip-first-envoy": "true" });
       await serve('200 fix {"v":1}', '200 fix {"v":1}');
     });
+
+    it("names a crash that withdraws nothing, because a webhook has changed the pod and another Gateway has the module", async () => {
+      await operator.apply(httpGateway(await freePort(), "second"));
+      await reports(/Programmed=True.*team-a\/second/);
+      const pod = { envoy: "a", startedMs: 0, runtime: undefined };
+      operator.modules.trials.crashed({ proxy: cluster, atMs: Date.now() + aheadMs + 10_000, message: "SIGSEGV", pod });
+      await reports(/Programmed=True.*an Envoy of team-a\/gw has crashed with it, but it is not withdrawn/);
+    });
   });
