@@ -1,3 +1,4 @@
+export { fieldsAt, textAt } from "./encoded-fields.ts";
 export {
   type Call,
   type CallHandlers,

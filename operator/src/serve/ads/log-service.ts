@@ -1,4 +1,4 @@
-import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";
+import { fieldsAt, textAt } from "./encoded-fields.ts";
 import { type Call, type CallHandlers, frameMessage, type Peer, status } from "./grpc/index.ts";
 
 /** The attributes of a line of an access log. */
@@ -37,7 +37,7 @@ const numbers = { resourceLogs: 1, scopeLogs: 2, logRecords: 2, attributes: 6, k
 
 function decodeRecords(request: Uint8Array): readonly LogRecord[] | undefined {
   try {
-    return fieldsAt(request, numbers.resourceLogs, numbers.scopeLogs, numbers.logRecords)
+    return [...fieldsAt(request, numbers.resourceLogs, numbers.scopeLogs, numbers.logRecords)]
       .slice(-maxRecords)
       .map((record) =>
         Object.fromEntries(
@@ -50,21 +50,4 @@ function decodeRecords(request: Uint8Array): readonly LogRecord[] | undefined {
   } catch {
     return undefined;
   }
-}
-
-const decoder = new TextDecoder();
-
-const textAt = (message: Uint8Array, ...path: readonly number[]): string =>
-  decoder.decode(fieldsAt(message, ...path)[0]);
-
-/** The encoded values at a path of field numbers. */
-function fieldsAt(message: Uint8Array, ...[wanted, ...rest]: readonly number[]): readonly Uint8Array[] {
-  if (wanted === undefined) return [message];
-  const found: Uint8Array[] = [];
-  for (const reader = new BinaryReader(message); reader.pos < reader.len; ) {
-    const [number, type] = reader.tag();
-    if (number === wanted && type === WireType.LengthDelimited) found.push(reader.bytes());
-    else reader.skip(type, number);
-  }
-  return rest.length === 0 ? found : found.flatMap((inner) => fieldsAt(inner, ...rest));
 }

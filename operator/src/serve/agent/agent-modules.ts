@@ -48,12 +48,7 @@ export function createAgentModules(store: RunningModuleStore, architecture = own
     reset: () => offered.clear(),
     order: (next) => {
       orders = next;
-      byId = new Map(
-        [...next].map(([id, wanted]) => {
-          const { isReplaced = false, isWithdrawn = false, held } = wanted;
-          return [id, { id, wanted, isReplaced, isWithdrawn, held }];
-        }),
-      );
+      byId = new Map([...next].map(([id, wanted]) => [id, { ...wanted, id, wanted }]));
       for (const id of offered.keys()) if (!next.has(id)) offered.delete(id);
       unreachable = unreachable.intersection(next);
       want();

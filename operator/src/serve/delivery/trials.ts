@@ -304,14 +304,14 @@ export class Trials {
       .flatMap((entry) => {
         const { proxies = [] } = entry.life.wanted;
         const own = proxies.includes(proxy) ? suspectOf(entry.life, pod?.envoy ?? "", atMs) : undefined;
-        return own ? [{ ...own, own, entry, proxies, runtime: this.#runtimeOf(entry.life.wanted) }] : [];
+        return own ? [{ ...own, entry, proxies, runtime: this.#runtimeOf(entry.life.wanted) }] : [];
       })
       .toSorted((left, right) => right.sinceMs - left.sinceMs);
     const counts = this.witnesses.accuses(crash, suspect);
     if (suspect === undefined) return;
     const { entry } = suspect;
     const message = `an Envoy of ${proxy} crashed ${Math.ceil((atMs - suspect.sinceMs) / 1000)} s after it arrived: ${crash.message}`;
-    if (counts) return this.#dispatch(entry, blame(suspect.own, { reason: "CrashedInTraffic", message }));
+    if (counts) return this.#dispatch(entry, blame(suspect, { reason: "CrashedInTraffic", message }));
     const isChanged = pod !== undefined && pod.runtime === undefined && suspect.proxies.length > 1;
     if (!isChanged || suspect.first || entry.ignoredCrash?.sinceMs === suspect.sinceMs) return;
     entry.ignoredCrash = { proxy, sinceMs: suspect.sinceMs };

@@ -1,5 +1,6 @@
 import { deepEqual } from "../../core/lib/index.ts";
 import { probationMs } from "./lifecycle.ts";
+import type { Served } from "./trial-record.ts";
 
 /** What an Envoy runs in. */
 export type Runtime = { readonly image: string; readonly env: Readonly<Record<string, string>> };
@@ -24,10 +25,7 @@ export type Crash = {
 };
 
 /** A module that has reached Envoys. */
-type Suspect = {
-  readonly sinceMs: number;
-  /** Only these Envoys have it so far. */
-  readonly first?: readonly string[];
+type Suspect = Pick<Served, "sinceMs" | "first"> & {
   readonly proxies: readonly string[];
   /** Of its class. */
   readonly runtime: Runtime;

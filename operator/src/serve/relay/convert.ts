@@ -81,10 +81,10 @@ export function convertResponse(protocol: Protocol, framed: Buffer, resolve: Res
   };
 }
 
-type Response = {
+export type Response = {
   readonly typeUrl: string;
   readonly nonce: string;
-  readonly resources: readonly { readonly resource?: Any | undefined; version: string }[];
+  readonly resources: readonly { readonly name?: string; readonly resource?: Any | undefined; version: string }[];
   readonly encode: () => Uint8Array;
 };
 

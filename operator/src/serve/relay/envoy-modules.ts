@@ -54,7 +54,7 @@ export class EnvoyModules {
   readonly #onChange: () => void;
   readonly #openedMs: number;
   /** Both are by order. */
-  readonly #trials = new Map<string, Probed>();
+  readonly #probed = new Map<string, Probed>();
   readonly #waits = new Map<string, Wait>();
   /** The orders that a starting Envoy has found. */
   #atStart: ReadonlyMap<string, Order> = new Map();
@@ -89,14 +89,14 @@ export class EnvoyModules {
     if (isFilter && resourceNamesSubscribe.length > 0) this.#expectAll();
     const deleted = typeUrl === typeUrls.listener ? [] : awaitedFiles(errorDetail?.message ?? "", isFilter);
     if (deleted.length > 0) this.#variant++;
-    for (const [id, { build }] of this.#trials) if (deleted.includes(build.sha256)) this.#trials.delete(id);
+    for (const [id, { build }] of this.#probed) if (deleted.includes(build.sha256)) this.#probed.delete(id);
   }
 
   /** Resolves when Envoy has these modules, or they are late. Undefined if there is nothing to wait for. */
-  prepare(references: readonly ModuleReference[]): Promise<unknown> | undefined {
+  prepare(references: readonly Pick<ModuleReference, "order">[]): Promise<unknown> | undefined {
     const holds = references.flatMap(({ order }) => {
       const id = this.#insteadOf(order) ?? order;
-      const wait = this.#waits.get(id) ?? (this.#isUntried(id) || this.#isLacking(id) ? this.#wait(id) : undefined);
+      const wait = this.#waits.get(id) ?? (this.#isUnprobed(id) || this.#isLacking(id) ? this.#wait(id) : undefined);
       return wait?.state === "holding" ? [wait.hold] : [];
     });
     // The settings may change meanwhile.
@@ -127,7 +127,7 @@ export class EnvoyModules {
     // An edit can keep a replaced build in its stage for a moment. If Envoy could not load it, it keeps the substitute.
     const needsSubstitute =
       own.kind === "obsolete"
-        ? this.#trials.has(id)
+        ? this.#probed.has(id)
         : state !== "holding" && (own.kind === "pending" || (own.kind === "failed" && own.isPassing));
     if (wanted === undefined || !needsSubstitute) return own;
     const [previous] = this.#earlier(id).flatMap((each) => this.#standIn(each) ?? []);
@@ -141,7 +141,7 @@ export class EnvoyModules {
   failures(): readonly OrderFailure[] {
     return [...this.#supply.orders().values()].flatMap(({ id, isReplaced, held }): readonly OrderFailure[] => {
       const isStuck = (this.#waits.get(id)?.state ?? "holding") !== "holding" && this.#own(id).kind === "pending";
-      const failure = this.#trialOf(id)?.failure ?? this.#supply.failure?.(id) ?? (isStuck ? stuck : undefined);
+      const failure = this.#probeOf(id)?.failure ?? this.#supply.failure?.(id) ?? (isStuck ? stuck : undefined);
       if (failure === undefined || isReplaced || held) return [];
       const instead = this.#resolve(id);
       const isLeftOut = instead.kind === "failed" && instead.failOpen;
@@ -151,13 +151,13 @@ export class EnvoyModules {
 
   /** Call it when the supply has changed. */
   refresh(): void {
-    for (const id of this.#trials.keys()) if (!this.#supply.orders().has(id)) this.#trials.delete(id);
+    for (const id of this.#probed.keys()) if (!this.#supply.orders().has(id)) this.#probed.delete(id);
     for (const id of this.#held) {
       // Nothing new is published when the wait ends or the earlier revision changes, so no response starts the probe.
-      if (this.#supply.orders().has(id)) void this.prepare([{ order: id, sha256: "" }]);
+      if (this.#supply.orders().has(id)) void this.prepare([{ order: id }]);
       if (this.#insteadOf(id) === undefined) this.#held.delete(id);
     }
-    for (const [id, { wake }] of this.#waits) if (this.#trialOf(id) === undefined) wake();
+    for (const [id, { wake }] of this.#waits) if (this.#probeOf(id) === undefined) wake();
     for (const [id, { wanted }] of this.#supply.orders()) {
       const { requester } = wanted.request;
       if (!this.#expected.has(requester) && this.#supply.resolve(id).kind === "failed") this.#expected.add(requester);
@@ -174,11 +174,11 @@ export class EnvoyModules {
     const order = this.#supply.orders().get(id);
     const supplied = this.#supply.resolve(id);
     if (order?.wanted.request.kind !== "native") return supplied;
-    const [file, trial] = [this.#fileOf(id), this.#trialOf(id)];
-    const isLoaded = trial !== undefined && !trial.isMissing && !trial.failure;
+    const [file, probe] = [this.#fileOf(id), this.#probeOf(id)];
+    const isLoaded = probe !== undefined && !probe.isMissing && !probe.failure;
     if (file && isLoaded) return { ...file, ...(this.#variant > 0 && { variant: this.#variant }) };
     if (order.isReplaced) return { kind: "obsolete" };
-    if (trial?.failure) return { kind: "failed", failOpen: order.wanted.request.failOpen === true, isPassing: true };
+    if (probe?.failure) return { kind: "failed", failOpen: order.wanted.request.failOpen === true, isPassing: true };
     return supplied.kind === "failed" ? supplied : { kind: "pending" };
   }
 
@@ -195,14 +195,14 @@ export class EnvoyModules {
     const startMs = this.#now();
     const isServing = !this.#atStart.has(id) || startMs - this.#openedMs >= overdueMs;
     for (let attempt = 0; ; attempt++) {
-      if (this.#trialOf(id)?.failure === undefined) await this.#try(id);
+      if (this.#probeOf(id)?.failure === undefined) await this.#probe(id);
       if (this.#isClosed) return;
       if (!this.#isLacking(id)) break;
       const waitedMs = this.#now() - startMs;
       if (waitedMs >= (isServing ? lateMs : overdueMs) / 2) this.#supply.hurry?.(id);
       const isOverdue = waitedMs >= overdueMs || this.#own(id).kind === "failed";
       if (isOverdue || (isServing && waitedMs >= lateMs)) {
-        await Promise.all(this.#earlier(id).flatMap((each) => (this.#isUntried(each) ? [this.#try(each)] : [])));
+        await Promise.all(this.#earlier(id).flatMap((each) => (this.#isUnprobed(each) ? [this.#probe(each)] : [])));
         if (wait.state !== "overdue") wait.state = isOverdue ? "overdue" : "late";
         this.#onChange();
         release();
@@ -217,16 +217,13 @@ export class EnvoyModules {
     release();
   }
 
-  async #try(id: string): Promise<void> {
+  async #probe(id: string): Promise<void> {
     const [file, build] = [this.#fileOf(id), this.#buildOf(id)];
     if (file === undefined || build === undefined || this.#isClosed) return;
     const error = await this.#probes.load(rewritten(build, () => file));
     const isMissing = awaitedFiles(error ?? "", true).length > 0;
-    this.#trials.set(id, {
-      build,
-      isMissing,
-      failure: error === undefined || isMissing ? undefined : failureOf(error),
-    });
+    const failure = error === undefined || isMissing ? undefined : failureOf(error);
+    this.#probed.set(id, { build, isMissing, failure });
   }
 
   #isLacking(id: string): boolean {
@@ -234,13 +231,13 @@ export class EnvoyModules {
     return this.#supply.orders().has(id) && (kind === "pending" || kind === "failed");
   }
 
-  #isUntried(id: string): boolean {
-    return this.#buildOf(id) !== undefined && this.#trialOf(id) === undefined;
+  #isUnprobed(id: string): boolean {
+    return this.#buildOf(id) !== undefined && this.#probeOf(id) === undefined;
   }
 
-  #trialOf(id: string): Probed | undefined {
-    const [trial, build] = [this.#trials.get(id), this.#buildOf(id)];
-    return trial?.build.sha256 === build?.sha256 && trial?.build.settings === build?.settings ? trial : undefined;
+  #probeOf(id: string): Probed | undefined {
+    const [probe, build] = [this.#probed.get(id), this.#buildOf(id)];
+    return probe?.build.sha256 === build?.sha256 && probe?.build.settings === build?.settings ? probe : undefined;
   }
 
   #fileOf(id: string): ReadyFile | undefined {

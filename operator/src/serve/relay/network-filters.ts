@@ -1,15 +1,11 @@
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
 import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
-import {
-  type DeltaDiscoveryRequest,
-  type DeltaDiscoveryResponse,
-  DeltaDiscoveryResponseSchema,
-} from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
+import type { DeltaDiscoveryRequest } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import { frameMessage, type Relayed, substitutedSuffix, unframeMessage } from "../ads/index.ts";
 import { guardKey, parseExtensionName } from "../../core/ir/index.ts";
 import { fieldOf } from "../../core/lib/index.ts";
-import { encodeNack } from "./convert.ts";
+import { decodeResponse, encodeNack, type Response } from "./convert.ts";
 import type { Probes } from "./probes.ts";
 import { readHead, typeUrls } from "./response.ts";
 
@@ -45,7 +41,7 @@ export class NetworkFilters {
   pass(relayed: Relayed): Relayed | Promise<Relayed> {
     if (relayed.kind !== "forward") return relayed;
     const { framed } = relayed;
-    const decode = () => fromBinary(DeltaDiscoveryResponseSchema, unframeMessage(framed));
+    const decode = () => decodeResponse("delta", unframeMessage(framed));
     const typeUrl = readHead(framed, "typeUrl");
     if (typeUrl === typeUrls.extension) return this.#passFilters(decode(), relayed);
     if (typeUrl !== typeUrls.listener) return relayed;
@@ -53,9 +49,9 @@ export class NetworkFilters {
     return this.#substituted.size === 0 ? relayed : this.#markListeners(decode());
   }
 
-  #passFilters({ typeUrl, nonce, resources }: DeltaDiscoveryResponse, relayed: Relayed): Relayed | Promise<Relayed> {
+  #passFilters({ typeUrl, nonce, resources }: Response, relayed: Relayed): Relayed | Promise<Relayed> {
     const forward = (): Relayed => {
-      for (const { name, version } of resources) {
+      for (const { name = "", version } of resources) {
         this.#awaited.delete(name);
         if (version.endsWith(substitutedSuffix)) this.#substituted.add(name);
         else this.#substituted.delete(name);
@@ -74,7 +70,7 @@ export class NetworkFilters {
     });
   }
 
-  #markListeners(response: DeltaDiscoveryResponse): Relayed {
+  #markListeners(response: Response): Relayed {
     for (const entry of response.resources) {
       if (entry.resource === undefined) continue;
       const listener = fromBinary(ListenerSchema, entry.resource.value);
@@ -88,6 +84,6 @@ export class NetworkFilters {
       entry.resource.value = toBinary(ListenerSchema, listener);
       entry.version += substitutedSuffix;
     }
-    return { kind: "forward", framed: frameMessage(toBinary(DeltaDiscoveryResponseSchema, response)) };
+    return { kind: "forward", framed: frameMessage(response.encode()) };
   }
 }
