@@ -17,6 +17,7 @@ import {
   headerCredential,
   route,
   secret,
+  servicePolicy,
   startBackendGateway,
 } from "./support/backend-gateway.ts";
 import { service } from "./support/manifests.ts";
@@ -182,6 +183,21 @@ describe("backendCredential", function () {
     await gets("far", "authorization", "Bearer far");
   });
 
+  /** The Secret and the HTTPFilter by which the Service `name` gets tokens from the Service `<name>-idp`. */
+  function tokensFor(name: string, clientSecret = "a", more: object = {}): readonly object[] {
+    const oauth2 = {
+      tokenEndpoint: "http://idp.example/token",
+      backendRef: { name: `${name}-idp`, port: 80 },
+      clientID: "shop",
+      clientSecretFrom: { name },
+      ...more,
+    };
+    return [
+      secret(name, { "client-secret": clientSecret }),
+      httpFilter(name, { targetRefs: [toService(name)], backendCredential: { oauth2 } }),
+    ];
+  }
+
   /** A backend whose token server gives these answers, and then repeats the last. Returns the times of its calls. */
   async function answering(name: string, ...answers: readonly string[]): Promise<readonly number[]> {
     const calls: number[] = [];
@@ -189,21 +205,75 @@ describe("backendCredential", function () {
       response.end(answers[calls.push(performance.now()) - 1] ?? answers.at(-1)),
     );
     closers.push(tokens.close);
-    const oauth2 = {
-      tokenEndpoint: "http://idp.example/token",
-      backendRef: { name: `${name}-idp`, port: 80 },
-      clientID: "shop",
-      clientSecretFrom: { name },
-    };
-    await gateway.apply(
-      service(`${name}-idp`, [tokens]),
-      service(name, [app]),
-      secret(name, { "client-secret": "a" }),
-      httpFilter(name, { targetRefs: [toService(name)], backendCredential: { oauth2 } }),
-      route(name),
-    );
+    await gateway.apply(service(`${name}-idp`, [tokens]), service(name, [app]), ...tokensFor(name), route(name));
     return calls;
   }
+
+  /** A backend that demands a token, whose server is slow. Returns the forms of its calls. */
+  async function withSlowTokens(name: string): Promise<readonly string[]> {
+    const forms: string[] = [];
+    async function issue(request: IncomingMessage, response: ServerResponse): Promise<void> {
+      forms.push(await text(request));
+      const token = JSON.stringify({ access_token: `token-${forms.length}`, expires_in: 3600 });
+      setTimeout(() => response.end(token), 200);
+    }
+    const tokens = await startHttpServer((request, response) => void issue(request, response));
+    closers.push(tokens.close);
+    await gateway.apply(service(`${name}-idp`, [tokens]), await demanding(name, /^Bearer token-/), ...tokensFor(name));
+    return forms;
+  }
+
+  it("keeps its token, and fails no request, through edits of policies, routes and the Secret", async () => {
+    const forms = await withSlowTokens("edited");
+    const marked = (mark: string, rule: object = {}) => {
+      const responseHeaderModifier = { set: [{ name: "x-edit", value: mark }] };
+      return route("edited", { filters: [{ type: "ResponseHeaderModifier", responseHeaderModifier }], ...rule });
+    };
+    await gateway.apply(service("edited-spare", [app]), route("edited"));
+    await gateway.says("edited", 200);
+    const load = startLoad(gateway.at("edited"), "/");
+    const failover = [{ name: "edited-spare", port: 80 }];
+    const edits: readonly (readonly [objects: readonly object[], rule?: object])[] = [
+      [[servicePolicy("edited", { circuitBreaker: { maxRequests: 500 } })]],
+      [[servicePolicy("edited", { loadShedding: { successRate: { percent: 50 } } })]],
+      [[], { retry: { attempts: 2 } }],
+      [[servicePolicy("edited", { failover })]],
+      [[servicePolicy("edited", { failover, loadBalancing: { algorithm: "Random" } }), ...tokensFor("edited", "b")]],
+      [[servicePolicy("edited-idp", { circuitBreaker: { maxRequests: 9 } })], { sessionPersistence: { cookie: {} } }],
+    ];
+    for (const [index, [objects, rule]] of edits.entries()) {
+      await gateway.apply(...objects, marked(String(index), rule));
+      await gateway.when("edited", ({ status, headers }) => status === 200 && headers["x-edit"] === String(index));
+    }
+    assert.deepEqual([...(await load.stop()).keys()], ["200"]);
+    assert.equal(forms.length, 1);
+  });
+
+  it("lets requests wait for the first token, when a rule turns to the backend and when the filter changes", async () => {
+    await withSlowTokens("awaited");
+    await gateway.apply(service("earlier", [app]), routeTo("awaited", { name: "earlier", port: 80 }));
+    await gateway.reaches("awaited", "app");
+    const load = startLoad(gateway.at("awaited"), "/");
+    await gateway.apply(route("awaited"));
+    await gateway.when("awaited", ({ body }) => body === "Bearer token-1");
+    await gateway.apply(...tokensFor("awaited", "a", { scopes: ["more"] }));
+    await gateway.when("awaited", ({ body }) => body === "Bearer token-2");
+    await gateway.apply(...tokensFor("awaited", "a", { clientID: "other" }));
+    await gateway.when("awaited", ({ body }) => body === "Bearer token-3");
+    assert.deepEqual([...(await load.stop()).keys()], ["200"]);
+  });
+
+  it("keeps the body of a request that waits for a token", async () => {
+    const counter = await startHttpServer((request, response) => {
+      void text(request).then(({ length }) => response.end(`${request.headers.authorization} ${length}`));
+    });
+    closers.push(counter.close);
+    await withSlowTokens("upload");
+    await gateway.apply(service("upload", [counter]), route("upload"));
+    const options = { method: "POST", body: "a".repeat(3_000_000) };
+    const { body } = await gateway.when("upload", ({ status }) => status === 200 || status === 401, "/", options);
+    assert.equal(body, "Bearer token-1 3000000");
+  });
 
   it("reads a token's answer in any spelling, and asks again after one that is of no use", async () => {
     await answering(
@@ -223,18 +293,9 @@ describe("backendCredential", function () {
   });
 
   it("forwards no request while there is no token", async () => {
-    const oauth2 = {
-      tokenEndpoint: "http://idp.example/token",
-      backendRef: { name: "empty", port: 80 },
-      clientID: "shop",
-      clientSecretFrom: { name: "tokenless" },
-    };
-    await gateway.apply(
-      service("tokenless", [app]),
-      secret("tokenless", { "client-secret": "a" }),
-      httpFilter("tokenless", { targetRefs: [toService("tokenless")], backendCredential: { oauth2 } }),
-      route("tokenless"),
-    );
-    assert.equal((await gateway.says("tokenless", 401)).echo, undefined);
+    await gateway.apply(service("tokenless-idp", []), service("tokenless", [app]), ...tokensFor("tokenless"));
+    await gateway.apply(route("tokenless"));
+    const { status } = await gateway.when("tokenless", (answer) => answer.status !== 404, "/", { timeoutMs: 60_000 });
+    assert.equal(status, 401);
   });
 });

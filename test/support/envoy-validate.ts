@@ -62,13 +62,15 @@ function merge(configs: readonly StaticConfig[]): StaticConfig {
       listeners: listeners.map((listener, number) => ({
         ...listener,
         name: `${number}-${listener.name}`,
-        address: {
-          socket_address: {
-            ...("udp_listener_config" in listener && { protocol: "UDP" }),
-            address: `127.1.${number >> 8}.${number & 255}`,
-            port_value: 10_000,
+        ...(!("internal_listener" in listener) && {
+          address: {
+            socket_address: {
+              ...("udp_listener_config" in listener && { protocol: "UDP" }),
+              address: `127.1.${number >> 8}.${number & 255}`,
+              port_value: 10_000,
+            },
           },
-        },
+        }),
       })),
     },
   };

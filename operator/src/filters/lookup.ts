@@ -14,6 +14,7 @@ import {
   type OwnPath,
   type ServerUrl,
   type StatedForm,
+  type TokenCluster,
   type Traits,
 } from "./kit/index.ts";
 import { refuseAll } from "./respond/index.ts";
@@ -94,7 +95,7 @@ export const secretsOf = (filter: RequestFilter): readonly FilterSecret[] =>
 export const pathsOf = (filter: RequestFilter): readonly OwnPath[] =>
   byName.get(filter.filter)?.pathsOf?.(filter) ?? [];
 
-export const tokenClusterOf = (filter: RequestFilter): string | undefined =>
+export const tokenClusterOf = (filter: RequestFilter): TokenCluster | undefined =>
   byName.get(filter.filter)?.tokenClusterOf?.(filter);
 
 export const cookiePrefixOf = (filter: RequestFilter): string | undefined =>

@@ -1,7 +1,7 @@
 import { filtersOfRoute, type Ir, parseUseKey, useKey, type VirtualHost } from "../core/ir/index.ts";
 import type { Graph, Sensitive, Table } from "../core/lib/index.ts";
-import { secretsOf, tokenClusterOf, viaProviderCalls } from "../filters/index.ts";
-import { buildClusterViaProviderCalls } from "./provider-calls.ts";
+import { secretsOf, tokenClusterOf } from "../filters/index.ts";
+import { buildTokenCluster } from "./provider-calls.ts";
 import type { Encoded } from "./resource.ts";
 
 export type FilterSecrets = {
@@ -14,6 +14,8 @@ export type FilterSecrets = {
 const filtersIn = ({ filters = [], routes }: VirtualHost) => [...filters, ...routes.flatMap(filtersOfRoute)];
 
 const secretsIn = (host: VirtualHost) => filtersIn(host).flatMap(secretsOf);
+
+const tokenClustersIn = (host: VirtualHost) => filtersIn(host).flatMap((filter) => tokenClusterOf(filter) ?? []);
 
 /** The secrets that filters name. A proxy gets only those of its own hosts. */
 export function createFilterSecrets(graph: Graph, { virtualHosts }: Ir): FilterSecrets {
@@ -36,13 +38,16 @@ export function createFilterSecrets(graph: Graph, { virtualHosts }: Ir): FilterS
 /** The clusters through which filters get tokens, by `useKey(proxy, name)`. */
 export function createTokenClusters(graph: Graph, { virtualHosts }: Ir): Table<Encoded> {
   const uses = graph.index("xds token cluster uses", virtualHosts, (host) =>
-    filtersIn(host)
-      .flatMap((filter) => tokenClusterOf(filter) ?? [])
-      .map((cluster) => useKey(host.proxy, viaProviderCalls(cluster))),
+    tokenClustersIn(host).map(({ name }) => useKey(host.proxy, name)),
   );
   return graph.derive<Encoded>("xds token clusters", {
     keysOf: [uses],
-    compute: (key) => buildClusterViaProviderCalls(parseUseKey(key).name.slice(viaProviderCalls("").length)),
+    compute: (key) => {
+      const [first = ""] = uses.get(key) ?? [];
+      const host = virtualHosts.get(first);
+      const cluster = host && tokenClustersIn(host).find(({ name }) => name === parseUseKey(key).name);
+      return cluster && buildTokenCluster(cluster);
+    },
     equal: (left, right) => left.version === right.version,
   });
 }

@@ -1,12 +1,14 @@
 // The internal listener that makes the token calls of all logins, and gets unknown keys:
 // docs/adr/0081-token-calls-pass-an-internal-listener.md. It is written as JSON, because only these few lines use most of its messages.
 import { create, fromJson, type JsonObject } from "@bufbuild/protobuf";
-import { AnySchema } from "@bufbuild/protobuf/wkt";
 import { type Bootstrap, BootstrapSchema } from "@gatewright/crd-types/proto/envoy/config/bootstrap/v3/bootstrap_pb";
 import { Cluster_LbPolicy, ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
-import { protoRegistry } from "../core/proto/index.ts";
-import { luaFiles, providerCalls, viaProviderCalls } from "../filters/index.ts";
+import { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
+import { packAny, protoRegistry } from "../core/proto/index.ts";
+import { luaFiles, type NamedFilter, providerCalls, type TokenCluster } from "../filters/index.ts";
+import { aggregate } from "./aggregate.ts";
 import { type Encoded, encodeResource } from "./resource.ts";
+import { chainOf } from "./upstream-filters/index.ts";
 
 const typed = (type: string, fields: JsonObject = {}): JsonObject => ({
   "@type": `type.googleapis.com/envoy.${type}`,
@@ -59,7 +61,7 @@ const script = () => `local modules = {}\n${files()}`;
 
 const filters = () => [
   filter("limit", "local_ratelimit.v3.LocalRateLimit", { stat_prefix: providerCalls }),
-  // Lua cannot sleep.
+  // Lua cannot sleep. Requests that wait for a backend's token use this too, and give up earlier.
   filter("timer", "fault.v3.HTTPFault", {
     headers: [isStep("forget")],
     delay: { fixed_delay: "30s", percentage: { numerator: 100 } },
@@ -153,22 +155,28 @@ export function addProviderCalls(bootstrap: Bootstrap): Bootstrap {
   return bootstrap;
 }
 
+const optionsWith = (own: readonly NamedFilter[]) => ({
+  [HttpProtocolOptionsSchema.typeName]: packAny(HttpProtocolOptionsSchema, {
+    upstreamProtocolOptions: {
+      case: "explicitHttpConfig",
+      value: { protocolConfig: { case: "httpProtocolOptions", value: {} } },
+    },
+    httpFilters: chainOf(own),
+  }),
+});
+
 /**
  * Envoy uses the first member of the aggregate cluster that it has. The bootstrap of an earlier release lacks the
  * internal listener, so those Envoys call the provider directly.
  */
-export function buildClusterViaProviderCalls(provider: string): Encoded {
-  const typedConfig = fromJson(
-    AnySchema,
-    typed("extensions.clusters.aggregate.v3.ClusterConfig", { clusters: [providerCalls, provider] }),
-    { registry: protoRegistry() },
-  );
+export function buildTokenCluster({ name, provider, filters: own }: TokenCluster): Encoded {
   return encodeResource(
     ClusterSchema,
     create(ClusterSchema, {
-      name: viaProviderCalls(provider),
+      name,
       lbPolicy: Cluster_LbPolicy.CLUSTER_PROVIDED,
-      clusterDiscoveryType: { case: "clusterType", value: { name: "envoy.clusters.aggregate", typedConfig } },
+      ...aggregate([providerCalls, provider]),
+      ...(own && { typedExtensionProtocolOptions: optionsWith(own()) }),
     }),
   );
 }

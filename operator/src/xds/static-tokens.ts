@@ -3,7 +3,6 @@
 import { create } from "@bufbuild/protobuf";
 import { type Any, anyIs, anyUnpack } from "@bufbuild/protobuf/wkt";
 import type { Cluster } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
-import { ExtensionWithMatcherSchema } from "@gatewright/crd-types/proto/envoy/extensions/common/matching/v3/extension_matcher_pb";
 import { CredentialInjectorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/credential_injector/v3/credential_injector_pb";
 import { GenericSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/injected_credentials/generic/v3/generic_pb";
 import { OAuth2Schema } from "@gatewright/crd-types/proto/envoy/extensions/http/injected_credentials/oauth2/v3/oauth2_pb";
@@ -20,12 +19,6 @@ export const noToken = (): Secret => create(SecretSchema, { name, type: { case: 
 
 /** Undefined if the filter gets no tokens. */
 function emptied(filter: Any): Any | undefined {
-  const matched = anyUnpack(filter, ExtensionWithMatcherSchema);
-  if (matched?.extensionConfig?.typedConfig !== undefined) {
-    const typedConfig = emptied(matched.extensionConfig.typedConfig);
-    const extensionConfig = typedConfig && { ...matched.extensionConfig, typedConfig };
-    return extensionConfig && packAny(ExtensionWithMatcherSchema, { ...matched, extensionConfig });
-  }
   const source = anyUnpack(filter, CredentialInjectorSchema)?.credential?.typedConfig;
   if (source === undefined || !anyIs(source, OAuth2Schema)) return undefined;
   const credential = { name, typedConfig: packAny(GenericSchema, { credential: { name } }) };

@@ -1,4 +1,5 @@
-// Envoy's `credential_injector` runs in the backend's cluster, after all filters of the route: docs/adr/0098.
+// The credential is added in the backend's cluster, after all filters of the route: docs/adr/0098. A token lives in a cluster of its own,
+// which outlasts those of the backend: docs/adr/0101.
 import { hash } from "node:crypto";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { CredentialInjectorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/credential_injector/v3/credential_injector_pb";
@@ -10,7 +11,16 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/http/injected_credentials/oauth2/v3/oauth2_pb";
 import type { RequestFilter } from "../../core/ir/index.ts";
 import { adsConfigSource, packAny } from "../../core/proto/index.ts";
-import { buildScript, type Filter, luaFiles, type NamedFilter, removeSpellings, serverOf } from "../kit/index.ts";
+import {
+  buildScript,
+  type Filter,
+  luaFiles,
+  type NamedFilter,
+  providerCalls,
+  removeSpellings,
+  serverOf,
+  viaProviderCalls,
+} from "../kit/index.ts";
 import { type Credential, form } from "./form.ts";
 
 /** The name changes with the use, so that during an edit no backend gets a client's secret, and no server that of another. */
@@ -46,12 +56,21 @@ function sourceOf(filter: RequestFilter<Credential>): NamedFilter {
   return { name: "envoy.http.injected_credentials.oauth2", typedConfig };
 }
 
+const injectorOf = (filter: RequestFilter<Credential>): NamedFilter => ({
+  name: "envoy.filters.http.credential_injector",
+  typedConfig: packAny(CredentialInjectorSchema, { overwrite: true, credential: sourceOf(filter) }),
+});
+
+const holderOf = (filter: RequestFilter<Credential>): string => viaProviderCalls(secretNameOf(filter));
+
 const removal = (header: string): NamedFilter => ({
   name: "envoy.filters.http.header_mutation",
   typedConfig: packAny(HeaderMutationSchema, { mutations: { requestMutations: [removeSpellings(header)] } }),
 });
 
 const tokenAnswer = luaFiles("backend-credential/token-answer.lua");
+const handOutToken = luaFiles("backend-credential/hand-out-token.lua");
+const addToken = luaFiles("backend-credential/add-token.lua");
 
 /** For the cluster of a token server. */
 export const buildTokenCheck = (): NamedFilter => buildScript("token_answer", tokenAnswer);
@@ -62,10 +81,16 @@ export const backendCredential: Filter<Credential> = {
   form,
   // The primary may need what the client sent in the header of a standby's credential.
   build: ({ config, isOfStandby }) => ({ filters: isOfStandby ? [] : [removal(config.header)] }),
-  buildInCluster: (filter) => ({
-    name: "envoy.filters.http.credential_injector",
-    typedConfig: packAny(CredentialInjectorSchema, { overwrite: true, credential: sourceOf(filter) }),
-  }),
+  buildInCluster: (filter) =>
+    filter.config.tokens === undefined
+      ? injectorOf(filter)
+      : buildScript("add_token", addToken, { holder: holderOf(filter), timer: providerCalls }),
+  tokenClusterOf: (filter) =>
+    filter.config.tokens && {
+      name: holderOf(filter),
+      provider: serverOf(filter).cluster,
+      filters: () => [injectorOf(filter), buildScript("hand_out_token", handOutToken)],
+    },
   secretsOf: (filter) => [{ name: secretNameOf(filter), value: filter.config.secret }],
   urlOf: ({ tokens }) =>
     tokens?.direct && {

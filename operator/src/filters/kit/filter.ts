@@ -46,6 +46,14 @@ export type OwnPath = { readonly field: string; readonly path: string; readonly 
 /** A server without a Service. `field` is its place in the HTTPFilter, and `authorities` replace the public CAs. */
 export type ServerUrl = { readonly field: string; readonly url: string; readonly authorities?: string | undefined };
 
+/** The cluster from which a filter gets tokens. It leads to Envoy's internal listener, or else to the cluster `provider`. */
+export type TokenCluster = {
+  /** From `viaProviderCalls`. */
+  readonly name: string;
+  readonly provider: string;
+  readonly filters?: () => readonly NamedFilter[];
+};
+
 /** What a folder of `filters` exports. The functions are methods, so that filters with different configurations fit into one list. */
 export type Filter<Config = unknown> = {
   /** `filter` in the IR. */
@@ -65,8 +73,7 @@ export type Filter<Config = unknown> = {
   pathsOf?(filter: RequestFilter<Config>): readonly OwnPath[];
   /** A server that the filter calls by URL. It comes after the servers that its form refers to. */
   urlOf?(config: Config): ServerUrl | undefined;
-  /** The cluster from which it gets tokens, by the name that `viaProviderCalls` gives it. */
-  tokenClusterOf?(filter: RequestFilter<Config>): string;
+  tokenClusterOf?(filter: RequestFilter<Config>): TokenCluster | undefined;
   /** The start of the names of its cookies. It removes them from its requests, and no other rule of the host gets them. */
   cookiePrefixOf?(filter: RequestFilter<Config>): string;
   /** Tells which headers belong to a login or a Service, and lets `check` warn where the order of filters matters. Default: it uses none. */

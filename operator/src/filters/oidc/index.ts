@@ -167,7 +167,10 @@ export const oidc: Filter<Login> = {
     last: buildVerifier(filter),
   }),
   secretsOf: (filter) => Object.values(secretsOf(filter)).flatMap((secret) => secret ?? []),
-  tokenClusterOf: (filter) => serverOf(filter).cluster,
+  tokenClusterOf: (filter) => ({
+    name: viaProviderCalls(serverOf(filter).cluster),
+    provider: serverOf(filter).cluster,
+  }),
   cookiePrefixOf,
   pathsOf,
   urlOf: ({ tokenEndpoint, direct }) => direct && { ...direct, url: tokenEndpoint },

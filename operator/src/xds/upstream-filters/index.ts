@@ -18,7 +18,10 @@ export function upstreamFilters({ endpoints, traffic: { shedding } = {}, credent
     endpoints.kind === "failover"
       ? memberFilters(endpoints.members, filtersOf)
       : [...filtersOf({ ...(shedding && { shedding }), credentials }), ...(servesTokens ? [buildTokenCheck()] : [])];
-  if (filters.length === 0) return [];
+  return filters.length === 0 ? [] : chainOf(filters);
+}
+
+export function chainOf(filters: readonly NamedFilter[]) {
   const codec = { name: "envoy.filters.http.upstream_codec", typedConfig: packAny(UpstreamCodecSchema, {}) };
   return [...filters, codec].map(({ name = "", typedConfig = {} }) => ({
     name,
