@@ -27,7 +27,7 @@ export const releasedPaths: Readonly<Record<string, string>> = {
   "gatewayapi/policies": "compat/gatewayapi-policies",
   "gatewayapi/refs": "compat/gatewayapi-refs",
   "gatewayapi/routes": "compat/gatewayapi-routes",
-  "gatewayapi/status": "gatewayapi/status/index",
+  "gatewayapi/status": "compat/gatewayapi-status",
   "gatewayapi/trust": "compat/gatewayapi-trust",
   identity: "cluster/identity/index",
   import: "commands/import/index",

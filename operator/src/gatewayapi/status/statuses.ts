@@ -70,8 +70,6 @@ export type StatusSources = PolicySources &
     readonly failover?: Failover;
     readonly backendTraffic: BackendTrafficPolicies;
     readonly backendReports?: BackendReports;
-    /** @deprecated Use `backendReports`. */
-    readonly xbackends?: Table<unknown>;
     readonly rules: Table<RulesView>;
     readonly rateLimitService?: RateLimitService;
     readonly telemetry: Table<TelemetryView>;

@@ -1,8 +1,9 @@
 import { BackendConditionAccepted, type XBackend } from "@gatewright/crd-types/gateway-x/v1alpha1";
+import type { Table } from "../../../../core/lib/index.ts";
 import { isFalse } from "../../../conditions.ts";
 import type { DesiredCondition } from "../../../views.ts";
 import { onlyPort } from "../../backend-id.ts";
-import type { BackendDefinition } from "../definition.ts";
+import type { BackendDefinition, BackendReport } from "../definition.ts";
 import { translateXBackendUse } from "./cluster.ts";
 import { createXBackends, xbackendAuthorityRefs, type XBackendView } from "./view.ts";
 
@@ -37,16 +38,18 @@ export const xbackend: BackendDefinition<XBackend> = {
     const views = createXBackends(context.graph, context.store, context);
     return {
       read: (backend) => translateXBackendUse(backend, views.get(backend.key), context.settingsFor),
-      report: {
-        keys: views,
-        conditionsOf: (key, deniedNames) => {
-          const view = views.get(key);
-          return view === undefined ? [] : [acceptedWhere(view, deniedNames), view.resolvedRefs];
-        },
-      },
+      report: reportOf(views),
     };
   },
 };
+
+export const reportOf = (views: Table<XBackendView>): BackendReport => ({
+  keys: views,
+  conditionsOf: (key, deniedNames) => {
+    const view = views.get(key);
+    return view === undefined ? [] : [acceptedWhere(view, deniedNames), view.resolvedRefs];
+  },
+});
 
 function acceptedWhere({ accepted, endpoints }: XBackendView, deniedNames: () => string | undefined): DesiredCondition {
   const message = accepted.status === "True" && endpoints.kind === "dns" ? deniedNames() : undefined;

@@ -1,0 +1,20 @@
+import type { Graph, Table } from "../core/lib/index.ts";
+import { reportOf } from "../gatewayapi/backends/kinds/xbackend/index.ts";
+import type { XBackendView } from "../gatewayapi/backends/kinds/xbackend/view.ts";
+import type { Inputs } from "../gatewayapi/inputs.ts";
+import { createStatuses as create } from "../gatewayapi/status/index.ts";
+
+export * from "../gatewayapi/status/index.ts";
+
+type Sources = Parameters<typeof create>[2] & { readonly xbackends?: Table<XBackendView> };
+
+/** `xbackends` is deprecated: use `backendReports`. */
+export const createStatuses = (
+  graph: Graph,
+  inputs: Inputs,
+  { xbackends, ...sources }: Sources,
+): ReturnType<typeof create> =>
+  create(graph, inputs, {
+    ...(xbackends && { backendReports: new Map([["XBackend", reportOf(xbackends)]]) }),
+    ...sources,
+  });
