@@ -12,15 +12,17 @@ import {
   manifest,
   pod,
   podBackend,
+  routeTo,
   serviceImport,
   toImport,
   toService,
   toXBackend,
+  trafficPolicy,
 } from "../support/backend-objects.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
-import { type SendOptions, startLoad } from "../support/http-client.ts";
+import { eventually, send, type SendOptions, startLoad } from "../support/http-client.ts";
 import { startHttpServer } from "../support/http-server.ts";
 import {
   type BackendGateway,
@@ -43,6 +45,7 @@ describe("failover", function () {
   let primary: EchoBackend;
   let spare: EchoBackend;
   let dead: { readonly port: number };
+  let ports: { readonly tcp: number; readonly tls: number };
   const closers: (() => unknown)[] = [];
 
   /** A Service with standbys, and its route. */
@@ -71,7 +74,11 @@ describe("failover", function () {
     [primary, spare, dead] = [await start("primary"), await start("spare"), { port: await freePort() }];
     const { certificate, privateKey } = issued("gateway.test");
     const own = { ...secret("own", { "tls.crt": certificate, "tls.key": privateKey }), type: "kubernetes.io/tls" };
-    gateway = await startBackendGateway([own], { tls: { backend: { clientCertificateRef: { name: "own" } } } });
+    ports = { tcp: await freePort(), tls: await freePort() };
+    gateway = await startBackendGateway([own], { tls: { backend: { clientCertificateRef: { name: "own" } } } }, [
+      { name: "tcp", port: ports.tcp, protocol: "TCP" },
+      { name: "tls", port: ports.tls, protocol: "TLS", tls: { mode: "Terminate", certificateRefs: [{ name: "own" }] } },
+    ]);
     await gateway.apply(service("spare", [spare]), service("refusing", [dead]));
   });
 
@@ -301,9 +308,109 @@ describe("failover", function () {
     await until("the standby gets all", async () => (await serversOf("shed")) === "spare" || undefined, 60_000);
   });
 
-  it("says that a rule with sessions has no standbys", async () => {
-    await gateway.apply(...served("sticky", [], [to("spare")], { sessionPersistence: { cookie: {} } }));
-    await gateway.says("sticky", 503);
-    assert.match(gateway.statusOf("HTTPRoute", "sticky"), /take no requests with sessions/);
+  describe("with sessions", () => {
+    const sticky = { sessionPersistence: { type: "Header", header: { name: "x-session" } } };
+
+    /** The headers of a new session on this backend. */
+    async function sessionOn(name: string, backend: string): Promise<SendOptions> {
+      const answer = await gateway.reaches(name, backend);
+      return { headers: { "x-session": String(answer.headers["x-session"]) } };
+    }
+
+    it("keeps them on the primary, moves them to the standby, and leaves them there", async () => {
+      const [mortal, second] = [await start("mortal", await freePort()), await start("second")];
+      await gateway.apply(service("pair", [spare, second]), ...served("sticky", [mortal], [to("pair")], sticky));
+      const early = await sessionOn("sticky", "mortal");
+      assert.equal(await serversOf("sticky"), "mortal");
+      await gateway.ask("sticky", "/?header=connection:close");
+      await mortal.close();
+      await gateway.when("sticky", ({ echo }) => echo !== undefined, "/", early);
+      assert.equal(await serversOf("sticky", { ...early, method: "POST" }), "second spare");
+      const late = await sessionOn("sticky", "second");
+      assert.equal(await serversOf("sticky", late), "second");
+      await start("reborn", mortal.port);
+      await until("new sessions go back", async () => (await serversOf("sticky")) === "reborn" || undefined, 60_000);
+      assert.equal(await serversOf("sticky", late), "second");
+      assert.doesNotMatch(gateway.statusOf("HTTPRoute", "sticky"), /standby/);
+    });
+
+    it("serves those of an XBackendTrafficPolicy, past a standby without endpoints", async () => {
+      const policy = trafficPolicy("kept", toService("kept"), sticky);
+      await gateway.apply(policy, ...served("kept", [], [to("empty"), to("spare")]));
+      assert.equal(await serversOf("kept", await sessionOn("kept", "spare")), "spare");
+    });
+
+    it("keeps new ones with a primary of which one endpoint in three is healthy", async () => {
+      await gateway.apply(...served("thin", [dead, { port: await freePort() }, primary], [to("spare")], sticky));
+      await gateway.reaches("thin", "primary");
+      assert.equal(await serversOf("thin"), "primary");
+    });
+
+    it("leaves out a standby that needs other settings, and says so", async () => {
+      await gateway.apply(...served("unlike", [], [{ ...to("spare"), host: "spare.test" }], sticky));
+      await gateway.says("unlike", 503);
+      assert.match(gateway.statusOf("HTTPRoute", "unlike"), /a standby takes no requests with sessions/);
+    });
   });
+
+  for (const [kind, listener] of [
+    ["TCPRoute", "tcp"],
+    ["TLSRoute", "tls"],
+  ] as const)
+    describe(`of a ${kind}`, () => {
+      const name = `by-${listener}`;
+      const host = "gateway.test";
+      const target = () => ({
+        port: ports[listener],
+        host,
+        ...(listener === "tls" && { tls: { ca: authority.certificate } }),
+      });
+      const reaches = (backend: string) =>
+        eventually(target(), "/", ({ echo }) => echo?.backend === backend, { withinMs: 60_000 });
+
+      /** Each request has a connection of its own. */
+      async function takers(): Promise<string> {
+        const seen = new Set<string>();
+        for (let count = 0; count < 10; count++)
+          seen.add(await send(target(), "/").then(({ echo }) => echo?.backend ?? "", String));
+        return [...seen].join(" ");
+      }
+
+      const connected = (endpoints: readonly { port: number }[], failover: readonly object[]) => {
+        const spec = { parentRefs: [{ name: "gw" }], rules: [{ backendRefs: [to(name)] }] };
+        const own = {
+          ...routeTo(name, to(name), {}, kind),
+          spec: { ...spec, ...(listener === "tls" && { hostnames: [host] }) },
+        };
+        return gateway.apply(service(name, endpoints), servicePolicy(name, { failover }), own);
+      };
+
+      it("sends a refused connection to the standby, and goes back", async () => {
+        const mortal = await start("mortal", await freePort());
+        await connected([mortal], [to("empty"), to("spare")]);
+        await reaches("mortal");
+        await mortal.close();
+        assert.equal(await takers(), "spare");
+        await start("reborn", mortal.port);
+        await until("the primary gets all", async () => (await takers()) === "reborn" || undefined, 60_000);
+      });
+
+      it("keeps connections with a primary of which one endpoint in three is healthy", async () => {
+        await connected([dead, { port: await freePort() }, primary], [to("empty"), to("spare")]);
+        await reaches("primary");
+        assert.equal(await takers(), "primary");
+      });
+
+      it("is no way past the guard of a standby, and says so", async () => {
+        const [guarded, last] = [`${name}-guarded`, await start("last")];
+        await gateway.apply(
+          service(guarded, [spare]),
+          service(`${name}-last`, [last]),
+          guard(name, [name, guarded].map(toService)),
+        );
+        await connected([dead, dead, dead], [to(guarded), to(`${name}-last`)]);
+        await reaches("last");
+        assert.match(gateway.statusOf(kind, name), /a standby of this backend takes no connections/);
+      });
+    });
 });

@@ -7,7 +7,7 @@ import { checkExtension, createXdsTables, staticConfig } from "../../operator/sr
 import { filterRef, headerCredential, route, secret, servicePolicy } from "../e2e/support/backend-gateway.ts";
 import { gatewayClass, httpGateway, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { run } from "../explain/support/command.ts";
-import { asYaml, guard, httpFilter, routeTo, toService } from "../support/backend-objects.ts";
+import { asYaml, guard, httpFilter, manifest, routeTo, toService } from "../support/backend-objects.ts";
 import { refusedByEnvoy } from "../support/envoy-validate.ts";
 import { controllerName, createWorld, parseManifests, rootNamespace, toChange } from "../support/translation.ts";
 
@@ -59,9 +59,21 @@ describe("check of standbys and credentials", () => {
       /the credential of Service team-a\/spare, is invalid/,
     ],
     [
-      "connections",
-      [...standbys(spare), routeTo("db", { name: "app", port: 80 }, {}, "TCPRoute")],
-      /warning TCPRoute .*take no connections/,
+      "connections that would skip a standby's guard",
+      [
+        ...standbys(spare),
+        guard("g", ["app", "spare"].map(toService)),
+        routeTo("db", { name: "app", port: 80 }, {}, "TCPRoute"),
+      ],
+      /warning TCPRoute .*takes no connections/,
+    ],
+    [
+      "sessions among several backends",
+      [
+        ...standbys(spare),
+        route("sticky", { sessionPersistence: { cookie: {} }, backendRefs: [{ name: "app", port: 80 }, spare] }),
+      ],
+      /warning HTTPRoute .*its standbys take no requests/,
     ],
     ["shedding without a goal", [servicePolicy("app", { loadShedding: {} })], /successRate or latency is needed/],
     ["two credentials for a header", [...key, clientSecret, tokens()], /has a credential for the header authorization/],
@@ -85,6 +97,15 @@ describe("check of standbys and credentials", () => {
     const both = { targetRefs: ["app", "spare"].map(toService), failover: [{ name: "app", port: 80 }, spare] };
     assert.doesNotMatch(findingsFor([route("app"), servicePolicy("app", both), ...key]), /error/);
     assert.doesNotMatch(findingsFor([...standbys(spare), guard("g", targetRefs)]), /error/);
+  });
+
+  it("reports no error for the standby of a backend that speaks no HTTP", () => {
+    const databases = ["db", "replica"].map((name) =>
+      manifest("v1", "Service", name, { spec: { ports: [{ port: 5432, appProtocol: "postgresql" }] } }),
+    );
+    const policy = servicePolicy("db", { failover: [{ name: "replica", port: 5432 }] });
+    const objects = [...databases, policy, routeTo("db", { name: "db", port: 5432 }, {}, "TCPRoute")];
+    assert.doesNotMatch(findingsFor(objects), /error ServicePolicy|standby/);
   });
 
   it("assumes the standbys and Secrets that files lack", () =>
@@ -129,6 +150,15 @@ describe("a backend with a standby, shedding and credentials", () => {
     ])
       assert.match(text.replaceAll(/\s+/g, " "), expected);
     assert.doesNotMatch(text, /hush/);
+  });
+
+  it("is explained for a rule with sessions", async () => {
+    const sticky = [route("app", { sessionPersistence: { cookie: {} } }), servicePolicy("app", { failover: [spare] })];
+    const { text } = await run(["http://app.example.com/", "-"], all(sticky));
+    assert.match(
+      text.replaceAll(/\s+/g, " "),
+      /app:80 at 127.0.0.1:3000; or else its standby Service team-a\/spare:80/,
+    );
   });
 
   it("is explained with the credential in place of the client's header", async () => {

@@ -4,10 +4,11 @@ import { Cluster_DiscoveryType, ClusterSchema } from "@gatewright/crd-types/prot
 import { HealthStatus } from "@gatewright/crd-types/proto/envoy/config/core/v3/health_check_pb";
 import { ClusterConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/clusters/composite/v3/cluster_pb";
 import { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
-import { type Cluster, maxHeaders, statsNameOf } from "../core/ir/index.ts";
+import { type Cluster, maxHeaders, membersOf, statsNameOf } from "../core/ir/index.ts";
+import { aggregate } from "./aggregate.ts";
 import { dnsDiscovery } from "./dns-discovery.ts";
 import { loadAssignment } from "./endpoints.ts";
-import { attemptsOf, failoverRetryPolicy } from "./failover.ts";
+import { attemptsOf, retryPolicyOf } from "./failover.ts";
 import { upstreamFilters } from "./upstream-filters/index.ts";
 import { keepingHeaderCase } from "./header-case.ts";
 import { tcpKeepalive } from "./keepalive.ts";
@@ -15,7 +16,7 @@ import { hashPolicies, trafficSettings } from "./traffic-policy.ts";
 import { upstreamSocket } from "./upstream-socket.ts";
 import { adsConfigSource, encode, type Init, packAny, typeUrl } from "../core/proto/index.ts";
 import { type Build, type Encoded, encodedBody, type ProblemDetail } from "./resource.ts";
-import { defaultRetryPolicy, upgradeRetryPolicy } from "./retry-policy.ts";
+import { upgradeRetryPolicy } from "./retry-policy.ts";
 
 type ClusterInit = Init<typeof ClusterSchema>;
 
@@ -64,6 +65,8 @@ function discovery(cluster: Cluster): ClusterInit {
   const { name, endpoints, ruleRetries } = cluster;
   if (endpoints.kind === "eds") return { clusterDiscoveryType: { case: "type", value: Cluster_DiscoveryType.EDS } };
   if (endpoints.kind === "attempts") return composite(endpoints.clusters);
+  // Envoy's TCP proxy counts no attempts, which a composite cluster needs.
+  if (endpoints.kind === "failover" && cluster.protocol === "tcp") return aggregate(membersOf(cluster));
   if (endpoints.kind === "failover") return composite(attemptsOf(endpoints.members, ruleRetries !== undefined));
   if (endpoints.kind === "none")
     return {
@@ -147,7 +150,6 @@ function protocolOptions(
   }: BackendSettings,
 ): Init<typeof HttpProtocolOptionsSchema> {
   const { protocol, ruleRetries, traffic, endpoints } = cluster;
-  const retryPolicy = endpoints.kind === "failover" ? failoverRetryPolicy(endpoints.members) : defaultRetryPolicy;
   const protocolConfig =
     protocol === "http2"
       ? ({ case: "http2ProtocolOptions", value: http2 } as const)
@@ -162,7 +164,7 @@ function protocolOptions(
     hashPolicy: hashPolicies(traffic),
     httpFilters: upstreamFilters(cluster),
     // Set once on the cluster instead of on every route.
-    ...(ruleRetries === undefined && { retryPolicy }),
+    ...(ruleRetries === undefined && { retryPolicy: retryPolicyOf(cluster) }),
     ...(endpoints.kind === "attempts" && { retryPolicy: upgradeRetryPolicy(endpoints.clusters.length) }),
   };
 }

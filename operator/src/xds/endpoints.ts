@@ -7,13 +7,14 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/endpoint/v3/endpoint_pb";
 import type { LbEndpointSchema } from "@gatewright/crd-types/proto/envoy/config/endpoint/v3/endpoint_components_pb";
 import type { Cluster, EndpointAddress, Endpoints } from "../core/ir/index.ts";
+import { keepsAllFactor } from "./failover.ts";
 import { type Build, type Encoded, encodeResource } from "./resource.ts";
 import { labelMetadata } from "./upstream-filters/index.ts";
 import { contentVersion } from "./version.ts";
 import type { Init } from "../core/proto/index.ts";
 
-/** The settings of a cluster that Envoy wants on each endpoint. */
-type Settings = Pick<Cluster, "label" | "traffic">;
+/** The settings of a cluster that Envoy wants with its endpoints. */
+type Settings = Partial<Pick<Cluster, "label" | "traffic" | "protocol" | "priorities">>;
 
 /** The endpoints of a cluster. Omits invalid IP addresses, for which Envoy would reject the whole cluster. */
 export function buildEndpoints({ cluster, addresses }: Endpoints, settings: Settings = {}): Build {
@@ -69,8 +70,22 @@ const isUsable = ({ address, port }: EndpointAddress) => isIP(address) !== 0 && 
 export function loadAssignment(
   cluster: string,
   addresses: readonly EndpointAddress[],
-  { label, traffic }: Settings = {},
+  settings: Settings = {},
 ): ClusterLoadAssignment {
+  const { priorities, protocol, label } = settings;
+  const endpoints =
+    priorities?.flatMap((_, priority) =>
+      byZone(
+        addresses.filter((each) => each.priority === priority),
+        settings,
+      ).map((zone) => ({ ...zone, priority })),
+    ) ?? byZone(addresses, settings);
+  const hasStandbys = priorities !== undefined || (protocol === "tcp" && label !== undefined);
+  const policy = hasStandbys && { policy: { overprovisioningFactor: keepsAllFactor } };
+  return create(ClusterLoadAssignmentSchema, { clusterName: cluster, endpoints, ...policy });
+}
+
+function byZone(addresses: readonly EndpointAddress[], { label, traffic }: Settings) {
   const checkedPort = traffic?.healthCheck?.port;
   const zones = new Map<string, Init<typeof LbEndpointSchema>[]>();
   for (const { address, port, zone = "", weight, isDraining } of addresses) {
@@ -90,11 +105,8 @@ export function loadAssignment(
       ...(isDraining && { healthStatus: HealthStatus.DRAINING }),
     });
   }
-  return create(ClusterLoadAssignmentSchema, {
-    clusterName: cluster,
-    endpoints: [...zones.keys()].toSorted().map((zone) => ({
-      ...(zone === "" ? {} : { locality: { zone } }),
-      lbEndpoints: zones.get(zone) ?? [],
-    })),
-  });
+  return [...zones.keys()].toSorted().map((zone) => ({
+    ...(zone === "" ? {} : { locality: { zone } }),
+    lbEndpoints: zones.get(zone) ?? [],
+  }));
 }

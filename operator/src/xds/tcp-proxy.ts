@@ -16,6 +16,8 @@ type ProxyInit = Init<typeof TcpProxySchema>;
 /** No cluster can have this name. Envoy closes connections that are sent to it. */
 const nowhere = "unresolved-backend";
 
+const backoffOptions = { baseInterval: durationFromMs(5), maxInterval: durationFromMs(200) };
+
 const closesAll: TcpProxy = { backends: [], failingWeight: 0 };
 
 export type TcpOptions = {
@@ -33,6 +35,8 @@ export function buildTcpProxy(tcp: TcpProxy = closesAll, { statPrefix, accessLog
     // If an endpoint refuses, Envoy tries another. Concurrent clients share the round robin, so a client may get the
     // same endpoint again.
     maxConnectAttempts: 20,
+    // Envoy's main thread must eject the endpoint before an attempt can go to a standby.
+    ...(tcp.backends.some(({ members }) => members) && { backoffOptions }),
     idleTimeout: durationFromMs(bypassesRoutes ? bypassing.idleMs : (clients?.tcpIdleTimeoutMs ?? defaultIdleMs)),
     ...(bypassesRoutes && { maxDownstreamConnectionDuration: durationFromMs(bypassing.patienceMs) }),
     accessLog: accessLog === undefined ? [] : [buildAccessLog(accessLog)],

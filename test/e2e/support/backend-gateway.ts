@@ -31,8 +31,12 @@ export const filterRef = (name: string) => ({
   extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
 });
 
-/** `objects` are applied first, and `spec` is added to that of the Gateway. */
-export async function startBackendGateway(objects: readonly object[] = [], spec: object = {}) {
+/** `objects` are applied first. `spec` is added to that of the Gateway, and `more` to its listeners. */
+export async function startBackendGateway(
+  objects: readonly object[] = [],
+  spec: object = {},
+  more: readonly object[] = [],
+) {
   const folder = await mkdtemp(join(tmpdir(), "gatewright-backends-"));
   const port = await freePort();
   const dns = await startDnsServer();
@@ -43,7 +47,7 @@ export async function startBackendGateway(objects: readonly object[] = [], spec:
   const at = (name: string) => ({ port, host: `${name}.example.com` });
   const when = (name: string, accept: (answer: Answer) => boolean, path = "/", options: SendOptions = {}) =>
     eventually(at(name), path, accept, { withinMs: 60_000, ...options });
-  const listeners = [{ name: "web", port, protocol: "HTTP" }];
+  const listeners = [{ name: "web", port, protocol: "HTTP" }, ...more];
   const gateway = { spec: { gatewayClassName: "gatewright", listeners, ...spec } };
   await apply(gatewayClass, ...objects, manifest("gateway.networking.k8s.io/v1", "Gateway", "gw", gateway));
   await apply(service("empty", []), route("empty"));

@@ -86,7 +86,7 @@ type ServicePolicySpec struct {
 	// +optional
 	LoadShedding *LoadShedding `json:"loadShedding,omitempty"`
 
-	// Failover lists standbys, in order. Each takes the requests of HTTPRoutes and GRPCRoutes while the target and the
+	// Failover lists standbys, in order. Each takes the requests and TCP connections of routes while the target and the
 	// standbys before it have no endpoint that is ready, healthy and accepts connections.
 	//
 	// +optional

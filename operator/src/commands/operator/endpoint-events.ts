@@ -1,5 +1,5 @@
 import type { EventRecorder, Regarding } from "../../cluster/writer/index.ts";
-import type { Ir } from "../../core/ir/index.ts";
+import { type Ir, membersOf } from "../../core/ir/index.ts";
 import type { Clock } from "../../core/lib/index.ts";
 import { backendOfCluster, listed, parseRouteKey, type RulesView, type Translation } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
@@ -106,10 +106,9 @@ const destinationOf = (cluster: string): string => JSON.stringify(backendOfClust
 function describeLacks(route: string, view: RulesView, isEmpty: (cluster: string) => boolean): string {
   const members = new Set<string>();
   const replaced = new Set<string>();
-  for (const { name, endpoints } of view.clusters) {
-    if (endpoints.kind !== "failover") continue;
-    for (const { cluster } of endpoints.members) members.add(cluster);
-    if (endpoints.members.some(({ cluster }) => !isEmpty(cluster))) replaced.add(name);
+  for (const cluster of view.clusters) {
+    for (const member of membersOf(cluster)) members.add(member);
+    if (!membersOf(cluster).every(isEmpty)) replaced.add(cluster.name);
   }
   const lacking = view.clusters.map(({ name }) => name).filter((name) => !members.has(name) && isEmpty(name));
   const say = (clusters: readonly string[], effect: string) =>

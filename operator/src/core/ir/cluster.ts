@@ -12,7 +12,7 @@ export type Cluster = {
     | { readonly kind: "none" }
     /** For upgrades: each attempt goes to the next of these clusters. */
     | { readonly kind: "attempts"; readonly clusters: readonly string[] }
-    /** A request goes to the first of these that takes it. */
+    /** A request or connection goes to the first of these that takes it. */
     | { readonly kind: "failover"; readonly members: readonly FailoverMember[] }
     /** An external name: resolved by Envoy. */
     | { readonly kind: "dns"; readonly hostname: string; readonly port: number };
@@ -45,6 +45,8 @@ export type Cluster = {
   readonly credentials?: readonly RequestFilter[];
   /** Credentials get their tokens through it. */
   readonly servesTokens?: true;
+  /** For sessions with standbys: it has the endpoints of these clusters, and uses later ones only while the earlier have none. */
+  readonly priorities?: readonly string[];
   /** Set for a member of failover clusters, which recognize its endpoints by it. */
   readonly label?: string;
 };
@@ -58,6 +60,10 @@ export type FailoverMember = Pick<Cluster, "credentials"> & {
   readonly host?: string;
   readonly shedding?: Shedding;
 };
+
+/** The clusters of the primary and its standbys. Empty for a cluster without standbys. */
+export const membersOf = ({ endpoints, priorities = [] }: Cluster): readonly string[] =>
+  endpoints.kind === "failover" ? endpoints.members.map(({ cluster }) => cluster) : priorities;
 
 /** The host that calls to a backend name if nothing better is known. */
 export function hostOf({ origin: { kind, namespace, name }, tls, endpoints }: Cluster): string {
@@ -97,6 +103,8 @@ export type EndpointAddress = {
   readonly forNodes?: readonly string[];
   /** The relative weight. Either all endpoints have one, or none. */
   readonly weight?: number;
+  /** Its cluster's place in `priorities`. Default: 0. */
+  readonly priority?: number;
   /** Gets only requests of existing sessions, and only if the cluster keeps sessions. */
   readonly isDraining?: true;
 };

@@ -129,7 +129,7 @@ export {
   tenantPlaceholder,
 } from "./provider.ts";
 export { filtersOfRoute, filtersOnWay } from "./route.ts";
-export { hostOf } from "./cluster.ts";
+export { hostOf, membersOf } from "./cluster.ts";
 export { ownPorts } from "./proxy.ts";
 export type { RetryBudget } from "./traffic-policy.ts";
 export {

@@ -2,6 +2,7 @@ import type { CapturedConnections } from "./capture.ts";
 import type { ClientSettings } from "./client-settings.ts";
 import type { HttpConnectionManager } from "./http-connection-manager.ts";
 import type { ConfigurationKey } from "./configuration.ts";
+import type { WeightedBackend } from "./route-action.ts";
 import type { AccessLog, Telemetry } from "./telemetry.ts";
 import type { TlsParameters } from "./tls-parameters.ts";
 import type { TrafficExtension } from "./traffic-extension.ts";
@@ -57,7 +58,7 @@ export type FilterChain = {
 /** Proxies connections to weighted backends, or closes them if there are none. */
 export type TcpProxy = {
   /** Weights are > 0. */
-  readonly backends: readonly { readonly cluster: string; readonly weight: number }[];
+  readonly backends: readonly Pick<WeightedBackend, "cluster" | "weight" | "members">[];
   /** The weight of backends that are invalid: connections that they would get are closed. */
   readonly failingWeight: number;
 };

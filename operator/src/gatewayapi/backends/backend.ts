@@ -24,10 +24,10 @@ export type BackendView =
       readonly picker?: Picker;
       /** The key of an HTTPFilter that is meant to keep clients away from it, valid or not. */
       readonly guard?: string;
-      /** Set if the requests that rules forward to it need other clusters. */
+      /** Set if the requests or connections that rules forward to it need other clusters. */
       readonly forwarded?: Forwarded;
-      /** Its ServicePolicy has standbys, which this transport cannot use. */
-      readonly ignoresStandbys?: true;
+      /** Some of its standbys take only requests, and this transport is for connections. */
+      readonly lacksStandbys?: true;
     }
   | ({ readonly kind: "invalid"; readonly reason: InvalidReason } & Pick<Problem, "subject" | "message">);
 
@@ -37,6 +37,8 @@ export type Forwarded = {
   /** `standbys` are the own clusters of those, and `servers` the keys of the backends that their credentials call. */
   readonly failover?: {
     readonly cluster: Cluster;
+    /** Takes the place of `cluster` for sessions, if a standby is like the primary. */
+    readonly forSessions?: Cluster;
     readonly standbys: readonly Cluster[];
     readonly servers: readonly string[];
   };

@@ -101,8 +101,13 @@ export const asMember = (cluster: string, isLast: boolean): string =>
 export function failoverName(primary: string, members: readonly string[], headers: readonly string[]): string {
   const id = idOf([...members, ...headers]);
   const tls = members.some((member) => tlsUseOf(member) === true);
-  return `${withoutMarks(primary)}|${joinMarks(`failover-${id}`, markOfTls(tls))}`;
+  const { port, marks } = parseClusterName(primary);
+  return `${port}|${joinMarks(marks.includes("tcp") ? "tcp" : undefined, `failover-${id}`, markOfTls(tls))}`;
 }
+
+/** The cluster that has the endpoints of these clusters, by priority. */
+export const withPriorities = (cluster: string, priorities: readonly string[]): string =>
+  withMark(cluster, `priorities-${idOf(priorities)}`);
 
 const upgradeMarks = ["upgrades", "http1", "session-upgrades", "session-http1", "session-http2"] as const;
 

@@ -19,6 +19,7 @@ export function clusterVariant(own: Cluster, name: string): Cluster | undefined 
     name,
     ...(tls && certificate !== undefined && { tls: { ...tls, clientCertificate: certificate } }),
     ...retries,
+    ...(own.priorities && { priorities: own.priorities.map((each) => presenting(each, certificate)) }),
     ...(upgrade?.endsWith("http1") && { protocol: "http1" }),
     ...(ofSessions && { followsSession: true }),
     ...asPicker(own, ofPicker),

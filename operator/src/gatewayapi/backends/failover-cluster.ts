@@ -1,7 +1,16 @@
 // A failover cluster has no endpoints of its own. It tries its members, which are variants of the backends' own clusters.
 import type { Cluster, FailoverMember, HealthCheck } from "../../core/ir/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
 import { headersOf } from "../../filters/index.ts";
-import { asMember, failoverName, parseVariant, presenting, upgradeClustersOf, withoutMarks } from "./cluster-name.ts";
+import {
+  asMember,
+  failoverName,
+  parseVariant,
+  presenting,
+  upgradeClustersOf,
+  withoutMarks,
+  withPriorities,
+} from "./cluster-name.ts";
 
 export const credentialHeadersOf = ({ credentials = [] }: Cluster): readonly string[] =>
   credentials.flatMap((each) => headersOf(each)?.writes ?? []);
@@ -48,12 +57,26 @@ export function membersFor(members: readonly FailoverMember[], variant: string):
 /** Without it, each request would wait for the connect timeout of a primary whose node is gone. */
 const connectCheck: HealthCheck = { intervalMs: 1_000, timeoutMs: 2_000, unhealthyThreshold: 2, healthyThreshold: 3 };
 
+/** Envoy's TCP proxy picks a member by health alone. So an endpoint leaves at its first failure, before the next attempt. */
+const atFirstFailure = { errors: 1, ejectionMs: 1_000, maxPercent: 100 };
+
 /** The last member needs no check, because no other could take its requests. */
 export function memberCluster(own: Cluster, isLast: boolean): Cluster {
   const { shedding: _, ...traffic } = own.traffic ?? {};
-  return {
-    ...own,
-    label: withoutMarks(own.name),
-    traffic: isLast ? traffic : { healthCheck: connectCheck, ...traffic },
-  };
+  const checks = { healthCheck: connectCheck, ...(own.protocol === "tcp" && { outliers: atFirstFailure }) };
+  return { ...own, label: withoutMarks(own.name), traffic: isLast ? traffic : { ...checks, ...traffic } };
+}
+
+const settingsOf = ({ name: _name, origin: _origin, ...settings }: Backend) => settings;
+
+/**
+ * Envoy keeps sessions only within the cluster that a route names. So this one has the endpoints of the primary, and of the standbys that
+ * need no other settings. Undefined if there are none. `name` is that of the primary's cluster with its credentials.
+ */
+export function sessionCluster(name: string, primary: Cluster, standbys: readonly Backend[]): Cluster | undefined {
+  const alike = standbys.filter((each) => deepEqual(settingsOf(each), settingsOf(primary)));
+  if (primary.endpoints.kind !== "eds" || alike.length === 0) return undefined;
+  const priorities = [primary, ...alike].map((each) => each.name);
+  const traffic = { healthCheck: connectCheck, ...primary.traffic };
+  return { ...primary, name: withPriorities(name, priorities), priorities, traffic };
 }

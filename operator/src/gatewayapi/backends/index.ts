@@ -46,4 +46,4 @@ export type { PodsOf } from "./selectors.ts";
 export { withGuards } from "./guards.ts";
 export type { Purpose } from "./purposes.ts";
 export type { BackendReport } from "./kinds/definition.ts";
-export { credentialHeadersOf, failoverCluster } from "./failover-cluster.ts";
+export { credentialHeadersOf, failoverCluster, sessionCluster } from "./failover-cluster.ts";

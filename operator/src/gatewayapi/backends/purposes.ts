@@ -7,6 +7,7 @@ export type Purpose =
   | "requests"
   | "standby"
   | "connections"
+  | "standbyConnections"
   | "mirror"
   | "ruleAuthorization"
   | "listenerAuthorization"
@@ -38,6 +39,8 @@ const rules: Readonly<Record<Purpose, Rule>> = {
   // `routes/failover.ts` demands that its guards are also those of the primary.
   standby: { access: "guarded" },
   connections: { access: "granted", traffic: "connections" },
+  // The grant that opens the primary to connections need not cover its standby.
+  standbyConnections: { access: "never", traffic: "connections" },
   mirror: { access: "never", traffic: "copies of requests" },
   ruleAuthorization: {
     access: "owner",

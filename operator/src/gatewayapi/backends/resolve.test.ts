@@ -28,6 +28,7 @@ describe("resolverFor", () => {
     requests: [true, true, true],
     standby: [true, true, true],
     connections: [true, true, false],
+    standbyConnections: [false, false, false],
     mirror: [false, false, false],
     ruleAuthorization: [true, false, false],
     listenerAuthorization: [true, true, false],

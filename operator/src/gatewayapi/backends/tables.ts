@@ -6,7 +6,7 @@ import { parseBackendKey } from "./backend-id.ts";
 import { backendKeysOfCluster, backendOfCallout, isWeighted } from "./cluster-name.ts";
 import { clusterVariant } from "./cluster-variant.ts";
 import type { WeightedCluster } from "../views.ts";
-import { weighAddresses } from "./weighted.ts";
+import { rankAddresses, weighAddresses } from "./weighted.ts";
 import { translateEndpoints } from "./endpoints.ts";
 import { formatBackendName } from "../backend-objects.ts";
 import { sliceOfPod } from "./pods.ts";
@@ -54,7 +54,8 @@ export function createClusters(
     for (const key of backendKeysOfCluster(name)) {
       const backend = backends.get(key);
       if (backend?.kind !== "service") continue;
-      const bases = [backend.cluster, backend.forwarded?.cluster, backend.forwarded?.failover?.cluster];
+      const { cluster: forwarded, failover } = backend.forwarded ?? {};
+      const bases = [backend.cluster, forwarded, failover?.cluster, failover?.forSessions];
       const [cluster] = bases.flatMap((base) => (base && clusterVariant(base, name)) ?? []);
       if (cluster !== undefined) return { ...backend, cluster, key };
     }
@@ -64,6 +65,8 @@ export function createClusters(
   function addressesOf(cluster: string, hasSessions: boolean): Endpoints["addresses"] | undefined {
     const backend = backendOf(cluster);
     if (backend === undefined || backend.cluster.endpoints.kind !== "eds") return undefined;
+    const { priorities } = backend.cluster;
+    if (priorities !== undefined) return rankAddresses(priorities.map((each) => addressesOf(each, hasSessions) ?? []));
     const { selector, targetPort = 0, podPorts = [targetPort] } = backend.endpoints;
     const slices =
       selector === undefined

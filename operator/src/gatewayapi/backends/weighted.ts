@@ -31,3 +31,14 @@ export function weighAddresses(
   );
   return failingWeight === 0 ? weighed : [...weighed, { ...discard, weight: failingWeight * scale }];
 }
+
+/** The endpoints of a primary and its standbys, each once. Topology hints are left out, since they need priorities too. */
+export function rankAddresses(backends: readonly (readonly EndpointAddress[])[]): readonly EndpointAddress[] {
+  const ranked = new Map<string, EndpointAddress>();
+  for (const [priority, addresses] of backends.entries())
+    for (const { forZones: _zones, forNodes: _nodes, ...endpoint } of addresses) {
+      const key = `${endpoint.address} ${endpoint.port}`;
+      if (!ranked.has(key)) ranked.set(key, { ...endpoint, priority });
+    }
+  return [...ranked.values()];
+}

@@ -96,7 +96,11 @@ export function createConnectionChains(
 }
 
 const presentingTcp = ({ backends, failingWeight }: TcpProxy, certificate: string | undefined): TcpProxy => ({
-  backends: backends.map(({ cluster, weight }) => ({ cluster: presenting(cluster, certificate), weight })),
+  backends: backends.map(({ cluster, weight, members }) => ({
+    cluster: presenting(cluster, certificate),
+    weight,
+    ...(members && { members: members.map((name) => presenting(name, certificate)) }),
+  })),
   failingWeight,
 });
 

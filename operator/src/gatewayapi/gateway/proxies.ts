@@ -149,7 +149,9 @@ export function createClusterUses(
         .flatMap(collectorsOf)
         .map((cluster) => useKey(proxy, cluster)),
       ...extensions.flatMap(({ callouts }) => callouts.map((cluster) => useKey(proxy, cluster))),
-      ...filterChains.flatMap(({ tcp }) => (tcp?.backends ?? []).map(({ cluster }) => useKey(proxy, cluster))),
+      ...filterChains
+        .flatMap(({ tcp }) => tcp?.backends ?? [])
+        .flatMap(({ cluster, members = [] }) => [cluster, ...members].map((name) => useKey(proxy, name))),
       ...(udp?.cluster === undefined ? [] : [useKey(proxy, udp.cluster)]),
     ],
   );

@@ -1,6 +1,12 @@
-import type { RequestFilter, Route, WeightedBackend } from "../../core/ir/index.ts";
+import { type Cluster, membersOf, type RequestFilter, type Route, type WeightedBackend } from "../../core/ir/index.ts";
 import { isOf, sessionPersistence } from "../../filters/index.ts";
 import { sessionOf } from "./backend-filters.ts";
+
+/** How a rule names the cluster of a backend, with those of its standbys. */
+export function namesOf(cluster: Cluster): Pick<WeightedBackend, "cluster" | "members"> {
+  const members = membersOf(cluster);
+  return { cluster: cluster.name, ...(members.length > 0 && { members }) };
+}
 
 /** Names of the clusters that a route sends requests to, and that its filters call. */
 export const clusterNamesOf = ({ action, filters = [], extensions }: Route): readonly string[] => [

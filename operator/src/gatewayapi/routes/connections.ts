@@ -4,6 +4,7 @@ import { weightedClusterName } from "../backends/index.ts";
 import { createdAt } from "../created-at.ts";
 import type { RouteObject } from "../route-objects.ts";
 import type { RulesView } from "../views.ts";
+import { namesOf } from "./clusters-of.ts";
 import type { References } from "./references.ts";
 import { createRuleReport, type RuleReport } from "./report.ts";
 import { conditionsOfRules } from "./rule-conditions.ts";
@@ -54,17 +55,20 @@ function shareOut(
       report.refuse(`${field}.weight`, `${weight} is not a number from 0 to ${maxWeight}`);
     const target = references.backend(ref, "connections");
     if (target.kind === "unresolved") report.unresolve(field, target);
-    else if (target.ignoresStandbys)
-      report.remark(field, "the standbys in the ServicePolicy of this backend take no connections, only requests");
-    return { weight, cluster: target.kind === "cluster" ? target.cluster : undefined };
+    else if (target.lacksStandbys)
+      report.remark(
+        field,
+        "a standby of this backend takes no connections, because it has a guard or speaks only HTTP",
+      );
+    return { weight, cluster: target.kind === "cluster" ? (target.failover ?? target.cluster) : undefined };
   });
   const used = report.invalid.length > 0 ? [] : shares.filter(({ weight }) => weight > 0);
   const tcp: TcpProxy = {
-    backends: used.flatMap(({ weight, cluster }) => (cluster ? { cluster: cluster.name, weight } : [])),
+    backends: used.flatMap(({ weight, cluster }) => (cluster ? { ...namesOf(cluster), weight } : [])),
     failingWeight: used.reduce((sum, { weight, cluster }) => (cluster ? sum : sum + weight), 0),
   };
-  const clusters = new Map(used.flatMap(({ cluster }) => (cluster ? [[cluster.name, cluster] as const] : [])));
-  return { tcp, clusters: [...clusters.values()] };
+  const names = new Set(tcp.backends.flatMap(({ cluster, members = [] }) => [cluster, ...members]));
+  return { tcp, clusters: [...names].flatMap((name) => references.cluster(name) ?? []) };
 }
 
 /** Envoy's UDP proxy takes one cluster only, so weighted backends become one cluster with weighted endpoints. */

@@ -11,6 +11,7 @@ import {
   backendKeyOf,
   type BackendReader,
   type BackendTransport,
+  formatBackendKey,
   onlyPort,
   resolverFor,
 } from "../backends/index.ts";
@@ -36,10 +37,14 @@ type Sources = {
   readonly serviceFilters: Table<ServiceFilters>;
 };
 
+const transports = ["http", "grpc", "reencrypt", "tcp"] as const;
+
+export const isOfRequests = (transport: BackendTransport): boolean => transport === "http" || transport === "grpc";
+
 /** Its keys are those of the backends that are listed as standbys, permitted or not. */
 export const indexStandbys = (graph: Graph, policies: Table<ServicePolicy>): Table<unknown> =>
   graph.index("standbys", policies, ({ metadata: { namespace = "" }, spec: { failover = [] } }) =>
-    failover.flatMap((ref) => (["http", "grpc"] as const).flatMap((each) => backendKeyOf(ref, namespace, each) ?? [])),
+    failover.flatMap((ref) => transports.flatMap((each) => backendKeyOf(ref, namespace, each) ?? [])),
   );
 
 export function createFailover(
@@ -47,6 +52,10 @@ export function createFailover(
   { grants, readBackend, servicePolicies, serviceFilters }: Sources,
 ): Failover {
   const portsOf = (name: string) => asService(store, name)?.spec?.ports?.filter(({ protocol }) => protocol !== "UDP");
+
+  /** The policy's status judges standbys by the first transport that their primary takes. */
+  const transportOf = (primary: BackendId): BackendTransport =>
+    transports.find((each) => readBackend(formatBackendKey(primary, each)).kind === "service") ?? "http";
 
   function policyOf(primary: BackendId): ServicePolicy | undefined {
     const name = formatBackendName(primary);
@@ -60,7 +69,7 @@ export function createFailover(
     const taken = [primary];
     return (spec.failover ?? []).flatMap((ref, index): readonly (Standby | Problem)[] => {
       const field = `spec.failover[${index}]`;
-      const target = resolve(ref, "standby", transport);
+      const target = resolve(ref, isOfRequests(transport) ? "standby" : "standbyConnections", transport);
       if (target.kind === "unresolved") {
         const { reason, subject, message } = target;
         return [{ reason, field, ...(subject && { subject }), message }];
@@ -98,7 +107,7 @@ export function createFailover(
           return (ports.length > 0 ? ports : [onlyPort]).map((port) => ({ ...parseBackendName(name), port }));
         })
         .filter((primary) => policyOf(primary) === policy)
-        .flatMap((primary) => resolveAll(policy, primary, "http").filter((each) => "reason" in each));
+        .flatMap((primary) => resolveAll(policy, primary, transportOf(primary)).filter((each) => "reason" in each));
       return [...new Map(problems.map((each) => [`${each.field} ${each.message}`, each])).values()];
     },
   };

@@ -1,17 +1,18 @@
 import type { HTTPBackendRef, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
-import type {
-  Cluster,
-  FailoverMember,
-  ForwardAction,
-  PathChange,
-  RequestFilter,
-  RouteAction,
-  WeightedBackend,
+import {
+  type Cluster,
+  type ForwardAction,
+  membersOf,
+  type PathChange,
+  type RequestFilter,
+  type RouteAction,
+  type WeightedBackend,
 } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { upgradeClustersOf, withRuleRetries } from "../backends/index.ts";
 import type { RuleNeed, WeightedCluster } from "../views.ts";
 import { brokenGuard, bypassOfGuard, sessionOf, translateBackendFilters } from "./backend-filters.ts";
+import { namesOf } from "./clusters-of.ts";
 import { type FilterContext, type Filters, translateFilters } from "./filters.ts";
 import type { FoundBackend } from "./references.ts";
 import { type SessionOwner, shareSessions } from "./session-backends.ts";
@@ -28,6 +29,9 @@ export type RuleContext = Omit<FilterContext, "level"> & {
   /** Set if the rule has session persistence. */
   readonly sessionOwner?: SessionOwner;
 };
+
+/** `isAlone`: the backend gets all requests of its rule. */
+type ShareContext = RuleContext & { readonly isAlone: boolean };
 
 export type Forwarding = {
   readonly action: RouteAction;
@@ -51,7 +55,10 @@ type Share = {
 export function translateForward(rule: HTTPRouteRule, filters: Filters, context: RuleContext): Forwarding {
   const { report, unavailable, sessionOwner } = context;
   const refs = rule.backendRefs ?? [];
-  const shares = refs.map((ref, index) => translateBackendRef(ref, `backendRefs[${index}]`, filters, context));
+  const isAlone = isOneBackend(refs);
+  const shares = refs.map((ref, index) =>
+    translateBackendRef(ref, `backendRefs[${index}]`, filters, { ...context, isAlone }),
+  );
   const timeouts = { ...translateTimeouts(rule.timeouts, report), ...idleTimeoutOf(filters) };
   const retry = translateRetry(rule.retry, report);
 
@@ -96,6 +103,8 @@ function tellSharedSessions(backends: readonly WeightedBackend[], { report }: Ru
     report.remark("backendRefs", `several backends name their sessions ${shared}, so they end each other's sessions`);
 }
 
+const isOneBackend = (refs: readonly HTTPBackendRef[]): boolean => refs.length === 1 && refs[0]?.weight !== 0;
+
 const idleTimeoutOf = ({ idleTimeoutMs }: Filters) => (idleTimeoutMs === undefined ? {} : { idleTimeoutMs });
 
 function withUpgrades(backend: WeightedBackend, own: Cluster | undefined, context: RuleContext): WeightedBackend {
@@ -103,40 +112,41 @@ function withUpgrades(backend: WeightedBackend, own: Cluster | undefined, contex
   if (endpoints?.kind === "failover") {
     if (!context.hasUpgrades || !endpoints.members.some(({ isHttp2 }) => isHttp2)) return backend;
     const [upgrades] = upgradeClustersOf(backend.cluster);
-    return { ...backend, upgradeClusters: [upgrades, ...namesOf(membersIn(context.references.cluster(upgrades)))] };
+    const variant = context.references.cluster(upgrades);
+    return { ...backend, upgradeClusters: [upgrades, ...(variant ? membersOf(variant) : [])] };
   }
   if (!context.hasUpgrades || protocol !== "http2") return backend;
   const hasSessions = context.sessionOwner !== undefined || sessionOf(backend) !== undefined;
   return { ...backend, upgradeClusters: upgradeClustersOf(backend.cluster, hasSessions) };
 }
 
-const membersIn = (cluster: Cluster | undefined): readonly FailoverMember[] =>
-  cluster?.endpoints.kind === "failover" ? cluster.endpoints.members : [];
-
-const namesOf = (members: readonly FailoverMember[]) => members.map(({ cluster }) => cluster);
-
-const clustersOf = (own: Cluster, failover: Cluster | undefined): Pick<WeightedBackend, "cluster" | "members"> =>
-  failover === undefined ? { cluster: own.name } : { cluster: failover.name, members: namesOf(membersIn(failover)) };
-
 /** The route names the credentials of standbys too, so that its proxy gets their secrets and no filter reads them. */
-const credentialsOfStandbys = (failover: Cluster | undefined): readonly RequestFilter[] =>
-  membersIn(failover)
+const credentialsOfStandbys = ({ endpoints }: Cluster): readonly RequestFilter[] =>
+  (endpoints.kind === "failover" ? endpoints.members : [])
     .slice(1)
     .flatMap(({ credentials = [] }) => credentials.map((each) => ({ ...each, isOfService: true, isOfStandby: true })));
 
-/** Envoy keeps a session only within the cluster that the route names. */
-function failoverOf({ failover, session }: FoundBackend, field: string, context: RuleContext): Cluster | undefined {
-  if (failover === undefined || (context.sessionOwner ?? session) === undefined) return failover;
-  context.report.remark(field, "the standbys in the ServicePolicy of this backend take no requests with sessions");
-  return undefined;
+/** The cluster that the route names. Envoy keeps a session only within that, and the backends of a rule with sessions share one. */
+function clusterOf(target: FoundBackend, field: string, { sessionOwner, report, isAlone }: ShareContext): Cluster {
+  const { cluster, failover, forSessions, session } = target;
+  if (failover === undefined || (sessionOwner ?? session) === undefined) return failover ?? cluster;
+  if (sessionOwner !== undefined && !isAlone) {
+    report.remark(field, "its standbys take no requests, because the rule keeps sessions among several backends");
+    return cluster;
+  }
+  if ((forSessions?.priorities?.length ?? 0) < membersOf(failover).length) report.remark(field, unlikeStandby);
+  return forSessions ?? cluster;
 }
+
+const unlikeStandby =
+  "a standby takes no requests with sessions, because it is an external name, has a host, or differs from this backend in policies, protocol or credentials";
 
 const retriedByRule = (backend: WeightedBackend): WeightedBackend => ({
   ...backend,
   cluster: withRuleRetries(backend.cluster),
 });
 
-function translateBackendRef(ref: HTTPBackendRef, field: string, ofRule: Filters, context: RuleContext): Share {
+function translateBackendRef(ref: HTTPBackendRef, field: string, ofRule: Filters, context: ShareContext): Share {
   const { report, references } = context;
   const { weight = 1 } = ref;
   if (!Number.isInteger(weight) || weight < 0 || weight > maxWeight)
@@ -146,8 +156,8 @@ function translateBackendRef(ref: HTTPBackendRef, field: string, ofRule: Filters
   const problem = target.kind === "unresolved" ? target : brokenGuard(target.filters ?? []);
   if (problem !== undefined) report.unresolve(field, problem);
   if (target.kind === "unresolved" || problem !== undefined || filters.blocked) return { weight };
-  const failover = failoverOf(target, field, context);
-  const extensions = [...filters.extensions, ...credentialsOfStandbys(failover)];
+  const cluster = clusterOf(target, field, context);
+  const extensions = [...filters.extensions, ...credentialsOfStandbys(cluster)];
   const own = filtersAt(target, { ...filters, extensions }, field, context);
   const bypass = bypassOfGuard([...ofRule.extensions, ...filters.extensions], own.filters);
   if (bypass !== undefined) report.refuse(field, bypass, "IncompatibleFilters");
@@ -155,7 +165,7 @@ function translateBackendRef(ref: HTTPBackendRef, field: string, ofRule: Filters
   return {
     weight,
     backend: {
-      ...clustersOf(target.cluster, failover),
+      ...namesOf(cluster),
       weight,
       ...(requestHeaders !== undefined && { requestHeaders }),
       ...(responseHeaders !== undefined && { responseHeaders }),

@@ -1,21 +1,41 @@
-// Only the requests that rules forward get a backend's credentials and standbys. So they have clusters of their own.
+// Only what rules forward gets a backend's credentials and standbys. So it has clusters of its own.
 import type { Cluster } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import {
   type BackendReader,
+  type BackendView,
   credentialHeadersOf,
   failoverCluster,
+  isSameDestination,
   parseBackendKey,
+  sessionCluster,
   withCredentials,
 } from "../backends/index.ts";
 import { filtersAt, type ServiceFilter, type ServiceFilters } from "../filters/index.ts";
-import type { Failover } from "./failover.ts";
+import { type Failover, isOfRequests, type Standby } from "./failover.ts";
 
 const credentialsIn = (filters: readonly ServiceFilter[]) => filters.filter(({ isCredential }) => isCredential);
 
 function carrying(cluster: Cluster, filters: readonly ServiceFilter[]): Cluster {
   const credentials = credentialsIn(filters).flatMap(({ extension }) => extension ?? []);
   return credentials.length === 0 ? cluster : { ...cluster, credentials };
+}
+
+/** `ofRequests` are the standbys that requests to the same backend have. */
+function forConnections(
+  view: BackendView & { readonly kind: "service" },
+  usable: readonly Standby[],
+  ofRequests: readonly Standby[],
+): BackendView {
+  const { cluster } = view;
+  const standbys = usable.map((each) => each.cluster);
+  const isUsable = (each: Standby) => standbys.some(({ name }) => isSameDestination(name, each.cluster.name));
+  const failover = standbys.length > 0 && { cluster: failoverCluster([cluster, ...standbys]), standbys, servers: [] };
+  return {
+    ...view,
+    ...(failover && { forwarded: { cluster, failover } }),
+    ...(!ofRequests.every(isUsable) && { lacksStandbys: true }),
+  };
 }
 
 /** Gives each backend its `forwarded`, if it has credentials or standbys. */
@@ -26,15 +46,16 @@ export const withForwarded =
     if (view.kind === "invalid" || view.cluster.origin.kind === "HTTPFilter") return view;
     const { transport, ...backend } = parseBackendKey(key);
     const standbys = transport === "udp" ? undefined : standbysOf(backend, transport);
-    if (transport !== "http" && transport !== "grpc") return standbys ? { ...view, ignoresStandbys: true } : view;
+    if (!isOfRequests(transport))
+      return standbys ? forConnections(view, standbys, standbysOf(backend, "http") ?? []) : view;
     const own = carrying(view.cluster, filtersAt(serviceFilters, backend));
     const cluster = own.credentials ? { ...own, name: withCredentials(own.name, credentialHeadersOf(own)) } : own;
     if (!standbys?.length) return own.credentials ? { ...view, forwarded: { cluster } } : view;
+    const others = standbys.map(({ cluster: of, filters, ...host }) => ({ ...carrying(of, filters), ...host }));
+    const forSessions = sessionCluster(cluster.name, own, others);
     const failover = {
-      cluster: failoverCluster([
-        own,
-        ...standbys.map(({ cluster: of, filters, ...host }) => ({ ...carrying(of, filters), ...host })),
-      ]),
+      cluster: failoverCluster([own, ...others]),
+      ...(forSessions && { forSessions }),
       standbys: standbys.map((each) => each.cluster),
       servers: standbys.flatMap(({ filters }) => credentialsIn(filters).flatMap(({ backends = [] }) => backends)),
     };

@@ -47,8 +47,10 @@ export type FoundBackend = {
   readonly filters?: readonly ServiceFilter[];
   /** The cluster that also tries the backend's standbys. */
   readonly failover?: Cluster;
-  /** The backend has standbys, which connections cannot use. */
-  readonly ignoresStandbys?: true;
+  /** Takes its place for sessions, if a standby is like the primary. */
+  readonly forSessions?: Cluster;
+  /** Some of its standbys take no connections. */
+  readonly lacksStandbys?: true;
 };
 
 export type FoundFilter =
@@ -133,14 +135,14 @@ export function createReferences(
     );
   }
 
-  /** Adds what only forwarded requests get: the backend's filters, credentials and standbys. */
-  function forRequests(
+  /** Adds what only forwarded requests and connections get: the backend's filters, credentials and standbys. */
+  function forwarding(
     found: FoundBackend,
     attached: readonly ServiceFilter[],
     { cluster, failover }: Forwarded = { cluster: found.cluster },
   ): FoundBackend | Unresolved {
-    for (const each of [cluster, ...(failover ? [failover.cluster, ...failover.standbys] : [])])
-      clusters.set(each.name, each);
+    for (const each of [cluster, failover?.cluster, failover?.forSessions, ...(failover?.standbys ?? [])])
+      if (each !== undefined) clusters.set(each.name, each);
     const servers = [...attached.flatMap((filter) => filter.backends ?? []), ...(failover?.servers ?? [])];
     const [denied] = servers.flatMap(noteServer);
     return (
@@ -148,6 +150,7 @@ export function createReferences(
         ...found,
         cluster,
         ...(failover && { failover: failover.cluster }),
+        ...(failover?.forSessions && { forSessions: failover.forSessions }),
         ...(attached.length > 0 && { filters: attached }),
       }
     );
@@ -162,9 +165,10 @@ export function createReferences(
       clusters.set(cluster.name, cluster);
       if (picker !== undefined) clusters.set(picker.cluster.name, picker.cluster);
       const view = backends.get(formatBackendKey(backend, transport));
-      const { forwarded, ignoresStandbys } = view?.kind === "service" ? view : {};
-      if (purpose !== "requests") return { ...found, ...(ignoresStandbys && { ignoresStandbys }) };
-      return forRequests(found, filtersAt(serviceFilters, backend), forwarded);
+      const { forwarded, lacksStandbys } = view?.kind === "service" ? view : {};
+      if (purpose === "connections")
+        return forwarding({ ...found, ...(lacksStandbys && { lacksStandbys }) }, [], forwarded);
+      return purpose === "requests" ? forwarding(found, filtersAt(serviceFilters, backend), forwarded) : found;
     },
 
     filter: ({ group, kind, name }) => {

@@ -50,7 +50,8 @@ const maxListed = 4;
 const selectsPods = ({ kind }: Ref): boolean => isBackendKind(kind) && definitionOf(kind).sliceLabel === undefined;
 
 export function describeCluster(context: Context, sent: Sent, name: string): Destination {
-  const { endpoints } = context.ir.clusters.get(name) ?? {};
+  const { endpoints, priorities } = context.ir.clusters.get(name) ?? {};
+  if (priorities) return describeFailover(priorities.map((each) => describeEndpoints(context, sent, each)));
   if (endpoints?.kind === "failover")
     return describeFailover(
       endpoints.members.map(({ cluster, host }) => {
