@@ -19,9 +19,9 @@ export type Site = {
   readonly proxy: ConfigurationKey;
   readonly namespace: string;
   readonly name: string;
-  /** Of the Gateway's pods, or the Service's selector. */
+  /** The labels of the Gateway's pods, or the Service's selector. */
   readonly labels: Readonly<Record<string, string>>;
-  /** Those with a TCP listener. */
+  /** The ports that have a TCP listener. */
   readonly ports: readonly number[];
   readonly policy: ExtensionPolicy;
 };

@@ -132,5 +132,5 @@ function parseKey(key: string): { readonly service: string; readonly port: numbe
   return { service, port: Number(port) };
 }
 
-/** Of a `routeKey`. */
+/** The namespace in a `routeKey`. */
 const namespaceOfRoute = (key: string): string => key.slice(key.lastIndexOf(" ") + 1, key.indexOf("/"));

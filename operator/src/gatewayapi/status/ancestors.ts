@@ -39,7 +39,7 @@ export function ancestorsStatus(
   return { [list]: entries.slice(0, Math.max(0, max - foreign)) };
 }
 
-/** Those of the Services that the mesh handles. */
+/** The Services among `services` that the mesh handles. */
 export const inMesh = (
   services: readonly string[],
   gatewaysOf: (services: readonly string[]) => readonly string[],
