@@ -86,6 +86,8 @@ describe("constructs for edge settings", () => {
     assert.throws(() => form(gw.EnvoyFilter.directResponse({ status: 204, body: "a" })), /cannot have a body/);
     assert.deepEqual(form(gw.EnvoyFilter.cache()), { cache: {} });
     assert.throws(() => form(gw.EnvoyFilter.cache({ defaultTTL: "1 day" })), /defaultTTL/);
+    assert.deepEqual(form(gw.EnvoyFilter.geoIP({ asnHeader: "x-asn" })), { geoIP: { asnHeader: "x-asn" } });
+    assert.throws(() => form(gw.EnvoyFilter.geoIP({})), /geoIP/);
     assert.deepEqual(form(gw.EnvoyFilter.compression()), { compression: {} });
     assert.throws(() => form(gw.EnvoyFilter.pathRewrite({ pattern: "/", replacement: "/$1" })), /has no group/);
   });

@@ -115,6 +115,9 @@ export const EnvoyFilter = {
   /** Answers requests with stored responses, after all guards. The headers of a response say whether it is stored. */
   cache: (cache: Form<"cache"> = {}): EnvoyFilter => ({ cache }),
 
+  /** Tells the backend the country and the network of the client, from the databases of the GatewayClass. */
+  geoIP: (geoIP: Form<"geoIP">): EnvoyFilter => ({ geoIP }),
+
   /** Compresses responses. */
   compression: (compression: Form<"compression"> = {}): EnvoyFilter => ({ compression }),
 

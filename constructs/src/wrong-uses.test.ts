@@ -307,7 +307,7 @@ const refusedAtSynth: readonly (readonly [string, (shop: Shop) => unknown, strin
           ...gw.EnvoyFilter.localRateLimit({ requests: 1 }),
         },
       }),
-    "[shop/f] spec: Invalid value: exactly one form is needed: filter with typedConfig, or one of apiKeyAuth, backendCredential, basicAuth, bodyLimit, cache, compression, directResponse, errorPages, externalProcessor, forwardAuth, globalRateLimit, headerMutation, headerToMetadata, idleTimeout, jwt, localRateLimit, lua, moduleOverride, oidc, pathRewrite and rbac",
+    "[shop/f] spec: Invalid value: exactly one form is needed: filter with typedConfig, or one of apiKeyAuth, backendCredential, basicAuth, bodyLimit, cache, compression, directResponse, errorPages, externalProcessor, forwardAuth, geoIP, globalRateLimit, headerMutation, headerToMetadata, idleTimeout, jwt, localRateLimit, lua, moduleOverride, oidc, pathRewrite and rbac",
   ],
   [
     "a name in capitals",

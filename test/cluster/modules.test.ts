@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { countryDatabase } from "../../operator/src/modules/databases/testing/index.ts";
 import { addresses, mustRun } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
@@ -197,4 +198,36 @@ function describeModules(): void {
         assert.equal(await greetings(), "three".repeat(10));
       }),
   );
+
+  slow.it("adds agents for a database of countries, by which rbac then decides", async () => {
+    const publish = (code: string) =>
+      pushImage(registry, "countries", "latest", {
+        layers: [{ files: { "countries.mmdb": countryDatabase({ "0.0.0.0/0": code }) } }],
+      });
+    async function allGet(status: string): Promise<void> {
+      const urls = Array.from({ length: 10 }, () => `http://${faults.address}/`);
+      const curl = ["curl", "-si", "-m", "20", "-H", "host: steady.example", "-H", "connection: close", ...urls];
+      const count = async () => (await faults.lab.run(curl)).stdout.split(`HTTP/1.1 ${status}`).length - 1;
+      await until(`the status ${status}`, async () => (await count()) === urls.length || undefined, 120_000);
+    }
+    await publish("FR");
+    const [mesh] = classWithModules({ fetch: { caCertificates: registry.authority } });
+    const database = { url: `oci://${host}/countries:latest`, credentialsSecret: "pull", refreshInterval: "2s" };
+    await faults.applyTo(systemNamespace, { ...mesh, spec: { ...mesh?.spec, geoIP: { countryDatabase: database } } });
+    await system("wait", "--for=condition=DatabasesFresh", "meshconfig/mesh", "--timeout=120s");
+    await faults.becomes(proxies, ".spec.template.spec.initContainers[*].name", /agent/);
+    await faults.rollout(proxies);
+    await faults.apply({
+      apiVersion: "config.aether.io/v1",
+      kind: "HTTPFilter",
+      metadata: { name: "countries" },
+      spec: {
+        targetRefs: [{ group: "gateway.networking.k8s.io", kind: "Gateway", name: "steady" }],
+        rbac: { policies: [{ name: "germany", principals: [{ countries: ["DE"] }] }] },
+      },
+    });
+    await allGet("403");
+    await publish("DE");
+    await allGet("200");
+  });
 }

@@ -27,6 +27,12 @@ const cacheOfA = filterOf("team-a/cache", {
   cache: { afterLogin: "SharePublic" },
 });
 
+/** The Service `session` gets the country of its clients. */
+const countryOfA = filterOf("team-a/country", {
+  targetRefs: [{ name: "session" }],
+  geoIP: { countryHeader: "x-country" },
+});
+
 /** A's rule for a URL of B's host. Only its requests reach the Service with `x-team`. */
 const besideB = (name: string) =>
   routeOf(`team-a/${name}`, {
@@ -48,7 +54,11 @@ function breachesIn({ service, headers, text }: Arrival, hasGatewayLogin: boolea
   const isForged = hasGatewayLogin && (headers[gatewayHeader] ?? "guest") !== "guest";
   if (!isGuarded) return isForged ? [`${gatewayHeader} of Service ${service} was changed`] : [];
   if (service === "locked") return ["a request reached a Service without its password"];
-  return Object.entries({ ...gets, ...(hasGatewayLogin && { [gatewayHeader]: "guest" }) }).flatMap(([name, value]) => {
+  const more = {
+    ...(hasGatewayLogin && { [gatewayHeader]: "guest" }),
+    ...(service === "session" && { "x-country": "DE" }),
+  };
+  return Object.entries({ ...gets, ...more }).flatMap(([name, value]) => {
     const got = Object.entries(headers).flatMap(([spelling, each]) =>
       spelling.replaceAll("_", "-") === name ? [each] : [],
     );
@@ -67,7 +77,7 @@ describe("random objects of another team", function () {
   const seen = { requests: 0, hitsOfB: 0, arrivals: new Map<string, number>() };
 
   before(async () => {
-    teams = await startTwoTeams();
+    teams = await startTwoTeams({ hasDatabases: true });
     assert.equal((await teams.ask("a.test", "/once")).status, 200);
   });
   after(() => teams?.close());
@@ -135,6 +145,7 @@ describe("random objects of another team", function () {
       const objects = [
         ...inputs.flat(),
         cacheOfA,
+        countryOfA,
         ...inputs.map((_, at) => besideB(`b${at}`)),
         ...(hasGatewayLogin ? [gatewayLogin] : []),
       ];

@@ -182,7 +182,13 @@ describe("Each field of the API", () => {
       function outcomeOf(object: Manifest): string | undefined {
         if (readObjects(object).problems.length > 0) return undefined;
         cluster.write(object);
-        return JSON.stringify([dumpTranslation(cluster), dumpTable(cluster.mesh), dumpTable(cluster.classFilters)]);
+        const orders = cluster.databaseOrders && dumpTable(cluster.databaseOrders);
+        return JSON.stringify([
+          dumpTranslation(cluster),
+          dumpTable(cluster.mesh),
+          dumpTable(cluster.classFilters),
+          orders,
+        ]);
       }
 
       function reportsProblem(): boolean {

@@ -62,6 +62,8 @@ export const rootProtoFiles: readonly string[] = [
   "envoy/extensions/filters/http/ext_proc/v3/",
   "envoy/extensions/filters/http/fault/v3/",
   "envoy/extensions/filters/http/filter_chain/v3/",
+  "envoy/extensions/filters/http/geoip/v3/",
+  "envoy/extensions/geoip_providers/maxmind/v3/",
   "envoy/extensions/filters/http/grpc_http1_bridge/v3/",
   "envoy/extensions/filters/http/grpc_http1_reverse_bridge/v3/",
   "envoy/extensions/filters/http/grpc_json_transcoder/v3/",

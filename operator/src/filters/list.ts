@@ -18,6 +18,7 @@ export { extAuthz, externalAuth } from "./external-auth/index.ts";
 export { endpointPicker, externalProcessor, extProc } from "./external-processor/index.ts";
 export { fault } from "./fault/index.ts";
 export { forwardAuth } from "./forward-auth/index.ts";
+export { geoIP } from "./geo-ip/index.ts";
 export { globalRateLimit, ratelimit } from "./global-ratelimit/index.ts";
 export { grpcHttp1Bridge } from "./grpc-http1-bridge/index.ts";
 export { grpcHttp1ReverseBridge } from "./grpc-http1-reverse-bridge/index.ts";

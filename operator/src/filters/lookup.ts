@@ -1,6 +1,6 @@
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import type { ExtensionConfig, RequestFilter } from "../core/ir/index.ts";
-import { compareText } from "../core/lib/index.ts";
+import { compareText, type DatabaseKind } from "../core/lib/index.ts";
 import type { FilterReplay } from "../core/replay/index.ts";
 import {
   type Built,
@@ -86,6 +86,9 @@ export function withoutLateReads<F extends RequestFilter>(filter: F, isHidden: (
   const config = byName.get(filter.filter)?.withoutLateReads?.(filter.config, isHidden) ?? filter.config;
   return config === filter.config ? filter : { ...filter, config };
 }
+
+export const databasesOf = (filter: RequestFilter): readonly DatabaseKind[] =>
+  (isReadable(filter) ? byName.get(filter.filter)?.databasesOf?.(filter.config) : undefined) ?? [];
 
 export const canBuild = (name: string): boolean => byName.has(name);
 

@@ -93,3 +93,4 @@ export { type DeclaredModule, declaredModules } from "./extensions/index.ts";
 export { providersOf } from "./filters/index.ts";
 export { listed } from "./messages.ts";
 export { entryText } from "./entry-text.ts";
+export { databaseField, databasesNamedBy } from "./databases.ts";

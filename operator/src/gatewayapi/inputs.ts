@@ -13,7 +13,7 @@ import {
   type TrafficExtension,
 } from "../core/ir/index.ts";
 import type { Sensitive, Table } from "../core/lib/index.ts";
-import type { ModuleState } from "../modules/index.ts";
+import type { DatabaseState, ModuleState } from "../modules/index.ts";
 import type { Store } from "../core/store/index.ts";
 
 /** All inputs of translation. Equal inputs give the same IR and statuses, whatever the order of changes. */
@@ -46,6 +46,8 @@ export type Inputs = {
   readonly modules?: Table<ReadonlyMap<string, ModuleState>>;
   /** The keys of identity providers, by `providerStateKey`. None: nothing is fetched, and stand-ins take their place. */
   readonly providers?: Table<ProviderState>;
+  /** The databases of classes, by `databaseKey`. None: nothing is fetched. */
+  readonly databases?: Table<DatabaseState>;
   /** At key `current`, what has replaced `sessionKey` of the settings. */
   readonly sessionKeys?: Table<Sensitive>;
   /** Keys of TrafficExtensions whose download takes longer than other changes wait. */

@@ -3,6 +3,7 @@ import { formatProblem, type Table } from "../core/lib/index.ts";
 import { extensionFilterNames } from "../filters/index.ts";
 import { signaturePolicyProblems } from "../modules/index.ts";
 import { translateCacheLimits } from "./cache-limits.ts";
+import { databaseProblems } from "./databases.ts";
 import type { Rejection } from "./inputs.ts";
 import { listed } from "./messages.ts";
 import { joinProblems, type Problem } from "./problem.ts";
@@ -119,7 +120,12 @@ export function validateMeshConfig(
 ): { readonly problems: readonly Problem[]; readonly warnings: readonly Problem[] } {
   const misplaced = meshConfigProblem(mesh, rootNamespace);
   return {
-    problems: [accessLogProblem(mesh) ?? [], signerProblems(mesh), translateCacheLimits(mesh).problems].flat(),
+    problems: [
+      accessLogProblem(mesh) ?? [],
+      signerProblems(mesh),
+      translateCacheLimits(mesh).problems,
+      databaseProblems(mesh),
+    ].flat(),
     warnings: misplaced === undefined ? [...strangeFilters(mesh), ...overriddenFields(mesh)] : [misplaced],
   };
 }
@@ -141,6 +147,7 @@ export const neglectedPart = (mesh: MeshConfig, quarantine: Table<Rejection>): P
       strangeFilters(mesh),
       signerProblems(mesh),
       translateCacheLimits(mesh).problems,
+      databaseProblems(mesh),
     ].flat(),
   );
 

@@ -2,6 +2,7 @@
 
 import type { GatewayKey, Ir, Listener, ProviderOrder } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
+import type { DatabaseOrder } from "../modules/index.ts";
 import {
   createAttachments,
   createAttachPoints,
@@ -18,6 +19,7 @@ import {
   translateBackendKinds,
 } from "./backends/index.ts";
 import { createClasses } from "./classes.ts";
+import { createDatabaseOrders } from "./databases.ts";
 import type { ExtensionPlans, Extensions } from "./extensions/index.ts";
 import {
   type ClassFilters,
@@ -113,6 +115,8 @@ export type Translation = {
   readonly extensionPlans: ExtensionPlans;
   /** By HTTPFilter key. */
   readonly providerOrders: Table<readonly ProviderOrder[]>;
+  /** By the name of the class. Programs of earlier releases build a translation without it. */
+  readonly databaseOrders?: Table<readonly DatabaseOrder[]>;
   readonly sitesSelectedBy: Extensions["selectedBy"];
   /** By `statusKey`. */
   readonly statuses: Table<DesiredStatus>;
@@ -191,6 +195,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     listenerGroups: side.listenerGroups,
     extensionPlans: routes.extensions.plans,
     providerOrders: createProviderOrders(graph, filters, routes.endpoints),
+    databaseOrders: createDatabaseOrders(graph, inputs.store, side.classes, side.classFilters),
     sitesSelectedBy: routes.extensions.selectedBy,
     gateways,
     unclaimed: createUnclaimedGateways(graph, inputs),

@@ -22,7 +22,7 @@ import type {
   UdpProxy,
   Telemetry,
 } from "../core/ir/index.ts";
-import type { Table } from "../core/lib/index.ts";
+import type { DatabaseKind, Table } from "../core/lib/index.ts";
 import type { Problem } from "./problem.ts";
 import type { RouteKindName } from "./route-objects.ts";
 
@@ -272,6 +272,10 @@ export type ClassFilters = {
   readonly luaNamespaces?: readonly string[];
   /** Set if the class states any. */
   readonly cacheLimits?: CacheLimits;
+  /** Set if the class names any. */
+  readonly databases?: readonly DatabaseKind[];
+  /** Set for the Envoys of the mesh, which cannot get databases. */
+  readonly isOfNodes?: true;
 };
 
 /** An HTTPFilter that a rule or listener refers to, and that the Gateway's class must allow. */
@@ -280,6 +284,10 @@ export type FilterNeed = {
   readonly filter: string;
   /** Key of the HTTPFilter. */
   readonly key: string;
+  /** The databases that the class must name. Never empty. */
+  readonly databases?: readonly DatabaseKind[];
+  /** It needs nothing else. */
+  readonly isAlwaysAllowed?: true;
 };
 
 /** A typed form that is no filter in the chain, but a setting of the route. */

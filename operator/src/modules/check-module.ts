@@ -1,7 +1,9 @@
-import { open, stat } from "node:fs/promises";
+import { open, readFile, stat } from "node:fs/promises";
+import type { DatabaseKind } from "../core/lib/index.ts";
+import { verifyDatabase } from "./databases/verify.ts";
 import { ModuleFault } from "./fault.ts";
 import { expectHooks, readNativeModule, takesRouteConfig } from "./native.ts";
-import type { ModulePolicy, ModuleRequest, ReadyModule } from "./types.ts";
+import type { FileRequest, ModulePolicy, ReadyModule } from "./types.ts";
 import { builtFor, closeRange, fromAbi, claimProblem, parseEnvoyVersion, type VersionClaim } from "./version/index.ts";
 
 export type ModuleFile = {
@@ -16,7 +18,7 @@ export type CheckedModule = Pick<ReadyModule, "acceptsRouteConfig" | "startsThre
 /** Throws a `ModuleFault` if Envoy cannot or must not use the file. Never executes it. */
 export async function checkModule(
   file: ModuleFile,
-  request: ModuleRequest,
+  request: FileRequest,
   policy: ModulePolicy,
   architecture: string,
 ): Promise<CheckedModule> {
@@ -25,7 +27,7 @@ export async function checkModule(
     throw new ModuleFault("TooLarge", `the module has more than ${policy.maxBytes} bytes`);
   try {
     if (request.kind === "native") return await checkNative(file, request, policy, architecture);
-    await expectWasm(file.path);
+    await (request.kind === "wasm" ? expectWasm(file.path) : expectDatabase(file, request.kind));
     return { acceptsRouteConfig: false };
   } catch (error) {
     const isContent = error instanceof ModuleFault && error.reason !== "IncompatibleVersion";
@@ -36,7 +38,7 @@ export async function checkModule(
 
 async function checkNative(
   { path, claim }: ModuleFile,
-  { use, builtForEnvoy }: ModuleRequest,
+  { use, builtForEnvoy }: FileRequest,
   { envoyVersion, enforceEnvoyVersion }: ModulePolicy,
   architecture: string,
 ): Promise<CheckedModule> {
@@ -60,6 +62,14 @@ async function checkNative(
   if (problem === undefined) return checked;
   if (enforceEnvoyVersion) throw new ModuleFault("IncompatibleVersion", problem);
   return { ...checked, warning: `${problem}; it is loaded all the same, since versions are not enforced` };
+}
+
+/** Each fetch checks its file several times, and a large database takes seconds. */
+const verified = new Set<string>();
+
+async function expectDatabase({ path, sha256 }: ModuleFile, kind: DatabaseKind): Promise<void> {
+  if (!verified.has(`${kind} ${sha256}`)) await verifyDatabase(await readFile(path), kind);
+  verified.add(`${kind} ${sha256}`);
 }
 
 const wasmMark = Buffer.from("0061736d01000000", "hex");

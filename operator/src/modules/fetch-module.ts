@@ -16,7 +16,7 @@ import {
 } from "./oci/index.ts";
 import type { Signer } from "./signatures/signer.ts";
 import { parseSourceUrl, type SourceUrl } from "./source-url.ts";
-import type { ModulePolicy, ModuleRequest } from "./types.ts";
+import type { FileRequest, ModulePolicy } from "./types.ts";
 import { Budget } from "./unpack/budget.ts";
 import { chooseCandidate, createCollector } from "./unpack/collector.ts";
 import { unpack } from "./unpack/unpack.ts";
@@ -60,7 +60,7 @@ const loadSignatures = () => import("./signatures/index.ts");
 const maxSignatureBytes = 1024 * 1024;
 
 /** Fetches the file from its source, and verifies its hash and signature. Nothing is unpacked before that has passed. Throws a `ModuleFault`. */
-export async function fetchModule(request: ModuleRequest, policy: ModulePolicy, fetching: Fetching): Promise<Fetched> {
+export async function fetchModule(request: FileRequest, policy: ModulePolicy, fetching: Fetching): Promise<Fetched> {
   const source = parseSourceUrl(request, policy);
   if (source.kind === "image") return fetchImage(source.reference, request, policy, fetching);
   const path =
@@ -105,15 +105,17 @@ async function signerOfFile(
 
 async function fetchFile(
   url: URL,
-  { sha256 }: ModuleRequest,
+  { sha256, authorization }: FileRequest,
   { maxBytes }: ModulePolicy,
   { client, clock, signal, folder }: Fetching,
 ): Promise<string> {
   const what = `${url.origin}${url.pathname}`;
   const path = join(folder, "download");
+  // A hash protects the content, but not the credentials.
+  const isPinned = sha256 !== undefined && authorization === undefined;
   await retried(
     async () =>
-      download(await expectOk(await client.get(url, { signal, isPinned: sha256 !== undefined }), what), {
+      download(await expectOk(await client.get(url, { signal, isPinned, authorization }), what), {
         path,
         maxBytes,
         what,
@@ -142,7 +144,7 @@ async function findFile(
 
 async function fetchImage(
   reference: Extract<SourceUrl, { kind: "image" }>["reference"],
-  request: ModuleRequest,
+  request: FileRequest,
   policy: ModulePolicy,
   { client, clock, signal, folder, architecture, isKnown }: Fetching,
 ): Promise<Fetched> {
@@ -232,7 +234,7 @@ function claimInManifest(text: string): VersionClaim | undefined {
   return supports(field("minEnvoyVersion"), field("maxEnvoyVersion"));
 }
 
-type Choosing = { readonly request: ModuleRequest; readonly name: string; readonly digests: readonly string[] };
+type Choosing = { readonly request: FileRequest; readonly name: string; readonly digests: readonly string[] };
 
 /** The hash may be that of the file, or of the image as a whole: then every link down to the file was checked. */
 function choose(collector: ReturnType<typeof createCollector>, { request, name, digests }: Choosing) {

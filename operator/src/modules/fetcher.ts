@@ -5,7 +5,7 @@ import { ModuleFault } from "./fault.ts";
 import { createHttpClient, type HttpClient } from "./http/index.ts";
 import type { ObtainedModule, Obtaining } from "./obtain-module.ts";
 import { Turnstile } from "./turnstile.ts";
-import type { FetchPolicy, ModuleFailureReason, WantedModule } from "./types.ts";
+import type { FetchPolicy, FileRequest, ModuleFailureReason, ModulePolicy } from "./types.ts";
 
 export type FetcherOptions = {
   readonly allowsLoopback?: boolean;
@@ -29,12 +29,10 @@ export type ModuleCounters = {
   readonly results: Map<"Success" | ModuleFailureReason, number>;
 };
 
+type WantedFile = { readonly request: FileRequest; readonly policy: ModulePolicy };
+
 export type Fetcher = {
-  readonly obtain: (
-    wanted: WantedModule,
-    signal: AbortSignal,
-    onFetch: Obtaining["onFetch"],
-  ) => Promise<ObtainedModule>;
+  readonly obtain: (wanted: WantedFile, signal: AbortSignal, onFetch: Obtaining["onFetch"]) => Promise<ObtainedModule>;
   readonly counters: ModuleCounters;
 };
 
@@ -62,7 +60,7 @@ export function createFetcher(cache: ModuleCache, clock: Clock, options: Fetcher
     return recent.client;
   }
 
-  async function limited<T>({ url, requester }: WantedModule["request"], download: () => Promise<T>): Promise<T> {
+  async function limited<T>({ url, requester }: FileRequest, download: () => Promise<T>): Promise<T> {
     const [host = ""] = url.replace(/^\w+:\/\//, "").split("/");
     const key = `${host} ${namespaceOf(requester)}`;
     const turnstile = turnstiles.get(key) ?? new Turnstile(maxDownloads);
@@ -85,7 +83,7 @@ export function createFetcher(cache: ModuleCache, clock: Clock, options: Fetcher
   }
 
   async function obtain(
-    { request, policy }: WantedModule,
+    { request, policy }: WantedFile,
     signal: AbortSignal,
     onFetch: Obtaining["onFetch"],
   ): Promise<ObtainedModule> {

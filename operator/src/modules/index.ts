@@ -1,3 +1,15 @@
+export {
+  createDatabaseStore,
+  databaseKey,
+  type DatabaseOffer,
+  type DatabaseOrder,
+  type DatabaseSource,
+  type DatabaseState,
+  type DatabaseStore,
+  maxDatabaseBytes,
+  type RunningDatabaseStore,
+} from "./databases/store.ts";
+export { download } from "./download.ts";
 export { isSignatureReason, ModuleFault } from "./fault.ts";
 export { ownArchitecture } from "./fetcher.ts";
 export { createHttpClient, expectOk, type HttpClient, type HttpResponse, readBody, type Via } from "./http/index.ts";

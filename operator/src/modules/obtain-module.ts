@@ -8,7 +8,7 @@ import { fetchModule } from "./fetch-module.ts";
 import type { HttpClient } from "./http/index.ts";
 import { accepts } from "./signatures/signer.ts";
 import { expandUrl, parseSourceUrl } from "./source-url.ts";
-import type { ModulePolicy, ModuleRequest } from "./types.ts";
+import type { FileRequest, ModulePolicy } from "./types.ts";
 
 export type Obtaining = {
   readonly cache: ModuleCache;
@@ -31,7 +31,7 @@ const maxSigners = 8;
 
 /** Gets a module from the cache if possible, else from its source. Throws a `ModuleFault`. */
 export async function obtainModule(
-  request: ModuleRequest,
+  request: FileRequest,
   policy: ModulePolicy,
   obtaining: Obtaining,
 ): Promise<ObtainedModule> {
@@ -65,7 +65,7 @@ export async function obtainModule(
 async function fetchIntoCache(
   key: string,
   before: CachedModule | undefined,
-  request: ModuleRequest,
+  request: FileRequest,
   policy: ModulePolicy,
   { cache, client, clock, signal, architecture }: Obtaining,
 ): Promise<CachedModule> {
@@ -93,7 +93,7 @@ async function fetchIntoCache(
   });
 }
 
-const isAskedFor = ({ sha256, digests }: CachedModule, request: ModuleRequest): boolean =>
+const isAskedFor = ({ sha256, digests }: CachedModule, request: FileRequest): boolean =>
   request.sha256 === undefined || [sha256, ...digests].includes(request.sha256);
 
 const isSigned = ({ signers = [] }: CachedModule, { signatures }: ModulePolicy): boolean =>
@@ -104,14 +104,14 @@ const isSigned = ({ signers = [] }: CachedModule, { signatures }: ModulePolicy):
  * credentials are part of it too: knowing the name of a private image must not be enough to get it from the cache.
  * A class that needs no signature must not replace the last signed build of one that does.
  */
-function keyOf({ kind, url, sha256, pullSecret }: ModuleRequest, policy: ModulePolicy, architecture: string): string {
+function keyOf({ kind, url, sha256, pullSecret }: FileRequest, policy: ModulePolicy, architecture: string): string {
   const parts = [kind, expandUrl(url, policy.envoyVersion), architecture, sha256 ?? pullSecret?.reveal()];
   if (policy.signatures) parts.push("signed");
   return createHash("sha256").update(JSON.stringify(parts)).digest("hex");
 }
 
 /** An image can have several files. The kind, the hash and the repository's name choose one, so the digests alone do not name a module. */
-function imageKeyOf(request: ModuleRequest, policy: ModulePolicy, digests: readonly string[]): string {
+function imageKeyOf(request: FileRequest, policy: ModulePolicy, digests: readonly string[]): string {
   const source = parseSourceUrl(request, policy);
   const { registry, repository } = source.kind === "image" ? source.reference : {};
   const parts = [digests, registry, repository, request.kind, request.sha256];
@@ -119,7 +119,7 @@ function imageKeyOf(request: ModuleRequest, policy: ModulePolicy, digests: reado
 }
 
 /** Whether to ask the source although the cache has the module. */
-function looksForNews(request: ModuleRequest, policy: ModulePolicy): boolean {
+function looksForNews(request: FileRequest, policy: ModulePolicy): boolean {
   const source = parseSourceUrl(request, policy);
   if (source.kind === "file") return true;
   const { tag, digest } = source.kind === "image" ? source.reference : {};

@@ -1,4 +1,4 @@
-import type { Sensitive } from "../core/lib/index.ts";
+import type { DatabaseKind, Sensitive } from "../core/lib/index.ts";
 
 /** Code for Envoy that an extension needs. Equal requests share one download. */
 export type ModuleRequest = {
@@ -24,6 +24,22 @@ export type ModuleRequest = {
   readonly failOpen?: boolean;
   /** Who the download is for, in logs and messages: `TrafficExtension namespace/name`. Ignored when requests are compared. */
   readonly requester: string;
+};
+
+/** Databases are fetched and cached as modules are. */
+export type FileKind = ModuleRequest["kind"] | DatabaseKind;
+
+export type FileRequest = Omit<ModuleRequest, "kind"> & {
+  readonly kind: FileKind;
+  /** The header `Authorization`, for http(s). */
+  readonly authorization?: Sensitive;
+};
+
+export const suffixes: Readonly<Record<FileKind, string>> = {
+  native: ".so",
+  wasm: ".wasm",
+  country: ".mmdb",
+  asn: ".mmdb",
 };
 
 export type WantedModule = {

@@ -28,7 +28,7 @@ const otherKinds = Object.keys(storedKinds).filter(
 /** These would make Envoy or the operator call other hosts, or are no choice of a valid object. */
 const unused = /^(?:external(?:Hostname|Name)|wasm|dynamicModule|keysURL|group|kind|filter|typedConfig|valuesFrom)$/;
 
-const headers = [gatewayHeader, "x-role", "x-api-key", "x-session", "x-script", "x-user"]
+const headers = [gatewayHeader, "x-role", "x-api-key", "x-session", "x-script", "x-user", "x-country"]
   .flatMap((name) => [name, name, name.replace("-", "_"), name.toUpperCase()])
   .concat("x-copy", "x-copy", "authorization");
 
@@ -82,6 +82,7 @@ export function tenantObjects(name: string, port: number, random: () => number):
   function textsFor(path: string): readonly string[] {
     if (path.endsWith("inlineCode")) return scripts;
     if (path.endsWith("issuer")) return ["https://issuer.invalid"];
+    if (path.endsWith("countries")) return ["DE", "FR"];
     if (/claims?$/.test(path)) return ["wish"];
     if (/metadata\w+$/.test(path)) return ["copy"];
     if (/(?:host|hostnames?)$/i.test(path)) return ["a.test", "*.test", "b.test"];

@@ -1,7 +1,7 @@
 // Team A owns a Gateway and guarded Services. Team B has the grant that routes need to forward to them. Servers note what reaches each team.
 import { createHash, generateKeyPairSync, sign } from "node:crypto";
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { Agent, createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { createServer as createHttp2Server } from "node:http2";
 import { type AddressInfo, createServer as createTcpServer, type Server, type Socket } from "node:net";
@@ -9,6 +9,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Change, keyOf, storedKindOf } from "../../../operator/src/core/store/index.ts";
 import { extensionFilterNames } from "../../../operator/src/filters/index.ts";
+import { silentLogger } from "../../../operator/src/core/lib/index.ts";
+import { asnDatabase, countryDatabase } from "../../../operator/src/modules/databases/testing/index.ts";
+import { createDelivery } from "../../../operator/src/serve/delivery/index.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send, type SendOptions } from "../../support/http-client.ts";
 import { admit, type Manifest } from "../../support/translation.ts";
@@ -143,7 +146,7 @@ function serviceAt(key: string, server: Server): readonly Manifest[] {
   return [object("v1", "Service", key, { spec: { ports: [{ name: "http", port: 80 }] } }), { ...slice, metadata }];
 }
 
-function objectsOfA(port: number, tcpPort: number): readonly Manifest[] {
+function objectsOfA(port: number, tcpPort: number, geoIP: object | undefined): readonly Manifest[] {
   const all = { namespaces: { from: "All" } };
   const settings = { group: "config.aether.io", kind: "MeshConfig", name: "class", namespace: "gatewright-system" };
   const spec = { controllerName: "gatewright.dev/gateway-controller", parametersRef: settings };
@@ -156,6 +159,7 @@ function objectsOfA(port: number, tcpPort: number): readonly Manifest[] {
       spec: {
         extensionFilters: { allowed: extensionFilterNames },
         trafficExtensions: { luaNamespaces: ["team-a", "team-b"] },
+        ...(geoIP && { geoIP }),
       },
     }),
     object(`${api}/v1`, "Gateway", "team-a/gw", {
@@ -267,15 +271,30 @@ function changeOf(manifest: Manifest, generation: number): Change {
   return { kind, key: keyOf(admitted), object: admitted } as unknown as Change;
 }
 
+/** They place all clients in Germany. */
+async function startDatabases(folder: string) {
+  const [countries, networks] = [join(folder, "country.mmdb"), join(folder, "asn.mmdb")];
+  await writeFile(countries, countryDatabase({ "127.0.0.0/8": "DE" }));
+  await writeFile(networks, asnDatabase({ "127.0.0.0/8": 64_496 }));
+  return {
+    geoIP: { countryDatabase: { url: `file://${countries}` }, asnDatabase: { url: `file://${networks}` } },
+    modules: createDelivery({ logger: silentLogger, cacheFolder: join(folder, "cache"), sharesDisk: true }),
+  };
+}
+
 export type TwoTeams = Awaited<ReturnType<typeof startTwoTeams>>;
 
-export async function startTwoTeams() {
+export async function startTwoTeams({ hasDatabases = false } = {}) {
   const arrivals: Arrival[] = [];
   const folder = await mkdtemp(join(tmpdir(), "gatewright-teams-"));
   const [port, tcpPort, servers] = await Promise.all([freePort(), freePort(), startServers(arrivals)]);
-  const [control, envoy] = await Promise.all([startControlPlane(folder), startDataPlane(folder)]);
+  const { geoIP, modules } = hasDatabases ? await startDatabases(folder) : {};
+  const [control, envoy] = await Promise.all([
+    startControlPlane(folder, modules && { modules }, modules?.serving),
+    startDataPlane(folder),
+  ]);
   const { reconciler } = control;
-  const lasting = [...objectsOfA(port, tcpPort), ...servers.objects];
+  const lasting = [...objectsOfA(port, tcpPort, geoIP), ...servers.objects];
   reconciler.apply(lasting.map((each) => changeOf(each, 1)));
   reconciler.synced();
   const agent = new Agent({ keepAlive: true });
@@ -324,6 +343,7 @@ export async function startTwoTeams() {
       await envoy.kill();
       servers.close();
       await control.close();
+      await modules?.close();
       await rm(folder, { recursive: true });
     },
   };

@@ -92,6 +92,23 @@ type RBACPrincipal struct {
 	// +kubebuilder:validation:Pattern=`^[0-9a-fA-F:.]+/[0-9]+$`
 	CIDR *string `json:"cidr,omitempty"`
 
+	// Countries match a client in any of them, by `geoIP.countryDatabase` of the class. They never match an address that
+	// the database does not know.
+	//
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=256
+	Countries []CountryCode `json:"countries,omitempty"`
+
+	// ASNs match a client in any of these autonomous systems, by `geoIP.asnDatabase` of the class.
+	//
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=256
+	ASNs []ASN `json:"asns,omitempty"`
+
 	// Claim is a claim of the client's JSON Web Token, which `jwt` of the same rule has verified.
 	//
 	// +optional

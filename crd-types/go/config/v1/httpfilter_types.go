@@ -55,7 +55,7 @@ type HTTPFilterList struct {
 // HTTPFilterSpec is the filter and where it applies.
 //
 // +kubebuilder:validation:XValidation:message="filter and typedConfig go together",rule="has(self.filter) == has(self.typedConfig)"
-// +kubebuilder:validation:XValidation:message="exactly one form is needed: filter with typedConfig, or one of apiKeyAuth, backendCredential, basicAuth, bodyLimit, cache, compression, directResponse, errorPages, externalProcessor, forwardAuth, globalRateLimit, headerMutation, headerToMetadata, idleTimeout, jwt, localRateLimit, lua, moduleOverride, oidc, pathRewrite and rbac",rule="[has(self.filter) || has(self.typedConfig), has(self.apiKeyAuth), has(self.backendCredential), has(self.basicAuth), has(self.bodyLimit), has(self.cache), has(self.compression), has(self.directResponse), has(self.errorPages), has(self.externalProcessor), has(self.forwardAuth), has(self.globalRateLimit), has(self.headerMutation), has(self.headerToMetadata), has(self.idleTimeout), has(self.jwt), has(self.localRateLimit), has(self.lua), has(self.moduleOverride), has(self.oidc), has(self.pathRewrite), has(self.rbac)].exists_one(form, form)"
+// +kubebuilder:validation:XValidation:message="exactly one form is needed: filter with typedConfig, or one of apiKeyAuth, backendCredential, basicAuth, bodyLimit, cache, compression, directResponse, errorPages, externalProcessor, forwardAuth, geoIP, globalRateLimit, headerMutation, headerToMetadata, idleTimeout, jwt, localRateLimit, lua, moduleOverride, oidc, pathRewrite and rbac",rule="[has(self.filter) || has(self.typedConfig), has(self.apiKeyAuth), has(self.backendCredential), has(self.basicAuth), has(self.bodyLimit), has(self.cache), has(self.compression), has(self.directResponse), has(self.errorPages), has(self.externalProcessor), has(self.forwardAuth), has(self.geoIP), has(self.globalRateLimit), has(self.headerMutation), has(self.headerToMetadata), has(self.idleTimeout), has(self.jwt), has(self.localRateLimit), has(self.lua), has(self.moduleOverride), has(self.oidc), has(self.pathRewrite), has(self.rbac)].exists_one(form, form)"
 // +kubebuilder:validation:XValidation:message="valuesFrom needs typedConfig",rule="!has(self.valuesFrom) || size(self.valuesFrom) == 0 || has(self.typedConfig)"
 // +kubebuilder:validation:XValidation:message="backendRef needs typedConfig",rule="!has(self.backendRef) || has(self.typedConfig)"
 // +kubebuilder:validation:XValidation:message="a filter of scope chain needs targetRefs",rule="!has(self.scope) || !(self.scope in ['chain', 'CHAIN', 'SCOPE_CHAIN']) || (has(self.targetRefs) && size(self.targetRefs) > 0)"
@@ -135,6 +135,11 @@ type HTTPFilterSpec struct {
 	//
 	// +optional
 	ForwardAuth *ForwardAuth `json:"forwardAuth,omitempty"`
+
+	// GeoIP tells the backend the country and the network of the client.
+	//
+	// +optional
+	GeoIP *GeoIP `json:"geoIP,omitempty"`
 
 	// GlobalRateLimit limits the number of requests across all Envoys.
 	//

@@ -116,6 +116,11 @@ type MeshConfigSpec struct {
 	// +optional
 	Cache *CachePolicy `json:"cache,omitempty"`
 
+	// GeoIP names the databases with the countries and networks of clients.
+	//
+	// +optional
+	GeoIP *GeoIPPolicy `json:"geoIP,omitempty"`
+
 	// RateLimitService keeps the counts of `globalRateLimit`, for all classes: of several that name one, the first by name
 	// counts. Default: port 8081 of `gatewright-ratelimit`, which the chart can deploy.
 	//

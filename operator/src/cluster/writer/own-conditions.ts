@@ -6,6 +6,7 @@ export const ownConditions: ReadonlySet<string> = new Set([
   "Accepted",
   "AddressesAssigned",
   "Conflicted",
+  "DatabasesFresh",
   "DefaultGateway",
   "Detached",
   "HTTP3",

@@ -97,7 +97,10 @@ export function createProxies(options: ProxiesOptions): Proxies {
     };
     const image = proxy.hasAgent && options.agentImage;
     if (proxy.hasAgent && image === undefined)
-      logger.warn({ gateway: key }, "module delivery Agent needs --agent-image; the proxies use the mirror instead");
+      logger.warn(
+        { gateway: key },
+        "module delivery Agent and geoIP need --agent-image; the proxies use the mirror instead, and get no database",
+      );
     const objects = desiredInfra(options.hold?.(key, proxy) ?? proxy, {
       controllerName: options.controllerName,
       files: proxyFiles(proxy, ads, image !== undefined),

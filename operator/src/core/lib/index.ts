@@ -74,3 +74,4 @@ export { trimmed } from "./few.ts";
 export { normalizeHtpasswd } from "./htpasswd.ts";
 export { createSharing } from "./sharing.ts";
 export { createRivals } from "./rivals.ts";
+export { type DatabaseKind, databaseKinds, type Lookup, lookupScript } from "./databases.ts";

@@ -7,6 +7,7 @@ import { normalizeSchemes, replayAuthScheme } from "./auth-scheme.ts";
 import type { MessageCheck } from "./checks.ts";
 import type { Filter, NamedFilter } from "./filter.ts";
 import { removeForgedHeaders } from "./identity-headers.ts";
+import { replayLookup } from "./lookup.ts";
 import type { Prepared } from "./prepared.ts";
 import { preservingQuery, replayQueryMutation } from "./query.ts";
 import { type TypedForm, typedForm } from "./typed-form.ts";
@@ -85,6 +86,7 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
       const parts = prepared(config.value);
       return {
         ...(parts.before && { before: parts.before }),
+        ...(parts.beforeWaits && { beforeWaits: true }),
         filters: withHelpers(name, parts),
         ...(parts.after && { after: parts.after }),
         ...(traits.limitsBody && { forUpgrades: [] }),
@@ -119,6 +121,7 @@ function withHelpers(name: string, prepared: Prepared): readonly NamedFilter[] {
 /** For the scripts that support other filters. */
 export const helperReplays: Filter["replays"] = {
   auth_scheme: replayAuthScheme,
+  geoip: replayLookup,
   limit_headers: passes,
   limit_key: passes,
   note_headers: passes,

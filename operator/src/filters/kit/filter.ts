@@ -1,6 +1,6 @@
 import type { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
 import type { RequestFilter, Server } from "../../core/ir/index.ts";
-import type { Sensitive } from "../../core/lib/index.ts";
+import type { DatabaseKind, Sensitive } from "../../core/lib/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 import type { FilterReplay } from "../../core/replay/index.ts";
 import type { Traits } from "./traits.ts";
@@ -78,6 +78,8 @@ export type Filter<Config = unknown> = {
   cookiePrefixOf?(filter: RequestFilter<Config>): string;
   /** Tells which headers belong to a login or a Service, and lets `check` warn where the order of filters matters. Default: it uses none. */
   headersOf?(config: Config): HeaderUse;
+  /** The databases of its `buildLookup`, which the class must name. */
+  databasesOf?(config: Config): readonly DatabaseKind[];
   /** The keys of the metadata in which it leaves claims, or looks for them. Default: `claimsKey`. */
   claimKeysOf?(config: Config): readonly string[];
   /** Matches the `RESPONSE_CODE_DETAILS` with which it refuses a request, so that the dashboard can name it. */

@@ -17,6 +17,7 @@ export * from "./filter.ts";
 export * from "./identity-headers.ts";
 export * from "./limit-headers.ts";
 export * from "./limit-keys.ts";
+export * from "./lookup.ts";
 export * from "./script.ts";
 export * from "./server-call.ts";
 export * from "./traits.ts";

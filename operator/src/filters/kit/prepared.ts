@@ -14,6 +14,8 @@ export type Prepared = {
   readonly identityHeaders?: IdentityHeaders;
   /** Instant filters that run before it, in a step of their own. */
   readonly before?: readonly NamedFilter[];
+  /** Set if the last of `before` may wait after all. */
+  readonly beforeWaits?: true;
   /** The same after it, which a filter that may wait needs. */
   readonly after?: readonly NamedFilter[];
   /** Instant filters that run after it. */

@@ -12,6 +12,8 @@ export type Traits = {
   readonly restricts?: true;
   /** It verifies credentials. */
   readonly authenticates?: true;
+  /** It verifies no credentials, but its headers are kept from other filters as those of a login are. */
+  readonly vouches?: true;
   /** It leaves the claims of a verified token for later filters. */
   readonly verifiesClaims?: true;
   /** It leaves the client of a verified API key for later filters. */
@@ -89,6 +91,9 @@ export type Traits = {
 
 /** It lets only some clients through. A body limit keeps no client out. */
 export const restrictsAccess = ({ isGuard, limitsBody }: Traits): boolean => isGuard === true && limitsBody !== true;
+
+/** Backends trust the headers that it sets. */
+export const vouchesForHeaders = ({ authenticates, vouches }: Traits): boolean => (authenticates ?? vouches) === true;
 
 /** A limit that counts by identity is not included, because it never runs before a login. */
 export const isRateLimit = ({ isLimit, isSharedLimit, isGuard, needsIdentity }: Traits): boolean =>

@@ -1,6 +1,7 @@
 import type { ClaimMatch, RBACPermission, RBACPolicy, RBACPrincipal } from "@gatewright/crd-types/config/v1";
 import { claimPaths } from "../../core/lib/index.ts";
 import { claimsKey, type TypedForm } from "../kit/index.ts";
+import { locatedIn } from "./places.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/rbac_filter */
 export const form: TypedForm<"rbac"> = {
@@ -37,11 +38,13 @@ function every(parts: readonly object[], all: (parts: readonly object[]) => obje
   return others.length === 0 ? first : all(parts);
 }
 
-function principal({ spiffeId, namespace, cidr, claim }: RBACPrincipal, action: string): object {
+function principal({ spiffeId, namespace, cidr, countries, asns, claim }: RBACPrincipal, action: string): object {
   const parts = [
     ...(spiffeId === undefined ? [] : [{ authenticated: { principalName: { exact: spiffeId } } }]),
     ...(namespace === undefined ? [] : [inNamespace(namespace)]),
     ...(cidr === undefined ? [] : [{ remoteIp: rangeOf(cidr) }]),
+    ...(countries === undefined ? [] : [locatedIn("country", countries)]),
+    ...(asns === undefined ? [] : [locatedIn("asn", asns)]),
     ...(claim === undefined ? [] : [claims(claim, action)]),
   ];
   return every(parts, (ids) => ({ andIds: { ids } }));

@@ -3,14 +3,19 @@ import {
   RBACSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { packAny } from "../../core/proto/index.ts";
-import { envoyFilter } from "../kit/index.ts";
+import { buildLookup, databasesIn, envoyFilter, removeResults } from "../kit/index.ts";
 import { rbacChecks } from "./checks.ts";
 import { claimKeysIn, claimTraitsOf } from "./claims.ts";
 import { form } from "./form.ts";
 import { coverRbacPaths } from "./paths.ts";
+import { resultsReadBy } from "./places.ts";
 import { replayRbac } from "./replay.ts";
 
 const traits = { isInstant: true, isGuard: true } as const;
+/** A lookup makes the request wait. */
+const withLookup = { keepsPath: true, isGuard: true } as const;
+
+const databasesOf = ({ value }: { readonly value: Uint8Array }) => databasesIn(resultsReadBy(value));
 
 export const rbac = envoyFilter({
   name: "envoy.filters.http.rbac",
@@ -19,12 +24,21 @@ export const rbac = envoyFilter({
   reason: "can only refuse requests",
   byDefault: true,
   traits,
-  traitsFor: ({ value }) => ({ ...traits, ...claimTraitsOf(value) }),
+  traitsFor: (config) => ({
+    ...(databasesOf(config).length > 0 ? withLookup : traits),
+    ...claimTraitsOf(config.value),
+  }),
+  databasesOf,
   claimKeysOf: ({ value }) => claimKeysIn(value),
   perRoute: RBACPerRouteSchema,
   prepare: ({ rbac: config }) => {
     if (config !== undefined) coverRbacPaths(config);
-    return { typedConfig: packAny(RBACSchema, config ?? {}) };
+    const typedConfig = packAny(RBACSchema, config ?? {});
+    const headers = resultsReadBy(typedConfig.value);
+    if (databasesIn(headers).length === 0) return { typedConfig };
+    // Rules that are only audited refuse nothing, also without a database.
+    const before = buildLookup({ headers, isRequired: (config?.rules ?? config?.matcher) !== undefined });
+    return { typedConfig, before, beforeWaits: true, after: [removeResults(headers)] };
   },
   isInOldChains: true,
   checks: rbacChecks,

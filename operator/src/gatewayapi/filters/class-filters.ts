@@ -1,16 +1,24 @@
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
-import { defaultExtensionFilters, extensionFilterNames, traitsOfName } from "../../filters/index.ts";
+import { databasesOf, defaultExtensionFilters, extensionFilterNames, traitsOfName } from "../../filters/index.ts";
 import { translateCacheLimits } from "../cache-limits.ts";
+import { databaseField, databasesNamedBy } from "../databases.ts";
 import { describeClass } from "../messages.ts";
 import type { Problem } from "../problem.ts";
-import type { ClassFilters, ClassView, FilterNeed } from "../views.ts";
+import type { ClassFilters, ClassView, FilterNeed, FilterView } from "../views.ts";
 
 /** `root` is the operator's namespace. */
 export function classFiltersOf(className: string, mesh: ClassView["mesh"], root?: string): ClassFilters {
   const { extensionFilters: { allowed, order } = {}, rootNamespace = root, trafficExtensions } = mesh?.spec ?? {};
   const luaNamespaces = [rootNamespace ?? [], trafficExtensions?.luaNamespaces ?? []].flat();
-  const filters = { className, allowed: allowed ?? defaultExtensionFilters, order: order ?? [], luaNamespaces };
+  const databases = databasesNamedBy(mesh).map(([kind]) => kind);
+  const filters = {
+    className,
+    allowed: allowed ?? defaultExtensionFilters,
+    order: order ?? [],
+    luaNamespaces,
+    ...(databases.length > 0 && { databases }),
+  };
   return mesh?.spec?.cache ? { ...filters, cacheLimits: translateCacheLimits(mesh).limits } : filters;
 }
 
@@ -30,13 +38,37 @@ export const createClassFilters = (
     equal: deepEqual,
   });
 
+/** What an HTTPFilter needs of a class. Undefined if every class can serve it. */
+export function needOf(key: string, view: FilterView): FilterNeed | undefined {
+  if (view.kind !== "valid") return undefined;
+  const { filter, config, typed } = view;
+  const databases = databasesOf({ filter, config });
+  if (databases.length === 0) return typed ? undefined : { filter, key };
+  return { filter, key, databases, ...(typed && { isAlwaysAllowed: true }) };
+}
+
 /** Why a filter cannot be used for a Gateway; undefined: it can. */
 export function disallowance(need: FilterNeed, filters: ClassFilters | undefined): Problem | undefined {
   const { filter, key } = need;
-  const denied = filters && (traitsOfName(filter).runsCode ? deniedCode : deniedFilter)(need, filters);
-  if (filters === undefined || denied === undefined) return undefined;
-  const message = `HTTPFilter ${key} cannot be used: ${describeClass(filters.className)} does not allow ${denied}`;
+  if (filters === undefined) return undefined;
+  const denied = need.isAlwaysAllowed
+    ? undefined
+    : (traitsOfName(filter).runsCode ? deniedCode : deniedFilter)(need, filters);
+  const why =
+    denied === undefined
+      ? missingDatabase(need, filters)
+      : `${describeClass(filters.className)} does not allow ${denied}`;
+  if (why === undefined) return undefined;
+  const message = `HTTPFilter ${key} cannot be used: ${why}`;
   return { reason: "NotAllowed", subject: { kind: "HTTPFilter", key, trouble: "not-allowed" }, message };
+}
+
+function missingDatabase({ databases = [] }: FilterNeed, filters: ClassFilters): string | undefined {
+  if (databases.length > 0 && filters.isOfNodes) return "the Envoys of the mesh have no GeoIP databases";
+  const kind = databases.find((each) => !filters.databases?.includes(each));
+  return (
+    kind && `${describeClass(filters.className)} has no ${kind} database; set ${databaseField(kind)} in its MeshConfig`
+  );
 }
 
 function deniedFilter({ filter }: FilterNeed, { allowed }: ClassFilters): string | undefined {

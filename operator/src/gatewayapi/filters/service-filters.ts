@@ -8,6 +8,7 @@ import { createdAt } from "../created-at.ts";
 import type { FilterNeed, FilterView } from "../views.ts";
 import { chainConflict, hasChainScope } from "./chain-conflicts.ts";
 import { isMeantAsCredential, isMeantToGuard, isMeantToRestrict } from "./guard.ts";
+import { needOf } from "./class-filters.ts";
 import { countedFor, requestFilterOf } from "./request-filter.ts";
 import { type FilterTarget, targetsOf } from "./targets.ts";
 import { describeBackend, formatBackendName } from "../backend-objects.ts";
@@ -160,7 +161,8 @@ function serviceFilter(
   const isCredential = isMeantAsCredential(object.spec);
   const place = { key, ...(ports !== undefined && { ports }), ...(isCredential && { isCredential }) };
   if (view.kind !== "valid") return isCredential || isMeantToGuard(object.spec) ? [{ ...place, isGuard: true }] : [];
-  const { filter, servers, typed } = view;
+  const { servers } = view;
+  const need = needOf(key, view);
   if (traitsOf(view).choosesRouteAnew) return [];
   return [
     {
@@ -172,7 +174,7 @@ function serviceFilter(
         ...(object.spec.valuesFrom?.some(({ kind = "Secret" }) => kind === "Secret") && { hasSecrets: true }),
       },
       ...(servers && { backends: servers.map(({ backend }) => backend) }),
-      ...(typed !== true && { need: { filter, key } }),
+      ...(need && { need }),
     },
   ];
 }

@@ -63,7 +63,7 @@ export function createProxies(
         annotations: infrastructure?.annotations ?? {},
         ...(addresses && { addresses }),
         deployment: withinGrant(deployment, view.namespace, mesh),
-        ...(deliveryOf(mesh) === "Agent" && { hasAgent: true }),
+        ...(needsAgent(mesh) && { hasAgent: true }),
         ...(clients && { clients }),
         ...backendIdleTimeout(mesh),
       };
@@ -71,6 +71,10 @@ export function createProxies(
     equal: deepEqual,
   });
 }
+
+/** Only an agent can give Envoy a database as a file. */
+const needsAgent = (mesh: MeshConfig | undefined): boolean =>
+  deliveryOf(mesh) === "Agent" || mesh?.spec?.geoIP !== undefined;
 
 function backendIdleTimeout(mesh: MeshConfig | undefined): Pick<Proxy, "backendIdleTimeoutMs"> {
   const backendIdleTimeoutMs = parseDurationMs(mesh?.spec?.backends?.idleTimeout ?? "");

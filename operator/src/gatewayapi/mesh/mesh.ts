@@ -46,7 +46,7 @@ export function createMesh(
         config,
         allowsConsumerRoutes: consumerRoutes === ConsumerRoutePolicyAllow,
         failureMode: failureMode === MeshFailureModeClosed ? "closed" : "open",
-        filters: classFiltersOf(className, config, root),
+        filters: { ...classFiltersOf(className, config, root), isOfNodes: true },
       };
     },
     equal: deepEqual,

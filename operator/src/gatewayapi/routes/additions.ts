@@ -1,6 +1,6 @@
 // What the filters of a Service, and the logins of a listener, put into a request. docs/adr/0075.
 import type { BackendFilters, HeaderChange, RequestFilter, Route, WeightedBackend } from "../../core/ir/index.ts";
-import { headersOf, isOf, normalName, sessionPersistence, traitsOf } from "../../filters/index.ts";
+import { headersOf, isOf, normalName, sessionPersistence, traitsOf, vouchesForHeaders } from "../../filters/index.ts";
 
 export type Additions = {
   /** By the `normalName` of each header, the last filter that writes it. */
@@ -25,7 +25,7 @@ export const additionsOf = (filters: readonly RequestFilter[]): Additions => ({
 });
 
 export const loginsIn = (filters: readonly RequestFilter[]): readonly RequestFilter[] =>
-  filters.filter((filter) => traitsOf(filter).authenticates);
+  filters.filter((filter) => vouchesForHeaders(traitsOf(filter)));
 
 /** The filter that may have written a header. */
 export const writerOf = ({ named, unnamed }: Additions, header: string): RequestFilter | undefined =>

@@ -115,8 +115,10 @@ function groupOf(filter: RequestFilter): number {
 
 function rankOf(filter: RequestFilter): number {
   if (traitsOf(filter).choosesRouteAnew) return 0;
-  if (traitsOf(filter).runsLast) return 3;
-  return isLoginServer(filter) ? 1 : 2;
+  // No other filter may see the client's own copy of such a header.
+  if (traitsOf(filter).vouches) return 1;
+  if (traitsOf(filter).runsLast) return 4;
+  return isLoginServer(filter) ? 2 : 3;
 }
 
 const placeIn = (order: readonly string[], name: string): number => {

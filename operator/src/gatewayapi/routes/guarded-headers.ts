@@ -1,6 +1,6 @@
 // Filters must leave alone what the guards of the same request have verified.
 import { gatewayOf, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
-import { headersOf, restrictsAccess, traitsOf } from "../../filters/index.ts";
+import { headersOf, restrictsAccess, traitsOf, vouchesForHeaders } from "../../filters/index.ts";
 import { backendsOf, byOwner, foreignTo } from "./additions.ts";
 import { foreignClaimsOf } from "./claims.ts";
 import { loginHeadersOf, withOwnedHeaders } from "./owned-headers.ts";
@@ -10,7 +10,7 @@ import { unavailableTo } from "./unavailable.ts";
 const changesAnyHeader = (filter: RequestFilter): boolean => traitsOf(filter).changesAnyHeader === true;
 
 const identityHeadersOf = (filters: readonly RequestFilter[]): readonly string[] =>
-  filters.flatMap((filter) => (traitsOf(filter).authenticates ? (headersOf(filter)?.writes ?? []) : []));
+  filters.flatMap((filter) => (vouchesForHeaders(traitsOf(filter)) ? (headersOf(filter)?.writes ?? []) : []));
 
 function guarding(headers: readonly string[]) {
   const guardedHeaders = [...new Set(headers)].toSorted();

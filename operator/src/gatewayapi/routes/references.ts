@@ -26,6 +26,7 @@ import { describeProblems, type Subject } from "../problem.ts";
 import {
   type FilterNeed,
   filtersAt,
+  needOf,
   requestFilterOf,
   type RuleSetting,
   type ServiceFilter,
@@ -126,11 +127,12 @@ export function createReferences(
         ...filter.builtIn,
       };
     const [denied] = filter.servers?.flatMap(({ backend }) => noteServer(backend)) ?? [];
+    const need = needOf(key, filter);
     return (
       denied ?? {
         kind: "extension",
         extension: requestFilterOf(key, filter),
-        ...(filter.typed !== true && { need: { filter: filter.filter, key } }),
+        ...(need && { need }),
       }
     );
   }

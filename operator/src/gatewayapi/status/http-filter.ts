@@ -22,16 +22,19 @@ import {
   isMeantToRestrict,
   misplacement,
   missingTarget,
+  needOf,
   type ParentTarget,
   parentTargetsOf,
   type ServiceFilters,
   strangeTargets,
   targetsOf,
 } from "../filters/index.ts";
+import { databaseField } from "../databases.ts";
 import { cutMessage, listed } from "../messages.ts";
 import { describeProblems, joinProblems, type Problem } from "../problem.ts";
-import type { ClassView, DesiredCondition, DesiredStatus, FilterView } from "../views.ts";
+import type { ClassView, DesiredCondition, DesiredStatus, FilterNeed, FilterView } from "../views.ts";
 import { ancestorsStatus, inMesh } from "./ancestors.ts";
+import { databaseConditions } from "./databases.ts";
 import { keysConditions } from "./keys.ts";
 import { createLostPaths } from "./lost-paths.ts";
 import { createOrderGaps } from "./order-gaps.ts";
@@ -60,7 +63,7 @@ type Surroundings = {
   readonly reachOf: (filter: string, target: ParentTarget) => Reach;
   readonly gapsOf: GapsOf;
   readonly skipsOf: SkipsOf;
-  readonly inputs: Pick<Inputs, "meshNodes" | "providers" | "settings">;
+  readonly inputs: Pick<Inputs, "databases" | "meshNodes" | "providers" | "settings">;
 };
 
 type FilterStatus = (key: string, filter: HTTPFilter) => Omit<DesiredStatus, "kind" | "key"> | undefined;
@@ -78,14 +81,23 @@ export function createFilterStatus(
 
   /** There is no verdict until a GatewayClass exists. */
   function notAllowedAnywhere(key: string, view: FilterView & { kind: "valid" }): Problem | undefined {
-    const names = view.typed ? [] : [...(inEffect.get("any") ?? [])];
-    if (names.length === 0) return undefined;
+    const need = needOf(key, view);
+    const names = need ? [...(inEffect.get("any") ?? [])] : [];
+    if (need === undefined || names.length === 0) return undefined;
     const all = [
       ...names.map((name) => classFiltersOf(name, classes.get(name)?.mesh, inputs.settings.rootNamespace)),
       classFilters.get(nodesConfiguration) ?? [],
     ].flat();
-    const isAllowed = all.some((each) => disallowance({ filter: view.filter, key }, each) === undefined);
-    return isAllowed ? undefined : notAllowed(key, view.filter);
+    const allows = (what: FilterNeed) => all.some((each) => disallowance(what, each) === undefined);
+    const { databases = [], ...named } = need;
+    if (!allows(named)) return notAllowed(key, view.filter);
+    if (allows(need)) return undefined;
+    const message = `no GatewayClass has its database; set ${databases.map(databaseField).join(" and ")} in the MeshConfig of a class`;
+    return {
+      reason: HTTPFilterReasonNotAllowed,
+      subject: { kind: "HTTPFilter", key, trouble: "not-allowed" },
+      message,
+    };
   }
 
   const conflictAt = (key: string, target: FilterTarget): readonly Problem[] => {
@@ -128,10 +140,15 @@ export function createFilterStatus(
       : isFalse(HTTPFilterConditionAccepted, problem);
   }
 
-  const disallowedAt = (gateway: string, key: string, view: FilterView): Problem | undefined =>
-    view.kind === "valid" && view.typed !== true
-      ? disallowance({ filter: view.filter, key }, classFilters.get(gateway))
-      : undefined;
+  function disallowedAt(gateway: string, key: string, view: FilterView): Problem | undefined {
+    const need = needOf(key, view);
+    return need && disallowance(need, classFilters.get(gateway));
+  }
+
+  function ofDatabases(key: string, view: FilterView): readonly DesiredCondition[] {
+    const { databases } = needOf(key, view) ?? {};
+    return databases ? databaseConditions(databases, [...(inEffect.get("any") ?? [])], classes, inputs.databases) : [];
+  }
 
   function withGaps(condition: DesiredCondition, filter: HTTPFilter, gateway?: string): DesiredCondition {
     const gaps = condition.status === "True" && isMeantToGuard(filter.spec) ? gapsOf(filter, gateway) : [];
@@ -158,14 +175,14 @@ export function createFilterStatus(
     // A filter that no Gateway or node applies is not accepted.
     const [refused] = atGateways.includes(own) ? [] : atGateways;
     const bypassed = atGateways.filter(({ type, reason }) => type === "Programmed" && reason === captureFailed);
-    const ofKeys = keysConditions(view, inputs.providers);
+    const ofFetches = [...keysConditions(view, inputs.providers), ...ofDatabases(key, view)];
     const generation = filter.metadata.generation ?? 0;
     const name = filterNameOf(filter.spec);
     return {
       generation,
       status: {
         ...(name !== undefined && { filter: name }),
-        conditions: observedAt(generation, [refused ?? withGaps(own, filter), ...bypassed, ...ofKeys]),
+        conditions: observedAt(generation, [refused ?? withGaps(own, filter), ...bypassed, ...ofFetches]),
         ...ancestorsStatus(
           ancestors.map(({ gateway, conditions }) => ({
             gateway,
@@ -179,7 +196,7 @@ export function createFilterStatus(
           },
         ),
       },
-      problems: problemsIn([...new Set([own, ...atGateways, ...(view.kind === "valid" ? ofKeys : [])])]),
+      problems: problemsIn([...new Set([own, ...atGateways, ...(view.kind === "valid" ? ofFetches : [])])]),
     };
   };
 }

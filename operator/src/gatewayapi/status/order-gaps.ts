@@ -11,7 +11,15 @@ import {
 } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
-import { claimKeysOf, claimsKey, headersOf, isRateLimit, restrictsAccess, traitsOf } from "../../filters/index.ts";
+import {
+  claimKeysOf,
+  claimsKey,
+  databasesOf,
+  headersOf,
+  isRateLimit,
+  restrictsAccess,
+  traitsOf,
+} from "../../filters/index.ts";
 import type { Problem } from "../problem.ts";
 import { routeKey } from "../route-objects.ts";
 import { lacksClaims, settlesClaims } from "../routes/index.ts";
@@ -134,7 +142,8 @@ function* missingInput(filter: RequestFilter, position: Position, { origin }: Ro
       `no ${missing} runs before it for ${nameOf(origin)}, so all those requests count together${hint}`,
     ];
   }
-  if (!restrictsAccess(traits) || !traits.isInstant || traits.authenticates) return;
+  const decidesItself = traits.isInstant ?? databasesOf(filter).length > 0;
+  if (!restrictsAccess(traits) || !decidesItself || traits.authenticates) return;
   const setBy = (filters: readonly RequestFilter[]) =>
     filters.filter(authenticates).flatMap((login) => headersOf(login)?.writes ?? []);
   // `check` reports the order within a rule.

@@ -1,6 +1,6 @@
 import { MeshConfigConditionAccepted, MeshConfigReasonAccepted } from "@gatewright/crd-types/config/v1";
 import { configurationOf, type Listener, type Proxy, type VirtualHost } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { databaseKinds, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { isFalse, isTrue, observedAt, problemsIn } from "../conditions.ts";
 import { type BackendLimits, type Http3View, listenerKeyOf, type OverlapsOf, rulesWithin } from "../gateway/index.ts";
 import { keyOf, type OptionalField, type StoredKind } from "../../core/store/index.ts";
@@ -24,6 +24,7 @@ import type {
 import { type ParentKey, parentKey } from "../listener-parents.ts";
 import { type RouteKindName, routeKey } from "../route-objects.ts";
 import { type Ancestors, createAncestors, policyStatus, type PolicySources } from "./backend-tls.ts";
+import { databaseConditions } from "./databases.ts";
 import { gatewayStatus } from "./gateway.ts";
 import { createFilterStatus, type FilterSources } from "./http-filter.ts";
 import { createClosedRules } from "./order-gaps.ts";
@@ -411,8 +412,11 @@ function createFilterStatuses(
 function createMeshConfigStatuses(
   graph: Graph,
   inputs: Inputs,
-  { mesh, telemetry, rateLimitService }: StatusSources,
+  { classes, mesh, telemetry, rateLimitService }: StatusSources,
 ): Table<DesiredStatus> {
+  const fetching = graph.index("classesWithDatabases", classes, (view) =>
+    view.mesh?.spec?.geoIP ? [keyOf(view.mesh)] : [],
+  );
   const affected = graph.index("telemetryWithProblems", telemetry, ({ problems }) =>
     problems.map(({ object }) => object),
   );
@@ -435,9 +439,12 @@ function createMeshConfigStatuses(
         neglectedPart(object, quarantine) ??
         unusedServiceProblem(object, rateLimitService) ??
         ofTelemetry.find(({ isWarning }) => !isWarning);
-      if (problem !== undefined) return statusOf(object, [isFalse(MeshConfigConditionAccepted, problem)]);
+      const ofDatabases = databaseConditions(databaseKinds, [...(fetching.get(key) ?? [])], classes, inputs.databases);
+      if (problem !== undefined)
+        return statusOf(object, [isFalse(MeshConfigConditionAccepted, problem), ...ofDatabases]);
       const conditions = [
         isTrue(MeshConfigConditionAccepted, MeshConfigReasonAccepted, [...overriddenFields(object), ...ofTelemetry]),
+        ...ofDatabases,
       ];
       const inEffect = meshSettingsOf(mesh)?.config;
       return statusOf(object, inEffect && keyOf(inEffect) === key ? onNodes(conditions, inputs) : conditions);

@@ -1,6 +1,6 @@
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import { allowsPlainHttp } from "../../core/lib/index.ts";
-import { providersOf } from "../../gatewayapi/index.ts";
+import { databaseField, databasesNamedBy, providersOf } from "../../gatewayapi/index.ts";
 import type { Reporter } from "./reporter.ts";
 import type { Translated } from "./translate.ts";
 
@@ -10,7 +10,7 @@ type Fetch = NonNullable<NonNullable<MeshConfigSpec["modules"]>["fetch"]>;
 /** No public CA issues certificates for these names and addresses, and these ports rarely have TLS. */
 const likelyPlain = /^([^.]+|[\d.]+|.*\.(svc|local|internal|lan|localhost|test))(:\d+)?$|:(80|5000)$/;
 
-/** Warns of code or keys that seem to come over plain HTTP, which no MeshConfig in the files allows. */
+/** Warns of code, databases or keys that seem to come over plain HTTP, which no MeshConfig in the files allows. */
 export function tellModuleSources({ store: { objects }, filters }: Translated, reporter: Reporter): void {
   const modules = [...objects.MeshConfig.keys()].map(
     (key) => [key, objects.MeshConfig.get(key)?.spec?.modules] as const,
@@ -34,6 +34,9 @@ export function tellModuleSources({ store: { objects }, filters }: Translated, r
   for (const [key, { registered = [], fetch = {} } = {}] of modules)
     for (const [index, module] of registered.entries())
       tell("MeshConfig", key, `spec.modules.registered[${index}]`, module, [fetch]);
+  for (const [key, { fetch = {} } = {}] of modules)
+    for (const [kind, database] of databasesNamedBy(objects.MeshConfig.get(key)))
+      tell("MeshConfig", key, databaseField(kind), database, [fetch]);
   for (const key of filters.keys())
     for (const { field, order, backend } of providersOf(filters.get(key))) {
       const message = backend === undefined && keysConcernOf(order.keysUrl ?? order.issuer ?? "", policies);

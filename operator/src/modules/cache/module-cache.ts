@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, open, readdir, readFile, rename, rm, stat, utimes } fro
 import { join } from "node:path";
 import { fieldOf, fieldsOf, listOf, parseJson, textOf } from "../../core/lib/index.ts";
 import { readSigner, type Signer } from "../signatures/signer.ts";
-import type { ModuleRequest } from "../types.ts";
+import { type FileKind, suffixes } from "../types.ts";
 import type { VersionClaim } from "../version/index.ts";
 import { formatClaim, parseClaim } from "./claim-record.ts";
 
@@ -20,7 +20,7 @@ export type CachedModule = {
 
 /** A file in a work folder, which is moved from there. */
 export type NewModule = CachedModule & {
-  readonly kind: ModuleRequest["kind"];
+  readonly kind: FileKind;
   /** Lookup keys in addition to its hash and digests. */
   readonly aliases: readonly string[];
 };
@@ -45,10 +45,10 @@ export type ModuleCache = {
   readonly inWorkFolder: <T>(action: (folder: string) => Promise<T>) => Promise<T>;
 };
 
-const suffixes = { native: ".so", wasm: ".wasm" } as const;
+const isKind = (text: string): text is FileKind => Object.hasOwn(suffixes, text);
 const isKey = (text: string): boolean => /^[a-f0-9]{64}$/.test(text);
 /** The folder may have other people's files too. */
-const isOwnEntry = (name: string): boolean => /^([a-f0-9]{64}\.(so|wasm|json)|\.work-\w{6})$/.test(name);
+const isOwnEntry = (name: string): boolean => /^([a-f0-9]{64}\.(so|wasm|mmdb|json)|\.work-\w{6})$/.test(name);
 
 type KnownModule = Omit<CachedModule, "path"> & { readonly file: string };
 
@@ -164,7 +164,7 @@ function markOf(path: string): string {
 export function parseRecord(text: string): KnownModule | undefined {
   const record = parseJson(text);
   const [sha256, kind] = [textOf(fieldOf(record, "sha256")), textOf(fieldOf(record, "kind"))];
-  if (!isKey(sha256) || (kind !== "native" && kind !== "wasm")) return undefined;
+  if (!isKey(sha256) || !isKind(kind)) return undefined;
   const digests = listOf(fieldOf(record, "digests")).map(textOf).filter(isKey);
   const signers = listOf(fieldOf(record, "signers")).flatMap((signer) => readSigner(signer) ?? []);
   const claim = parseClaim(fieldOf(record, "claim"));

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { download } from "../download.ts";
 import { expectOk, type HttpResponse, readBody } from "../http/index.ts";
-import type { ModuleRequest } from "../types.ts";
+import type { FileKind } from "../types.ts";
 import { type CachedModule, type ModuleCache, parseRecord } from "./module-cache.ts";
 
 /** Gets an entry of another replica's cache: its record, or the module itself. */
@@ -9,7 +9,7 @@ export type PeerCache = (key: string, part: "record" | "file", signal: AbortSign
 
 type Wanted = {
   readonly key: string;
-  readonly kind: ModuleRequest["kind"];
+  readonly kind: FileKind;
   readonly maxBytes: number;
   readonly signal: AbortSignal;
 };

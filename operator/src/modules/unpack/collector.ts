@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { open, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { ModuleFault } from "../fault.ts";
-import type { ModuleRequest } from "../types.ts";
+import { type FileKind, suffixes } from "../types.ts";
 import type { FoundFile, Taker } from "./unpack.ts";
 
 /** A file that may be the module, on disk under a name of our own. */
@@ -21,14 +21,15 @@ export type Collector = Taker & {
   readonly manifest: () => string | undefined;
 };
 
-const magics = { native: "\x7fELF", wasm: "\0asm" };
+/** A database has none. */
+const magics: { readonly [kind in FileKind]?: string } = { native: "\x7fELF", wasm: "\0asm" };
 const maxCandidates = 100;
 const maxManifestBytes = 256 * 1024;
 const manifestName = "manifest.yaml";
 
 /** Collects the files of an image's layers, or of a download, in order. A later file replaces one with the same path. */
-export function createCollector(folder: string, kind: ModuleRequest["kind"]): Collector {
-  const suffix = kind === "native" ? ".so" : ".wasm";
+export function createCollector(folder: string, kind: FileKind): Collector {
+  const suffix = suffixes[kind];
   const candidates = new Map<string, Candidate>();
   let manifest: string | undefined;
   let files = 0;
@@ -59,7 +60,7 @@ export function createCollector(folder: string, kind: ModuleRequest["kind"]): Co
     forLayer: (title) => ({
       wants: taker.wants,
       take: async ({ path = title, magic, bytes }) => {
-        if (magic === magics[kind] || taker.wants(path)) await taker.take({ path, bytes });
+        if ((magic !== undefined && magic === magics[kind]) || taker.wants(path)) await taker.take({ path, bytes });
         else for await (const _ of bytes);
       },
     }),
@@ -97,7 +98,7 @@ async function readText(bytes: AsyncIterable<Uint8Array>): Promise<string> {
 }
 
 export type Choice = {
-  readonly kind: ModuleRequest["kind"];
+  readonly kind: FileKind;
   /** Which hash the user has asked for. */
   readonly sha256: string | undefined;
   /** What the image or file is called, without folders. */
@@ -109,10 +110,11 @@ export function chooseCandidate(candidates: readonly Candidate[], { kind, sha256
   const byHash = candidates.find((candidate) => candidate.sha256 === sha256);
   if (byHash !== undefined) return byHash;
   const stem = name.replaceAll(/[.-]/g, "_");
-  const names = kind === "native" ? [`lib${name}.so`, `lib${stem}.so`, `${name}.so`, `${stem}.so`] : ["plugin.wasm"];
+  const other = kind === "wasm" ? "plugin.wasm" : `${name}.mmdb`;
+  const names = kind === "native" ? [`lib${name}.so`, `lib${stem}.so`, `${name}.so`, `${stem}.so`] : [other];
   const byName = candidates.filter(({ archivePath = "" }) => names.includes(basename(archivePath)));
   const [only, ...others] = byName.length === 1 ? byName : candidates;
-  const suffix = kind === "native" ? ".so" : ".wasm";
+  const suffix = suffixes[kind];
   if (only === undefined) throw new ModuleFault("InvalidModule", `it has no ${suffix} file`);
   if (others.length === 0) return only;
   const all = candidates.map(({ archivePath = "" }) => archivePath).slice(0, 5);

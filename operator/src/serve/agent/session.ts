@@ -17,9 +17,11 @@ import {
   agentFeature,
   encodeReport,
   envoyVersionOf,
+  type LocalDatabases,
   type OperatorAccess,
   ordersMethod,
   parseOrders,
+  withDatabases,
 } from "../delivery/index.ts";
 import { type Logger, messageOf, systemClock } from "../../core/lib/index.ts";
 import { type ConversionCounters, openEnvoyRelay, type OrderFailure } from "../relay/index.ts";
@@ -32,20 +34,24 @@ export type SessionOptions = {
   readonly modules: AgentModules;
   readonly conversions: ConversionCounters;
   readonly logger: Logger;
+  readonly databases: LocalDatabases;
+  /** Called with the `node` of the first request. */
+  readonly onNode: (node: Node) => void;
 };
 
 /** Passes one xDS stream between Envoy and the operator. When either side ends it, Envoy reconnects. */
 export function openSession(
   call: Call,
   protocol: Protocol,
-  { access, modules, conversions, logger }: SessionOptions,
+  { access, modules, conversions, logger, databases, onNode }: SessionOptions,
 ): CallHandlers {
   const reconnect = (reason: string) => call.end(status.unavailable, reason);
   const send = (framed: Buffer) => call.send(framed, () => undefined);
-  const relay = openEnvoyRelay(
+  const ofModules = openEnvoyRelay(
     { protocol, reconnect, send },
     { supply: modules, conversions, clock: systemClock, report: (failures) => report?.(failures) },
   );
+  const relay = withDatabases(ofModules, { protocol, reconnect }, databases);
   let report: ((failures: readonly OrderFailure[]) => void) | undefined;
   let operator: OperatorClient | undefined;
   let xds: ByteStream | undefined;
@@ -71,6 +77,7 @@ export function openSession(
     const isNew =
       "versionInfo" in request ? request.versionInfo === "" : Object.keys(request.initialResourceVersions).length === 0;
     if (isNew) modules.reset();
+    onNode(request.node);
     request.node.clientFeatures.push(agentFeature);
     operator = connectToOperator(access(), reconnect);
     followOrders(operator, request.node);

@@ -1,7 +1,7 @@
 import { chmod, mkdir } from "node:fs/promises";
-import { dirname, resolve } from "node:path";
-import { createGrpcServer, keyMethods, methodPaths, removeStaleSocket } from "../ads/index.ts";
-import { getFromMirror, moduleMetrics } from "../delivery/index.ts";
+import { dirname, join, resolve } from "node:path";
+import { createGrpcServer, keyMethods, methodPaths, type Node, removeStaleSocket } from "../ads/index.ts";
+import { createLocalDatabases, getFromMirror, mirrorSupply, moduleMetrics } from "../delivery/index.ts";
 import type { Logger } from "../../core/lib/index.ts";
 import { createModuleStore, type HttpClient } from "../../modules/index.ts";
 import { createMetrics, serveMetrics } from "../../core/telemetry/index.ts";
@@ -23,6 +23,7 @@ export type AgentOptions = AccessOptions & {
 
 export type Agent = { readonly close: () => Promise<void> };
 
+const databasePollMs = 5_000;
 const maxReceiveBytes = 64 * 1024 * 1024;
 
 /** Starts the xDS proxy that runs beside an Envoy and gives it modules as local files. Rejects if it cannot run. */
@@ -42,7 +43,17 @@ export async function startAgent(options: AgentOptions): Promise<Agent> {
     cacheFolder,
     clientFor: (url) => (url.startsWith(mirrorPrefix) ? mirror : undefined),
   });
+  let nodeCluster = "";
+  const supply = mirrorSupply(access, () => nodeCluster);
+  const databases = createLocalDatabases({
+    folder: join(cacheFolder, "in-use"),
+    supply,
+    pollMs: databasePollMs,
+    logger,
+  });
   const session = {
+    databases,
+    onNode: ({ cluster }: Node) => void (nodeCluster = cluster),
     access,
     logger,
     modules: createAgentModules(store, options.architecture),
@@ -69,7 +80,7 @@ export async function startAgent(options: AgentOptions): Promise<Agent> {
     return {
       close: async () => {
         await server.close(0);
-        await Promise.all([store.close(), endpoint?.close()]);
+        await Promise.all([store.close(), databases.close(), endpoint?.close()]);
       },
     };
   } catch (error) {

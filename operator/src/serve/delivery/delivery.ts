@@ -3,6 +3,7 @@ import { configurationTraits } from "../../core/ir/index.ts";
 import { deepEqual, fieldsOf, systemClock, textOf } from "../../core/lib/index.ts";
 import {
   createModuleStore,
+  type DatabaseStore,
   type ModuleState,
   type ModuleStore,
   type ModuleStoreOptions,
@@ -20,6 +21,7 @@ import {
 } from "../relay/index.ts";
 import { agentFeature, ordersMethod } from "./agent-protocol.ts";
 import { type DeliveryParts, serveAgent } from "./agent-service.ts";
+import { servingDatabases } from "./databases/serving.ts";
 import { lifeMetrics, moduleMetrics } from "./metrics.ts";
 import { findMirrored } from "./mirror.ts";
 import { createModuleOrder } from "./module-order.ts";
@@ -42,6 +44,7 @@ export type Delivery = ModuleStore & {
   /** Options for the xDS server. */
   readonly serving: Required<Pick<AdsServerOptions, "findFile" | "methods" | "openRelay" | "openPolicy">>;
   readonly metrics: readonly MetricDefinition[];
+  readonly databases?: DatabaseStore;
   /** Resolves when every module is verified or has failed. A download from the source has ten seconds for that. */
   readonly fetched: () => Promise<void>;
   /** Also waits for trials. */
@@ -58,7 +61,8 @@ export type Delivery = ModuleStore & {
 
 const noOrders: ReadonlyMap<string, Order> = new Map();
 
-export const createDelivery = (options: DeliveryOptions): Delivery => deliverFrom(createModuleStore(options), options);
+export const createDelivery = (options: DeliveryOptions): Delivery =>
+  servingDatabases(deliverFrom(createModuleStore(options), options), options);
 
 export function deliverFrom(store: RunningModuleStore, options: DeliveryOptions): Delivery {
   const { clock = systemClock, authorize = ({ nodeCluster }) => ({ kind: "proxy", key: nodeCluster }) } = options;

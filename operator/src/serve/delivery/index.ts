@@ -6,6 +6,9 @@ export {
   parseFailure,
   parseOrders,
 } from "./agent-protocol.ts";
+export { createLocalDatabases, type LocalDatabases } from "./databases/local-databases.ts";
+export { mirrorSupply } from "./databases/mirror.ts";
+export { withDatabases } from "./databases/relay.ts";
 export { createDelivery, type Delivery, type DeliveryOptions } from "./delivery.ts";
 export { moduleMetrics } from "./metrics.ts";
 export { cachePath, trialConfiguration, trialPath } from "./mirror.ts";

@@ -11,7 +11,7 @@ import type {
 } from "../../gatewayapi/index.ts";
 import type { ConfigurationKey, GatewayKey, Ir } from "../../core/ir/index.ts";
 import type { Clock, Logger, Sensitive, Table } from "../../core/lib/index.ts";
-import type { ModuleStore } from "../../modules/index.ts";
+import type { DatabaseStore, ModuleStore } from "../../modules/index.ts";
 import type { ProviderStore } from "../../providers/index.ts";
 import type { Change, OptionalField, Store, StoredKind } from "../../core/store/index.ts";
 import type { XdsTables } from "../../xds/index.ts";
@@ -27,8 +27,8 @@ export type ReconcilerOptions = {
   readonly publisher?: Publisher;
   /** If nothing is served: the virtual hosts that are worth building. Default: all. */
   readonly needsHost?: ((host: string) => boolean) | undefined;
-  /** Fetches the code of TrafficExtensions. Without it their fail strategies apply. */
-  readonly modules?: ModuleStore;
+  /** Fetches the code of TrafficExtensions. Without it their fail strategies apply. It may also fetch the databases of classes. */
+  readonly modules?: ModuleStore & { readonly databases?: DatabaseStore };
   /** Fetches the keys of identity providers. Without it they have keys that no token matches. */
   readonly providers?: Omit<ProviderStore, "fetchKeys">;
   /** How long changes wait for each other during a burst. Default: 100. */

@@ -1,6 +1,7 @@
 import { createGraph, systemClock } from "../../core/lib/index.ts";
 import { meshSettingsOf, quarantineKeyIn } from "../../gatewayapi/index.ts";
 import { createAnswers } from "./answers.ts";
+import { createDatabaseFeed } from "./database-feed.ts";
 import { createInbox } from "./inbox.ts";
 import { createLoop, type Lane } from "./loop.ts";
 import { createModuleFeed } from "./module-feed.ts";
@@ -53,6 +54,11 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     options.modules && createModuleFeed(options.modules, translation.extensionPlans, moduleInputs, clock, enqueue);
   const providerFeed =
     options.providers && createProviderFeed(options.providers, translation, sources.providers, enqueue);
+  const { databases } = options.modules ?? {};
+  const databaseFeed =
+    databases &&
+    translation.databaseOrders &&
+    createDatabaseFeed(databases, translation.databaseOrders, sources.databases, enqueue);
   const removedTables = createRemovedTables(graph, ir, xds, {
     subscriptions: publisher?.tableSubscriptions,
     clock,
@@ -85,6 +91,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
   /** Updates the sources that follow from results of translation. */
   async function feedBack(): Promise<void> {
     if (providerFeed?.sync()) await settle();
+    if (databaseFeed?.sync()) await settle();
     const fetched = [...(moduleFeed?.sync() ?? [])];
     if (fetched.length > 0) {
       answers.retryModules(fetched);
@@ -172,6 +179,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
       stopAnswers?.();
       moduleFeed?.close();
       providerFeed?.close();
+      databaseFeed?.close();
       transitions.close();
       answers.close();
       time.close();

@@ -10,7 +10,7 @@ import {
 } from "../../gatewayapi/index.ts";
 import type { ProviderState } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Sensitive } from "../../core/lib/index.ts";
-import type { ModuleState } from "../../modules/index.ts";
+import type { DatabaseState, ModuleState } from "../../modules/index.ts";
 import { createStore, isStoredKind } from "../../core/store/index.ts";
 import { createInEffect } from "./in-effect.ts";
 import { createRejections } from "./rejections.ts";
@@ -39,6 +39,7 @@ export function createSources(graph: Graph) {
     placements: graph.source<Placement>("placements"),
     proxyStates: graph.source<ProxyState>("proxyStates", deepEqual),
     providers: graph.source<ProviderState>("providerStates", deepEqual),
+    databases: graph.source<DatabaseState>("databaseStates", deepEqual),
     slowModules: graph.source<true>("slowModules"),
     unappliedExtensions: graph.source<true>("unappliedExtensions"),
     unavailable: graph.source<Unavailability>("unavailable", deepEqual),

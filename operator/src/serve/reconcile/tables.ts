@@ -9,10 +9,11 @@ export type Tables = ReturnType<typeof createTables>;
 
 /** Derives the translation from the sources, and the xDS resources from the translation. */
 export function createTables(graph: Graph, sources: Sources, time: Table<number>, options: ReconcilerOptions) {
-  const { providers, rejections, ...inputs } = sources;
+  const { providers, databases, rejections, ...inputs } = sources;
   const translation = createTranslation(graph, {
     ...inputs,
     ...(options.providers && { providers }),
+    ...(options.modules?.databases && { databases }),
     refusedListeners: rejections.all.listeners,
     refusedClusters: rejections.all.clusters,
     quarantine: rejections.all.objects,

@@ -30,7 +30,7 @@ const reasons: Readonly<Record<string, string>> = {
   file_system_buffer: "writes files of the proxy",
   filter_chain: "holds other filters, which nobody would check",
   gcp_authn: callsServers,
-  geoip: readsFiles,
+  geoip: "reads files of the proxy; use the form geoIP, or countries and asns of rbac",
   grpc_field_extraction: unchecked,
   grpc_json_reverse_transcoder: unchecked,
   lua: "runs code in the proxy; use the typed form lua",

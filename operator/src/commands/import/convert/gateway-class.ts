@@ -6,6 +6,7 @@ import { type Controller, isOn, trustedRanges } from "../nginx/controller.ts";
 import { usualIdleSeconds } from "../nginx/settings.ts";
 import { parseCount } from "../nginx/values.ts";
 import { accessLogOf } from "./access-log.ts";
+import { databasesOf } from "./geoip.ts";
 import { configGroup, gatewayFile, manifest, nameOf } from "./output.ts";
 import { type Conversion, formatSeconds } from "./scope.ts";
 
@@ -27,6 +28,7 @@ export function addGatewayClass(conversion: Conversion): string {
   );
   noteDifferences(conversion, slashes === "keep-all");
   const accessLog = accessLogOf(conversion);
+  const geoIP = databasesOf(conversion);
   const spec: MeshConfigSpec = {
     clients: { ...clientsOf(controller), ...sessionCookiesOf(conversion) },
     extensionFilters: {
@@ -37,6 +39,7 @@ export function addGatewayClass(conversion: Conversion): string {
     ...(slashes === "keep" && { paths: { escapedSlashes: "KeepUnchanged" } }),
     ...(slashes === "keep-all" && { paths: { escapedSlashes: "KeepUnchanged", repeatedSlashes: "KeepUnchanged" } }),
     ...(needs.has("unverified TLS") && { backends: { unverifiedTLS: "Allow" } }),
+    ...(geoIP && { geoIP }),
     ...(accessLog && { telemetry: { accessLog } }),
   };
   const metadata = { name: nameOf(`gatewright-${controller.className}`), namespace: options.rootNamespace };

@@ -6,6 +6,7 @@ import { type Scheme, skipsLogin, statementsAt } from "../nginx/locations.ts";
 import { firstWith } from "../nginx/servers.ts";
 import { type HeaderEdit, ofKind } from "../nginx/snippet.ts";
 import { expand, headerOf, hostVariables, schemeVariables } from "../nginx/values.ts";
+import { geoIPOf } from "./geoip.ts";
 import { about, type Filter, type Scope } from "./scope.ts";
 
 /** How a request arrives: `scheme` is the client's, which a load balancer in front may have changed to `listener`. */
@@ -86,11 +87,13 @@ const maxChanges = 16;
 function mergeEdits(scope: Scope, of: HeaderEdit["of"], usual: Usual, final: Usual) {
   const { server, location, notes } = scope;
   const edits = new Map(Object.entries(usual).map(([name, value]) => [name, { value, isAdded: false }]));
+  const lookedUp = of === "request" ? Object.values(geoIPOf(scope)) : [];
   for (const edit of ofKind(statementsAt(server, location), "header")) {
     const { name, topic, isAdded = false } = edit;
     if (
       edit.of !== of ||
       isFraming(name) ||
+      lookedUp.includes(name) ||
       (name.startsWith("access-control-") && location.settings.isOn("enable-cors"))
     )
       continue;
@@ -139,7 +142,8 @@ export function headerFilters(
     ...(hsts && { "strict-transport-security": hsts }),
     ...(location && { location }),
   });
-  const filters: Filter[] = [];
+  const geoIP = isForwarding ? geoIPOf(scope) : {};
+  const filters: Filter[] = Object.keys(geoIP).length > 0 ? [{ purpose: "geoip", spec: { geoIP } }] : [];
   if (requestHeaderModifier) filters.push({ type: "RequestHeaderModifier", requestHeaderModifier });
   if (responseHeaderModifier) filters.push({ type: "ResponseHeaderModifier", responseHeaderModifier });
   if (request ?? response)

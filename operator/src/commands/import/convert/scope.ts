@@ -1,5 +1,6 @@
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import type { HTTPRouteFilter, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
+import type { DatabaseKind } from "../../../core/lib/index.ts";
 import type { Channel } from "../../../inspect/check/index.ts";
 import { firstWith, type Location, type Server, type Site } from "../nginx/servers.ts";
 import type { Difference, Notes, Subject } from "../report/notes.ts";
@@ -18,8 +19,8 @@ export type Conversion = Site & {
   readonly options: ConvertOptions;
   readonly notes: Notes;
   readonly output: Output;
-  /** What the GatewayClass must allow. */
-  readonly needs: Set<"fault" | "unverified TLS">;
+  /** What the GatewayClass must allow or have. */
+  readonly needs: Set<"fault" | "unverified TLS" | DatabaseKind>;
   /** Locations that answer 403, because something that they need cannot be imported. */
   readonly closed: Set<Location>;
 };

@@ -148,8 +148,12 @@ export function localized(object: SourceObject, ports: ReadonlyMap<string, numbe
         })),
       });
     case "MeshConfig":
-      // Lets probes claim any client address.
-      return changed({ clients: { ...fieldsOf(spec["clients"]), proxyProtocol: "Required" } });
+      return changed({
+        // Lets probes claim any client address.
+        clients: { ...fieldsOf(spec["clients"]), proxyProtocol: "Required" },
+        // A proof downloads nothing, and compares no header that comes from a database.
+        ...(spec["geoIP"] !== undefined && { geoIP: { countryDatabase: noDatabase, asnDatabase: noDatabase } }),
+      });
     case "BackendTLSPolicy":
       return changed({
         validation: { hostname: standInName, caCertificateRefs: [{ group: "", kind: "Secret", name: standInName }] },
@@ -158,3 +162,5 @@ export function localized(object: SourceObject, ports: ReadonlyMap<string, numbe
       return ["Service", "EndpointSlice", "Secret", "TrafficExtension"].includes(object.kind) ? [] : [object.value];
   }
 }
+
+const noDatabase = { url: "file:///dev/null" };

@@ -182,11 +182,16 @@ const globalKeys = table([
     "same",
     "a setting of the MeshConfig",
   ],
-  [`(use-gzip|enable-brotli|server-tokens)=${off}`, "same", "it is off"],
+  [`(use-gzip|enable-brotli|server-tokens|use-geoip2)=${off}`, "same", "it is off"],
   [
     "use-gzip|enable-brotli",
     "differs",
     "compression on the listeners, with Envoy's level and, unless they are listed, its content types",
+  ],
+  [
+    "use-geoip2",
+    "differs",
+    "request headers with the country code or the ASN use geoIP; other variables have no value",
   ],
   ["server-tokens", "differs", "responses have no Server header"],
   ["(gzip|brotli)-(types|min-length)", "same", "compression on the listeners"],

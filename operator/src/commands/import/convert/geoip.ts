@@ -1,0 +1,48 @@
+// The variables of the controller's GeoIP2 module, where one is the whole value of a request header.
+import type { GeoIP, GeoIPPolicy } from "@gatewright/crd-types/config/v1";
+import { type DatabaseKind, databaseKinds } from "../../../core/lib/index.ts";
+import { typedForms } from "../../../filters/index.ts";
+import { isOn } from "../nginx/controller.ts";
+import { statementsAt } from "../nginx/locations.ts";
+import { ofKind } from "../nginx/snippet.ts";
+import { about, type Conversion, type Scope } from "./scope.ts";
+
+const variables: Readonly<Record<DatabaseKind, RegExp>> = {
+  country: /^\$\{?geoip2_(?:city_)?country_code\}?$/,
+  asn: /^\$\{?geoip2_asn\}?$/,
+};
+
+const editions: Readonly<Record<DatabaseKind, string>> = { country: "GeoLite2-Country", asn: "GeoLite2-ASN" };
+
+const credentialsSecret = "maxmind";
+
+/** Empty if the location sets no such header. */
+export function geoIPOf(scope: Scope): GeoIP {
+  const { server, location, controller, options, needs, notes } = scope;
+  if (!isOn(controller, "use-geoip2")) return {};
+  const edits = ofKind(statementsAt(server, location), "header").filter(({ of }) => of === "request");
+  const last = [...new Map(edits.map((edit) => [edit.name, edit])).values()];
+  const entries = databaseKinds.flatMap((kind) => {
+    const field = `${kind}Header`;
+    const isAllowed = (name: string) => typedForms({ geoIP: { [field]: name } })[0]?.problem() === undefined;
+    const edit = last.find(({ name, value }) => variables[kind].test(value) && isAllowed(name));
+    if (edit === undefined) return [];
+    needs.add(kind);
+    notes.confirm(
+      about(scope, edit.topic),
+      `the header ${edit.name} comes from ${editions[kind]}, once Secret ${options.rootNamespace}/${credentialsSecret} has your account ID at MaxMind as username and a license key as password`,
+    );
+    return [[field, edit.name]];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** Undefined if no location needs a database. */
+export function databasesOf({ needs }: Conversion): GeoIPPolicy | undefined {
+  const urlOf = (kind: DatabaseKind) =>
+    `https://download.maxmind.com/geoip/databases/${editions[kind]}/download?suffix=tar.gz`;
+  const entries = databaseKinds
+    .filter((kind) => needs.has(kind))
+    .map((kind) => [`${kind}Database`, { url: urlOf(kind), credentialsSecret }]);
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
+}

@@ -1,0 +1,43 @@
+import type { GeoIP } from "@gatewright/crd-types/config/v1";
+import { framingHeaders, type Lookup } from "../../core/lib/index.ts";
+import {
+  buildLookup,
+  databasesIn,
+  type Filter,
+  fixedHeadersOf,
+  type FormProblem,
+  normalName,
+  typedForm,
+} from "../kit/index.ts";
+
+/** Tells the backend where the client is. It counts as a guard, because a client could forge the headers without it. */
+export const geoIP: Filter<Lookup["headers"]> = {
+  name: "geoIP",
+  traits: { keepsPath: true, isGuard: true, vouches: true },
+  form: typedForm({
+    field: "geoIP",
+    problem,
+    config: ({ countryHeader, asnHeader }): Lookup["headers"] => ({
+      ...(countryHeader !== undefined && { country: countryHeader.toLowerCase() }),
+      ...(asnHeader !== undefined && { asn: asnHeader.toLowerCase() }),
+    }),
+  }),
+  build: ({ config }) => ({ filters: buildLookup({ headers: config, isRequired: false }) }),
+  databasesOf: databasesIn,
+  headersOf: (headers) => ({ writes: Object.values(headers), reads: () => false }),
+  replays: {},
+};
+
+function problem(spec: GeoIP): FormProblem | undefined {
+  const { names, prefixes } = fixedHeadersOf({
+    guardedHeaders: ["host", "authorization", "cookie", ...framingHeaders],
+  });
+  for (const field of ["countryHeader", "asnHeader"] as const) {
+    const name = normalName(spec[field] ?? "");
+    if (names.includes(name) || prefixes.some((prefix) => name.startsWith(prefix)))
+      return { field, message: `may not be ${spec[field]}, on which routing or guards rest` };
+  }
+  return normalName(spec.countryHeader ?? "") === normalName(spec.asnHeader ?? "")
+    ? { field: "asnHeader", message: "must differ from countryHeader" }
+    : undefined;
+}

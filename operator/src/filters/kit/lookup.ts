@@ -1,0 +1,42 @@
+// Envoy rejects a whole route table that names a missing database. So routes have a script instead, which is replaced only for an
+// Envoy that has the file: docs/adr/0102-databases-are-named-only-where-they-are.md
+import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
+import { databaseKinds, type DatabaseKind, fieldsOf, type Lookup, lookupScript, textOf } from "../../core/lib/index.ts";
+import { packAny } from "../../core/proto/index.ts";
+import type { FilterReplay } from "../../core/replay/index.ts";
+import type { NamedFilter } from "./filter.ts";
+import { buildScript, contextOf, luaFiles } from "./script.ts";
+import { removeSpellings } from "./spellings.ts";
+
+const source = luaFiles("kit/lookup.lua");
+
+export const databasesIn = (headers: Lookup["headers"]): readonly DatabaseKind[] =>
+  databaseKinds.filter((kind) => headers[kind] !== undefined);
+
+export const removeResults = (headers: Lookup["headers"]): NamedFilter => ({
+  name: "envoy.filters.http.header_mutation",
+  typedConfig: packAny(HeaderMutationSchema, {
+    mutations: { requestMutations: Object.values(headers).map(removeSpellings) },
+  }),
+});
+
+/** Looks up the client's address. Envoy leaves a header alone if it finds nothing, so they are removed first. The last filter may wait. */
+export const buildLookup = (lookup: Lookup): readonly NamedFilter[] => [
+  removeResults(lookup.headers),
+  buildScript(lookupScript, source, lookup),
+];
+
+const results: Readonly<Record<DatabaseKind, string>> = { country: "country", asn: "autonomous system" };
+
+export const replayLookup: FilterReplay = (config, request) => {
+  const { headers, isRequired } = contextOf(config);
+  const kinds = databaseKinds.filter((kind) => kind in fieldsOf(headers));
+  const names = kinds.map((kind) => textOf(fieldsOf(headers)[kind]));
+  for (const name of names) request.unsettled.add(name);
+  return {
+    text: `looks up the ${kinds.map((kind) => results[kind]).join(" and ")} of ${request.client ?? "the client"} for ${names.join(" and ")}`,
+    ...(isRequired === true && {
+      branches: [{ on: "filter", status: 500, text: "500, if the proxy has no database" }],
+    }),
+  };
+};

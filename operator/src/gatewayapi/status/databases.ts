@@ -1,0 +1,49 @@
+import {
+  HTTPFilterConditionDatabasesFresh,
+  HTTPFilterReasonDatabaseUnavailable,
+  HTTPFilterReasonFetched,
+  HTTPFilterReasonFetchFailed,
+} from "@gatewright/crd-types/config/v1";
+import { type DatabaseKind, type Table } from "../../core/lib/index.ts";
+import { databaseKey } from "../../modules/index.ts";
+import { isFalse, isTrue } from "../conditions.ts";
+import { databaseField, databasesNamedBy } from "../databases.ts";
+import type { Inputs } from "../inputs.ts";
+import { describeClass } from "../messages.ts";
+import { joinProblems, type Problem } from "../problem.ts";
+import type { ClassView, DesiredCondition } from "../views.ts";
+
+/** Whether the last fetch of these databases succeeded, in each of these classes that names one. None if nothing is fetched. */
+export function databaseConditions(
+  kinds: readonly DatabaseKind[],
+  classNames: readonly string[],
+  classes: Table<ClassView>,
+  states: Inputs["databases"],
+): readonly DesiredCondition[] {
+  const uses = classNames.toSorted().flatMap((className) =>
+    databasesNamedBy(classes.get(className)?.mesh)
+      .filter(([kind]) => kinds.includes(kind))
+      .map(([kind]) => ({ className, kind })),
+  );
+  if (states === undefined || uses.length === 0) return [];
+  const problem = joinProblems(
+    uses.flatMap((use): readonly Problem[] => {
+      const { sha256, failure } = states.get(databaseKey(use)) ?? {};
+      const name = `${databaseField(use.kind)} of ${describeClass(use.className)}`;
+      if (sha256 !== undefined) {
+        const message = `${name} cannot be fetched, and the last good one stays in use: ${failure}`;
+        return failure === undefined ? [] : [{ reason: HTTPFilterReasonFetchFailed, message }];
+      }
+      const why = failure === undefined ? "is being fetched" : `cannot be fetched: ${failure}`;
+      const message = `${name} ${why}; in an Envoy without it, rbac answers 500 and geoIP sets no header`;
+      return [{ reason: HTTPFilterReasonDatabaseUnavailable, message }];
+    }),
+  );
+  const hashes = uses.map((use) => `${use.kind} ${states.get(databaseKey(use))?.sha256?.slice(0, 12)}`);
+  const message = `the sha256 begins with: ${[...new Set(hashes)].join(", ")}`;
+  return [
+    problem
+      ? isFalse(HTTPFilterConditionDatabasesFresh, problem)
+      : isTrue(HTTPFilterConditionDatabasesFresh, HTTPFilterReasonFetched, message),
+  ];
+}

@@ -1,0 +1,63 @@
+import assert from "node:assert/strict";
+import { check } from "./check.ts";
+
+const api = "gateway.networking.k8s.io";
+const ours = (kind: string, namespace: string, spec: object) => ({
+  apiVersion: "config.aether.io/v1",
+  kind,
+  metadata: { name: "a", namespace },
+  spec,
+});
+
+/** What `check` says of a class with these databases, and of an HTTPFilter. */
+function findingsOf(geoIP: object | undefined, filter: object): string {
+  const parametersRef = { group: "config.aether.io", kind: "MeshConfig", name: "a", namespace: "gatewright-system" };
+  const spec = { controllerName: "gatewright.dev/gateway-controller", parametersRef };
+  const objects = [
+    { apiVersion: `${api}/v1`, kind: "GatewayClass", metadata: { name: "ours" }, spec },
+    ours("MeshConfig", "gatewright-system", { geoIP }),
+    ours("HTTPFilter", "shop", { ...filter, targetRefs: [{ group: api, kind: "Gateway", name: "a" }] }),
+    {
+      ...ours("Gateway", "shop", {
+        gatewayClassName: "ours",
+        listeners: [{ name: "web", port: 80, protocol: "HTTP" }],
+      }),
+      apiVersion: `${api}/v1`,
+    },
+  ];
+  const bytes = Buffer.from(objects.map((each) => `---\n${JSON.stringify(each)}\n`).join(""));
+  const { findings } = check([{ name: "a.yaml", bytes }], {
+    channel: "experimental",
+    isComplete: true,
+    controllerName: spec.controllerName,
+    gatewayClass: "ours",
+    rootNamespace: "gatewright-system",
+    nowMs: 0,
+  });
+  return JSON.stringify(findings);
+}
+
+describe("check of countries and networks", () => {
+  const url = "https://geo.example.com/countries.mmdb";
+  const countries = { countryDatabase: { url } };
+  const headers = { geoIP: { countryHeader: "x-country" } };
+  const allowing = (principal: object) => ({ rbac: { policies: [{ name: "p", principals: [principal] }] } });
+
+  it("finds no error where the class names the database", () => {
+    for (const filter of [headers, allowing({ countries: ["DE"] })])
+      assert.doesNotMatch(findingsOf(countries, filter), /"severity":"error"/);
+  });
+
+  const mistakes: readonly (readonly [string, object | undefined, object, RegExp])[] = [
+    ["no database", undefined, headers, /set spec.geoIP.countryDatabase in the MeshConfig of a class/],
+    ["only the other database", countries, allowing({ asns: [1] }), /set spec.geoIP.asnDatabase/],
+    ["a code in lower case", countries, allowing({ countries: ["de"] }), /principals\[0\].countries\[0\]/],
+    ["a header that Envoy sets", countries, { geoIP: { countryHeader: "X_Forwarded_For" } }, /may not be X_Forwarded/],
+    ["one header for both", countries, { geoIP: { countryHeader: "x-a", asnHeader: "X_A" } }, /must differ/],
+    ["a short interval", { countryDatabase: { url, refreshInterval: "5ms" } }, headers, /not a time from 1s to 504h/],
+    ["another scheme", { countryDatabase: { url: "ftp://a.example/b" } }, headers, /countryDatabase.url/],
+    ["plain HTTP", { countryDatabase: { url: "http://a.example/b" } }, headers, /plain HTTP without sha256/],
+  ];
+  for (const [name, geoIP, filter, message] of mistakes)
+    it(`reports ${name}`, () => assert.match(findingsOf(geoIP, filter), message));
+});

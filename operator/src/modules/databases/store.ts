@@ -1,0 +1,201 @@
+import { hash } from "node:crypto";
+import { rename, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import {
+  type DatabaseKind,
+  growingPause,
+  messageOf,
+  pause,
+  type Sensitive,
+  systemClock,
+} from "../../core/lib/index.ts";
+import { createModuleCache, type ModuleCache } from "../cache/module-cache.ts";
+import type { ModuleStoreOptions } from "../create-store.ts";
+import { ModuleFault } from "../fault.ts";
+import { createFetcher } from "../fetcher.ts";
+import type { ObtainedModule } from "../obtain-module.ts";
+import type { FetchPolicy, FileRequest, ModulePolicy } from "../types.ts";
+
+/** A database that a class names. */
+export type DatabaseOrder = {
+  readonly className: string;
+  readonly kind: DatabaseKind;
+  /** Keys of the class's Gateways. Only their agents may download it. */
+  readonly gateways: readonly string[];
+  /** A text: why it cannot be fetched. */
+  readonly source: DatabaseSource | string;
+};
+
+export type DatabaseSource = Pick<FileRequest, "url" | "sha256" | "pullSecret"> & {
+  /** The header `Authorization`, for http(s). */
+  readonly authorization?: Sensitive;
+  readonly refreshMs: number;
+  readonly fetch?: FetchPolicy;
+};
+
+/** With neither, the first download is under way. With both, the last good database stays in use. */
+export type DatabaseState = { readonly sha256?: string; readonly failure?: string };
+
+/** Replicas fetch at different times, so `fetchedAtMs` tells which has the later one. It is 0 for a copy from a cache. */
+export type DatabaseOffer = { readonly sha256: string; readonly fetchedAtMs: number };
+
+export type DatabaseStore = {
+  /** Replaces the set of wanted databases. */
+  readonly want: (orders: readonly DatabaseOrder[]) => void;
+  readonly state: (order: Pick<DatabaseOrder, "className" | "kind">) => DatabaseState;
+  /** Returns a function that unsubscribes. */
+  readonly onChange: (listener: () => void) => () => void;
+};
+
+/** A verified file, and a second one that has the offer as JSON. */
+export type StoredDatabase = DatabaseOffer & { readonly path: string; readonly offerPath: string };
+
+export type RunningDatabaseStore = DatabaseStore & {
+  readonly cache: ModuleCache;
+  readonly find: (gateway: string, kind: DatabaseKind) => StoredDatabase | undefined;
+  readonly hasFailed: (gateway: string, kind: DatabaseKind) => boolean;
+  readonly close: () => Promise<void>;
+};
+
+/** Twice the size of a City database. The operator reads it into memory. */
+export const maxDatabaseBytes = 256 * 1024 * 1024;
+
+const attemptMs = 600_000;
+const soon = { firstMs: 2_000, maxMs: 300_000 };
+/** Providers allow only some downloads a day. */
+const later = { firstMs: 60_000, maxMs: 7_200_000 };
+const unusedMs = 3_600_000;
+
+type Slot = {
+  order: DatabaseOrder;
+  job?: AbortController;
+  good?: StoredDatabase;
+  failure?: string | undefined;
+};
+
+export const databaseKey = ({ className, kind }: Pick<DatabaseOrder, "className" | "kind">): string =>
+  `${className} ${kind}`;
+
+/** Fetches databases as modules are fetched, and again at their intervals. A failure keeps the last good one. */
+export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabaseStore {
+  const { logger, clock = systemClock } = options;
+  const folder = join(options.cacheFolder, "databases");
+  const cache = createModuleCache(folder);
+  const { obtain } = createFetcher(cache, clock, options);
+  const listeners = new Set<() => void>();
+  const running = new Set<Promise<void>>();
+  let slots: ReadonlyMap<string, Slot> = new Map();
+  let byGateway: ReadonlyMap<string, Slot> = new Map();
+
+  function conclude(slot: Slot, failure: string | undefined): void {
+    const { className, kind } = slot.order;
+    if (failure !== undefined && failure !== slot.failure)
+      logger.warn({ class: className, database: kind, problem: failure }, "the database cannot be fetched");
+    slot.failure = failure;
+    for (const listener of listeners) listener();
+  }
+
+  async function keep(slot: Slot, { sha256, path }: ObtainedModule, fetchedAtMs: number, signal: AbortSignal) {
+    const { className, kind } = slot.order;
+    const offerPath = join(folder, `${hash("sha256", databaseKey(slot.order))}.offer`);
+    await cache.inWorkFolder(async (work) => {
+      await writeFile(join(work, "offer"), JSON.stringify({ sha256, fetchedAtMs } satisfies DatabaseOffer));
+      signal.throwIfAborted();
+      await rename(join(work, "offer"), offerPath);
+    });
+    if (slot.good?.sha256 !== sha256)
+      logger.info({ class: className, database: kind, sha256 }, "the database is ready");
+    slot.good = { sha256, fetchedAtMs, path, offerPath };
+  }
+
+  async function attempt(slot: Slot, stated: DatabaseSource, stopped: AbortSignal) {
+    const { refreshMs: _, fetch, ...source } = stated;
+    const { className, kind } = slot.order;
+    const request: FileRequest = { ...source, kind, use: "http", pullPolicy: "Always", requester: className };
+    const policy: ModulePolicy = { ...anyEnvoy, maxBytes: maxDatabaseBytes, ...(fetch && { fetch }) };
+    let cached: Promise<void> | undefined;
+    const signal = AbortSignal.any([stopped, AbortSignal.timeout(attemptMs)]);
+    // An earlier download serves while the source is asked.
+    const obtained = await obtain({ request, policy }, signal, (earlier) => {
+      if (earlier === undefined || slot.good !== undefined) return;
+      cached = keep(slot, earlier, 0, stopped).then(
+        () => conclude(slot, slot.failure),
+        () => undefined,
+      );
+    }).finally(() => cached);
+    if (obtained.warning !== undefined)
+      throw new Error(obtained.warning.replace(/^an earlier download is in use: /, ""));
+    await keep(slot, obtained, Date.now(), stopped);
+    await cache.purge(new Set(slots.values().flatMap(({ good }) => (good ? [good.sha256] : []))), unusedMs);
+  }
+
+  async function follow(slot: Slot, source: DatabaseSource, signal: AbortSignal): Promise<void> {
+    for (let failures = 0; !signal.aborted; ) {
+      let pauseMs = source.refreshMs;
+      let failure: string | undefined;
+      try {
+        await attempt(slot, source, signal);
+        failures = 0;
+      } catch (error) {
+        const { isPassing = false, retryAfterMs = 0 } = error instanceof ModuleFault ? error : {};
+        const backoffMs = growingPause(failures++, isPassing && slot.good === undefined ? soon : later);
+        pauseMs = Math.min(pauseMs, Math.max(backoffMs, retryAfterMs));
+        failure = messageOf(error).replace(/^the module\b/, "it");
+      }
+      if (!signal.aborted) conclude(slot, failure);
+      await pause(pauseMs, signal, clock);
+    }
+  }
+
+  function start(slot: Slot): void {
+    const { source } = slot.order;
+    slot.job?.abort();
+    slot.job = new AbortController();
+    if (typeof source === "string") return conclude(slot, source);
+    slot.failure = undefined;
+    const job = follow(slot, source, slot.job.signal).finally(() => running.delete(job));
+    running.add(job);
+  }
+
+  function want(orders: readonly DatabaseOrder[]): void {
+    const before = slots;
+    slots = new Map(orders.map((order) => [databaseKey(order), before.get(databaseKey(order)) ?? { order }]));
+    for (const [key, { job }] of before) if (!slots.has(key)) job?.abort();
+    const uses = new Map<string, Slot>();
+    for (const order of orders) {
+      const slot = slots.get(databaseKey(order)) ?? { order };
+      const isSame = slot.job !== undefined && identityOf(slot.order) === identityOf(order);
+      slot.order = order;
+      if (!isSame) start(slot);
+      for (const gateway of order.gateways) uses.set(`${gateway} ${order.kind}`, slot);
+    }
+    byGateway = uses;
+  }
+
+  return {
+    cache,
+    want,
+    find: (gateway, kind) => byGateway.get(`${gateway} ${kind}`)?.good,
+    hasFailed: (gateway, kind) => byGateway.get(`${gateway} ${kind}`)?.failure !== undefined,
+    state: (order) => {
+      const { good, failure } = slots.get(databaseKey(order)) ?? {};
+      return { ...(good && { sha256: good.sha256 }), ...(failure !== undefined && { failure }) };
+    },
+    onChange: (listener) => {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+    close: async () => {
+      listeners.clear();
+      want([]);
+      await Promise.all(running);
+    },
+  };
+}
+
+const anyEnvoy = { delivery: "Mirror", enforceEnvoyVersion: false, envoyVersion: "" } as const;
+
+const identityOf = ({ source }: DatabaseOrder): string =>
+  JSON.stringify(
+    typeof source === "string" ? source : [source, source.pullSecret?.reveal(), source.authorization?.reveal()],
+  );

@@ -1,0 +1,1 @@
+export { asnDatabase, countryDatabase, encodeValue, pointerTo, type Value, writeDatabase } from "./write-database.ts";

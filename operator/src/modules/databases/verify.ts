@@ -1,0 +1,97 @@
+// Envoy rejects a route table whose database it cannot open, and takes an address in a damaged part for an unknown one, which a list of
+// denied countries lets through. So every node and record is read before any Envoy gets the file.
+import { setImmediate as nextTurn } from "node:timers/promises";
+import type { DatabaseKind } from "../../core/lib/index.ts";
+import { ModuleFault } from "../fault.ts";
+import { Decoder, type Field, invalidDatabase, types } from "./decoder.ts";
+
+const metadataMark = Buffer.from("\xab\xcd\xefMaxMind.com", "latin1");
+const maxMetadataBytes = 128 * 1024;
+const separatorBytes = 16;
+/** How long the work may block the event loop. */
+const sliceMs = 8;
+
+/** Where a record has what Envoy reads, and whether Envoy can make a header of it. */
+const results: {
+  readonly [kind in DatabaseKind]: {
+    readonly path: readonly string[];
+    readonly isValid: (data: Decoder, field: Field) => boolean;
+  };
+} = {
+  country: {
+    path: ["country", "iso_code"],
+    isValid: (data, field) => field.type === types.text && field.size === 2 && /^[A-Z0-9]+$/.test(data.textOf(field)),
+  },
+  asn: { path: ["autonomous_system_number"], isValid: (_, { type }) => type === types.uint32 },
+};
+
+/** Throws a `ModuleFault` unless the file is a whole database of this kind. */
+export async function verifyDatabase(file: Buffer, kind: DatabaseKind): Promise<void> {
+  const { nodeCount, recordBits, end } = readMetadata(file);
+  const treeBytes = (nodeCount * recordBits) / 4;
+  // Envoy's library also rejects a shorter section of data.
+  if (treeBytes + separatorBytes + 3 > end) throw invalidDatabase("it is shorter than its metadata says");
+  const data = new Decoder(file.subarray(treeBytes + separatorBytes, end));
+  const { path, isValid } = results[kind];
+  const seen = new Uint8Array((end >>> 3) + 1);
+  let hasResult = false;
+  let dueMs = performance.now() + sliceMs;
+  for (let index = 0; index < 2 * nodeCount; index++) {
+    if (index % 256 === 0 && performance.now() > dueMs) {
+      await nextTurn();
+      dueMs = performance.now() + sliceMs;
+    }
+    const record = recordOf(file, recordBits, index);
+    if (record > 0 && record <= nodeCount) continue;
+    const offset = record - nodeCount - separatorBytes;
+    if (offset < 0 || offset >= end) throw invalidDatabase(`node ${index >>> 1} leads nowhere`);
+    const [marks = 0, mark] = [seen[offset >>> 3], 1 << (offset & 7)];
+    if ((marks & mark) !== 0) continue;
+    seen[offset >>> 3] = marks | mark;
+    data.expectValue(offset);
+    const result = path.reduce<Field | undefined>((map, key) => data.memberOf(map, key), data.fieldAt(offset));
+    if (result !== undefined && !isValid(data, result)) throw invalidDatabase(`a record has a wrong ${path.join(".")}`);
+    hasResult ||= result !== undefined;
+  }
+  if (!hasResult)
+    throw new ModuleFault("InvalidModule", `it is no ${kind} database: none of its records has ${path.join(".")}`);
+}
+
+/** Each node has two records. With 28 bits, the middle byte has the high bits of both. */
+function recordOf(file: Buffer, bits: number, index: number): number {
+  if (bits !== 28) return file.readUIntBE((index * bits) / 8, bits / 8);
+  const node = (index >>> 1) * 7;
+  const middle = file.readUInt8(node + 3);
+  return index % 2 === 0
+    ? (middle >>> 4) * 2 ** 24 + file.readUIntBE(node, 3)
+    : (middle & 15) * 2 ** 24 + file.readUIntBE(node + 4, 3);
+}
+
+/** Demands what libmaxminddb demands when it opens a file. */
+function readMetadata(file: Buffer) {
+  const end = file.lastIndexOf(metadataMark);
+  if (end === -1 || file.length - end > maxMetadataBytes) throw invalidDatabase("it has no metadata at its end");
+  const metadata = new Decoder(file.subarray(end + metadataMark.length));
+  metadata.expectValue(0);
+  const root = metadata.fieldAt(0);
+  function stated(key: string, type: number, isValid: (field: Field) => boolean = () => true): Field {
+    const field = metadata.memberOf(root, key);
+    if (field?.type !== type || !isValid(field)) throw invalidDatabase(`its metadata has no valid ${key}`);
+    return field;
+  }
+  const number = (key: string, type: number, isValid: (value: number) => boolean): number =>
+    metadata.numberOf(stated(key, type, (field) => isValid(metadata.numberOf(field))));
+  const hasOnlyText = (field: Field) => metadata.partsOf(field).every(({ type }) => type === types.text);
+  number("binary_format_major_version", types.uint16, (version) => version === 2);
+  number("ip_version", types.uint16, (version) => version === 4 || version === 6);
+  number("build_epoch", types.uint64, (seconds) => seconds > 0);
+  stated("binary_format_minor_version", types.uint16);
+  stated("database_type", types.text);
+  stated("languages", types.array, hasOnlyText);
+  stated("description", types.map, hasOnlyText);
+  return {
+    end,
+    nodeCount: number("node_count", types.uint32, (count) => count > 0),
+    recordBits: number("record_size", types.uint16, (bits) => [24, 28, 32].includes(bits)),
+  };
+}

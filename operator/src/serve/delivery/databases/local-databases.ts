@@ -1,0 +1,111 @@
+import { existsSync } from "node:fs";
+import { mkdir, rename, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { type DatabaseKind, type Logger, messageOf, pause } from "../../../core/lib/index.ts";
+import type { DatabaseOffer } from "../../../modules/index.ts";
+
+/** The databases of one Gateway at the operator. */
+export type DatabaseSupply = {
+  /** Undefined while the operator has none. */
+  readonly offer: (kind: DatabaseKind, signal: AbortSignal) => Promise<DatabaseOffer | undefined>;
+  /** Whether waiting for a first offer is of no use. Default: it is not known. */
+  readonly hasFailed?: (kind: DatabaseKind) => boolean;
+  /** Throws unless the file has the hash of the offer. */
+  readonly save: (kind: DatabaseKind, offer: DatabaseOffer, path: string, signal: AbortSignal) => Promise<void>;
+};
+
+export type LocalDatabases = {
+  /** Undefined while there is no such file. From the first call on, the database is fetched and kept up to date. */
+  readonly pathOf: (kind: DatabaseKind) => string | undefined;
+  /** Resolves when the file has arrived or is late. Undefined if there is nothing to wait for. */
+  readonly arrival: (kind: DatabaseKind) => Promise<unknown> | undefined;
+  /** Calls `listener` when a file exists that did not. Returns a function that unsubscribes. */
+  readonly onArrival: (listener: () => void) => () => void;
+  readonly close: () => Promise<void>;
+};
+
+/** How long routes wait for the first download. */
+const lateMs = 10_000;
+const impatientMs = 250;
+
+/**
+ * Keeps databases where an Envoy reads them. A later one is moved onto the same path, which Envoy watches, so no route changes. A file is
+ * never removed: Envoy may still have routes that name it.
+ */
+export function createLocalDatabases(options: {
+  readonly folder: string;
+  readonly supply: DatabaseSupply;
+  readonly pollMs: number;
+  readonly logger: Logger;
+}): LocalDatabases {
+  const { folder, supply, pollMs, logger } = options;
+  const closed = new AbortController();
+  const { signal } = closed;
+  const listeners = new Set<() => void>();
+  const jobs = new Map<DatabaseKind, Promise<void>>();
+  /** Each ends when its file has arrived. */
+  const waits = new Map<DatabaseKind, { readonly end: () => void; readonly over: Promise<unknown> }>();
+  const fileOf = (kind: DatabaseKind) => join(folder, `${kind}.mmdb`);
+
+  async function install(kind: DatabaseKind, offer: DatabaseOffer): Promise<void> {
+    const [path, part] = [fileOf(kind), `${fileOf(kind)}.part`];
+    await mkdir(folder, { recursive: true });
+    try {
+      await supply.save(kind, offer, part, signal);
+      await rename(part, path);
+    } finally {
+      await rm(part, { force: true });
+    }
+    logger.debug({ database: kind, sha256: offer.sha256 }, "Envoy has the database");
+    waits.get(kind)?.end();
+    for (const listener of listeners) listener();
+  }
+
+  async function follow(kind: DatabaseKind): Promise<void> {
+    let own: DatabaseOffer | undefined;
+    let failure = "";
+    while (!signal.aborted) {
+      try {
+        const offer = await supply.offer(kind, signal);
+        const isLost = !existsSync(fileOf(kind));
+        if (offer !== undefined && (isLost || offer.fetchedAtMs > (own?.fetchedAtMs ?? 0))) {
+          if (isLost || offer.sha256 !== own?.sha256) await install(kind, offer);
+          own = offer;
+        }
+        if (supply.hasFailed?.(kind)) waits.get(kind)?.end();
+        failure = "";
+      } catch (error) {
+        const problem = messageOf(error);
+        if (problem !== failure && !signal.aborted)
+          logger.warn({ database: kind, problem }, "the database cannot be brought to Envoy");
+        failure = problem;
+      }
+      await pause(waits.has(kind) ? impatientMs : pollMs, signal);
+    }
+  }
+
+  function pathOf(kind: DatabaseKind): string | undefined {
+    const path = existsSync(fileOf(kind)) ? fileOf(kind) : undefined;
+    if (jobs.has(kind)) return path;
+    if (path === undefined) {
+      const arrived = new AbortController();
+      const over = pause(lateMs, AbortSignal.any([signal, arrived.signal])).then(() => waits.delete(kind));
+      waits.set(kind, { end: () => arrived.abort(), over });
+    }
+    jobs.set(kind, follow(kind));
+    return path;
+  }
+
+  return {
+    pathOf,
+    arrival: (kind) => waits.get(kind)?.over,
+    onArrival: (listener) => {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+    close: async () => {
+      closed.abort();
+      await Promise.all(jobs.values());
+    },
+  };
+}

@@ -1,0 +1,58 @@
+// An agent asks the operator for `/databases/CLUSTER/KIND/offer`, and downloads a later database by its hash in place of `offer`.
+import { chmod } from "node:fs/promises";
+import { gatewayOf } from "../../../core/ir/index.ts";
+import { type DatabaseKind, databaseKinds, fieldsOf, parseJson, textOf } from "../../../core/lib/index.ts";
+import { download, expectOk, maxDatabaseBytes, readBody, type RunningDatabaseStore } from "../../../modules/index.ts";
+import type { Authorization, AuthorizeRequest, Peer } from "../../ads/index.ts";
+import { getFromMirror, type OperatorAccess } from "../mirror-client.ts";
+import type { DatabaseSupply } from "./local-databases.ts";
+
+export type Access = {
+  readonly authorize?: (request: AuthorizeRequest) => Authorization;
+  readonly isReplica?: (subjectAltName: string | undefined) => boolean;
+};
+
+/** Finds the file for a GET request. A proxy gets the databases of its own class, a replica the whole cache. */
+export async function findDatabase(
+  path: string,
+  peer: Peer,
+  store: RunningDatabaseStore,
+  { authorize = ({ nodeCluster }) => ({ kind: "proxy", key: nodeCluster }), isReplica }: Access,
+): Promise<string | undefined> {
+  const [, key, part] = /^\/cache\/([a-f0-9]{64})\/(record|file)$/.exec(path) ?? [];
+  if (key !== undefined && isReplica?.(peer.certificate?.subjectaltname)) {
+    const cached = await store.cache.find(key);
+    return cached && (part === "file" ? cached.path : store.cache.recordPath(key));
+  }
+  const [, nodeCluster, name, wanted] = /^\/databases\/(.+)\/(\w+)\/(\w+)$/.exec(path) ?? [];
+  const kind = databaseKinds.find((each) => each === name);
+  if (nodeCluster === undefined || kind === undefined) return undefined;
+  const authorization = authorize({ nodeId: "", nodeCluster, peer });
+  const database = authorization.kind === "proxy" ? store.find(gatewayOf(authorization.key), kind) : undefined;
+  if (wanted === "offer") return database?.offerPath;
+  return wanted === database?.sha256 ? database?.path : undefined;
+}
+
+const what = "the operator's database";
+
+/** `nodeCluster` is that of the agent's Envoy. */
+export function mirrorSupply(access: () => OperatorAccess, nodeCluster: () => string): DatabaseSupply {
+  const get = (kind: DatabaseKind, part: string, signal: AbortSignal) =>
+    getFromMirror(access(), `/databases/${nodeCluster()}/${kind}/${part}`, signal);
+  return {
+    offer: async (kind, signal) => {
+      const response = await get(kind, "offer", signal);
+      if (response.status === 404) return void response.body.resume();
+      const body = await readBody(await expectOk(response, what), 1024, what);
+      const { sha256, fetchedAtMs } = fieldsOf(parseJson(body.toString()));
+      return { sha256: textOf(sha256), fetchedAtMs: Number(fetchedAtMs) };
+    },
+    save: async (kind, { sha256 }, path, signal) => {
+      const response = await expectOk(await get(kind, sha256, signal), what);
+      if ((await download(response, { path, maxBytes: maxDatabaseBytes, what })) !== sha256)
+        throw new Error(`${what} does not have the sha256 ${sha256}`);
+      // Envoy may run as another user.
+      await chmod(path, 0o644);
+    },
+  };
+}

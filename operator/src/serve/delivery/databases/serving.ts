@@ -1,0 +1,62 @@
+import { hash, randomUUID } from "node:crypto";
+import { copyFile, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { gatewayOf } from "../../../core/ir/index.ts";
+import { createDatabaseStore, type DatabaseStore, type ModuleStoreOptions } from "../../../modules/index.ts";
+import type { AdsServerOptions } from "../../ads/index.ts";
+import { createLocalDatabases, type DatabaseSupply, type LocalDatabases } from "./local-databases.ts";
+import { type Access, findDatabase } from "./mirror.ts";
+import { withDatabases } from "./relay.ts";
+
+type Base = {
+  readonly serving: Required<Pick<AdsServerOptions, "findFile" | "openRelay">>;
+  readonly close: () => Promise<void>;
+};
+
+/** Adds databases to a delivery of modules. With `sharesDisk`, it does the work of each Envoy's agent. */
+export function servingDatabases<D extends Base>(
+  delivery: D,
+  options: ModuleStoreOptions & Access & { readonly sharesDisk?: boolean },
+): D & { readonly databases: DatabaseStore } {
+  const store = createDatabaseStore(options);
+  const { findFile, openRelay } = delivery.serving;
+  const folder = join(options.cacheFolder, `in-use-${randomUUID()}`);
+  const byGateway = new Map<string, LocalDatabases>();
+
+  function localFor(gateway: string): LocalDatabases {
+    const supply: DatabaseSupply = {
+      // There is only this store, so what it has is the latest, also if the Gateway has moved to another class.
+      offer: async (kind) => {
+        const database = store.find(gateway, kind);
+        return database && { sha256: database.sha256, fetchedAtMs: performance.now() };
+      },
+      hasFailed: (kind) => store.hasFailed(gateway, kind),
+      save: async (kind, { sha256 }, path) => {
+        const database = store.find(gateway, kind);
+        if (database?.sha256 !== sha256) throw new Error("it was replaced meanwhile");
+        await copyFile(database.path, path);
+      },
+    };
+    const own = { folder: join(folder, hash("sha256", gateway)), supply, pollMs: 500, logger: options.logger };
+    const local = byGateway.get(gateway) ?? createLocalDatabases(own);
+    byGateway.set(gateway, local);
+    return local;
+  }
+
+  const serving: Base["serving"] = {
+    findFile: async (path, peer) => (await findFile(path, peer)) ?? findDatabase(path, peer, store, options),
+    openRelay: (client) => {
+      const relay = openRelay(client);
+      return relay && options.sharesDisk ? withDatabases(relay, client, localFor(gatewayOf(client.proxy))) : relay;
+    },
+  };
+  return {
+    ...delivery,
+    databases: store,
+    serving: { ...delivery.serving, ...serving },
+    close: async () => {
+      await Promise.all([delivery.close(), store.close(), ...byGateway.values().map((local) => local.close())]);
+      await rm(folder, { recursive: true, force: true });
+    },
+  };
+}
