@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import {
   httpFilter,
   inferencePool,
-  manifest,
   pickerService,
   pod,
   routeTo,
@@ -14,6 +13,7 @@ import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { startEndpointPicker } from "../support/endpoint-picker.ts";
 import type { Answer } from "../support/http-client.ts";
 import { startHttpServer } from "../support/http-server.ts";
+import { manifest } from "../support/manifest.ts";
 import {
   type BackendGateway,
   headerCredential,

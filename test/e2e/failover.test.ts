@@ -9,7 +9,6 @@ import {
   guard,
   hostBackend,
   httpFilter,
-  manifest,
   pod,
   podBackend,
   routeTo,
@@ -24,6 +23,7 @@ import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually, send, type SendOptions, startLoad } from "../support/http-client.ts";
 import { startHttpServer } from "../support/http-server.ts";
+import { manifest } from "../support/manifest.ts";
 import {
   type BackendGateway,
   filterRef,

@@ -15,7 +15,6 @@ import {
   guard,
   httpFilter,
   inferencePool,
-  manifest,
   pickerService,
   pod,
   routeTo,
@@ -27,6 +26,7 @@ import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { type EndpointPicker, startEndpointPicker } from "../support/endpoint-picker.ts";
 import { freePort } from "../support/free-port.ts";
 import { type Answer, eventually, send, type SendOptions } from "../support/http-client.ts";
+import { manifest } from "../support/manifest.ts";
 import { type ControlPlane, type DataPlane, startControlPlane, startDataPlane } from "./support/control-plane.ts";
 import { gatewayClass, httpGateway, joinDocuments } from "./support/manifests.ts";
 

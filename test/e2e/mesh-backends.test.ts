@@ -2,16 +2,8 @@
 import assert from "node:assert/strict";
 import { canMakeNetworks, type Pod } from "../../operator/src/commands/node/testing/index.ts";
 import { until } from "../lab/testing/until.ts";
-import {
-  asYaml,
-  guard,
-  inferencePool,
-  manifest,
-  pickerService,
-  pod,
-  toPool,
-  toService,
-} from "../support/backend-objects.ts";
+import { asYaml, guard, inferencePool, pickerService, pod, toPool, toService } from "../support/backend-objects.ts";
+import { manifest } from "../support/manifest.ts";
 import { servicePolicy } from "./support/backend-gateway.ts";
 import { eventually, type MeshNode } from "./support/mesh-node.ts";
 import { bodyOf, clusterIPs, openShop, service, tcpRoute, url } from "./support/mesh-shop.ts";

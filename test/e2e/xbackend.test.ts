@@ -19,7 +19,6 @@ import {
   guard,
   hostBackend,
   httpFilter,
-  manifest,
   pod,
   podBackend,
   routeTo,
@@ -34,6 +33,7 @@ import { type DnsServer, resolverAt, startDnsServer } from "../support/dns-serve
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { type Answer, eventually, send, type SendOptions } from "../support/http-client.ts";
+import { manifest } from "../support/manifest.ts";
 import { startRateLimitService } from "../support/rate-limit-service.ts";
 import { startTlsBackend } from "../support/tls-backend.ts";
 import { type ControlPlane, type DataPlane, startControlPlane, startDataPlane } from "./support/control-plane.ts";
@@ -556,7 +556,7 @@ describe("backends of other kinds than Service", function () {
     const own = await freePort();
     const objects = asYaml([
       podBackend("app", one.port),
-      manifest("v1", "Pod", "app", { status: { podIP: "127.0.0.1" } }, { app: "app" }),
+      manifest("v1", "Pod", "app", { status: { podIP: "127.0.0.1" } }, { labels: { app: "app" } }),
       routeTo("app", toXBackend("app")),
       trafficPolicy("budget", toImport("store"), { retryConstraint: {} }),
       ...serviceImport("store", "127.0.0.2", two.port),

@@ -7,8 +7,9 @@ import { checkExtension, createXdsTables, staticConfig } from "../../operator/sr
 import { filterRef, headerCredential, route, secret, servicePolicy } from "../e2e/support/backend-gateway.ts";
 import { gatewayClass, httpGateway, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { run } from "../explain/support/command.ts";
-import { asYaml, guard, httpFilter, manifest, routeTo, toService } from "../support/backend-objects.ts";
+import { asYaml, guard, httpFilter, routeTo, toService } from "../support/backend-objects.ts";
 import { refusedByEnvoy } from "../support/envoy-validate.ts";
+import { manifest } from "../support/manifest.ts";
 import { controllerName, createWorld, parseManifests, rootNamespace, toChange } from "../support/translation.ts";
 
 const base = joinDocuments(

@@ -11,7 +11,6 @@ import {
   guard,
   httpFilter,
   inferencePool,
-  manifest,
   pickerService,
   pod,
   routeTo,
@@ -19,6 +18,7 @@ import {
   toService,
   trafficPolicy,
 } from "../support/backend-objects.ts";
+import { manifest } from "../support/manifest.ts";
 import {
   admit,
   controllerName,

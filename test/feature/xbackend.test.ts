@@ -10,7 +10,6 @@ import {
   guard,
   hostBackend,
   httpFilter,
-  manifest,
   pod,
   podBackend,
   routeTo,
@@ -20,6 +19,7 @@ import {
   toXBackend,
   trafficPolicy,
 } from "../support/backend-objects.ts";
+import { manifest } from "../support/manifest.ts";
 import {
   admit,
   controllerName,

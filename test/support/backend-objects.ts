@@ -1,15 +1,8 @@
 // XBackends, ServiceImports, InferencePools and what belongs to them, in the namespace team-a.
-import type { Manifest } from "./translation.ts";
+import { manifest } from "./manifest.ts";
 
 export const xGroup = "gateway.networking.x-k8s.io";
 const importGroup = "multicluster.x-k8s.io";
-
-export const manifest = (apiVersion: string, kind: string, name: string, rest: object, labels?: object): Manifest => ({
-  apiVersion,
-  kind,
-  metadata: { name, namespace: "team-a", ...(labels && { labels }) },
-  ...rest,
-});
 
 export const toXBackend = (name: string) => ({ group: xGroup, kind: "XBackend", name });
 export const toImport = (name: string) => ({ group: importGroup, kind: "ServiceImport", name });
@@ -30,7 +23,7 @@ export const hostBackend = (name: string, hostname: string, number: number, more
   xbackend(name, { type: "ExternalHostname", externalHostname: { hostname }, port: { number }, ...more });
 
 export const pod = (name: string, labels: object, podIP: string, ready = "True") =>
-  manifest("v1", "Pod", name, { status: { podIP, conditions: [{ type: "Ready", status: ready }] } }, labels);
+  manifest("v1", "Pod", name, { status: { podIP, conditions: [{ type: "Ready", status: ready }] } }, { labels });
 
 export const trafficPolicy = (name: string, target: object, spec: object) =>
   manifest(`${xGroup}/v1alpha1`, "XBackendTrafficPolicy", name, { spec: { targetRefs: [target], ...spec } });
@@ -45,7 +38,9 @@ export const serviceImport = (name: string, address: string, port: number) => [
     "EndpointSlice",
     `imported-${name}`,
     { addressType: "IPv4", ports: [{ name: "http", port }], endpoints: [{ addresses: [address] }] },
-    { "multicluster.kubernetes.io/service-name": name, "multicluster.kubernetes.io/source-cluster": "east" },
+    {
+      labels: { "multicluster.kubernetes.io/service-name": name, "multicluster.kubernetes.io/source-cluster": "east" },
+    },
   ),
 ];
 
@@ -76,7 +71,7 @@ export const pickerService = (name: string, port?: number, appProtocol?: string)
       ports: [{ name: "grpc", port: port ?? 9002 }],
       endpoints: port ? [{ addresses: ["127.0.0.1"] }] : [],
     },
-    { "kubernetes.io/service-name": name },
+    { labels: { "kubernetes.io/service-name": name } },
   ),
 ];
 

@@ -2,10 +2,11 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { asYaml, httpFilter, manifest, routeTo, toService } from "../../support/backend-objects.ts";
+import { asYaml, httpFilter, routeTo, toService } from "../../support/backend-objects.ts";
 import { resolverAt, startDnsServer } from "../../support/dns-server.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send, type SendOptions } from "../../support/http-client.ts";
+import { manifest } from "../../support/manifest.ts";
 import { startControlPlane, startDataPlane } from "./control-plane.ts";
 import { gatewayClass, service } from "./manifests.ts";
 

@@ -72,7 +72,7 @@ const tokenAnswer = luaFiles("backend-credential/token-answer.lua");
 const handOutToken = luaFiles("backend-credential/hand-out-token.lua");
 const addToken = luaFiles("backend-credential/add-token.lua");
 
-/** For the cluster of a token server. */
+/** The script that checks the answers of a token server, in that server's cluster. */
 export const buildTokenCheck = (): NamedFilter => buildScript("token_answer", tokenAnswer);
 
 export const backendCredential: Filter<Credential> = {

@@ -82,7 +82,7 @@ export class Orders {
   readonly #roster: Roster;
   readonly #after: Clock["after"];
   #slots = new Map<string, Slot>();
-  /** Of extensions that were deleted or have moved. Their stages keep them for a moment: docs/adr/0045-guards-overlap-during-an-edit.md */
+  /** The slots of extensions that were deleted or have moved. Their stages keep them for a moment: docs/adr/0045-guards-overlap-during-an-edit.md */
   readonly #leaving = new Set<Slot>();
   #byProxy = new Map<string, Map<string, Order>>();
   #records: ReadonlyMap<string, ModuleRecord> = new Map();

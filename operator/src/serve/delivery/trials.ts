@@ -33,7 +33,7 @@ export type TrialsOptions = {
   readonly clock?: Clock;
   /** Absent in standalone mode. */
   readonly cluster?: {
-    /** That of a class that names none. */
+    /** The image of a class that names none. */
     readonly defaultImage: string;
     readonly isLeader: () => boolean;
     readonly podsOf: (proxy: string) => readonly EnvoyPod[];

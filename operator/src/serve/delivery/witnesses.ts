@@ -27,13 +27,13 @@ export type Crash = {
 /** A module that has reached Envoys. */
 type Suspect = Pick<Served, "sinceMs" | "first"> & {
   readonly proxies: readonly string[];
-  /** Of its class. */
+  /** The image and environment of its class. */
   readonly runtime: Runtime;
 };
 
 /** Envoys that have not heard of a withdrawal yet can still crash. */
 const graceMs = 5_000;
-/** And one that hangs is ended by its watchdog. */
+/** An Envoy that hangs crashes later still, when its watchdog ends it. */
 const hangMs = 35_000;
 
 type Stream = { readonly openedMs: number; closedMs: number };

@@ -21,7 +21,7 @@ import { buildDrainingTable, buildRouteTable, buildVirtualHost, type XdsTables }
 import type { RemovedTable } from "./removed-tables.ts";
 import { successorOf } from "./table-successors.ts";
 
-/** By `useKey(proxy, resource name)`. */
+/** The resources of removed route tables, by `useKey(proxy, resource name)`. */
 export type DrainingTables = { readonly [type in ResourceType]?: Table<Resource> };
 
 type Sources = {
