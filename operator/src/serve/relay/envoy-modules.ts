@@ -93,7 +93,7 @@ export class EnvoyModules {
   }
 
   /** Resolves when Envoy has these modules, or they are late. Undefined if there is nothing to wait for. */
-  prepare(references: readonly Pick<ModuleReference, "order">[]): Promise<unknown> | undefined {
+  prepare(references: readonly ModuleReference[]): Promise<unknown> | undefined {
     const holds = references.flatMap(({ order }) => {
       const id = this.#insteadOf(order) ?? order;
       const wait = this.#waits.get(id) ?? (this.#isUnprobed(id) || this.#isLacking(id) ? this.#wait(id) : undefined);
@@ -154,7 +154,7 @@ export class EnvoyModules {
     for (const id of this.#probed.keys()) if (!this.#supply.orders().has(id)) this.#probed.delete(id);
     for (const id of this.#held) {
       // Nothing new is published when the wait ends or the earlier revision changes, so no response starts the probe.
-      if (this.#supply.orders().has(id)) void this.prepare([{ order: id }]);
+      if (this.#supply.orders().has(id)) void this.prepare([{ order: id, sha256: "" }]);
       if (this.#insteadOf(id) === undefined) this.#held.delete(id);
     }
     for (const [id, { wake }] of this.#waits) if (this.#probeOf(id) === undefined) wake();
