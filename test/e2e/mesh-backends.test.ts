@@ -75,7 +75,9 @@ describe("the backends of a mesh node", function () {
     };
     apply(
       manifest("v1", "Service", "spare", { spec: { ports: [{ port: 80 }] } }),
-      manifest("discovery.k8s.io/v1", "EndpointSlice", "spare", slice, { "kubernetes.io/service-name": "spare" }),
+      manifest("discovery.k8s.io/v1", "EndpointSlice", "spare", slice, {
+        labels: { "kubernetes.io/service-name": "spare" },
+      }),
       servicePolicy("tax", { failover: [{ name: "spare", port: 80 }] }),
     );
     const reaches = (name: string) =>
