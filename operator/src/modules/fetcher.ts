@@ -9,7 +9,7 @@ import type { FetchPolicy, FileRequest, ModuleFailureReason, ModulePolicy } from
 
 export type FetcherOptions = {
   readonly allowsLoopback?: boolean;
-  /** As OCI names it. Default: that of the policy, else that of this machine. */
+  /** The processor architecture, as OCI names it. Default: that of the policy, else that of this machine. */
   readonly architecture?: string;
   /** Credentials for requests without a pull secret. */
   readonly defaultCredentials?: () => Promise<Sensitive | undefined>;

@@ -87,7 +87,7 @@ export type ModulePolicy = {
   readonly maxBytes: number;
   /** `major.minor` of the Envoy that will load it, until the proxies report their versions. */
   readonly envoyVersion: string;
-  /** Of the proxies, as OCI names it. Default: that of this machine. */
+  /** The processor architecture of the proxies, as OCI names it. Default: that of this machine. */
   readonly architecture?: string;
   readonly fetch?: FetchPolicy;
   /** Undefined: modules need no signature. */

@@ -118,7 +118,7 @@ function withHelpers(name: string, prepared: Prepared): readonly NamedFilter[] {
   ];
 }
 
-/** For the scripts that support other filters. */
+/** The replays of the scripts that support other filters. */
 export const helperReplays: Filter["replays"] = {
   auth_scheme: replayAuthScheme,
   geoip: replayLookup,

@@ -16,7 +16,7 @@ export type Prepared = {
   readonly before?: readonly NamedFilter[];
   /** Set if the last of `before` may wait after all. */
   readonly beforeWaits?: true;
-  /** The same after it, which a filter that may wait needs. */
+  /** Instant filters that run after it, in a step of their own. A filter that may wait needs that. */
   readonly after?: readonly NamedFilter[];
   /** Instant filters that run after it. */
   readonly followers?: readonly NamedFilter[];

@@ -89,7 +89,7 @@ export type Traits = {
   readonly isRepeatable?: true;
 };
 
-/** It lets only some clients through. A body limit keeps no client out. */
+/** Whether the filter lets only some clients through. A body limit keeps no client out. */
 export const restrictsAccess = ({ isGuard, limitsBody }: Traits): boolean => isGuard === true && limitsBody !== true;
 
 /** Backends trust the headers that it sets. */

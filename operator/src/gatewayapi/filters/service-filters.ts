@@ -38,7 +38,7 @@ export type ServiceFilters = {
   readonly conflicts: ReadonlyMap<string, string>;
 };
 
-/** Those that apply to a port of a backend. */
+/** The filters that apply to a port of a backend. */
 export const filtersAt = (table: Table<ServiceFilters> | undefined, backend: BackendId): readonly ServiceFilter[] =>
   (table?.get(formatBackendName(backend))?.filters ?? []).filter(({ ports }) => ports?.includes(backend.port) ?? true);
 
@@ -60,7 +60,7 @@ export function createBackendGuards(graph: Graph, { objects: { HTTPFilter } }: S
   });
 }
 
-/** By the name of the backend. */
+/** The filters that target each backend, by the backend's name. */
 export function createServiceFilters(graph: Graph, store: Store, filters: Table<FilterView>): Table<ServiceFilters> {
   const { HTTPFilter } = store.objects;
   const attached = graph.index("filtersAtService", HTTPFilter, (filter) =>

@@ -46,11 +46,11 @@ export const filtersOfService = ({ filters }: WeightedBackend): readonly Request
   return [...first, ...last];
 };
 
-/** Those that belong to another namespace. */
+/** The filters that belong to another namespace. */
 export const foreignTo = (namespace: string | undefined, filters: readonly RequestFilter[]): readonly RequestFilter[] =>
   filters.filter(({ origin }) => origin?.namespace !== namespace);
 
-/** Those whose headers no route of this namespace may read. */
+/** The filters whose headers no route of this namespace may read. */
 export const hiddenFrom = (namespace: string, filters: readonly RequestFilter[]): readonly RequestFilter[] =>
   filters.filter((filter) => filter.origin?.namespace !== namespace || traitsOf(filter).runsInCluster);
 
