@@ -1,24 +1,22 @@
 // The examples, the tutorial and the guides in a cluster, word for word.
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { charts, loadImage, imageName, waitUntilAccepted } from "../conformance/installation.ts";
 import type { Block } from "../docs/examples.ts";
 import { blocksIn, exampleNames, openReader, type Reader } from "../examples/reader.ts";
-import { addonPrograms, buildPrograms, mustRun, openLab } from "../lab/index.ts";
+import { addonPrograms, buildPrograms, mustRun } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
+import { ownLab } from "./support/own-lab.ts";
 
 describeInLab("the examples and guides in a cluster", function () {
   this.timeout(20 * 60_000);
   describeExamples();
 });
 
-const lab = openLab({ name: "examples" });
-/** Holds the operator's image, kubectl and curl's settings. */
-let folder: string;
+const { lab, folder, startLab, removeLab } = ownLab("examples");
 let reader: Reader;
 
 const buildAddons = () => buildPrograms(addonPrograms, { report: (line) => void process.stderr.write(`${line}\n`) });
@@ -31,9 +29,8 @@ const gatewayAddress = () =>
 
 /** A default installation: the standard channel, and the webhook. */
 async function install(): Promise<void> {
-  await lab.down();
-  await lab.up({ maxGraceSeconds: 1 });
-  const tag = await loadImage(lab, { report: () => undefined, version: "test" });
+  await startLab({ maxGraceSeconds: 1 });
+  const tag = await loadImage(lab, { version: "test" });
   const manifests = await charts("install", `--image=${imageName}:${tag}`, "--replicas=1");
   await until("the installation", () => lab.kubectl(["apply", "--server-side", "--filename=-"], manifests));
   await waitUntilAccepted(lab, "gatewright");
@@ -41,14 +38,8 @@ async function install(): Promise<void> {
 }
 
 function describeExamples(): void {
-  before(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "gatewright-examples-"));
-    await install();
-  });
-  after(async () => {
-    await lab.down();
-    await rm(folder, { recursive: true, force: true });
-  });
+  before(install);
+  after(removeLab);
   beforeEach(async () => {
     const environment = { ...lab.environment, PATH: `${folder}:${process.env["PATH"]}`, CURL_HOME: folder };
     reader = await openReader({ inside: lab.inside, environment });

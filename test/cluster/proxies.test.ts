@@ -1,10 +1,6 @@
 // How Envoys are deployed, on two nodes and under load.
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import path from "node:path";
 import { installGatewright } from "../conformance/installation.ts";
-import { openLab } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
@@ -18,6 +14,7 @@ import {
   secret,
   systemNamespace,
 } from "./support/manifests.ts";
+import { ownLab } from "./support/own-lab.ts";
 import { startSteadyLoad, type SteadyLoad } from "./support/steady-load.ts";
 
 describeInLab("the Envoys of a Gateway", function () {
@@ -32,8 +29,7 @@ const listeners = [httpListener, httpsListener(host, "steady")];
 const onPort = (port: number) => ({ name: `http-${port}`, port, protocol: "HTTP" });
 
 function describeProxies(): void {
-  const lab = openLab({ name: "proxies" });
-  let folder = "";
+  const { lab, folder, startLab, removeLab } = ownLab("proxies");
   let place: Place;
   let load: SteadyLoad | undefined;
   let nodes: readonly string[] = [];
@@ -71,11 +67,8 @@ function describeProxies(): void {
     );
 
   before(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "proxies-"));
-    await lab.down();
-    await lab.up({ secondNode: true });
-    const { signal } = new AbortController();
-    await installGatewright(lab, { folder, report: () => undefined, signal, replicas: 1, version: "0.1.0" });
+    await startLab({ secondNode: true });
+    await installGatewright(lab, { folder, replicas: 1, version: "0.1.0" });
     await grant();
     const parametersRef = { group: "config.aether.io", kind: "MeshConfig", name: "class", namespace: systemNamespace };
     await lab.kubectl([
@@ -103,8 +96,7 @@ function describeProxies(): void {
   });
   after(async () => {
     await load?.close();
-    await lab.down();
-    await rm(folder, { recursive: true, force: true });
+    await removeLab();
   });
 
   it("stay while the DaemonSet that is to replace them has no node, and the status says so", async () => {
