@@ -116,6 +116,16 @@ describe("createFileSource()", function () {
     await rm(base, { recursive: true, force: true });
   });
 
+  it("leaves no watcher, which would keep the process alive, if it is closed during its first read", async () => {
+    const watchers = () => process.getActiveResourcesInfo().filter((kind) => kind === "FSEventWrap").length;
+    const earlier = watchers();
+    const opening = open();
+    await Promise.resolve();
+    await source?.close();
+    await opening;
+    assert.ok(watchers() <= earlier);
+  });
+
   it("reads folders with their subfolders, several documents in a file, lists and JSON, and ignores other kinds", async () => {
     await put("a.yaml", `# a comment\n---\n${route("one")}---\n${config("two")}---\n`);
     await mkdir(join(folder, "below"));

@@ -244,6 +244,8 @@ export function createFileSource(options: FileSourceOptions): FileSource {
       cancelPoll?.();
       for (const { cancel } of emptied.values()) cancel();
       watching?.close();
+      // A pass that is under way must open no watcher.
+      watching = undefined;
       await work;
     },
   };
