@@ -16,6 +16,10 @@ const filters = {
   request: { requestTransformation: setting("%REQUEST_BODY(name)%") },
   response: { responseTransformation: setting("%RESPONSE_BODY(name)%") },
 };
+const futile = {
+  empty: [{ responseTransformation: {} }, /responseTransformation: needs headersMutations or bodyTransformation/],
+  early: [{ requestTransformation: setting("%RESPONSE_BODY(name)%") }, /may not have %RESPONSE_BODY%/],
+} as const;
 
 describe("transform", function () {
   this.timeout(300_000);
@@ -51,6 +55,7 @@ describe("transform", function () {
       httpGateway(port),
       service("app", [backend]),
       ...Object.entries(filters).map(([name, config]) => httpFilter(name, ["transform", "TransformConfig", config])),
+      ...Object.entries(futile).map(([name, [config]]) => httpFilter(name, ["transform", "TransformConfig", config])),
       httpRoute("app", "a.example", rules(...all)),
     );
     gateway = await startStandalone({ files: { "all.yaml": objects } });
@@ -81,6 +86,10 @@ describe("transform", function () {
     const name = "a".repeat(270_000);
     assert.deepEqual([(await post("/request", name)).status, (await post("/response", name)).status], [413, 500]);
   });
+
+  for (const [name, [, message]] of Object.entries(futile))
+    it(`rejects a transformation that can have no effect: ${name}`, async () =>
+      assert.match(JSON.stringify(await gateway.statusWhen("HTTPFilter", "team-a", name, () => true)), message));
 
   it("is known to explain", async () => {
     const tables = await tablesOf(objects);

@@ -1,7 +1,9 @@
+import { toBinary } from "@bufbuild/protobuf";
 import type { HeaderMutation } from "@gatewright/crd-types/proto/envoy/config/common/mutation_rules/v3/mutation_rules_pb";
 import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import {
   BodyTransformationSchema,
+  type Transformation,
   TransformationSchema,
   TransformConfigSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/transform/v3/transform_pb";
@@ -28,6 +30,12 @@ const overwrittenIn = (mutations: readonly HeaderMutation[]): readonly string[] 
       ({ action }) => action.case === "append" && action.value.appendAction === Action.OVERWRITE_IF_EXISTS_OR_ADD,
     ),
   );
+
+const readsResponse = (transformation: Transformation): boolean =>
+  Buffer.from(toBinary(TransformationSchema, transformation))
+    .toString("latin1")
+    .replaceAll("%%", "")
+    .includes("%RESPONSE_BODY(");
 
 const cleanSource = luaFiles("transform/clean-headers.lua");
 
@@ -82,10 +90,14 @@ export const transform = envoyFilter({
     checkEach(TransformConfigSchema, (config, report) => {
       if ((config.requestTransformation ?? config.responseTransformation) === undefined)
         report([], "needs requestTransformation or responseTransformation", "MissingField");
+      if (config.requestTransformation && readsResponse(config.requestTransformation))
+        report(["request_transformation"], "may not have %RESPONSE_BODY%, which is always empty there", "NotSupported");
       if (config.clearRouteCache) report(["clear_route_cache"], otherRoute, "NotSupported");
       if (config.clearClusterCache) report(["clear_cluster_cache"], otherRoute, "NotSupported");
     }),
-    checkEach(TransformationSchema, ({ headersMutations }, report) => {
+    checkEach(TransformationSchema, ({ headersMutations, bodyTransformation }, report) => {
+      if (headersMutations.length === 0 && bodyTransformation === undefined)
+        report([], "needs headersMutations or bodyTransformation", "MissingField");
       for (const [index, { action }] of headersMutations.entries())
         if (action.case === "removeOnMatch")
           report(
