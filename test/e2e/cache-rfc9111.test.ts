@@ -1,5 +1,6 @@
 // What https://www.rfc-editor.org/rfc/rfc9111 demands of a shared cache, by section, on a real Envoy.
 import assert from "node:assert/strict";
+import type { ServerResponse } from "node:http";
 import {
   type CachedGateway,
   fresh,
@@ -60,6 +61,21 @@ describe("cache, by RFC 9111", function () {
         assert.equal(await gateway.page({ status, headers }, prefix).bodies({}, {}), "1 2"));
   }
 
+  /** The backend answers a first GET with `old`, but only after `meanwhile`. Returns what the next request gets. */
+  async function afterSlowResponse(meanwhile: { readonly method: string }): Promise<string> {
+    const { promise: held, resolve } = Promise.withResolvers<ServerResponse>();
+    const page = gateway.page((_, response, count) => {
+      if (count === 1) resolve(response);
+      return count === 1 ? undefined : { headers: fresh };
+    });
+    const slow = page.ask();
+    const response = await held;
+    await page.ask({}, meanwhile);
+    response.writeHead(200, fresh).end("old");
+    assert.equal((await slow).body, "old");
+    return page.bodies({}, {});
+  }
+
   describe("2: the key", () => {
     it("has the query, the host and its port", async () => {
       const page = gateway.page({ headers: fresh });
@@ -68,7 +84,7 @@ describe("cache, by RFC 9111", function () {
       assert.deepEqual([await bodyWith("?a"), await bodyWith("?b"), await bodyWith("?a")], ["3", "4", "3"]);
     });
 
-    for (const name of ["x-rewrite-url", "x-original-url", "x_original-url", "x-http-method-override"])
+    for (const name of ["origin", "x-rewrite-url", "x-original-url", "x_original-url", "x-http-method-override"])
       it(`has ${name}, by which a client could change the response of others`, async () =>
         assert.equal(await gateway.page({ headers: fresh }).bodies({ [name]: "/a" }, {}), "1 2"));
 
@@ -164,6 +180,17 @@ describe("cache, by RFC 9111", function () {
 
     it("uses the most recent response", async () =>
       assert.equal(await gateway.page({ headers: fresh }).bodies({}, { "cache-control": "no-cache" }, {}), "1 2 2"));
+
+    it("keeps the most recent response when an earlier one arrives later", async () =>
+      assert.equal(await afterSlowResponse({ method: "GET" }), "2 2"));
+
+    it("4.1: gives a compressed response without Vary only to clients that accept the same", async () => {
+      const page = gateway.page(({ headers }) => ({
+        headers: { ...fresh, ...(headers["accept-encoding"] && { "content-encoding": "gzip" }) },
+      }));
+      const gzip = { "accept-encoding": "gzip" };
+      assert.equal(await page.bodies(gzip, gzip, {}, {}), "1 1 2 2");
+    });
 
     it("4.1: compares the headers in Vary, also those that are absent", async () => {
       const page = gateway.page({ headers: { ...fresh, vary: ["X-A, x-b", "x-c"] } });
@@ -363,6 +390,9 @@ describe("cache, by RFC 9111", function () {
         assert.equal((await page.ask(bearer, { method })).status, status);
         assert.equal(await page.bodies({}, { "x-a": "1" }), bodies);
       });
+
+    it("does not store a response that was on its way during the change", async () =>
+      assert.equal(await afterSlowResponse({ method: "PUT" }), "3 3"));
 
     it("removes nothing for the Location of a response", async () => {
       const stored = gateway.page({ headers: fresh });

@@ -39,6 +39,10 @@ const filters = {
 
 const stamping = { headersMutations: [{ append: { header: { key: "x-name", value: "%RESPONSE_BODY(name)%" } } }] };
 
+const copy = { append: { header: { key: "x-token", value: "%REQ(authorization)%" } } };
+const moving = { mutations: { requestMutations: [copy, { remove: "authorization" }] } };
+const noting = { requestRules: [{ header: "Cookie", remove: true, onHeaderPresent: { key: "session" } }] };
+
 const changing = [
   {
     type: "URLRewrite",
@@ -80,6 +84,7 @@ const routes = joinDocuments(
       rule("/", "cache"),
     ),
   ),
+  httpRoute("hiding", "a.example", rules(rule("/moving", "cache", "moving"), rule("/noting", "cache", "noting"))),
   json("config.aether.io/v1", "HTTPFilter", { name: "cache", namespace: "team-b" }, { spec: { cache: {} } }),
   json(
     "gateway.networking.k8s.io/v1",
@@ -154,7 +159,10 @@ describe("cache", function () {
     };
     gateway = await startCachedGateway((port) => ({
       "all.yaml": joinDocuments(
-        allowingClass(["envoy.filters.http.transform"], settings),
+        allowingClass(
+          ["transform", "header_mutation", "header_to_metadata"].map((name) => `envoy.filters.http.${name}`),
+          settings,
+        ),
         gatewayAt(port, httpsPort),
         service("processor", [processor]),
         json(
@@ -165,6 +173,8 @@ describe("cache", function () {
         ),
         ...Object.entries(filters).map(([name, spec]) => typedFilter(name, spec)),
         httpFilter("transform", ["transform", "TransformConfig", { responseTransformation: stamping }]),
+        httpFilter("moving", ["header_mutation", "HeaderMutationPerRoute", moving]),
+        httpFilter("noting", ["header_to_metadata", "Config", noting]),
         routes,
       ),
       "versioned.yaml": versioned("1"),
@@ -195,6 +205,13 @@ describe("cache", function () {
       assert.equal(await page.bodies(as("ann"), as("bob")), "ann bob");
       assert.equal(statusOf(await page.ask(as("ann"))), "fwd=bypass; detail=login");
     });
+
+    for (const [prefix, header] of Object.entries({ "/moving": "authorization", "/noting": "cookie" }))
+      it(`shares only public responses after a filter that takes ${header} away`, async () => {
+        const users = [{ [header]: "ann" }, { [header]: "bob" }];
+        assert.equal(await gateway.page({ headers: fresh }, prefix).bodies(...users, {}), "1 2 3");
+        assert.equal(await gateway.page({ headers: shared }, prefix).bodies(...users), "1 1");
+      });
 
     it("shares only public responses with SharePublic, and only among those who log in", async () => {
       assert.equal(await gateway.page({ headers: fresh }, "/sharing").bodies(as("ann"), as("bob")), "1 2");
@@ -437,12 +454,12 @@ describe("cache", function () {
     });
 
     it("goes by the rule to which an extension moves a request", async () => {
-      const moving = `function envoy_on_request(h)
+      const script = `function envoy_on_request(h)
         local path = h:headers():get("x-path")
         if path then h:headers():replace(":path", path) end
       end`;
       const [cached, plain] = [gateway.page({ headers: shared }), gateway.page({ headers: shared }, "/plain")];
-      await gateway.product.write("extension.yaml", extension("AUTHN", moving));
+      await gateway.product.write("extension.yaml", extension("AUTHN", script));
       await gateway.when("a.example", "/plain", (answer) => statusOf(answer) === "hit", {
         headers: { "x-path": cached.path },
       });

@@ -2,6 +2,8 @@ import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import type { ExtensionConfig, RequestFilter } from "../core/ir/index.ts";
 import { compareText, type DatabaseKind } from "../core/lib/index.ts";
 import type { FilterReplay } from "../core/replay/index.ts";
+import * as caching from "./cache/caching.ts";
+import * as cacheContext from "./cache/context.ts";
 import {
   type Built,
   claimsKey,
@@ -10,6 +12,7 @@ import {
   type HeaderUse,
   helperReplays,
   type KnownFilter,
+  type Lookup,
   type NamedFilter,
   type OwnPath,
   type ServerUrl,
@@ -127,3 +130,8 @@ export const knownReplays: ReadonlyMap<string, FilterReplay> = new Map(
 /** Whether it asks a server who the client is. That server must see the request as the client sent it. */
 export const isLoginServer = (filter: RequestFilter): boolean =>
   filter.servers !== undefined && traitsOf(filter).authenticates === true;
+
+const lookup: Lookup = { traitsOf, headersOf, buildFilter };
+
+export const cachingOf = caching.cachingOf.bind(undefined, lookup);
+export const cacheContextOf = cacheContext.cacheContextOf.bind(undefined, lookup);

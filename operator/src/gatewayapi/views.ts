@@ -7,7 +7,6 @@ import type {
   CacheLimits,
   ClientSettings,
   ClientValidation,
-  Header,
   Cluster,
   ConfigurationKey,
   GatewayKey,
@@ -23,6 +22,7 @@ import type {
   Telemetry,
 } from "../core/ir/index.ts";
 import type { DatabaseKind, Table } from "../core/lib/index.ts";
+import type { DirectAnswer } from "../filters/index.ts";
 import type { Problem } from "./problem.ts";
 import type { RouteKindName } from "./route-objects.ts";
 
@@ -293,12 +293,7 @@ export type FilterNeed = {
 /** A typed form that is no filter in the chain, but a setting of the route. */
 export type RuleSetting =
   | { readonly form: "moduleOverride"; readonly name: string; readonly namespace?: string; readonly config: string }
-  | {
-      readonly form: "directResponse";
-      readonly status: number;
-      readonly body: string;
-      readonly headers: readonly Header[];
-    }
+  | DirectAnswer
   | { readonly form: "pathRewrite"; readonly path: PathChange }
   | { readonly form: "idleTimeout"; readonly timeoutMs: number };
 

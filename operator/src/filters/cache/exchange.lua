@@ -5,11 +5,15 @@ local state_key = "gatewright.cache"
 
 local safe_methods = {GET = true, HEAD = true, OPTIONS = true, TRACE = true}
 
--- Frameworks take the URL or the method from these, and do not say so in Vary.
+-- Frameworks take the URL, the method or the allowed origin from these, and do not say so in Vary.
 local keyed_headers = {
-  "x-forwarded-host", "x-forwarded-port", "x-forwarded-prefix", "x-forwarded-scheme", "x-forwarded-ssl", "forwarded",
+  "origin", "x-forwarded-host", "x-forwarded-port", "x-forwarded-prefix", "x-forwarded-scheme", "x-forwarded-ssl", "forwarded",
   "x-original-url", "x-rewrite-url", "x-http-method-override", "x-http-method", "x-method-override",
 }
+
+-- By URL, a table that the requests on their way to the backend share. An unsafe request replaces it, and so keeps
+-- their responses, which may be from before its change, out of the cache.
+local flights = setmetatable({}, {__mode = "v"})
 
 local backend_only = {"range", "if-match", "if-unmodified-since", "upgrade"}
 
@@ -54,6 +58,7 @@ local function begin(handle, context)
     max_body_bytes = context:get("maxBodyBytes"),
   }
   count = count + 1
+  exchange.number = count
   local number = ("%.0f"):format(count)
   of_handle[handle], by_number[number] = exchange, exchange
   handle:streamInfo():filterState():set(state_key, "envoy.string", number)
@@ -88,8 +93,10 @@ function envoy_on_request(handle)
   elseif exchange.directives["only-if-cached"] then
     exchange.is_refused = true
     handle:respond({[":status"] = "504"}, "")
-  elseif entry then
-    ask_conditionally(handle:headers(), exchange, entry, context:get("bufferBytes"))
+  elseif not bypass then
+    exchange.flight = flights[exchange.url] or {}
+    flights[exchange.url] = exchange.flight
+    if entry then ask_conditionally(handle:headers(), exchange, entry, context:get("bufferBytes")) end
   end
 end
 
@@ -131,6 +138,11 @@ local function reuse(handle, exchange, lines, fields, now)
   report(handle, "validated", status)
 end
 
+-- 4: a slow response does not replace that to a later request.
+local function is_replaced_by(entry, exchange)
+  return entry.number < exchange.number and is_for(entry, exchange)
+end
+
 -- Copies the body while it streams to the client. Envoy never resumes the loop if the response breaks off (3.3).
 local function fill(handle, exchange, entry, stated_length)
   local length = 0
@@ -143,7 +155,8 @@ local function fill(handle, exchange, entry, stated_length)
     grow(entry, size, exchange.max_bytes)
   end
   if not entry.ring or handle:trailers() or length ~= (stated_length or length) then return drop(entry) end
-  drop_all(exchange.url, is_for, exchange)
+  drop_all(exchange.url, is_replaced_by, exchange)
+  if flights[exchange.url] ~= exchange.flight or find(exchange.url, is_for, exchange) then return drop(entry) end
   publish(entry, table.concat(entry.pieces))
 end
 
@@ -152,7 +165,7 @@ local function pass_on(handle, exchange, lines, fields, now)
   local length = tonumber(fields["content-length"])
   obstacle = obstacle or exchange.method == "HEAD" and "head" or (length or 0) > exchange.max_body_bytes and "size"
   -- 4.3.3, 4.3.5: the backend has a newer response than the stored one.
-  if statuses[entry.status] ~= nil then drop_all(exchange.url, is_for, exchange) end
+  if statuses[entry.status] ~= nil then drop_all(exchange.url, is_replaced_by, exchange) end
   report(handle, "miss", "fwd=" .. exchange.miss .. (obstacle and "; detail=" .. obstacle or ""))
   if not obstacle then fill(handle, exchange, entry, length) end
 end
@@ -168,7 +181,10 @@ function envoy_on_response(handle)
   if exchange.is_refused then return report(handle, "miss", "detail=only-if-cached") end
   if exchange.bypass or not exchange.miss then
     -- 4.4
-    if not safe_methods[exchange.method] and tonumber(headers:get(":status")) < 400 then drop_all(exchange.url) end
+    if not safe_methods[exchange.method] and tonumber(headers:get(":status")) < 400 then
+      flights[exchange.url] = nil
+      drop_all(exchange.url)
+    end
     return report(handle, "bypass", "fwd=" .. (exchange.bypass or "bypass"))
   end
   local lines = lines_of(headers)

@@ -1,6 +1,5 @@
 // Envoy's own cache sends a miss to the cluster without the route's rewrites, timeouts and flow control. So a script
 // stores what the router brings: docs/adr/0099-the-cache-is-a-script-before-the-router.md
-import type { JsonObject } from "@bufbuild/protobuf";
 import type { Cache } from "@gatewright/crd-types/config/v1";
 import { parseDurationMs } from "../../core/lib/index.ts";
 import { buildScript, type Filter, luaFiles, type NamedFilter, typedForm } from "../kit/index.ts";
@@ -23,28 +22,8 @@ const source = luaFiles("cache/fields.lua", "cache/rules.lua", "cache/store.lua"
 /** The name has a slash, so that no virtual host takes it for an entry of the chain. */
 export const cacheScriptName = "gatewright.cache/script";
 
-/** The script does nothing unless the request's current route gives it a `CacheContext`. */
+/** The script does nothing unless the request's current route gives it a context. */
 export const buildCacheScript = (): NamedFilter => ({ ...buildScript("cache", source), name: cacheScriptName });
-
-export type CacheContext = JsonObject & {
-  /** The key of the HTTPFilter, for `explain`. */
-  readonly filter: string;
-  /** Whose share of the memory the entries take. */
-  readonly namespace: string;
-  /** An unsafe request removes the entries of its URL that have this scope. */
-  readonly scope: string;
-  /** Only requests with the same owner get an entry. */
-  readonly owner: string;
-  /** Why no request may use the cache. */
-  readonly bypass?: string;
-  /** Code on the way may have replaced the credentials of a request by other headers. */
-  readonly mayHaveLogin: boolean;
-  /** In seconds. */
-  readonly defaultTtl?: number;
-  readonly maxBytes: number;
-  readonly maxBodyBytes: number;
-  readonly bufferBytes: number;
-};
 
 export const cache: Filter<CacheSettings> = {
   name: "cache",

@@ -2,7 +2,7 @@ import type { FilterReplay, Request } from "../../core/replay/index.ts";
 import { contextOf } from "../kit/index.ts";
 
 const backendOnly = ["range", "if-match", "if-unmodified-since", "upgrade"];
-const credentials = ["authorization", "cookie", "x-forwarded-client-cert"];
+export const credentials = ["authorization", "cookie", "x-forwarded-client-cert"];
 
 const bypasses: ReadonlyMap<unknown, string> = new Map([
   ["login", "the request has passed a login"],

@@ -50,11 +50,13 @@ local function entry_of(lines, age, exchange, now)
   local lifetime = lifetime_of(fields, directives, date, exchange.default_ttl)
   local entry = {
     lines = lines, status = fields[":status"], etag = fields.etag, modified = fields["last-modified"], date = date,
-    owner = exchange.owner, varying = {}, lifetime = lifetime or 0, is_public = directives.public or directives["s-maxage"],
+    number = exchange.number, owner = exchange.owner, varying = {}, lifetime = lifetime or 0, is_public = directives.public or directives["s-maxage"],
     -- 4.2.3: when its age was 0.
     born = math.min(date, exchange.started - (seconds_of((age or ""):match("^[^,%s]*")) or 0)),
   }
   for name in names_in(fields.vary) do entry.varying[name] = exchange.request[name] or false end
+  -- Many servers compress without saying so in Vary.
+  if fields["content-encoding"] then entry.varying["accept-encoding"] = exchange.request["accept-encoding"] or false end
   local can_validate = entry.status == "200" and (entry.etag or entry.modified)
   return entry, statuses[entry.status] == nil and "status"
     or (directives["no-store"] or exchange.directives["no-store"]) and "no-store"

@@ -17,6 +17,9 @@ export const headerToMetadata = envoyFilter({
   byDefault: true,
   traits: { isInstant: true, writesMetadata: true },
   perRoute: HeaderToMetadataSchema,
+  prepare: ({ requestRules }) => ({
+    changedHeaders: requestRules.flatMap(({ header, remove }) => (remove ? header : [])),
+  }),
   isInOldChains: true,
   checks: headerToMetadataChecks,
   form,

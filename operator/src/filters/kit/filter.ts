@@ -93,6 +93,13 @@ export type Filter<Config = unknown> = {
   readonly replays: Readonly<Record<string, FilterReplay>>;
 };
 
+/** For a filter that depends on the others of its request, and may not import them. `lookup.ts` has these functions. */
+export type Lookup = {
+  readonly traitsOf: (filter: RequestFilter) => Traits;
+  readonly headersOf: (filter: RequestFilter) => HeaderUse | undefined;
+  readonly buildFilter: (filter: RequestFilter) => Built;
+};
+
 export const isOf = <Config>({ name }: Filter<Config>, filter: RequestFilter): filter is RequestFilter<Config> =>
   filter.filter === name;
 

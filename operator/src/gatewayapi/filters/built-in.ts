@@ -2,9 +2,8 @@ import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { configText, sizeProblem } from "../../core/ir/index.ts";
 import { parseDurationMs } from "../../core/lib/index.ts";
 import type { RuleSetting } from "../views.ts";
-import { translateDirectResponse } from "./direct-response.ts";
 import { translatePathRewrite } from "./path-rewrite.ts";
-import type { FormProblem, ValueReader } from "../../filters/index.ts";
+import { type FormProblem, translateDirectResponse, type ValueReader } from "../../filters/index.ts";
 
 export const builtInFields = ["directResponse", "idleTimeout", "moduleOverride", "pathRewrite"] as const;
 

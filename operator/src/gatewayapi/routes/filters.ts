@@ -10,11 +10,10 @@ import {
   type ModuleOverride,
   type RouteExtension,
 } from "../../core/ir/index.ts";
-import { isLoginServer, isRateLimit, traitsOf } from "../../filters/index.ts";
+import { isLoginServer, isRateLimit, needsForwarding, traitsOf } from "../../filters/index.ts";
 import { countedFor } from "../filters/index.ts";
 import type { RuleNeed } from "../views.ts";
 import { translateCors } from "./cors.ts";
-import { type DirectResponse, needsForwarding } from "./direct-response.ts";
 import { translateExternalAuth } from "./external-auth.ts";
 import { translateHeaderChange } from "./header-change.ts";
 import { isPreciseHostname } from "../../core/lib/index.ts";
@@ -23,6 +22,8 @@ import { translatePathChange } from "./path-change.ts";
 import { translateRedirect } from "./redirect.ts";
 import type { FoundSetting, References } from "./references.ts";
 import type { RuleReport } from "./report.ts";
+
+type DirectResponse = FoundSetting & { readonly form: "directResponse" };
 
 /** The translated filters of a rule or backend. They run in Envoy's order, not as they are written. */
 export type Filters = {

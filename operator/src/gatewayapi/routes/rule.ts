@@ -1,9 +1,8 @@
 import type { HTTPRouteMatch, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import type { Origin, Route, RouteAction, SessionPersistence } from "../../core/ir/index.ts";
 import { trimmed } from "../../core/lib/index.ts";
-import { sessionPersistence } from "../../filters/index.ts";
+import { actionOfAnswer, headersOfAnswer, sessionPersistence } from "../../filters/index.ts";
 import type { RankedRoute, RuleView, WeightedCluster } from "../views.ts";
-import { actionOf, headersOfAnswer } from "./direct-response.ts";
 import { type Filters, translateFilters } from "./filters.ts";
 import { translateForward } from "./forward.ts";
 import { grpcRank } from "./grpc.ts";
@@ -97,7 +96,7 @@ function ownActionOf(
     report.refuse("filters", "RequestRedirect cannot be combined with backendRefs");
   if (backendRefs.length > 0 && answer)
     report.remark("backendRefs", "has no effect beside directResponse: no request is forwarded");
-  return redirect ?? (answer && actionOf(answer));
+  return redirect ?? (answer && actionOfAnswer(answer));
 }
 
 function translateSession(rule: HTTPRouteRule, owner: string, report: RuleReport): SessionPersistence | undefined {

@@ -4,25 +4,14 @@ import { FilterChainConfigPerRouteSchema } from "@gatewright/crd-types/proto/env
 import { LuaPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
 import {
   type CacheLimits,
-  filtersOnWay,
   listenerName,
   parseRouteTableKey,
-  type RequestFilter,
   type Route,
   type VirtualHost,
-  type WeightedBackend,
 } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import {
-  buildCacheScript,
-  type CacheContext,
-  cacheScriptName,
-  cachingOf,
-  routeBufferBytes,
-  traitsOf,
-} from "../../filters/index.ts";
-import { buildRequestFilter, type FilterConfigs, type Layout, stageName } from "../filters/index.ts";
-import { contentVersion } from "../version.ts";
+import { buildCacheScript, cacheContextOf, cacheScriptName } from "../../filters/index.ts";
+import { type FilterConfigs, type Layout, stageName } from "../filters/index.ts";
 import type { RouteInit } from "./route-init.ts";
 
 function scriptOf({ routeTable }: VirtualHost): FilterConfigs {
@@ -55,7 +44,7 @@ export function withCache(
   const { action } = route;
   if (limits === undefined || action.kind !== "forward" || route.origin.kind === "GRPCRoute") return built;
   const configs = action.backends.map((backend): FilterConfigs => {
-    const filterContext = contextOf(host, route, backend, limits);
+    const filterContext = cacheContextOf(host, route, backend, limits);
     if (filterContext === undefined) return {};
     return {
       ...(!layout.reroutes && scriptOf(host)),
@@ -76,54 +65,4 @@ export function withCache(
     const clusterSpecifier = { case: to.case, value: { clusters } };
     return { ...each, action: { case: "route", value: { ...forward, clusterSpecifier } } };
   });
-}
-
-function contextOf(
-  host: VirtualHost,
-  route: Route,
-  backend: WeightedBackend,
-  limits: CacheLimits,
-): CacheContext | undefined {
-  const filters = filtersOnWay(host, route, backend);
-  const caching = cachingOf(filters);
-  if (caching === undefined) return undefined;
-  const { namespace } = route.origin;
-  const {
-    config: { defaultTtlMs },
-    origin = route.origin,
-  } = caching.filter;
-  return {
-    filter: `${origin.namespace}/${origin.name}`,
-    namespace,
-    scope: `${host.routeTable} ${namespace}`,
-    owner: ownerOf(route, backend, filters),
-    ...(caching.bypass && { bypass: caching.bypass.reason }),
-    mayHaveLogin: caching.mayHaveLogin || host.rerouting !== undefined,
-    ...(defaultTtlMs !== undefined && { defaultTtl: defaultTtlMs / 1000 }),
-    ...limits,
-    bufferBytes: routeBufferBytes,
-  };
-}
-
-/**
- * Names the rule and the backend, and changes with all that shapes their requests and stored responses. Weights,
- * timeouts and the keys of logins leave it as it is.
- */
-function ownerOf(route: Route, backend: WeightedBackend, filters: readonly RequestFilter[]): string {
-  const { name, action, requestHeaders, responseHeaders, cors } = route;
-  const { weight: _, filters: __, ...ofBackend } = backend;
-  const shape = [
-    [requestHeaders, responseHeaders, cors !== undefined, action.kind === "forward" && action.rewrite, ofBackend],
-    filters.flatMap(shapeOf),
-  ];
-  return `${name.slice(0, name.lastIndexOf("/"))} ${contentVersion(JSON.stringify(shape))}`;
-}
-
-function shapeOf(filter: RequestFilter): readonly unknown[] {
-  const { storesResponses, authenticates, changesMessages } = traitsOf(filter);
-  if (storesResponses) return [filter.config];
-  if (authenticates) return [filter.filter];
-  return changesMessages
-    ? buildRequestFilter(filter).map(({ typedConfig }) => contentVersion(typedConfig?.value ?? ""))
-    : [];
 }

@@ -1,5 +1,5 @@
 import { type BackendFilters, type HeaderChange, isStandIn, type Route } from "../../core/ir/index.ts";
-import { canBuild } from "../../filters/index.ts";
+import { buildDirectResponse, canBuild } from "../../filters/index.ts";
 import { corsFilter, type FilterConfigs, filtersOfRoute, type Layout } from "../filters/index.ts";
 import type { ProblemDetail } from "../resource.ts";
 import { buildOverrides } from "../traffic-extension/index.ts";
@@ -14,7 +14,6 @@ import {
 } from "./cors.ts";
 import { withBufferOfRule } from "./buffers.ts";
 import { preflightAction, redirectOrigins } from "./cors-redirect.ts";
-import { buildDirectResponse } from "./direct-response.ts";
 import { buildForward, changesByBackend, type ShareConfigs } from "./forward.ts";
 import { headerEdit, requestEdit, splitHost, untouchableHeader } from "./headers.ts";
 import { buildMatch, buildPreflightMatch, matchViolations, withoutAskedHeaders } from "./match.ts";

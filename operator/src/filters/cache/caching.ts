@@ -1,8 +1,8 @@
 // What the other filters of a request mean for its cache. Statuses and Envoy's routes both go by this.
-import type { RequestFilter } from "../core/ir/index.ts";
-import { cache, type CacheSettings } from "./cache/index.ts";
-import { isOf } from "./kit/index.ts";
-import { traitsOf } from "./lookup.ts";
+import type { RequestFilter } from "../../core/ir/index.ts";
+import { isOf, type Lookup } from "../kit/index.ts";
+import { cache, type CacheSettings } from "./index.ts";
+import { credentials } from "./replay.ts";
 
 export type Caching = {
   /** The `cache` that applies. */
@@ -13,12 +13,20 @@ export type Caching = {
   readonly mayHaveLogin: boolean;
 };
 
+/** The cache sees a request after such a filter, and so may take it for an anonymous one. */
+function mayHideCredentials(filter: RequestFilter, { traitsOf, headersOf }: Lookup): boolean {
+  const { changesAnyHeader, runsInCluster } = traitsOf(filter);
+  const { writes = [], removesUnnamed } = (!runsInCluster && headersOf(filter)) || {};
+  return (changesAnyHeader ?? removesUnnamed) === true || writes.some((name) => credentials.includes(name));
+}
+
 /** `filters` are all that the requests to one backend pass, in order. Of several caches, the last one applies. */
-export function cachingOf(filters: readonly RequestFilter[]): Caching | undefined {
+export function cachingOf(lookup: Lookup, filters: readonly RequestFilter[]): Caching | undefined {
+  const { traitsOf } = lookup;
   const filter = filters.findLast((each) => isOf(cache, each));
   if (filter === undefined) return undefined;
   const login = filters.find((each) => traitsOf(each).authenticates);
-  const mayHaveLogin = login !== undefined || filters.some((each) => traitsOf(each).changesAnyHeader);
+  const mayHaveLogin = login !== undefined || filters.some((each) => mayHideCredentials(each, lookup));
   const caching = { filter, mayHaveLogin };
   if (login && !filter.config.sharesAfterLogin) return { ...caching, bypass: { reason: "login", cause: login } };
   const cause = filters.find((each) => traitsOf(each).skipsOwnAnswers);

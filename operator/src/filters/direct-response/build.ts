@@ -1,7 +1,6 @@
 import type { DirectResponseActionSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { RouteAction } from "../../core/ir/index.ts";
 import type { Init } from "../../core/proto/index.ts";
-import { literal } from "./headers.ts";
 
 /** The body is a format without commands. For a plain `body` above 4 KiB, every route table would need a higher limit. */
 export const buildDirectResponse = ({
@@ -11,7 +10,10 @@ export const buildDirectResponse = ({
   status,
   ...(answer?.body && {
     bodyFormat: {
-      format: { case: "textFormatSource", value: { specifier: { case: "inlineString", value: literal(answer.body) } } },
+      format: {
+        case: "textFormatSource",
+        value: { specifier: { case: "inlineString", value: answer.body.replaceAll("%", "%%") } },
+      },
     },
   }),
 });

@@ -1,7 +1,14 @@
 import type { DirectResponse } from "@gatewright/crd-types/config/v1";
+import type { Header } from "../../core/ir/index.ts";
 import { isFraming } from "../../core/lib/index.ts";
-import type { FormProblem, ValueReader } from "../../filters/index.ts";
-import type { RuleSetting } from "../views.ts";
+import type { FormProblem, ValueReader } from "../kit/index.ts";
+
+export type DirectAnswer = {
+  readonly form: "directResponse";
+  readonly status: number;
+  readonly body: string;
+  readonly headers: readonly Header[];
+};
 
 /** Envoy gets the body once for each match of each rule. */
 const maxBodyBytes = 65_536;
@@ -9,7 +16,7 @@ const maxBodyBytes = 65_536;
 /** https://www.rfc-editor.org/rfc/rfc9110#section-15 */
 const statusesWithoutBody: ReadonlySet<number> = new Set([204, 205, 304]);
 
-export function translateDirectResponse(spec: DirectResponse, values: ValueReader): RuleSetting | FormProblem {
+export function translateDirectResponse(spec: DirectResponse, values: ValueReader): DirectAnswer | FormProblem {
   const { status, bodyFrom, contentType } = spec;
   const body = bodyFrom
     ? values.text({ ...bodyFrom, kind: "ConfigMap" }, "spec.directResponse.bodyFrom")

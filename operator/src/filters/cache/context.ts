@@ -1,0 +1,87 @@
+// What a route tells the script: whose entries it may use, and their limits.
+import { hash } from "node:crypto";
+import type { JsonObject } from "@bufbuild/protobuf";
+import {
+  type CacheLimits,
+  filtersOnWay,
+  type RequestFilter,
+  type Route,
+  type VirtualHost,
+  type WeightedBackend,
+} from "../../core/ir/index.ts";
+import { type Lookup, routeBufferBytes } from "../kit/index.ts";
+import { cachingOf } from "./caching.ts";
+
+type CacheContext = JsonObject & {
+  /** The key of the HTTPFilter, for `explain`. */
+  readonly filter: string;
+  /** Whose share of the memory the entries take. */
+  readonly namespace: string;
+  /** An unsafe request removes the entries of its URL that have this scope. */
+  readonly scope: string;
+  /** Only requests with the same owner get an entry. */
+  readonly owner: string;
+  /** Why no request may use the cache. */
+  readonly bypass?: string;
+  /** Code on the way may have replaced the credentials of a request by other headers. */
+  readonly mayHaveLogin: boolean;
+  /** In seconds. */
+  readonly defaultTtl?: number;
+  readonly maxBytes: number;
+  readonly maxBodyBytes: number;
+  readonly bufferBytes: number;
+};
+
+const digestOf = (content: string | Uint8Array): string => hash("sha256", content, "base64url").slice(0, 11);
+
+/** Undefined if the requests to this backend pass no cache. */
+export function cacheContextOf(
+  lookup: Lookup,
+  host: VirtualHost,
+  route: Route,
+  backend: WeightedBackend,
+  limits: CacheLimits,
+): CacheContext | undefined {
+  const filters = filtersOnWay(host, route, backend);
+  const caching = cachingOf(lookup, filters);
+  if (caching === undefined) return undefined;
+  const { namespace } = route.origin;
+  const {
+    config: { defaultTtlMs },
+    origin = route.origin,
+  } = caching.filter;
+  return {
+    filter: `${origin.namespace}/${origin.name}`,
+    namespace,
+    scope: `${host.routeTable} ${namespace}`,
+    owner: ownerOf(lookup, route, backend, filters),
+    ...(caching.bypass && { bypass: caching.bypass.reason }),
+    mayHaveLogin: caching.mayHaveLogin || host.rerouting !== undefined,
+    ...(defaultTtlMs !== undefined && { defaultTtl: defaultTtlMs / 1000 }),
+    ...limits,
+    bufferBytes: routeBufferBytes,
+  };
+}
+
+/**
+ * Names the rule and the backend, and changes with all that shapes their requests and stored responses. Weights,
+ * timeouts and the keys of logins leave it as it is.
+ */
+function ownerOf(lookup: Lookup, route: Route, backend: WeightedBackend, filters: readonly RequestFilter[]): string {
+  const { name, action, requestHeaders, responseHeaders, cors } = route;
+  const { weight: _, filters: __, ...ofBackend } = backend;
+  const shape = [
+    [requestHeaders, responseHeaders, cors !== undefined, action.kind === "forward" && action.rewrite, ofBackend],
+    filters.flatMap((filter) => shapeOf(lookup, filter)),
+  ];
+  return `${name.slice(0, name.lastIndexOf("/"))} ${digestOf(JSON.stringify(shape))}`;
+}
+
+function shapeOf({ traitsOf, buildFilter }: Lookup, filter: RequestFilter): readonly unknown[] {
+  const { storesResponses, authenticates, changesMessages } = traitsOf(filter);
+  if (storesResponses) return [filter.config];
+  if (authenticates) return [filter.filter];
+  if (!changesMessages) return [];
+  const { filters, after = [], last } = buildFilter(filter);
+  return [...filters, ...after, last].map((each) => digestOf(each?.typedConfig?.value ?? ""));
+}
