@@ -16,6 +16,8 @@ export type CertificateOptions = {
   readonly authority?: boolean;
   /** Subject alternative names of that kind. */
   readonly uris?: readonly string[];
+  /** Further extensions, such as those of `extensions`. */
+  readonly extensions?: readonly Buffer[];
   /** P-256 unless given. */
   readonly key?: KeyKind;
   /** Now minus one day unless given. */
@@ -55,7 +57,11 @@ export function makeCertificate(options: CertificateOptions): Certificate {
     keys.publicKey.export({ type: "spki", format: "der" }),
     tagged(
       0xa3,
-      sequence(subjectAlternativeNames(options), ...(options.authority ? [basicConstraintsOfAuthority] : [])),
+      sequence(
+        subjectAlternativeNames(options),
+        ...(options.authority ? [basicConstraintsOfAuthority] : []),
+        ...(options.extensions ?? []),
+      ),
     ),
   );
   const signature = sign(digestOf(issuer.keys.privateKey), toBeSigned, issuer.keys.privateKey);
@@ -70,11 +76,15 @@ export function makeCertificate(options: CertificateOptions): Certificate {
 
 const serialOf = (commonName: string): Buffer => integer([1, ...Buffer.from(commonName).subarray(0, 8)]);
 
-/** A revocation list in PEM, valid from yesterday for a year unless `dates` say otherwise. */
+/** A revocation list in PEM, by default valid from yesterday for a year. */
 export function makeRevocationList(
   issuer: Certificate,
   revoked: readonly Certificate[] = [],
-  { thisUpdate = new Date(Date.now() - dayMs), nextUpdate = new Date(Date.now() + 365 * dayMs) } = {},
+  {
+    thisUpdate = new Date(Date.now() - dayMs),
+    nextUpdate = new Date(Date.now() + 365 * dayMs),
+    extensions: ofList = [] as readonly Buffer[],
+  } = {},
 ): string {
   const { privateKey } = issuer.keys;
   const algorithm = signatureAlgorithm(privateKey);
@@ -86,10 +96,35 @@ export function makeRevocationList(
     time(thisUpdate),
     time(nextUpdate),
     ...(entries.length > 0 ? [sequence(...entries)] : []),
+    ...(ofList.length > 0 ? [tagged(0xa0, sequence(...ofList))] : []),
   );
   const signature = sign(digestOf(privateKey), toBeSigned, privateKey);
   return toPem("X509 CRL", sequence(toBeSigned, algorithm, tagged(0x03, Buffer.from([0]), signature)));
 }
+
+const extension = (number: number, value: Buffer, isCritical = true): Buffer =>
+  sequence(
+    objectIdentifier(2, 5, 29, number),
+    ...(isCritical ? [tagged(0x01, Buffer.from([0xff]))] : []),
+    tagged(0x04, value),
+  );
+
+const pointNamed = (uri: string): Buffer => tagged(0xa0, tagged(0xa0, tagged(0x86, Buffer.from(uri))));
+const flag = (number: number): Buffer => tagged(0x80 + number, Buffer.from([0xff]));
+
+/** https://www.rfc-editor.org/rfc/rfc5280#section-4.2.1 for certificates, and section 5.2 for lists. */
+export const extensions = {
+  signsOnlyCertificates: () => extension(15, tagged(0x03, Buffer.from([2, 0x04]))),
+  signsCertificatesAndLists: () => extension(15, tagged(0x03, Buffer.from([1, 0x06]))),
+  listsAt: (uri: string) => extension(31, sequence(sequence(pointNamed(uri))), false),
+  listAt: (uri: string) => extension(28, sequence(pointNamed(uri))),
+  listOfUsers: () => extension(28, sequence(flag(1))),
+  listOfAuthorities: () => extension(28, sequence(flag(2))),
+  listOfSomeReasons: () => extension(28, sequence(tagged(0x83, Buffer.from([6, 0x40])))),
+  indirectList: () => extension(28, sequence(flag(4))),
+  deltaList: () => extension(27, integer([1])),
+  unknown: () => extension(99, sequence()),
+};
 
 function generateKeys(key: KeyKind): Certificate["keys"] {
   if (key.kind === "ec") return generateKeyPairSync("ec", { namedCurve: key.curve });

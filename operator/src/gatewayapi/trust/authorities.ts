@@ -7,6 +7,7 @@ import { whyUnwatched } from "../unwatched.ts";
 import type { CertificatesReading } from "./certificates.ts";
 import { namesOf } from "./form.ts";
 import { readRevocationLists, type RevocationList } from "./revocation-lists.ts";
+import { pointsOf } from "./revocation-scope.ts";
 import { ageOfLists, deadlinesOfLists, type NamedAuthority, type Revocation, revocationOf } from "./revocation.ts";
 import { type Source, sourceKey, sources } from "./sources.ts";
 
@@ -214,7 +215,11 @@ function viewOf(reading: CertificatesReading, lists: string | undefined): Author
   return {
     kind: "usable",
     certificates: certificates.map(String),
-    names: certificates.map((each) => ({ ...namesOf(each), title: (each.subject ?? "").replaceAll("\n", ", ") })),
+    names: certificates.map((each) => ({
+      ...namesOf(each),
+      title: (each.subject ?? "").replaceAll("\n", ", "),
+      points: pointsOf(each),
+    })),
     lists: lists === undefined ? [] : readRevocationLists(lists, certificates),
     ...(hasRevocationList && {
       warningForClients: "a revocation list among its certificates has no effect; move it to the key ca.crl",

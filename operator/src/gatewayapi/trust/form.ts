@@ -51,10 +51,28 @@ export function timeOf(element: DerElement | undefined): number | undefined {
   return isDay && hours < 24 && minutes < 60 && seconds < 60 ? date.getTime() : undefined;
 }
 
-/** Its names as they are encoded, in base64. */
-export function namesOf({ raw }: X509Certificate): { readonly issuer: string; readonly subject: string } {
+/** Its names and its public key as they are encoded, in base64. The key tells apart CAs of the same name. */
+export function namesOf({ raw }: X509Certificate): Readonly<Record<"issuer" | "subject" | "key", string>> {
   const [toBeSigned] = derElements(derElements(raw)[0]?.content);
   const fields = derElements(toBeSigned?.content).filter(({ tag }) => tag !== versionTag);
   const nameAt = (index: number) => fields[index]?.content.toString("base64") ?? "";
-  return { issuer: nameAt(validityIndex - 1), subject: nameAt(validityIndex + 1) };
+  return { issuer: nameAt(validityIndex - 1), subject: nameAt(validityIndex + 1), key: nameAt(validityIndex + 2) };
+}
+
+/** By the identifier in hex: the value of each extension in the list. */
+export const extensionsIn = (list: DerElement | undefined): ReadonlyMap<string, Extension> =>
+  new Map(
+    derElements(list?.content).map(({ content }) => {
+      const [name, ...rest] = derElements(content);
+      const isCritical = rest.length > 1 && rest[0]?.content[0] !== 0;
+      return [name?.content.toString("hex") ?? "", { isCritical, value: derElements(rest.at(-1)?.content)[0] }];
+    }),
+  );
+
+export type Extension = { readonly isCritical: boolean; readonly value: DerElement | undefined };
+
+export function extensionsOf({ raw }: X509Certificate): ReadonlyMap<string, Extension> {
+  const [toBeSigned] = derElements(derElements(raw)[0]?.content);
+  const tagged = derElements(toBeSigned?.content).find(({ tag }) => tag === extensionsTag);
+  return extensionsIn(derElements(tagged?.content)[0]);
 }

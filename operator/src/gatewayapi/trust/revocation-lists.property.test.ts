@@ -1,10 +1,17 @@
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import fc from "fast-check";
-import { makeCertificate, makeRevocationList } from "../../../../test/support/certificates.ts";
+import {
+  type Certificate,
+  extensions,
+  makeCertificate,
+  makeRevocationList,
+} from "../../../../test/support/certificates.ts";
 import { fuzzSettings } from "../../../../test/support/fuzz.ts";
 import { readRevocationLists } from "./revocation-lists.ts";
-import { ageOfLists, deadlinesOfLists } from "./revocation.ts";
+import { namesOf } from "./form.ts";
+import { pointsOf } from "./revocation-scope.ts";
+import { ageOfLists, deadlinesOfLists, revocationOf } from "./revocation.ts";
 
 const issuer = makeCertificate({ dnsNames: ["ca"], authority: true, key: { kind: "rsa", bits: 2048 } });
 const day = (number: number) => new Date(Date.UTC(2030, 0, number));
@@ -24,6 +31,36 @@ describe("readRevocationLists()", () => {
     [pem + makeRevocationList(namesake), "list 2 of ca.crl is not signed by the CA that it names"],
   ] as const)
     it(`says: ${message}`, () => assert.equal(read(text), message));
+
+  for (const [name, message] of [
+    ["deltaList", /is a delta list/],
+    ["indirectList", /is indirect/],
+    ["listOfSomeReasons", /only for some reasons/],
+    ["unknown", /has a critical extension/],
+  ] as const)
+    it(`rejects what Envoy cannot apply: ${name}`, () =>
+      assert.match(
+        JSON.stringify(read(makeRevocationList(issuer, [], { extensions: [extensions[name]()] }))),
+        message,
+      ));
+
+  it("needs a CA that may sign lists", () => {
+    const readingWith = (usage: Buffer) => {
+      const own = makeCertificate({ dnsNames: ["ca"], authority: true, extensions: [usage] });
+      return readRevocationLists(makeRevocationList(own), [new X509Certificate(own.certificate)]);
+    };
+    assert.equal(
+      readingWith(extensions.signsOnlyCertificates()),
+      "list 1 of ca.crl is of a CA whose key usage lacks cRLSign",
+    );
+    assert.equal(typeof readingWith(extensions.signsCertificatesAndLists()), "object");
+  });
+
+  it("does not throw for a CA with a key of an unknown kind", () => {
+    const der = Buffer.from(new X509Certificate(issuer.certificate).raw);
+    der[der.indexOf("2a864886f70d010101", "hex") + 8] = 0x7f;
+    assert.match(JSON.stringify(readRevocationLists(pem, [new X509Certificate(der)])), /is not signed by the CA/);
+  });
 
   it("finds the times at which the status changes", () => {
     const lists = read(pem);
@@ -49,5 +86,28 @@ describe("readRevocationLists()", () => {
       assert.ok(typeof result === "string" ? !changed.equals(der) : result.length === 1);
     });
     fc.assert(property, fuzzSettings(300));
+  });
+});
+
+describe("revocationOf()", () => {
+  function outcomeOf(authorities: readonly Certificate[], text: string) {
+    const certificates = authorities.map(({ certificate }) => new X509Certificate(certificate));
+    const lists = readRevocationLists(text, certificates);
+    assert.ok(typeof lists !== "string");
+    const named = certificates.map((each) => ({ ...namesOf(each), title: each.subject, points: pointsOf(each) }));
+    return revocationOf(named, lists);
+  }
+
+  it("warns of a CA whose list is signed by the other key of its name", () => {
+    const { warnings } = outcomeOf([issuer, makeCertificate({ dnsNames: ["ca"], authority: true })], pem);
+    assert.match(warnings.join(), /no ca.crl has a list of "CN=ca"/);
+  });
+
+  it("checks the chain only if each CA names the distribution point of the list that is for it", () => {
+    const scopeWith = (point: string) => {
+      const root = makeCertificate({ dnsNames: ["ca"], authority: true, extensions: [extensions.listsAt("urn:a")] });
+      return outcomeOf([root], makeRevocationList(root, [], { extensions: [extensions.listAt(point)] })).scope;
+    };
+    assert.deepEqual([scopeWith("urn:a"), scopeWith("urn:b")], ["chain", "leaf"]);
   });
 });

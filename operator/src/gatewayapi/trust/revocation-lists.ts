@@ -1,14 +1,18 @@
 // Node reads no revocation lists, and Envoy must get none that it cannot read. https://www.rfc-editor.org/rfc/rfc5280#section-5.1
 import { isUtf8 } from "node:buffer";
-import { verify, type X509Certificate } from "node:crypto";
+import { type KeyObject, verify, type X509Certificate } from "node:crypto";
 import { type DerElement, derElements, parsePem } from "../../core/lib/index.ts";
-import { namesOf, timeOf } from "./form.ts";
+import { extensionsIn, namesOf, timeOf } from "./form.ts";
 import { describeMissingPem, strictPem } from "./pem-forms.ts";
+import { type ListScope, maySignLists, scopeOf } from "./revocation-scope.ts";
 
 export type RevocationList = {
   readonly pem: string;
   /** As in `namesOf`. */
   readonly issuer: string;
+  /** The key of the CA that has signed it, if we can tell. */
+  readonly signer?: string;
+  readonly scope: ListScope;
   readonly thisUpdateMs: number;
   /** Undefined: it never expires. */
   readonly nextUpdateMs: number | undefined;
@@ -52,12 +56,38 @@ function readList(pem: string, authorities: readonly X509Certificate[]): Revocat
   const signed = whole.content.subarray(0, content.byteOffset - whole.content.byteOffset + content.length);
   const digest = digests.get(partsOf(algorithm)[0]?.content.toString("hex") ?? "");
   const issuers = authorities.filter((each) => namesOf(each).subject === fields.issuer);
-  const isSignedBy = ({ publicKey }: X509Certificate): boolean =>
-    ["rsa", "ec"].includes(publicKey.asymmetricKeyType ?? "") &&
-    verify(digest, signed, publicKey, signature.content.subarray(1));
-  if (digest !== undefined && issuers.length > 0 && !issuers.some(isSignedBy))
-    return "is not signed by the CA that it names";
-  return { pem: `${pem}\n`, ...fields };
+  const signer = signerAmong(issuers, digest, signed, signature.content.subarray(1));
+  if (typeof signer === "string") return signer;
+  const { scope } = fields;
+  return typeof scope === "string" ? scope : { pem: `${pem}\n`, ...fields, scope, ...signer };
+}
+
+/** `issuers` have the name that a list states. Returns its signer if we can tell, or why none of them can be that. */
+function signerAmong(
+  issuers: readonly X509Certificate[],
+  digest: string | undefined,
+  signed: Buffer,
+  signature: Buffer,
+): Pick<RevocationList, "signer"> | string {
+  if (issuers.length === 0) return {};
+  const signers = issuers.filter((each) => {
+    const key = verifyingKeyOf(each);
+    return digest === undefined || (key !== undefined && verify(digest, signed, key, signature));
+  });
+  if (signers.length === 0) return "is not signed by the CA that it names";
+  const signer = signers.find(maySignLists);
+  if (signer === undefined) return "is of a CA whose key usage lacks cRLSign";
+  return digest === undefined ? {} : { signer: namesOf(signer).key };
+}
+
+function verifyingKeyOf(authority: X509Certificate): KeyObject | undefined {
+  try {
+    const { publicKey } = authority;
+    return ["rsa", "ec"].includes(publicKey.asymmetricKeyType ?? "") ? publicKey : undefined;
+  } catch {
+    // OpenSSL reads a certificate whose key it cannot read.
+    return undefined;
+  }
 }
 
 /** RSA and ECDSA, by the algorithm's identifier. Only Envoy verifies other signatures. */
@@ -70,7 +100,9 @@ const digests = new Map([
   ["2a8648ce3d040304", "sha512"],
 ]);
 
-function fieldsOf(toBeSigned: DerElement | undefined): Omit<RevocationList, "pem"> | undefined {
+type Fields = Omit<RevocationList, "pem" | "scope"> & { readonly scope: ListScope | string };
+
+function fieldsOf(toBeSigned: DerElement | undefined): Fields | undefined {
   const rest = [...partsOf(toBeSigned)];
   const take = (tag: number) => (rest[0]?.tag === tag ? rest.shift() : undefined);
   const takeTime = () => (timeOf(rest[0]) === undefined ? undefined : timeOf(rest.shift()));
@@ -88,13 +120,17 @@ function fieldsOf(toBeSigned: DerElement | undefined): Omit<RevocationList, "pem
   const isOfVersion = isSecondVersion || (version ?? extensions) === undefined;
   const [ofList, ...surplus] = derElements(extensions?.content);
   if ((extensions && !areExtensions(ofList)) || surplus.length > 0 || !isName(issuer)) return undefined;
+  const scope = scopeOf(
+    extensionsIn(ofList),
+    entries.map(([, , own]) => extensionsIn(own)),
+  );
   return partsOf(algorithm)[0]?.tag === tags.identifier &&
     issuer &&
     thisUpdateMs !== undefined &&
     hasEntries &&
     isOfVersion &&
     rest.length === 0
-    ? { issuer: issuer.content.toString("base64"), thisUpdateMs, nextUpdateMs }
+    ? { issuer: issuer.content.toString("base64"), scope, thisUpdateMs, nextUpdateMs }
     : undefined;
 }
 

@@ -3,32 +3,55 @@ import type { ClientValidation } from "../../core/ir/index.ts";
 import { listed } from "../messages.ts";
 import { listsField, type RevocationList } from "./revocation-lists.ts";
 
-/** `title` is its subject for people. The other names are as in `namesOf`. */
-export type NamedAuthority = { readonly title: string; readonly subject: string; readonly issuer: string };
+export type NamedAuthority = {
+  /** Its subject for people. The other names are as in `namesOf`. */
+  readonly title: string;
+  readonly subject: string;
+  readonly issuer: string;
+  readonly key: string;
+  /** The distribution points of the lists that are for it. */
+  readonly points: readonly string[];
+};
 
 export type Revocation = {
   readonly scope: NonNullable<ClientValidation["revocation"]>;
   readonly warnings: readonly string[];
 };
 
-/** Envoy rejects a certificate whose issuer has no list. So it checks the CAs of a chain only if there are lists for them. */
+/**
+ * Envoy rejects a certificate that no list is for, even that of a root. So it checks the CAs of a chain only if there
+ * are lists for them.
+ */
 export function revocationOf(authorities: readonly NamedAuthority[], lists: readonly RevocationList[]): Revocation {
-  const issuers = new Set(lists.map(({ issuer }) => issuer));
-  const withList = authorities.filter(({ subject }) => issuers.has(subject));
+  const byIssuer = Map.groupBy(lists, ({ issuer }) => issuer);
+  const hasListOfClients = ({ subject, key }: NamedAuthority) =>
+    byIssuer.get(subject)?.some(({ signer = key, scope }) => signer === key && scope.only !== "authorities");
   const subjects = new Set(authorities.map(({ subject }) => subject));
-  const uncovered = withList.filter(({ issuer }) => !issuers.has(issuer) || !subjects.has(issuer));
+  const isCovered = ({ issuer, points }: NamedAuthority) =>
+    subjects.has(issuer) &&
+    byIssuer
+      .get(issuer)
+      ?.some(
+        ({ scope }) =>
+          scope.only !== "clients" && (scope.points.length === 0 || scope.points.some((each) => points.includes(each))),
+      );
+  const withList = authorities.filter(({ subject }) => byIssuer.has(subject));
+  const uncovered = withList.filter((each) => !isCovered(each));
   const parents = new Set(authorities.flatMap(({ subject, issuer }) => (subject === issuer ? [] : issuer)));
-  const withoutList = authorities.filter(({ subject }) => !issuers.has(subject) && !parents.has(subject));
+  const withoutList = authorities.filter((each) => !hasListOfClients(each) && !parents.has(each.subject));
   const titles = (some: readonly NamedAuthority[]) => listed(some.map(({ title }) => JSON.stringify(title)));
-  const hasListOfRoot = withList.some(({ subject, issuer }) => subject === issuer);
+  const roots = new Set(withList.flatMap(({ subject, issuer }) => (subject === issuer ? subject : [])));
+  // Clients can also present an intermediate CA that `ca.crt` lacks.
+  const couldRevokeAuthority =
+    lists.some(({ issuer }) => parents.has(issuer)) || (roots.size > 0 && byIssuer.size > roots.size);
   return {
     scope: withList.length > 0 && uncovered.length === 0 ? "chain" : "leaf",
     warnings: [
       withoutList.length > 0 &&
         `no ${listsField} has a list of ${titles(withoutList)}, so the certificates that it has issued to clients are rejected`,
-      hasListOfRoot &&
+      couldRevokeAuthority &&
         uncovered.length > 0 &&
-        `revoked intermediate CAs are still accepted: the issuer of ${titles(uncovered)} or its list is missing`,
+        `revoked intermediate CAs are still accepted: the issuer of ${titles(uncovered)} is missing, or has no list whose scope includes that certificate`,
     ].filter((warning) => warning !== false),
   };
 }
@@ -44,11 +67,26 @@ export const deadlinesOfLists = (lists: readonly RevocationList[]): readonly num
   lists.flatMap((list) => [list.thisUpdateMs, warningTimeOf(list), list.nextUpdateMs ?? Infinity]);
 
 export function ageOfLists(lists: readonly RevocationList[], nowMs: number): string | undefined {
+  const idle = idleAmong(lists, nowMs);
   const ages = lists.flatMap((list, index) => {
-    const age = ageOf(list, nowMs);
+    const age = idle.has(list) ? undefined : ageOf(list, nowMs);
     return age === undefined ? [] : `list ${index + 1} of ${listsField} ${age}`;
   });
   return ages.length === 0 ? undefined : listed(ages, "; ");
+}
+
+/** Of the lists of one CA and scope, Envoy needs one that is valid. The one that lasts longest makes the others idle. */
+function idleAmong(lists: readonly RevocationList[], nowMs: number): ReadonlySet<RevocationList> {
+  const endOf = ({ nextUpdateMs = Infinity }: RevocationList) => nextUpdateMs;
+  const groups = Map.groupBy(lists, ({ issuer, signer, scope }) => JSON.stringify([issuer, signer, scope]));
+  return new Set(
+    [...groups.values()].flatMap((group) => {
+      const valid = group.filter((list) => list.thisUpdateMs <= nowMs && nowMs < endOf(list));
+      const lastEnd = Math.max(...valid.map(endOf));
+      const last = valid.find((list) => endOf(list) === lastEnd);
+      return last === undefined ? [] : group.filter((list) => list !== last);
+    }),
+  );
 }
 
 function ageOf(list: RevocationList, nowMs: number): string | undefined {

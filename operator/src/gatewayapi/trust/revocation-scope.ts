@@ -1,0 +1,54 @@
+// Which certificates a revocation list is for, as BoringSSL sees it. Tried with Envoy 1.40.2.
+// https://www.rfc-editor.org/rfc/rfc5280#section-5.2
+import type { X509Certificate } from "node:crypto";
+import { type DerElement, derElements } from "../../core/lib/index.ts";
+import { type Extension, extensionsOf } from "./form.ts";
+
+export type ListScope = {
+  readonly only?: "clients" | "authorities";
+  /** If there are any, it is only for certificates that name one of these distribution points. */
+  readonly points: readonly string[];
+};
+
+const ids = { keyUsage: "551d0f", delta: "551d1b", scope: "551d1c", points: "551d1f", keyId: "551d23" } as const;
+const tags = {
+  point: 0xa0,
+  clients: 0x81,
+  authorities: 0x82,
+  reasons: 0x83,
+  indirect: 0x84,
+  attributes: 0x85,
+} as const;
+
+/** The full names of a distribution point, in base64. */
+const namesOfPoint = (point: DerElement | undefined): readonly string[] =>
+  derElements(point?.content)
+    .filter(({ tag }) => tag === tags.point)
+    .flatMap(({ content }) => derElements(derElements(content)[0]?.content))
+    .map(({ content }) => content.toString("base64"));
+
+type Extensions = ReadonlyMap<string, Extension>;
+
+/** The scope of a list with these extensions, or why Envoy would ignore it or reject all clients. */
+export function scopeOf(ofList: Extensions, ofEntries: readonly Extensions[]): ListScope | string {
+  if (ofList.has(ids.delta)) return "is a delta list, which Envoy ignores: use a complete list";
+  const { value } = ofList.get(ids.scope) ?? {};
+  const stated = derElements(value?.content);
+  const has = (tag: number) => stated.some((each) => each.tag === tag && each.content[0] !== 0);
+  if (stated.some(({ tag }) => tag === tags.reasons) || has(tags.indirect) || has(tags.attributes))
+    return "is indirect, or only for some reasons or for attribute certificates: Envoy needs a complete list of the CA";
+  const unknown = [...ofList].flatMap(([id, each]) => (id === ids.scope || id === ids.keyId ? [] : each));
+  if ([...unknown, ...ofEntries.flatMap((each) => [...each.values()])].some(({ isCritical }) => isCritical))
+    return "has a critical extension that Envoy does not know";
+  const only = has(tags.clients) ? "clients" : has(tags.authorities) ? "authorities" : undefined;
+  return { ...(only && { only }), points: namesOfPoint(value) };
+}
+
+export const pointsOf = (certificate: X509Certificate): readonly string[] =>
+  derElements(extensionsOf(certificate).get(ids.points)?.value?.content).flatMap(namesOfPoint);
+
+/** The first byte of the key usage counts its unused bits. */
+export function maySignLists(authority: X509Certificate): boolean {
+  const usage = extensionsOf(authority).get(ids.keyUsage)?.value;
+  return usage === undefined || ((usage.content[1] ?? 0) & 0x02) !== 0;
+}
