@@ -1,18 +1,9 @@
 // The instructions of a logged-in request in Envoy, beside those of a request without a login.
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { releasedSources } from "../cluster/support/released-version.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../e2e/support/manifests.ts";
-import { startStandalone } from "../e2e/support/standalone.ts";
-import { envoyBinary } from "../support/envoy.ts";
-import { freePort } from "../support/free-port.ts";
 import { type Answer, eventually } from "../support/http-client.ts";
 import { startHttpServer } from "../support/http-server.ts";
 import { makeSigningKey } from "../support/key-provider.ts";
-import { instructions } from "./request-cost.ts";
-import { cores } from "./traffic/cores.ts";
-import { buildGenerator } from "./traffic/generator.ts";
+import { startCountedGateway } from "./counted-gateway.ts";
 
 const cookiesOf = ({ headers }: Answer) =>
   [headers["set-cookie"] ?? []]
@@ -59,41 +50,19 @@ async function startProvider() {
 /** Measures the sources of `commit`, or else these. */
 export async function benchLogin(commit?: string): Promise<number> {
   await using started = new AsyncDisposableStack();
-  const folder = await mkdtemp(join(tmpdir(), "gatewright-login-"));
-  started.defer(() => rm(folder, { recursive: true }));
-  const [generator, provider] = [await buildGenerator(console.error), await startProvider()];
+  const provider = await startProvider();
   started.defer(provider.close);
-  const [port, backendPort] = [await freePort(), await freePort()];
-  started.defer((await generator.serve("127.0.0.1", backendPort, cores.others)).stop);
-  const [envoy, wrapper] = [await envoyBinary(), join(folder, "envoy")];
-  const script = `#!/bin/sh
-    [ "$1" = --version ] && exec '${envoy}' --version
-    echo $$ > '${folder}/pid'
-    # Valgrind makes its pipes there, and vgdb must find them.
-    export TMPDIR='${tmpdir()}'
-    exec ${instructions.wrapper(folder).join(" ")} '${envoy}' "$@"`;
-  await writeFile(wrapper, script, { mode: 0o755 });
-  const gateway = await startStandalone({
-    files: { "all.yaml": manifests(port, backendPort, provider.issuer) },
-    args: ["--envoy", wrapper, "--concurrency=1", "--drain-seconds=0"],
-    env: { GATEWRIGHT_CACHE: folder },
-    ...(commit !== undefined && { sources: await releasedSources(commit) }),
+  const filesFor = (port: number, backendPort: number) => ({
+    "all.yaml": manifests(port, backendPort, provider.issuer),
   });
-  started.defer(gateway.close);
+  const { port, count } = await startCountedGateway(started, filesFor, commit);
 
   const redirect = (path: string, headers: Record<string, string>) =>
     eventually({ port, host: "login.test" }, path, ({ status }) => status === 302, { headers, withinMs: 600_000 });
   const start = await redirect("/", { accept: "text/html" });
   const state = /state=([^&]+)/.exec(String(start.headers["location"]))?.[1];
   const cookie = cookiesOf(await redirect(`/oauth2/sso/callback?code=1&state=${state}`, { cookie: cookiesOf(start) }));
-  const pid = Number(await readFile(join(folder, "pid"), "utf8"));
-  for (const [title, host, headers] of [
-    ["without a login", "open.test", {}],
-    ["logged in", "login.test", { cookie }],
-  ] as const) {
-    const job = { protocol: "http1", hosts: [host], headers, cores: cores.others } as const;
-    const [cost] = await instructions.costs(generator, [{ port, pid }], job);
-    console.log(`${title}: ${Math.round(cost?.["instructions"] ?? Number.NaN)} instructions`);
-  }
+  await count("without a login", "open.test");
+  await count("logged in", "login.test", { headers: { cookie } });
   return 0;
 }

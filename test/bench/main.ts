@@ -18,6 +18,7 @@ import { runProperty } from "./property.ts";
 import { scale } from "./scale.ts";
 import { benchStandalone, type StandaloneResult } from "./standalone.ts";
 import { traffic } from "./traffic/index.ts";
+import { benchUnused } from "./unused.ts";
 
 if (process.argv[2] === "check") process.exit(await benchChecks(process.argv[3]));
 if (process.argv[2] === "explain")
@@ -34,6 +35,7 @@ if (verb === "endpoints") {
 if (verb === "import") process.exit(await benchImport());
 if (verb === "chain") process.exit(await benchChain(verbArgs));
 if (verb === "login") process.exit(await benchLogin(verbArgs[0]));
+if (verb === "unused") process.exit(await benchUnused(verbArgs[0]));
 if (verb === "dashboard") process.exit(await benchDashboard(...verbArgs.map(Number)));
 if (verb === "modules") process.exit(await benchModules(verbArgs.map(Number)));
 if (verb === "mesh") process.exit(await benchMesh());
@@ -46,6 +48,7 @@ beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,
 \`npm run bench -- endpoints [routes [created a second [changes]]]\`: how soon a changed endpoint is served while routes are created.
 \`npm run bench -- chain [--instructions]\`: what each part of our configuration costs Envoy for a request.
 \`npm run bench -- login [commit]\`: the instructions of a logged-in request, with these sources or those of a commit.
+\`npm run bench -- unused [commit]\`: those of a request without filters, also while other rules have a cache, transform and directResponse.
 \`npm run bench -- import\`: \`gatewright import\` of 5,000 Ingresses, and a replay of 10,000 log lines.
 \`npm run bench -- traffic --help\`: requests, also while things change. \`npm run bench -- listener-sets --help\`: 2,500 ListenerSets.
 \`npm run bench -- scale --help\`: 100,000 routes and 50,000 endpoints.
