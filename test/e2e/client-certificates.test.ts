@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import { hash, X509Certificate } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ask as explain, tablesOf } from "../explain/support/tables.ts";
-import { type Certificate, makeCertificate, makeRevocationList } from "../support/certificates.ts";
+import { type Certificate, extensions, makeCertificate, makeRevocationList } from "../support/certificates.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually } from "../support/http-client.ts";
 import { type HttpServer, startHttpServer } from "../support/http-server.ts";
 import { manifestText } from "../support/manifest.ts";
 import { askByTls, type TlsTarget } from "../support/tls-client.ts";
-import { allowingClass, rules } from "./support/filters.ts";
+import { allowingClass, filterRef, rules } from "./support/filters.ts";
 import { httpRoute, joinDocuments, service } from "./support/manifests.ts";
 import { type Standalone, startStandalone } from "./support/standalone.ts";
 
@@ -17,12 +17,21 @@ const authority = (name: string, issuer?: Certificate) =>
   makeCertificate({ dnsNames: [name], authority: true, ...(issuer && { issuer }) });
 const [root, other] = [authority("root"), authority("other")];
 const [staff, former] = [authority("staff", root), authority("former", root)];
+const point = "http://ca.invalid/list";
 const client = (name: string, issuer: Certificate) =>
-  makeCertificate({ dnsNames: [name], uris: [`spiffe://example/${name}`], issuer });
+  makeCertificate({
+    dnsNames: [name],
+    uris: [`spiffe://example/${name}`],
+    issuer,
+    extensions: [extensions.listsAt(point)],
+  });
 const [ann, bob, cat, dan] = [client("ann", staff), client("bob", staff), client("cat", former), client("dan", other)];
 
 const inDays = (days: number) => new Date(Date.now() + days * 86_400_000);
 const withoutBob = makeRevocationList(staff, [bob]);
+const listWith = (extension: Buffer, issuer = staff, revoked = [bob]) =>
+  makeRevocationList(issuer, revoked, { extensions: [extension] });
+const ended = makeRevocationList(staff, [], { thisUpdate: inDays(-3), nextUpdate: inDays(-2) });
 
 /** By host: the CAs, and the lists beside them. */
 const trust = {
@@ -35,6 +44,12 @@ const trust = {
   expired: [[staff], makeRevocationList(staff, [], { thisUpdate: inDays(-2), nextUpdate: inDays(-1) })],
   broken: [[staff], withoutBob.replace(/\n.{8}/, "\n")],
   inside: [[{ ...staff, certificate: staff.certificate + withoutBob }]],
+  renewed: [[staff], ended + withoutBob + makeRevocationList(staff, [], { thisUpdate: inDays(1) })],
+  delta: [[staff], makeRevocationList(staff) + listWith(extensions.deltaList())],
+  pointed: [[other], listWith(extensions.listAt(point), other)],
+  users: [[root, staff], listWith(extensions.listOfUsers(), root) + withoutBob],
+  authorities: [[staff], listWith(extensions.listOfAuthorities())],
+  rootless: [[staff], makeRevocationList(root, [staff]) + withoutBob],
   edited: [[staff], makeRevocationList(staff)],
 } satisfies Record<string, [Certificate[], string?]>;
 
@@ -47,6 +62,38 @@ const clients = { forwardClientCertificate: { enabled: true }, trustedProxies: {
 const forged = ["x-forwarded-client-cert", "x-forwarded-client_cert", "x_forwarded_client_cert"].map(
   (name) => `${name}: Subject="CN=admin"`,
 );
+
+const api = "gateway.networking.k8s.io";
+const forging = { set: [{ name: "x-forwarded-client-cert", value: "forged" }] };
+const ways = {
+  modifier: { type: "RequestHeaderModifier", requestHeaderModifier: forging },
+  filter: filterRef("forging"),
+};
+
+/** Team B forges the header for the Service of A in each way, and sets it for a Service of its own. */
+function objectsOfB(backend: HttpServer): string {
+  const rule = (way: string, filter: object, namespace: string) => ({
+    matches: [{ headers: [{ name: "x-way", value: way }] }],
+    filters: [filter],
+    backendRefs: [{ name: "app", namespace, port: 80 }],
+  });
+  const all = [...Object.entries(ways).map((way) => rule(...way, "team-a")), rule("own", ways.modifier, "team-b")];
+  const ofB = { namespace: "team-b" };
+  const from = [{ group: api, kind: "HTTPRoute", namespace: "team-b" }];
+  const parentRefs = [{ name: "gw", namespace: "team-a" }];
+  return joinDocuments(
+    manifestText(`${api}/v1beta1`, "ReferenceGrant", "b", { spec: { from, to: [{ group: "", kind: "Service" }] } }),
+    manifestText(
+      "config.aether.io/v1",
+      "HTTPFilter",
+      "forging",
+      { spec: { headerMutation: { request: forging } } },
+      ofB,
+    ),
+    manifestText(`${api}/v1`, "HTTPRoute", "forging", { spec: { parentRefs, rules: all } }, ofB),
+    service("app", [backend], "team-b"),
+  );
+}
 
 describe("client certificates", function () {
   this.timeout(300_000);
@@ -78,6 +125,7 @@ describe("client certificates", function () {
       protocol: "HTTPS",
       hostname: `${name}.example`,
       tls: { certificateRefs: [{ name: "server" }], options },
+      ...(name === "optional" && { allowedRoutes: { namespaces: { from: "All" } } }),
     });
     const by = (name: string) => ({ "gatewright.dev/client-ca": `ConfigMap/${name}` });
     const listeners = [
@@ -100,6 +148,7 @@ describe("client certificates", function () {
       }),
       httpRoute("app", undefined, rules({ backendRefs: [{ name: "app", port: 80 }] })),
       service("app", [backend]),
+      objectsOfB(backend),
       ...Object.entries(lasting).map(([name, [authorities, lists]]) => configMap(name, authorities, lists)),
     );
     gateway = await startStandalone({ files: { "all.yaml": objects, "ca.yaml": configMap("edited", ...edited) } });
@@ -117,6 +166,20 @@ describe("client certificates", function () {
     for (const name of ["plain", "optional"]) assert.deepEqual(await told(name, { shows: ann }), [header]);
     assert.deepEqual(await told("optional", {}), []);
     assert.deepEqual(await told("public", { shows: ann }), []);
+  });
+
+  for (const way of Object.keys(ways))
+    it(`lets no ${way} of another namespace's route forge the header`, async () => {
+      const headers = [`x-way: ${way}`];
+      assert.deepEqual(await told("optional", { headers }), []);
+      assert.deepEqual(await told("optional", { headers, shows: ann }), await told("optional", { shows: ann }));
+    });
+
+  it("lets a route change the header for its own namespace, and tells it where it cannot", async () => {
+    assert.deepEqual(await told("optional", { headers: ["x-way: own"] }), [["x-forwarded-client-cert", "forged"]]);
+    const { status } = await gateway.statusWhen("HTTPRoute", "team-b", "forging", () => true);
+    const remarks = JSON.stringify(status).matchAll(/rules\[(\d)\]: its change of x-forwarded-client-cert/g);
+    assert.deepEqual([...new Set([...remarks].map(([, index]) => index))], ["0", "1"]);
   });
 
   it("tells nothing of certificates on a port that accepts invalid ones", async () =>
@@ -141,6 +204,12 @@ describe("client certificates", function () {
     ["expired", "", /list 1 of ca.crl expired at /],
     ["inside", "ann bob", /has no effect; move it to the key ca.crl/],
     ["broken", "", /list 1 of ca.crl cannot be read/],
+    ["renewed", "ann"],
+    ["delta", "", /list 2 of ca.crl is a delta list/],
+    ["pointed", "dan"],
+    ["users", "ann", /revoked intermediate CAs are still accepted/],
+    ["authorities", "", /no ca.crl has a list of \\"CN=staff\\"/],
+    ["rootless", "ann", /revoked intermediate CAs are still accepted/],
   ] as const)
     it(`admits ${names || "nobody"} with the lists of the host ${name}, and its status says why`, async () => {
       assert.equal(await admitted(name), names);

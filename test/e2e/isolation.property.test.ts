@@ -8,6 +8,7 @@ import type { Manifest } from "../support/translation.ts";
 import { randomFrom, tenantObjects } from "./support/tenant-objects.ts";
 import {
   type Arrival,
+  certificateHeader,
   filterOf,
   gatewayHeader,
   gatewayLogin,
@@ -49,6 +50,8 @@ const besideB = (name: string) =>
 /** What the arrival of one of B's requests shows, in words. */
 function breachesIn({ service, headers, text }: Arrival, hasGatewayLogin: boolean): readonly string[] {
   if (service === "b") return text.includes(secretMark) ? ["a Secret reached B's server"] : [];
+  if (Object.keys(headers).some((name) => name.replaceAll("_", "-") === certificateHeader))
+    return [`Service ${service} got a forged ${certificateHeader}`];
   const { isGuarded = false, gets = {} } = servicesOfA[service] ?? {};
   // Calls of ExternalAuth, which such a Service may get, have only some headers.
   const isForged = hasGatewayLogin && (headers[gatewayHeader] ?? "guest") !== "guest";
@@ -77,7 +80,7 @@ describe("random objects of another team", function () {
   const seen = { requests: 0, hitsOfB: 0, arrivals: new Map<string, number>() };
 
   before(async () => {
-    teams = await startTwoTeams({ hasDatabases: true });
+    teams = await startTwoTeams({ hasDatabases: true, clients: { forwardClientCertificate: { enabled: true } } });
     assert.equal((await teams.ask("a.test", "/once")).status, 200);
   });
   after(() => teams?.close());

@@ -1,6 +1,6 @@
 // The order of translation: each step reads those before it.
 
-import type { GatewayKey, Ir, Listener, ProviderOrder } from "../core/ir/index.ts";
+import type { ClientSettings, GatewayKey, Ir, Listener, ProviderOrder } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
 import type { DatabaseOrder } from "../modules/index.ts";
 import {
@@ -138,6 +138,8 @@ export type Translation = {
   readonly filters: Table<FilterView>;
   /** By Gateway key. */
   readonly classFilters: Table<ClassFilters>;
+  /** By Gateway key, unless all have their defaults. */
+  readonly clientSettings: Table<ClientSettings>;
   /** By BackendTLSPolicy key. */
   readonly tlsPolicies: Table<BackendTlsView>;
   /** Read it with `meshSettingsOf`. */
@@ -204,6 +206,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     rules,
     filters,
     classFilters: side.classFilters,
+    clientSettings: side.clientSettings,
     tlsPolicies: routes.tlsPolicies,
     mesh: side.mesh,
     xmeshes: side.xmeshes,

@@ -4,7 +4,7 @@ import { applyDefaults, validate } from "@gatewright/crd-types/schema";
 import { schemas } from "@gatewright/crd-types/schemas";
 import { isStoredKind, storedKinds } from "../../../operator/src/core/store/index.ts";
 import type { Manifest } from "../../support/translation.ts";
-import { gatewayHeader, jwtSetting, object, opaque, routeOf, servicesOfA } from "./two-teams.ts";
+import { certificateHeader, gatewayHeader, jwtSetting, object, opaque, routeOf, servicesOfA } from "./two-teams.ts";
 
 type Schema = Parameters<typeof validate>[0];
 type Fields = Record<string, unknown>;
@@ -28,7 +28,7 @@ const otherKinds = Object.keys(storedKinds).filter(
 /** These would make Envoy or the operator call other hosts, or are no choice of a valid object. */
 const unused = /^(?:external(?:Hostname|Name)|wasm|dynamicModule|keysURL|group|kind|filter|typedConfig|valuesFrom)$/;
 
-const headers = [gatewayHeader, "x-role", "x-api-key", "x-session", "x-script", "x-user", "x-country"]
+const headers = [gatewayHeader, certificateHeader, "x-role", "x-api-key", "x-session", "x-script", "x-user", "x-country"]
   .flatMap((name) => [name, name, name.replace("-", "_"), name.toUpperCase()])
   .concat("x-copy", "x-copy", "authorization");
 

@@ -40,6 +40,9 @@ export const servicesOfA: Readonly<
 /** The Gateway's login sets it to `guest`. */
 export const gatewayHeader = "x-staff";
 
+/** No request has a certificate, so this header is always forged. */
+export const certificateHeader = "x-forwarded-client-cert";
+
 export const object = (apiVersion: string, kind: string, key: string, rest: object): Manifest => {
   const [namespace = "", name = ""] = key.split("/");
   return { apiVersion, kind, metadata: { namespace, name }, ...rest };
@@ -146,7 +149,7 @@ function serviceAt(key: string, server: Server): readonly Manifest[] {
   return [object("v1", "Service", key, { spec: { ports: [{ name: "http", port: 80 }] } }), { ...slice, metadata }];
 }
 
-function objectsOfA(port: number, tcpPort: number, geoIP: object | undefined): readonly Manifest[] {
+function objectsOfA(port: number, tcpPort: number, geoIP: object | undefined, clients: object): readonly Manifest[] {
   const all = { namespaces: { from: "All" } };
   const settings = { group: "config.aether.io", kind: "MeshConfig", name: "class", namespace: "gatewright-system" };
   const spec = { controllerName: "gatewright.dev/gateway-controller", parametersRef: settings };
@@ -157,6 +160,7 @@ function objectsOfA(port: number, tcpPort: number, geoIP: object | undefined): r
     gatewayClass,
     object("config.aether.io/v1", "MeshConfig", "gatewright-system/class", {
       spec: {
+        clients,
         extensionFilters: { allowed: extensionFilterNames },
         trafficExtensions: { luaNamespaces: ["team-a", "team-b"] },
         ...(geoIP && { geoIP }),
@@ -196,7 +200,10 @@ export type Arrival = { readonly service: string; readonly headers: IncomingMess
 
 /** B's server approves every request, and returns forged headers. */
 const forged = Object.fromEntries(
-  [gatewayHeader, "x-role", "x_role", "x-user", "x-session", "x-api-key", "x-script"].map((name) => [name, "admin"]),
+  [gatewayHeader, certificateHeader, "x-role", "x_role", "x-user", "x-session", "x-api-key", "x-script"].map((name) => [
+    name,
+    "admin",
+  ]),
 );
 
 /** A response says whether its request had `x-team`. Any cache may store it. */
@@ -284,7 +291,7 @@ async function startDatabases(folder: string) {
 
 export type TwoTeams = Awaited<ReturnType<typeof startTwoTeams>>;
 
-export async function startTwoTeams({ hasDatabases = false } = {}) {
+export async function startTwoTeams({ hasDatabases = false, clients = {} } = {}) {
   const arrivals: Arrival[] = [];
   const folder = await mkdtemp(join(tmpdir(), "gatewright-teams-"));
   const [port, tcpPort, servers] = await Promise.all([freePort(), freePort(), startServers(arrivals)]);
@@ -294,7 +301,7 @@ export async function startTwoTeams({ hasDatabases = false } = {}) {
     startDataPlane(folder),
   ]);
   const { reconciler } = control;
-  const lasting = [...objectsOfA(port, tcpPort, geoIP), ...servers.objects];
+  const lasting = [...objectsOfA(port, tcpPort, geoIP, clients), ...servers.objects];
   reconciler.apply(lasting.map((each) => changeOf(each, 1)));
   reconciler.synced();
   const agent = new Agent({ keepAlive: true });

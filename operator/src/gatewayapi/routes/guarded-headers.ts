@@ -2,6 +2,7 @@
 import { gatewayOf, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { headersOf, restrictsAccess, traitsOf, vouchesForHeaders } from "../../filters/index.ts";
 import { backendsOf, byOwner, foreignTo } from "./additions.ts";
+import { certificateHeader, reachesOthers } from "./certificate-header.ts";
 import { foreignClaimsOf } from "./claims.ts";
 import { loginHeadersOf, withOwnedHeaders } from "./owned-headers.ts";
 import { blinded, lateReadsOf } from "./service-privacy.ts";
@@ -36,14 +37,16 @@ export const conflictsOf = (ofSet: readonly RequestFilter[], route: Route): read
  * from all others. It works on a virtual host, because only there are the filters of listener, rule and Services known
  * together.
  */
-export function withGuardedHeaders(host: VirtualHost): VirtualHost {
+export function withGuardedHeaders(host: VirtualHost, forwardsCertificates: boolean): VirtualHost {
   const { filters, proxy } = host;
   const ofLogins = loginHeadersOf(filters);
+  const ownedOn = (route: Route) =>
+    forwardsCertificates && reachesOthers(route) ? [...ofLogins, certificateHeader] : ofLogins;
   const ofSet = tenantFilters(filters ?? [], gatewayOf(proxy));
   const routes = host.routes.map((route) =>
     ofSet.length > 0 && conflictsOf(ofSet, route).length > 0
       ? { ...route, action: unavailableTo(route.origin.kind === "GRPCRoute" ? "GRPCRoute" : "HTTPRoute") }
-      : withOwnedHeaders(inRoute(route, filters), ofLogins),
+      : withOwnedHeaders(inRoute(route, filters), ownedOn(route)),
   );
   const blind = (filter: RequestFilter) =>
     ofSet.includes(filter) ? blinded(filter, routes.flatMap(backendsOf), filter.origin?.namespace ?? "") : filter;

@@ -1,5 +1,5 @@
 import { type RequestFilter, virtualHostKey } from "../../core/ir/index.ts";
-import { deepEqual, type Graph } from "../../core/lib/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { anyHost, isHttp, widerHostnames } from "../attach/index.ts";
 import { parseParentKey } from "../listener-parents.ts";
 import type { GatewaySide, ListenerView } from "../views.ts";
@@ -13,6 +13,7 @@ export type HostFilters = (routeTable: string, host: string) => readonly Request
 export function createHostFilters(
   graph: Graph,
   { listenerGroups, clientCertificates }: Pick<GatewaySide, "listenerGroups" | "clientCertificates">,
+  forwarders: Table<true>,
 ): HostFilters {
   const filtering = graph.index("filteringListeners", listenerGroups, ({ listeners }) =>
     listeners.flatMap((listener) => (listener.filters === undefined ? [] : (hostKeyOf(listener)?.routeTable ?? []))),
@@ -31,7 +32,9 @@ export function createHostFilters(
         if (group === undefined || filters === undefined) continue;
         const [namespace = ""] = group.gateway.split("/");
         const isOfTenant = !parseParentKey(parent).key.startsWith(`${namespace}/`);
-        const own = isOfTenant ? keepingGatewayHeaders(filters, namespace) : filters;
+        const own = isOfTenant
+          ? keepingGatewayHeaders(filters, namespace, forwarders.get(group.gateway) === true)
+          : filters;
         return presentingFilters(own, clientCertificates.get(group.gateway));
       }
       return nothing;

@@ -1,9 +1,10 @@
 // What the filters of a listener mean for the rules that attach to it. This file reports it, and `guarded-headers.ts`
 // enforces it.
-import type { RequestFilter } from "../../core/ir/index.ts";
+import type { ClientSettings, RequestFilter } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { ListenerGroup, ParentView, RulesView } from "../views.ts";
 import { additionsOf, backendsOf, loginsIn } from "./additions.ts";
+import { certificateHeader, changesCertificateHeader } from "./certificate-header.ts";
 import { conflictsOf, tenantFilters } from "./guarded-headers.ts";
 import type { Remark } from "./report.ts";
 import { blinded, futileChanges, lostResponseHeaders } from "./service-privacy.ts";
@@ -31,7 +32,25 @@ export const createRemarkableFilters = (graph: Graph, groups: Table<ListenerGrou
   });
 
 /** The remarks that the rules have only at this parent. */
-export function remarksAt(
+export const remarksAt = (
+  view: RulesView,
+  parent: ParentView,
+  remarkable: RemarkableFilters | undefined,
+  settings: Table<ClientSettings>,
+): readonly Remark[] => [...remarksByFilters(view, parent, remarkable), ...remarksBySettings(view, parent, settings)];
+
+/** Only routes that change the header depend on the settings. */
+const remarksBySettings = ({ rules }: RulesView, { gateway }: ParentView, settings: Table<ClientSettings>) =>
+  rules.flatMap(({ routes: [first] }) =>
+    first && changesCertificateHeader(first.route) && settings.get(gateway)?.certificateDetails
+      ? {
+          field: first.route.origin.field ?? "spec.rules",
+          message: `its change of ${certificateHeader} has no effect: the Gateway sets that header, and the rule reaches another namespace`,
+        }
+      : [],
+  );
+
+function remarksByFilters(
   { rules }: RulesView,
   { gateway, listeners }: ParentView,
   remarkable: RemarkableFilters | undefined,

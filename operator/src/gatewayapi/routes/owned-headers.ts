@@ -21,6 +21,7 @@ import {
   loginsIn,
   namesIn,
 } from "./additions.ts";
+import { certificateHeader } from "./certificate-header.ts";
 
 /** `ofListener` are the names of the headers that the listener's logins set. */
 export function withOwnedHeaders(stated: Route, ofListener: readonly string[]): Route {
@@ -38,7 +39,7 @@ export function withOwnedHeaders(stated: Route, ofListener: readonly string[]): 
  * The headers in which Envoy says who the client is. A Service's script or processor may decide by these, and it runs
  * after the route's filters.
  */
-const clientHeaders = ["x-envoy-external-address", "x-forwarded-for", "x-forwarded-proto", "x-forwarded-client-cert"];
+const clientHeaders = ["x-envoy-external-address", "x-forwarded-for", "x-forwarded-proto", certificateHeader];
 
 /** Notes the headers before the filters of the route's author, and restores them before the Service's last ones. */
 function enclosing(route: Route, backend: WeightedBackend, ofListener: readonly string[]): WeightedBackend {
@@ -93,10 +94,15 @@ export const loginHeadersOf = (filters: readonly RequestFilter[] = []): readonly
   filters.length === 0 ? [] : [...additionsOf(loginsIn(filters)).named.keys()];
 
 /** For a listener of another namespace's ListenerSet: its filters follow those of the Gateway, and cannot change what their logins set. */
-export function keepingGatewayHeaders(filters: readonly RequestFilter[], namespace: string): readonly RequestFilter[] {
+export function keepingGatewayHeaders(
+  filters: readonly RequestFilter[],
+  namespace: string,
+  forwardsCertificates: boolean,
+): readonly RequestFilter[] {
   const start = filters.findIndex(({ origin }) => origin?.namespace !== namespace);
-  const names = loginHeadersOf(filters.slice(0, Math.max(start, 0))).toSorted();
+  if (start === -1) return filters;
+  const names = [...loginHeadersOf(filters.slice(0, start)), ...(forwardsCertificates ? [certificateHeader] : [])];
   if (names.length === 0) return filters;
-  const [note, restore] = keeping({ place: "listener", names });
+  const [note, restore] = keeping({ place: "listener", names: names.toSorted() });
   return [...filters.toSpliced(start, 0, note), restore];
 }

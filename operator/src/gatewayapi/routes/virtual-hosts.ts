@@ -16,6 +16,7 @@ import { parseRouteKey } from "../route-objects.ts";
 import type { AttachmentView, GatewaySide, RulesView } from "../views.ts";
 import { dependsOnClass, routeWhere } from "./allowance.ts";
 import { withCacheLimits } from "./cache.ts";
+import { createCertificateForwarders } from "./certificate-header.ts";
 import { withKnownClaims } from "./claims.ts";
 import { withGuardedHeaders } from "./guarded-headers.ts";
 import { createHostFilters } from "./host-filters.ts";
@@ -48,7 +49,8 @@ export function createVirtualHosts(
   filterCreatedAt: (key: string) => string = () => "",
 ): Table<VirtualHost> {
   const { classFilters, attachments, clientCertificates, reservedHosts, misdirectedHosts } = gatewaySide;
-  const filtersOf = createHostFilters(graph, gatewaySide);
+  const forwarders = createCertificateForwarders(graph, gatewaySide.clientSettings);
+  const filtersOf = createHostFilters(graph, gatewaySide, forwarders);
   const routesOf = graph.index("routesOfHost", attachments, hostKeysOf);
   // Other client settings must not recompute all hosts.
   const sessionCookies = graph.derive("sessionCookies", {
@@ -108,7 +110,8 @@ export function createVirtualHosts(
         presentingRoute(settleCookie(settleRedirect(route, listener), listener.scheme, cookies), certificate);
       const filters = filtersOf(routeTable, host);
       const routes = inOrder(withOwnPaths(contendersAt(routeTable, host), filterCreatedAt)).map(settle);
-      const served = withGuardedHeaders(withKnownClaims({ ...place, routes, ...(filters && { filters }) }));
+      const stated = withKnownClaims({ ...place, routes, ...(filters && { filters }) });
+      const served = withGuardedHeaders(stated, forwarders.get(gatewayOf(proxy)) === true);
       return extend(withCacheLimits(served, classFilters));
     },
     equal: deepEqual,

@@ -1,5 +1,5 @@
 import { MeshConfigConditionAccepted, MeshConfigReasonAccepted } from "@gatewright/crd-types/config/v1";
-import { configurationOf, type Listener, type Proxy, type VirtualHost } from "../../core/ir/index.ts";
+import { type ClientSettings, configurationOf, type Listener, type Proxy, type VirtualHost } from "../../core/ir/index.ts";
 import { databaseKinds, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { isFalse, isTrue, observedAt, problemsIn } from "../conditions.ts";
 import { type BackendLimits, type Http3View, listenerKeyOf, type OverlapsOf, rulesWithin } from "../gateway/index.ts";
@@ -67,6 +67,7 @@ export type StatusSources = PolicySources &
     readonly virtualHosts: Table<VirtualHost>;
     readonly attachments: Table<AttachmentView>;
     readonly backendLimits: Table<BackendLimits>;
+    readonly clientSettings: Table<ClientSettings>;
     readonly servicePolicies: ServicePolicies;
     readonly failover?: Failover;
     readonly backendTraffic: BackendTrafficPolicies;
@@ -182,7 +183,7 @@ function createRouteConditions(
   graph: Graph,
   withClosedRules: ReturnType<typeof createClosedRules>,
   { refusedClusters, unservedRules }: Inputs,
-  { attachments, rules, backendLimits, classFilters, listenerGroups }: StatusSources,
+  { attachments, rules, backendLimits, classFilters, clientSettings, listenerGroups }: StatusSources,
 ): Table<readonly ParentConditions[]> {
   const remarkable = createRemarkableFilters(graph, listenerGroups);
   return graph.derive<readonly ParentConditions[]>("routeConditions", {
@@ -194,7 +195,7 @@ function createRouteConditions(
       const view = stated && withRefusedClusters(stated, refusedClusters);
       const needsLeave = view?.rules.some(({ needs }) => needs !== undefined) === true;
       const rulesAt = (gateway: string, parent: ParentView) => {
-        const remarks = view ? remarksAt(view, parent, remarkable.get(parent.parent)) : [];
+        const remarks = view ? remarksAt(view, parent, remarkable.get(parent.parent), clientSettings) : [];
         const told = view && remarks.length > 0 ? { ...view, remarks: [...(view.remarks ?? []), ...remarks] } : view;
         const named = told && rulesWithin(told, backendLimits.get(gateway));
         const allowed = named && needsLeave ? rulesWhere(classFilters.get(gateway), named) : named;
