@@ -12,8 +12,8 @@ import {
   type HeaderUse,
   helperReplays,
   type KnownFilter,
-  type Lookup,
   type NamedFilter,
+  type OtherFilters,
   type OwnPath,
   type ServerUrl,
   type StatedForm,
@@ -131,7 +131,7 @@ export const knownReplays: ReadonlyMap<string, FilterReplay> = new Map(
 export const isLoginServer = (filter: RequestFilter): boolean =>
   filter.servers !== undefined && traitsOf(filter).authenticates === true;
 
-const lookup: Lookup = { traitsOf, headersOf, buildFilter };
+const others: OtherFilters = { traitsOf, headersOf, buildFilter };
 
-export const cachingOf = caching.cachingOf.bind(undefined, lookup);
-export const cacheContextOf = cacheContext.cacheContextOf.bind(undefined, lookup);
+export const cachingOf = caching.cachingOf.bind(undefined, others);
+export const cacheContextOf = cacheContext.cacheContextOf.bind(undefined, others);

@@ -28,7 +28,16 @@ const otherKinds = Object.keys(storedKinds).filter(
 /** These would make Envoy or the operator call other hosts, or are no choice of a valid object. */
 const unused = /^(?:external(?:Hostname|Name)|wasm|dynamicModule|keysURL|group|kind|filter|typedConfig|valuesFrom)$/;
 
-const headers = [gatewayHeader, certificateHeader, "x-role", "x-api-key", "x-session", "x-script", "x-user", "x-country"]
+const headers = [
+  gatewayHeader,
+  certificateHeader,
+  "x-role",
+  "x-api-key",
+  "x-session",
+  "x-script",
+  "x-user",
+  "x-country",
+]
   .flatMap((name) => [name, name, name.replace("-", "_"), name.toUpperCase()])
   .concat("x-copy", "x-copy", "authorization");
 

@@ -1,6 +1,6 @@
 // What the other filters of a request mean for its cache. Statuses and Envoy's routes both go by this.
 import type { RequestFilter } from "../../core/ir/index.ts";
-import { isOf, type Lookup } from "../kit/index.ts";
+import { isOf, type OtherFilters } from "../kit/index.ts";
 import { cache, type CacheSettings } from "./index.ts";
 import { credentials } from "./replay.ts";
 
@@ -14,19 +14,19 @@ export type Caching = {
 };
 
 /** The cache sees a request after such a filter, and so may take it for an anonymous one. */
-function mayHideCredentials(filter: RequestFilter, { traitsOf, headersOf }: Lookup): boolean {
+function mayHideCredentials(filter: RequestFilter, { traitsOf, headersOf }: OtherFilters): boolean {
   const { changesAnyHeader, runsInCluster } = traitsOf(filter);
   const { writes = [], removesUnnamed } = (!runsInCluster && headersOf(filter)) || {};
   return (changesAnyHeader ?? removesUnnamed) === true || writes.some((name) => credentials.includes(name));
 }
 
 /** `filters` are all that the requests to one backend pass, in order. Of several caches, the last one applies. */
-export function cachingOf(lookup: Lookup, filters: readonly RequestFilter[]): Caching | undefined {
-  const { traitsOf } = lookup;
+export function cachingOf(others: OtherFilters, filters: readonly RequestFilter[]): Caching | undefined {
+  const { traitsOf } = others;
   const filter = filters.findLast((each) => isOf(cache, each));
   if (filter === undefined) return undefined;
   const login = filters.find((each) => traitsOf(each).authenticates);
-  const mayHaveLogin = login !== undefined || filters.some((each) => mayHideCredentials(each, lookup));
+  const mayHaveLogin = login !== undefined || filters.some((each) => mayHideCredentials(each, others));
   const caching = { filter, mayHaveLogin };
   if (login && !filter.config.sharesAfterLogin) return { ...caching, bypass: { reason: "login", cause: login } };
   const cause = filters.find((each) => traitsOf(each).skipsOwnAnswers);

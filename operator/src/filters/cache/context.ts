@@ -9,7 +9,7 @@ import {
   type VirtualHost,
   type WeightedBackend,
 } from "../../core/ir/index.ts";
-import { type Lookup, routeBufferBytes } from "../kit/index.ts";
+import { type OtherFilters, routeBufferBytes } from "../kit/index.ts";
 import { cachingOf } from "./caching.ts";
 
 type CacheContext = JsonObject & {
@@ -36,14 +36,14 @@ const digestOf = (content: string | Uint8Array): string => hash("sha256", conten
 
 /** Undefined if the requests to this backend pass no cache. */
 export function cacheContextOf(
-  lookup: Lookup,
+  others: OtherFilters,
   host: VirtualHost,
   route: Route,
   backend: WeightedBackend,
   limits: CacheLimits,
 ): CacheContext | undefined {
   const filters = filtersOnWay(host, route, backend);
-  const caching = cachingOf(lookup, filters);
+  const caching = cachingOf(others, filters);
   if (caching === undefined) return undefined;
   const { namespace } = route.origin;
   const {
@@ -54,7 +54,7 @@ export function cacheContextOf(
     filter: `${origin.namespace}/${origin.name}`,
     namespace,
     scope: `${host.routeTable} ${namespace}`,
-    owner: ownerOf(lookup, route, backend, filters),
+    owner: ownerOf(others, route, backend, filters),
     ...(caching.bypass && { bypass: caching.bypass.reason }),
     mayHaveLogin: caching.mayHaveLogin || host.rerouting !== undefined,
     ...(defaultTtlMs !== undefined && { defaultTtl: defaultTtlMs / 1000 }),
@@ -67,17 +67,22 @@ export function cacheContextOf(
  * Names the rule and the backend, and changes with all that shapes their requests and stored responses. Weights,
  * timeouts and the keys of logins leave it as it is.
  */
-function ownerOf(lookup: Lookup, route: Route, backend: WeightedBackend, filters: readonly RequestFilter[]): string {
+function ownerOf(
+  others: OtherFilters,
+  route: Route,
+  backend: WeightedBackend,
+  filters: readonly RequestFilter[],
+): string {
   const { name, action, requestHeaders, responseHeaders, cors } = route;
   const { weight: _, filters: __, ...ofBackend } = backend;
   const shape = [
     [requestHeaders, responseHeaders, cors !== undefined, action.kind === "forward" && action.rewrite, ofBackend],
-    filters.flatMap((filter) => shapeOf(lookup, filter)),
+    filters.flatMap((filter) => shapeOf(others, filter)),
   ];
   return `${name.slice(0, name.lastIndexOf("/"))} ${digestOf(JSON.stringify(shape))}`;
 }
 
-function shapeOf({ traitsOf, buildFilter }: Lookup, filter: RequestFilter): readonly unknown[] {
+function shapeOf({ traitsOf, buildFilter }: OtherFilters, filter: RequestFilter): readonly unknown[] {
   const { storesResponses, authenticates, changesMessages } = traitsOf(filter);
   if (storesResponses) return [filter.config];
   if (authenticates) return [filter.filter];

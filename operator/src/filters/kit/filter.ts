@@ -94,7 +94,7 @@ export type Filter<Config = unknown> = {
 };
 
 /** For a filter that depends on the others of its request, and may not import them. `lookup.ts` has these functions. */
-export type Lookup = {
+export type OtherFilters = {
   readonly traitsOf: (filter: RequestFilter) => Traits;
   readonly headersOf: (filter: RequestFilter) => HeaderUse | undefined;
   readonly buildFilter: (filter: RequestFilter) => Built;

@@ -1,5 +1,11 @@
 import { MeshConfigConditionAccepted, MeshConfigReasonAccepted } from "@gatewright/crd-types/config/v1";
-import { type ClientSettings, configurationOf, type Listener, type Proxy, type VirtualHost } from "../../core/ir/index.ts";
+import {
+  type ClientSettings,
+  configurationOf,
+  type Listener,
+  type Proxy,
+  type VirtualHost,
+} from "../../core/ir/index.ts";
 import { databaseKinds, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { isFalse, isTrue, observedAt, problemsIn } from "../conditions.ts";
 import { type BackendLimits, type Http3View, listenerKeyOf, type OverlapsOf, rulesWithin } from "../gateway/index.ts";
