@@ -109,8 +109,9 @@ describe("random objects of another team", function () {
     }
   }
 
-  /** B's rule has just had its chance to store a response for the URL. */
+  /** B's rule has its chance to store a response for the URL, and then A's. */
   async function shareUrl(host: string, about: () => string): Promise<void> {
+    await teams.ask(host, "/0").catch(() => undefined);
     const ofA = await teams.ask(host, "/0", { headers: { "x-for": "a" } });
     if (ofA.body === "paid" && ofA.headers["x-team"] !== "a") tell(["A's rule got a response of B's"], about);
     const ofB = await teams.ask(host, "/0").catch(() => undefined);
