@@ -52,6 +52,7 @@ describe("check of countries and networks", () => {
     ["no database", undefined, headers, /set spec.geoIP.countryDatabase in the MeshConfig of a class/],
     ["only the other database", countries, allowing({ asns: [1] }), /set spec.geoIP.asnDatabase/],
     ["a code in lower case", countries, allowing({ countries: ["de"] }), /principals\[0\].countries\[0\]/],
+    ["a code that no database has", countries, allowing({ countries: ["DE", "UK"] }), /countries\[1\].*write GB/],
     ["a header that Envoy sets", countries, { geoIP: { countryHeader: "X_Forwarded_For" } }, /may not be X_Forwarded/],
     ["one header for both", countries, { geoIP: { countryHeader: "x-a", asnHeader: "X_A" } }, /must differ/],
     ["a short interval", { countryDatabase: { url, refreshInterval: "5ms" } }, headers, /not a time from 1s to 504h/],

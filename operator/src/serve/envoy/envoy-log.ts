@@ -17,6 +17,7 @@ const expected = [
   "udp_proxy.v3.UdpProxyConfig.matcher\\' is marked as work-in-progress",
   // The filter's page in the docs says this already, and Envoy repeats it for each use, at each edit.
   "api_key_auth.proto\\' marked as work-in-progress",
+  "maxmind.proto\\' marked as work-in-progress",
   // Our bootstrap shares a login's refresh with this filter, and tests pin what it needs of it (ADR 81).
   "cache_v2/v3/cache.proto\\' marked as work-in-progress",
   // Any client can cause these with a large body, and gets 413.
