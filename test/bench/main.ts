@@ -9,6 +9,7 @@ import { benchCluster } from "./cluster/main.ts";
 import { runComparison } from "./comparison.ts";
 import { benchDashboard } from "./dashboard.ts";
 import { benchEndpoints } from "./endpoints.ts";
+import { failover } from "./failover/index.ts";
 import { benchImport } from "./import.ts";
 import { listenerSets } from "./listener-sets.ts";
 import { benchLogin } from "./login.ts";
@@ -25,7 +26,7 @@ if (process.argv[2] === "explain")
   process.exit(await benchChecks(process.argv[3], ["explain", "http://r0.example.com/"]));
 const [verb, ...verbArgs] = process.argv.slice(2);
 if (verb === "cluster") process.exit(await benchCluster(verbArgs));
-const comparison = [traffic, listenerSets, scale].find(({ name }) => name === verb);
+const comparison = [traffic, listenerSets, scale, failover].find(({ name }) => name === verb);
 if (comparison !== undefined) process.exit(await runComparison(comparison, verbArgs));
 if (verb === "endpoints") {
   const [routes = 1000, perSecond = 50, changes = 60] = verbArgs.map(Number);
@@ -51,7 +52,7 @@ beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,
 \`npm run bench -- unused [commit]\`: those of a request without filters, also while other rules have a cache, transform and directResponse.
 \`npm run bench -- import\`: \`gatewright import\` of 5,000 Ingresses, and a replay of 10,000 log lines.
 \`npm run bench -- traffic --help\`: requests, also while things change. \`npm run bench -- listener-sets --help\`: 2,500 ListenerSets.
-\`npm run bench -- scale --help\`: 100,000 routes and 50,000 endpoints.
+\`npm run bench -- scale --help\`: 100,000 routes and 50,000 endpoints. \`npm run bench -- failover --help\`: a primary dies and returns.
 \`npm run bench -- dashboard [routes]\`: how soon the dashboard opens, searches, explains and shows an edit.
 \`npm run bench -- modules [proxies [MiB]]\`: how soon a changed dynamic module serves, and what that costs.
 \`npm run bench -- mesh\`: latency, CPU and memory of the mesh on one node (needs root).
