@@ -153,6 +153,15 @@ describe("a backend with a standby, shedding and credentials", () => {
     assert.doesNotMatch(text, /hush/);
   });
 
+  it("is explained for connections", async () => {
+    const connected = [...standbys(spare), routeTo("db", { name: "app", port: 80 }, {}, "TCPRoute")];
+    const { text } = await run(["tcp://db.example.com:81", "-"], all(connected));
+    assert.match(
+      text.replaceAll(/\s+/g, " "),
+      /app:80 at 127.0.0.1:3000; or else its standby Service team-a\/spare:80/,
+    );
+  });
+
   it("is explained for a rule with sessions", async () => {
     const sticky = [route("app", { sessionPersistence: { cookie: {} } }), servicePolicy("app", { failover: [spare] })];
     const { text } = await run(["http://app.example.com/", "-"], all(sticky));

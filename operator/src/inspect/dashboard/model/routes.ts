@@ -13,7 +13,13 @@ import {
   type RulesView,
   type Translation,
 } from "../../../gatewayapi/index.ts";
-import { type Ir, type RedirectAction, type Route, type RouteMatch, statsNameOf } from "../../../core/ir/index.ts";
+import {
+  type Ir,
+  type RedirectAction,
+  type RouteMatch,
+  statsNameOf,
+  type WeightedBackend,
+} from "../../../core/ir/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
 import type { Attachment, BackendItem, ListenerItem, RouteItem, Rule, RuleBackend } from "../items.ts";
 import { createAnswers } from "./answers.ts";
@@ -115,13 +121,17 @@ function describeRule({ name, backendRefs = [] }: StatedRule, index: number, vie
     ...(sample && { sample }),
     ...(first?.action.kind === "redirect" && { redirect: describeRedirect(first.action) }),
     ...(filters.length > 0 && { filters }),
-    backends: [...backends, ...standbysOf(first)],
+    backends: [
+      ...backends,
+      ...standbysOf(first?.action.kind === "forward" ? first.action.backends : view.tcp?.backends),
+    ],
   };
 }
 
-function standbysOf(route: Route | undefined): readonly RuleBackend[] {
-  const members = route?.action.kind === "forward" ? route.action.backends.map((each) => each.members ?? []) : [];
-  const standbys = members.flatMap((names) => names.slice(1)).flatMap((name) => backendOfCluster(name) ?? []);
+function standbysOf(backends: readonly Pick<WeightedBackend, "members">[] = []): readonly RuleBackend[] {
+  const standbys = backends
+    .flatMap(({ members = [] }) => members.slice(1))
+    .flatMap((name) => backendOfCluster(name) ?? []);
   const ids = new Set(standbys.map((backend) => backendId(formatBackendName(backend), backend.port)));
   return [...ids].map((id) => ({ id, share: 0, isStandby: true }));
 }
