@@ -102,9 +102,7 @@ function sharedPart(cluster: Cluster): Uint8Array {
     const settings = create(ClusterSchema, {
       ...common,
       ...trafficSettings(cluster),
-      ...((keepsSessions ?? hasSessions) && {
-        commonLbConfig: { ...common.commonLbConfig, overrideHostStatus: { statuses: [...keeping] } },
-      }),
+      commonLbConfig: lbConfigOf(cluster),
       ...(endpoints.kind === "eds" ? { edsClusterConfig: { edsConfig: adsConfigSource() } } : {}),
       ...(protocol !== "udp" && { upstreamConnectionOptions: { tcpKeepalive: tcpKeepalive(keepaliveMs) } }),
       connectionPoolPerDownstreamConnection: isPerClient,
@@ -119,12 +117,18 @@ function sharedPart(cluster: Cluster): Uint8Array {
 /** The health states in which an endpoint keeps its sessions. */
 const keeping = [HealthStatus.UNKNOWN, HealthStatus.HEALTHY, HealthStatus.DEGRADED, HealthStatus.DRAINING];
 
+const lbConfigOf = ({ keepsSessions, hasSessions, label, priorities }: Cluster) => ({
+  // No endpoint is healthy: answer 503 instead of sending requests to those that are known to be down.
+  healthyPanicThreshold: { value: 0 },
+  ...((keepsSessions ?? hasSessions) && { overrideHostStatus: { statuses: [...keeping] } }),
+  // Envoy would hold a change of health back for up to a second, and with it the switch to or from a standby.
+  ...((label ?? priorities) !== undefined && { updateMergeWindow: durationFromMs(0) }),
+});
+
 const common = {
   // Envoy's recommendation for an edge: without it a slow peer may make it buffer a megabyte a connection.
   // https://www.envoyproxy.io/docs/envoy/latest/configuration/best_practices/edge
   perConnectionBufferLimitBytes: 32_768,
-  // No endpoint is healthy: answer 503 instead of sending requests to those that are known to be down.
-  commonLbConfig: { healthyPanicThreshold: { value: 0 } },
   // Drop an endpoint as soon as Kubernetes removes it, even if it passes Envoy's health check.
   ignoreHealthOnHostRemoval: true,
 } satisfies ClusterInit;
