@@ -17,7 +17,7 @@ const table: Readonly<Record<string, string>> = {
   "config.listener.v3.FilterChain":
     "name filter_chain_match filters transport_socket transport_socket_connect_timeout metadata",
   "config.listener.v3.FilterChainMatch": "server_names transport_protocol source_prefix_ranges",
-  "extensions.filters.network.tcp_proxy.v3.TcpProxy": `stat_prefix cluster weighted_clusters max_connect_attempts idle_timeout
+  "extensions.filters.network.tcp_proxy.v3.TcpProxy": `stat_prefix cluster weighted_clusters max_connect_attempts backoff_options idle_timeout
     max_downstream_connection_duration access_log`,
   "extensions.filters.network.rbac.v3.RBAC": "stat_prefix rules",
   "extensions.filters.udp.udp_proxy.v3.UdpProxyConfig": "stat_prefix matcher upstream_socket_config access_log",
@@ -61,7 +61,8 @@ const table: Readonly<Record<string, string>> = {
     load_balancing_policy common_lb_config transport_socket per_connection_buffer_limit_bytes circuit_breakers ignore_health_on_host_removal
     typed_extension_protocol_options wait_for_warm_on_init health_checks outlier_detection round_robin_lb_config least_request_lb_config
     upstream_connection_options connection_pool_per_downstream_connection`,
-  "config.endpoint.v3.ClusterLoadAssignment": "cluster_name endpoints",
+  "config.endpoint.v3.ClusterLoadAssignment": "cluster_name endpoints policy",
+  "config.endpoint.v3.ClusterLoadAssignment.Policy": "overprovisioning_factor",
   "config.endpoint.v3.LocalityLbEndpoints": "locality lb_endpoints",
   "type.matcher.v3.StringMatcher": "exact prefix suffix contains safe_regex ignore_case",
 };
