@@ -10,6 +10,7 @@ import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { ownLab } from "./support/own-lab.ts";
+import { followInferenceGuide } from "./support/inference-guide.ts";
 
 describeInLab("the examples and guides in a cluster", function () {
   this.timeout(20 * 60_000);
@@ -75,6 +76,7 @@ function describeExamples(): void {
   it("the guide to GitOps finds no drift", async () => reader.follow(...(await blocksIn("docs/guides/gitops.md"))));
   slow.it("the guide to DNS gives the records that external-dns writes", followDnsGuide);
   slow.it("the guide to certificates gets one from Pebble by cert-manager, and renews it", followCertificatesGuide);
+  slow.it("the guide to model servers reaches the pod that the picker names", () => followInferenceGuide(lab, reader));
   // This is last, because it changes the class.
   it("the guide to bare metal serves on a node's port", async () => {
     await reader.follow(...(await blocksIn("docs/guides/bare-metal.md")));
