@@ -124,6 +124,8 @@ export type Placement = {
   readonly publicUdp?: Readonly<Record<number, PublicUdp>>;
   /** The running Envoys can bind no other ports than these. Undefined: any. */
   readonly onlyPorts?: readonly number[];
+  /** Where each of its Envoys has a volume. Undefined: it has no pods. */
+  readonly mountPaths?: readonly string[];
 };
 
 export type PublicUdp =

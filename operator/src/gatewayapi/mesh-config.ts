@@ -7,6 +7,7 @@ import { databaseProblems } from "./databases.ts";
 import type { Rejection } from "./inputs.ts";
 import { listed } from "./messages.ts";
 import { joinProblems, type Problem } from "./problem.ts";
+import { proxyProblems, replacedLabels } from "./proxy-settings.ts";
 import { rejectionOf } from "./rejections.ts";
 import { unreadProblem } from "./unread.ts";
 
@@ -55,9 +56,10 @@ export function gatewaysTelemetry(mesh: MeshConfig): MeshConfig {
   return { ...mesh, spec: { telemetry: { ...rest, ...(isOwn && { accessLog }) } } };
 }
 
-/** Warns of settings that have no effect, because of another one of the same MeshConfig. */
+/** Warns of settings that have no effect, because another one of the same MeshConfig, or the operator, overrides them. */
 export const overriddenFields = (mesh: MeshConfig): readonly Problem[] => [
   ...overriddenScale(mesh),
+  ...replacedLabels(mesh),
   ...unusedRoot(mesh),
 ];
 
@@ -125,6 +127,7 @@ export function validateMeshConfig(
       signerProblems(mesh),
       translateCacheLimits(mesh).problems,
       databaseProblems(mesh),
+      proxyProblems(mesh),
     ].flat(),
     warnings: misplaced === undefined ? [...strangeFilters(mesh), ...overriddenFields(mesh)] : [misplaced],
   };
@@ -148,6 +151,7 @@ export const neglectedPart = (mesh: MeshConfig, quarantine: Table<Rejection>): P
       signerProblems(mesh),
       translateCacheLimits(mesh).problems,
       databaseProblems(mesh),
+      proxyProblems(mesh),
     ].flat(),
   );
 

@@ -339,12 +339,13 @@ HorizontalPodAutoscaler inner-gatewright:
   spec:
     maxReplicas: 10
     metrics:
-      - resource:
+      - containerResource:
+          container: envoy
           name: cpu
           target:
             averageUtilization: 60
             type: Utilization
-        type: Resource
+        type: ContainerResource
     minReplicas: 2
     scaleTargetRef:
       apiVersion: apps/v1

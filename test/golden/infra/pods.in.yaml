@@ -37,5 +37,5 @@ kind: Gateway
 metadata: {name: web, namespace: shop, uid: 6ff2bb18-5d2c-4d35-a4ac-5bf7f7b1d9a1}
 spec:
   gatewayClassName: edge
-  infrastructure: {annotations: {example.com/role: admin}}
+  infrastructure: {annotations: {example.com/role: admin, example.org/role: admin}}
   listeners: [{name: http, port: 80, protocol: HTTP}]

@@ -27,6 +27,7 @@ ConfigMap web-edge:
   metadata:
     annotations:
       example.com/role: admin
+      example.org/role: admin
       gatewright.dev/controller: gatewright.dev/gateway-controller
     labels:
       app.kubernetes.io/component: proxy
@@ -50,6 +51,7 @@ Secret web-edge:
   metadata:
     annotations:
       example.com/role: admin
+      example.org/role: admin
       gatewright.dev/controller: gatewright.dev/gateway-controller
     labels:
       app.kubernetes.io/component: proxy
@@ -76,6 +78,7 @@ Service web-edge:
   metadata:
     annotations:
       example.com/role: admin
+      example.org/role: admin
       gatewright.dev/controller: gatewright.dev/gateway-controller
     labels:
       app.kubernetes.io/component: proxy
@@ -112,6 +115,7 @@ Deployment web-edge:
   metadata:
     annotations:
       example.com/role: admin
+      example.org/role: admin
       gatewright.dev/controller: gatewright.dev/gateway-controller
     labels:
       app.kubernetes.io/component: proxy
@@ -144,6 +148,7 @@ Deployment web-edge:
         annotations:
           cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: work,logs
           example.com/role: admin
+          example.org/role: admin
           gatewright.dev/config: f81b56c5073b17cd
           prometheus.io/path: /stats/prometheus
           prometheus.io/port: "19001"
@@ -325,6 +330,7 @@ PodDisruptionBudget web-edge:
   metadata:
     annotations:
       example.com/role: admin
+      example.org/role: admin
       gatewright.dev/controller: gatewright.dev/gateway-controller
     labels:
       app.kubernetes.io/component: proxy
@@ -354,6 +360,7 @@ HorizontalPodAutoscaler web-edge:
   metadata:
     annotations:
       example.com/role: admin
+      example.org/role: admin
       gatewright.dev/controller: gatewright.dev/gateway-controller
     labels:
       app.kubernetes.io/component: proxy
@@ -379,18 +386,20 @@ HorizontalPodAutoscaler web-edge:
         stabilizationWindowSeconds: 900
     maxReplicas: 9
     metrics:
-      - resource:
+      - containerResource:
+          container: envoy
           name: cpu
           target:
             averageUtilization: 80
             type: Utilization
-        type: Resource
-      - resource:
+        type: ContainerResource
+      - containerResource:
+          container: envoy
           name: memory
           target:
             averageUtilization: 70
             type: Utilization
-        type: Resource
+        type: ContainerResource
     minReplicas: 2
     scaleTargetRef:
       apiVersion: apps/v1

@@ -1,5 +1,5 @@
 import type { Container } from "@gatewright/crd-types/core/v1";
-import { ownPorts } from "../../core/ir/index.ts";
+import { ownFolders, ownPorts } from "../../core/ir/index.ts";
 import { secretFolder } from "./bootstrap-needs.ts";
 
 export type AgentSettings = {
@@ -11,7 +11,7 @@ export type AgentSettings = {
 };
 
 /** The volume that agent and Envoy share, with the socket and the modules. */
-export const agentMount = { name: "agent", mountPath: "/var/lib/gatewright" } as const;
+export const agentMount = { name: "agent", mountPath: ownFolders.agent } as const;
 export const agentSocket = `${agentMount.mountPath}/xds.sock`;
 
 const metricsPort = ownPorts.agentMetrics;

@@ -3,6 +3,7 @@ import {
   type ConfigurationKey,
   configurationKey,
   defaultHeapBytes,
+  ownFolders,
   ownPorts,
   type Proxy,
 } from "../../core/ir/index.ts";
@@ -18,10 +19,10 @@ export const reservedPorts: ReadonlyMap<number, string> = new Map([
 ]);
 
 export const bootstrapFile = "bootstrap.json";
-export const configFolder = "/etc/envoy";
-export const secretFolder = "/etc/gatewright/identity";
+export const configFolder = ownFolders.config;
+export const secretFolder = ownFolders.identity;
 /** The only folder that Envoy can write to. */
-export const workFolder = "/tmp";
+export const workFolder = ownFolders.work;
 
 const defaultDrainSeconds = 30;
 

@@ -85,9 +85,10 @@ class ProxyChart extends Chart {
         scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: infraName(proxy) },
         minReplicas: minReplicasOf(autoscaling),
         maxReplicas,
+        // A metric of the whole pod would count sidecars too, and fail for an injected one without requests.
         metrics: Object.entries(targets).map(([name, averageUtilization]) => ({
-          type: "Resource",
-          resource: { name, target: { type: "Utilization", averageUtilization } },
+          type: "ContainerResource",
+          containerResource: { name, container: "envoy", target: { type: "Utilization", averageUtilization } },
         })),
         ...(behavior && { behavior }),
       },

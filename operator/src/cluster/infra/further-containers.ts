@@ -2,7 +2,7 @@ import type { Container } from "@gatewright/crd-types/core/v1";
 import type { FurtherContainer, Proxy } from "../../core/ir/index.ts";
 import { imageUser, needsRoot, unprivileged } from "./security.ts";
 
-/** An autoscaler measures nothing unless all containers have requests. */
+/** A ResourceQuota admits only pods whose containers all have requests. */
 const defaultRequests = { cpu: "10m", memory: "32Mi" } as const;
 
 /** A quantity may be written as a number. */

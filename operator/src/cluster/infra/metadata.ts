@@ -1,23 +1,23 @@
-import type { Proxy } from "../../core/ir/index.ts";
+import { ownLabels, type Proxy } from "../../core/ir/index.ts";
 import { controllerAnnotation } from "../../core/lib/index.ts";
 import { infraName, labelValue } from "./names.ts";
 
 /** Marks all objects that the operator creates. */
-const managedByLabel = { "app.kubernetes.io/managed-by": "gatewright" } as const;
+const managedByLabel = { [ownLabels.managedBy]: "gatewright" } as const;
 
 /** Selects the pods of a Gateway. The selector of a Deployment is immutable. */
 export const selectorLabels = ({ name }: Proxy): Record<string, string> => ({
   ...managedByLabel,
-  "app.kubernetes.io/component": "proxy",
-  "gateway.networking.k8s.io/gateway-name": labelValue(name),
+  [ownLabels.component]: "proxy",
+  [ownLabels.gateway]: labelValue(name),
 });
 
 /** The labels from the MeshConfig, those from the Gateway, and ours. Later ones take precedence. */
 export const labelsOf = (proxy: Proxy, stated: Readonly<Record<string, string>> = {}): Record<string, string> => ({
   ...stated,
   ...proxy.labels,
-  "app.kubernetes.io/name": "gatewright-proxy",
-  "gateway.networking.k8s.io/gateway-class-name": labelValue(proxy.className),
+  [ownLabels.name]: "gatewright-proxy",
+  [ownLabels.gatewayClass]: labelValue(proxy.className),
   ...selectorLabels(proxy),
 });
 
@@ -42,11 +42,10 @@ export const metadataOf = (
   ],
 });
 
-/** What the class says of the ServiceAccount may choose its role at a cloud provider, so no Gateway replaces it. */
+/** Annotations of the ServiceAccount may choose its role at a cloud provider. So if the class configures it, a Gateway adds none. */
 export function accountMetadataOf(proxy: Proxy, controllerName: string): ReturnType<typeof metadataOf> {
-  const { labels, annotations } = proxy.deployment.serviceAccount ?? {};
-  return metadataOf(
-    { ...proxy, labels: { ...proxy.labels, ...labels }, annotations: { ...proxy.annotations, ...annotations } },
-    controllerName,
-  );
+  const { serviceAccount } = proxy.deployment;
+  if (serviceAccount === undefined) return metadataOf(proxy, controllerName);
+  const { labels, annotations = {} } = serviceAccount;
+  return metadataOf({ ...proxy, labels: { ...proxy.labels, ...labels }, annotations }, controllerName);
 }

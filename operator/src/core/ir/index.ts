@@ -130,7 +130,7 @@ export {
 } from "./provider.ts";
 export { filtersOfRoute, filtersOnWay } from "./route.ts";
 export { hostOf, membersOf } from "./cluster.ts";
-export { ownPorts } from "./proxy.ts";
+export { ownFolders, ownLabels, ownPorts } from "./proxy.ts";
 export type { RetryBudget } from "./traffic-policy.ts";
 export {
   type AccessLog,

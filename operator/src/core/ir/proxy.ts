@@ -148,3 +148,20 @@ export type Toleration = {
 
 /** The ports on which the pod of a proxy serves readiness, metrics and draining, and the metrics of its agent. */
 export const ownPorts = { management: 19_001, agentMetrics: 19_002 } as const;
+
+/** Where the Envoy of a pod has its bootstrap configuration, its key, its temporary files, and the files of its agent. */
+export const ownFolders = {
+  config: "/etc/envoy",
+  identity: "/etc/gatewright/identity",
+  work: "/tmp",
+  agent: "/var/lib/gatewright",
+} as const;
+
+/** The keys of the labels that the operator sets on all objects of a proxy. */
+export const ownLabels = {
+  name: "app.kubernetes.io/name",
+  managedBy: "app.kubernetes.io/managed-by",
+  component: "app.kubernetes.io/component",
+  gateway: "gateway.networking.k8s.io/gateway-name",
+  gatewayClass: "gateway.networking.k8s.io/gateway-class-name",
+} as const;

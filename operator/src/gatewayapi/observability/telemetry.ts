@@ -13,6 +13,7 @@ import type { Grants } from "../refs/index.ts";
 import { unreadProblem } from "../unread.ts";
 import type { ClassView, TelemetryView } from "../views.ts";
 import { resolveCollector } from "./collector.ts";
+import { missingLogVolume } from "./log-volume.ts";
 import { createPolicyChoice } from "./policies.ts";
 import { translateTracing } from "./tracing.ts";
 
@@ -57,9 +58,10 @@ function translate(
   key: string,
   configs: readonly MeshConfig[],
   policy: XTelemetryPolicy | undefined,
-  { settings }: Inputs,
+  inputs: Inputs,
   sources: TelemetrySources,
 ): TelemetryView {
+  const { settings } = inputs;
   const backends: string[] = [];
   const problems: { object: string; problem: Problem }[] = [];
   const resolverOf = (object: Stating) => collectorResolver(key, object, sources, backends);
@@ -87,12 +89,19 @@ function translate(
 
   function logOf(serviceName = key === nodesConfiguration ? "mesh" : key) {
     const object = configs.find(({ spec }) => spec?.telemetry?.accessLog);
-    const log = accessLogOf(object, settings);
+    const log = writableLogOf(object);
     const stated = object?.spec?.telemetry?.accessLog?.collector;
     if (!log || !object || !stated || settings.accessLogPath !== undefined) return log;
     const field = "spec.telemetry.accessLog.collector";
     const { collector } = noting(object, resolveCollector(stated, field, resolverOf(object)));
     return { ...log, ...(collector && { collector, serviceName }) };
+  }
+
+  function writableLogOf(object: MeshConfig | undefined) {
+    const log = accessLogOf(object, settings);
+    if (!log || !object) return log;
+    const { problem } = noting(object, { problem: missingLogVolume(key, log.path, object, inputs) });
+    return problem === undefined ? log : { ...log, path: "stdout" };
   }
 
   const tracing = tracingOf();

@@ -126,6 +126,12 @@ rejects("pods of proxies", (proxy: object) => [ours("MeshConfig", { proxy })], [
   [{ rollingUpdate: { maxSurge: 0, maxUnavailable: "0%" } }, "cannot both be 0"],
   [{ rollingUpdate: { maxSurge: -1, maxUnavailable: 1 } }, "cannot be negative"],
   [{ rollingUpdate: { maxSurge: "1", maxUnavailable: 1 } }, "rollingUpdate.maxSurge: "],
+  [{ kind: "DaemonSet", rollingUpdate: { maxSurge: 1, maxUnavailable: "5%" } }, "rollingUpdate: for a DaemonSet"],
+  [{ podLabels: { team: "a b" } }, 'spec.proxy.podLabels["team"]: the value must'],
+  [{ podLabels: { team: "a".repeat(64) } }, 'spec.proxy.podLabels["team"]: the value must'],
+  [{ podAnnotations: { "a/b/c": "" } }, 'spec.proxy.podAnnotations["a/b/c"]: the key must'],
+  [{ service: { labels: { "Example.com/a": "" } } }, 'spec.proxy.service.labels["Example.com/a"]: the key must'],
+  [{ service: { udp: { annotations: { "a-": "" } } } }, 'spec.proxy.service.udp.annotations["a-"]: the key must'],
 ]);
 
 const path = { type: "ReplaceFullPath", replaceFullPath: "/" };

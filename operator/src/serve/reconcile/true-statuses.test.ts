@@ -208,6 +208,67 @@ describe("The statuses of a running reconciler", () => {
     });
   });
 
+  describe("about the pods of a class", () => {
+    const ofClass = (spec: object) => meshConfig(`${rootNamespace}/class`, JSON.stringify(spec));
+    const said = () => conditionsOf(`MeshConfig ${rootNamespace}/class`);
+    const mounting = (mountPath: string) => ({
+      volumes: [{ name: "logs", emptyDir: {} }],
+      volumeMounts: [{ name: "logs", mountPath }],
+    });
+    const logging = (path: string) => ({ proxy: mounting("/logs"), telemetry: { accessLog: { path } } });
+    const logPaths = () =>
+      [...reconciler.ir.listeners.keys()].map((key) => reconciler.ir.listeners.get(key)?.accessLog?.path);
+    async function podsMount(...mountPaths: readonly string[]): Promise<void> {
+      reconciler.place("shop/gw", { ...placed("192.0.2.1"), mountPaths });
+      await reconciler.settled();
+    }
+
+    it("say that a log on a new volume waits for the Envoys that have it", async () => {
+      await podsMount("/tmp");
+      await apply(gateway("ours"), ofClass(logging("/logs/access.log")));
+      assert.deepEqual(logPaths(), ["stdout"]);
+      assert.match(said(), /^Accepted=True.*accessLog.path: .*until all Envoys of Gateway shop\/gw have the volume/);
+      await podsMount("/logs", "/tmp");
+      assert.deepEqual(logPaths(), ["/logs/access.log"]);
+      assert.equal(said(), "Accepted=True Accepted: ");
+    });
+
+    it("let a log beside the volume wait for nothing", async () => {
+      await podsMount("/tmp");
+      await apply(gateway("ours"), ofClass(logging("/logs-2/access.log")));
+      assert.deepEqual(logPaths(), ["/logs-2/access.log"]);
+    });
+
+    it("say that the mesh has no volume for the log, and leave the log to Gateways", async () => {
+      await podsMount("/logs");
+      reconciler.countMeshNodes({ kind: "some", ready: 1, total: 1 });
+      await apply(
+        gateway("ours"),
+        ofClass({ ...logging("/logs/access.log"), mesh: { enabled: true } }),
+        "{apiVersion: v1, kind: Service, metadata: {name: cart, namespace: shop}, spec: {clusterIP: 10.96.0.9, ports: [{name: http, port: 80}]}}",
+        `{apiVersion: ${gatewayApi}, kind: HTTPRoute, metadata: {name: cart, namespace: shop},
+          spec: {parentRefs: [{group: "", kind: Service, name: cart}], rules: [{backendRefs: [{name: cart, port: 80}]}]}}`,
+      );
+      assert.deepEqual(new Set(logPaths()), new Set(["/logs/access.log", "stdout"]));
+      assert.match(said(), /^Accepted=True.*accessLog.path: the mesh has no volumes/);
+    });
+
+    for (const folder of ["/tmp", "/etc/envoy", "/etc/gatewright/identity", "/var/lib/gatewright/modules"])
+      it(`name a mount at ${folder}, which Envoy has already`, async () => {
+        await apply(ofClass({ proxy: mounting(folder) }));
+        assert.match(said(), /^Accepted=False Invalid: spec.proxy.volumeMounts\[0\].mountPath: Envoy needs/);
+      });
+
+    it("name a label that the operator sets itself", async () => {
+      const labels = { "app.kubernetes.io/name": "edge", "example.com/Team": "" };
+      await apply(ofClass({ proxy: { podLabels: labels, podAnnotations: { "Example.com/a": "b c" } } }));
+      assert.equal(
+        said(),
+        'Accepted=True Accepted: spec.proxy.podLabels["app.kubernetes.io/name"]: has no effect: the operator sets this label',
+      );
+    });
+  });
+
   it("say on how many nodes the mesh applies, and are false where it is none", async () => {
     await apply(
       meshConfig(`${rootNamespace}/class`, "{mesh: {enabled: true}}"),

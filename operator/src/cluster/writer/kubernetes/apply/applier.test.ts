@@ -701,6 +701,23 @@ describe("createApplier()", () => {
     assert.deepEqual([placements.get(gateway), states.get(gateway)], [undefined, undefined]);
   });
 
+  it("reports the folders that all Envoys have mounted, also those that are not ready", async () => {
+    const { api, placements } = await open(service(80), deployment());
+    const mounted = () => placements.get(gateway)?.mountPaths;
+    const put = (name: string, phase: string, ...folders: readonly string[]) =>
+      api.put(`/api/v1/namespaces/shop/pods/${name}`, {
+        metadata: { name, namespace: "shop", labels },
+        spec: { containers: [{ name: "envoy", volumeMounts: folders.map((mountPath) => ({ mountPath })) }] },
+        status: { phase },
+      });
+    assert.equal(mounted(), undefined);
+    put("new", "Pending", "/tmp", "/logs");
+    put("old", "Running", "/tmp");
+    assert.deepEqual(mounted(), ["/tmp"]);
+    put("old", "Failed", "/tmp");
+    assert.deepEqual(mounted(), ["/logs", "/tmp"]);
+  });
+
   it("serves a Gateway without an address that the cluster rejects, reports why, and retries", async () => {
     const { api, applier, placements, states, override, time } = await open(service(80), deployment());
     api.put(paths.deployment, { ...api.get(paths.deployment), status: { readyReplicas: 1 } });

@@ -178,7 +178,7 @@ export function createApplier(options: ApplierOptions): Applier {
 
   function tell(gateway: string): void {
     if (!wants.has(gateway)) return;
-    const { services, workloads, troubles, readyPods } = observed.partsOf(gateway);
+    const { services, workloads, troubles, readyPods, mountPaths } = observed.partsOf(gateway);
     const before = told.get(gateway);
     const unusableAddresses = refused.get(gateway);
     const hasHostPorts = workloads.some((each) => each.hasHostPorts);
@@ -187,6 +187,7 @@ export function createApplier(options: ApplierOptions): Applier {
     const placement = {
       ...placementOf({ services, nodeAddresses, readyPods, hasHostPorts, reservedPorts: options.reservedPorts }),
       ...(unusableAddresses && { unusableAddresses }),
+      ...(mountPaths && { mountPaths }),
       publicUdp: publicUdpOf(services),
     };
     const state = proxyStateOf(workloads, troubles, problems.get(gateway));
@@ -513,6 +514,7 @@ const samePlacement = (left: Placement, right: Placement): boolean =>
   deepEqual([...(left.unusableAddresses ?? [])], [...(right.unusableAddresses ?? [])]) &&
   left.balancerProblem === right.balancerProblem &&
   deepEqual(left.onlyPorts, right.onlyPorts) &&
+  deepEqual(left.mountPaths, right.mountPaths) &&
   deepEqual(left.bind(1), right.bind(1));
 
 /** The last client that changed the object, except for us and for writers of its status. */

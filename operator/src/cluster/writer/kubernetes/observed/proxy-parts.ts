@@ -41,11 +41,28 @@ export type ProxyParts = {
   /** Problems of pods. */
   readonly troubles: readonly string[];
   readonly readyPods: readonly ReadyPod[];
+  /** Where all Envoys have a volume, sorted. Those that start or drain count too, since they get the same configuration. */
+  readonly mountPaths: readonly string[] | undefined;
 };
 
 export type ReadyPod = { readonly node: string; readonly hostPorts: readonly number[]; readonly hostNetwork: boolean };
 
-type PodFacts = { readonly trouble: string | undefined; readonly ready: ReadyPod | undefined };
+type PodFacts = {
+  readonly trouble: string | undefined;
+  readonly ready: ReadyPod | undefined;
+  readonly mountPaths: readonly string[] | undefined;
+};
+
+/** Undefined for a pod that has ended. */
+const mountPathsOf = ({ spec, status }: Pod): readonly string[] | undefined =>
+  status?.phase === "Succeeded" || status?.phase === "Failed"
+    ? undefined
+    : spec?.containers.find(({ name }) => name === "envoy")?.volumeMounts?.map(({ mountPath }) => mountPath);
+
+function commonMountPaths(pods: readonly PodFacts[]): readonly string[] | undefined {
+  const lists = pods.map(({ mountPaths }) => mountPaths).filter((list) => list !== undefined);
+  return lists[0]?.filter((path) => lists.every((list) => list.includes(path))).toSorted();
+}
 
 const readyPodOf = ({ spec }: Pod): ReadyPod => ({
   node: spec?.nodeName ?? "",
@@ -93,7 +110,11 @@ export function createObserved(controllerName: string, onChange: (gateway: strin
     if (pod === undefined || group === undefined) return;
     const members = pods.get(group) ?? new Map<string, PodFacts>();
     pods.set(group, members);
-    const facts = { trouble: podFailure(pod), ready: isReady(pod) ? readyPodOf(pod) : undefined };
+    const facts = {
+      trouble: podFailure(pod),
+      ready: isReady(pod) ? readyPodOf(pod) : undefined,
+      mountPaths: mountPathsOf(pod),
+    };
     const isNews = !deepEqual(members.get(key), facts);
     members.set(key, facts);
     if (isNews) tellGroup(group);
@@ -124,6 +145,7 @@ export function createObserved(controllerName: string, onChange: (gateway: strin
       ...(isSecret(secret) && { secret }),
       troubles: members.flatMap(({ trouble }) => trouble ?? []),
       readyPods: members.flatMap(({ ready }) => ready ?? []),
+      mountPaths: commonMountPaths(members),
     };
   }
 

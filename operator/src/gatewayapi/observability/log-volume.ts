@@ -1,0 +1,31 @@
+import type { MeshConfig } from "@gatewright/crd-types/config/v1";
+import { nodesConfiguration } from "../../core/ir/index.ts";
+import type { Inputs } from "../inputs.ts";
+import type { Problem } from "../problem.ts";
+import { isWithin } from "../proxy-settings.ts";
+
+/**
+ * Warns if the log's file is on a volume that some Envoys of the Gateway or mesh lack. They would reject the file, and
+ * the whole class would then do without it until its MeshConfig changes.
+ */
+export function missingLogVolume(
+  key: string,
+  path: string,
+  { spec }: MeshConfig,
+  { placements }: Inputs,
+): Problem | undefined {
+  const mounts = (spec?.proxy?.volumeMounts ?? []).filter(({ mountPath }) => isWithin(path, mountPath));
+  if (mounts.length === 0) return undefined;
+  if (key === nodesConfiguration) return warning("the mesh has no volumes, so it logs to the standard output");
+  const mounted = placements.get(key)?.mountPaths;
+  return mounted === undefined || mounts.every(({ mountPath }) => mounted.includes(mountPath))
+    ? undefined
+    : warning(`requests are logged to the standard output until all Envoys of Gateway ${key} have the volume`);
+}
+
+const warning = (message: string): Problem => ({
+  reason: "NoEffect",
+  field: "spec.telemetry.accessLog.path",
+  isWarning: true,
+  message,
+});

@@ -1,0 +1,74 @@
+// Settings of `spec.proxy` that the CRD admits, but that Kubernetes rejects in a Gateway's objects, or that we replace.
+import { type MeshConfig, MeshConfigReasonInvalid, type Proxy } from "@gatewright/crd-types/config/v1";
+import { ownFolders, ownLabels } from "../core/ir/index.ts";
+import type { Problem } from "./problem.ts";
+
+export const proxyProblems = ({ spec: { proxy = {} } = {} }: MeshConfig): readonly Problem[] => [
+  ...metadataProblems(proxy),
+  ...mountProblems(proxy),
+  ...updateProblems(proxy),
+];
+
+export const replacedLabels = ({ spec: { proxy = {} } = {} }: MeshConfig): readonly Problem[] =>
+  labelsOf(proxy)
+    .filter(({ key }) => Object.values<string>(ownLabels).includes(key))
+    .map(({ field }) => ({ reason: "no-effect", field, message: "has no effect: the operator sets this label" }));
+
+/** Whether a path is that folder, or below it. */
+export const isWithin = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder}/`);
+
+const invalid = (field: string, message: string): Problem => ({ reason: MeshConfigReasonInvalid, field, message });
+
+const entriesOf = (maps: Readonly<Record<string, Readonly<Record<string, string>> | undefined>>) =>
+  Object.entries(maps).flatMap(([path, map = {}]) =>
+    Object.entries(map).map(([key, value]) => ({ field: `spec.proxy.${path}[${JSON.stringify(key)}]`, key, value })),
+  );
+
+const labelsOf = ({ podLabels, service, serviceAccount }: Proxy) =>
+  entriesOf({ podLabels, "service.labels": service?.labels, "serviceAccount.labels": serviceAccount?.labels });
+
+const annotationsOf = ({ podAnnotations, service, serviceAccount }: Proxy) =>
+  entriesOf({
+    podAnnotations,
+    "service.annotations": service?.annotations,
+    "service.udp.annotations": service?.udp?.annotations,
+    "serviceAccount.annotations": serviceAccount?.annotations,
+  });
+
+// https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/#syntax-and-character-set
+const nameRule = "at most 63 letters, digits, -, _ and ., with a letter or digit at both ends";
+const isName = (text: string): boolean => /^[a-z\d]([\w.-]{0,61}[a-z\d])?$/i.test(text);
+const isDomain = (text: string): boolean =>
+  text.length <= 253 && text.split(".").every((part) => /^[a-z\d]([a-z\d-]*[a-z\d])?$/.test(part));
+
+function isKey(text: string): boolean {
+  const slash = text.indexOf("/");
+  return isName(text.slice(slash + 1)) && (slash < 0 || isDomain(text.slice(0, slash)));
+}
+
+function metadataProblems(proxy: Proxy): readonly Problem[] {
+  const labels = labelsOf(proxy);
+  // Kubernetes ignores the case of an annotation's key.
+  const annotations = annotationsOf(proxy).map(({ field, key }) => ({ field, key: key.toLowerCase() }));
+  return [
+    ...[...labels, ...annotations]
+      .filter(({ key }) => !isKey(key))
+      .map(({ field }) => invalid(field, `the key must have ${nameRule}; a DNS name and / may come before them`)),
+    ...labels
+      .filter(({ value }) => value !== "" && !isName(value))
+      .map(({ field }) => invalid(field, `the value must have ${nameRule}`)),
+  ];
+}
+
+/** A mount below the folder for temporary files hides nothing. The others are read-only, so they can take none. */
+const mountProblems = ({ volumeMounts = [] }: Proxy): readonly Problem[] =>
+  volumeMounts.flatMap(({ mountPath }, index) =>
+    Object.values(ownFolders)
+      .filter((folder) => (folder === ownFolders.work ? mountPath === folder : isWithin(mountPath, folder)))
+      .map((folder) => invalid(`spec.proxy.volumeMounts[${index}].mountPath`, `Envoy needs ${folder} for itself`)),
+  );
+
+const updateProblems = ({ kind, rollingUpdate }: Proxy): readonly Problem[] =>
+  kind === "DaemonSet" && rollingUpdate && Object.values(rollingUpdate).every((count) => count !== 0 && count !== "0%")
+    ? [invalid("spec.proxy.rollingUpdate", "for a DaemonSet, maxSurge or maxUnavailable must be 0")]
+    : [];
