@@ -1,7 +1,10 @@
 // How Envoys are deployed, on two nodes and under load.
 import assert from "node:assert/strict";
+import { parse } from "yaml";
 import { installGatewright } from "../conformance/installation.ts";
+import { blocksIn } from "../examples/reader.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
+import { shellImage } from "../lab/testing/pod.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { listenerSays, makePlace, patienceMs, type Place, says } from "./support/case-places.ts";
@@ -56,15 +59,16 @@ function describeProxies(): void {
     (await lab.run(["curl", "-so/dev/null", "-m5", "-w%{http_code}", `-Hhost: ${more}`, `http://${address}`])).stdout;
   const answers = (address: string, more = host) =>
     until(`${address} answers`, async () => (await ask(address, more)) === "200" || undefined, patienceMs);
-  const grant = (...namespaces: readonly string[]) =>
+  const configureClass = (spec: object) =>
     lab.kubectl(
       ["apply", "--filename=-"],
       JSON.stringify({
         ...meshConfig(),
         metadata: { name: "class", namespace: systemNamespace },
-        spec: { hostAccess: { namespaces } },
+        spec,
       }),
     );
+  const grant = (...namespaces: readonly string[]) => configureClass({ hostAccess: { namespaces } });
 
   before(async () => {
     await startLab({ secondNode: true });
@@ -124,6 +128,65 @@ function describeProxies(): void {
       await answers(`${nodes[0]}:30080`);
     });
     assert.deepEqual(await words("get", "daemonsets", "--output=name"), []);
+  });
+
+  it("get the volume and sidecar of the documentation while they run, and the sidecar gets their log", async () => {
+    const { spec } = parse((await blocksIn("docs/reference/proxies.md"))[0]?.text ?? "");
+    await lab.addImage(shellImage);
+    await lab.addImage({
+      match: "registry.example.com/shipper",
+      entrypoint: ["/bin/bash", "-c", "cat /logs/first; trap exit TERM; tail -F /logs/access.log & wait"],
+    });
+    const first = {
+      name: "first",
+      image: shellImage.match,
+      args: ["echo prepared by $UID > /logs/first"],
+      securityContext: { runAsUser: 1000 },
+      volumeMounts: spec.proxy.volumeMounts,
+    };
+    const shipped = () => place.kubectl("logs", of("steady"), "--container=shipper", "--tail=-1");
+    await load?.steadily(async () => {
+      await configureClass({ ...spec, proxy: { ...spec.proxy, initContainers: [first] } });
+      await until(
+        "the sidecar has the log",
+        async () => (assert.match(await shipped(), /prepared by 1000[^]*steady\.example/), true),
+        patienceMs,
+      );
+    });
+    await grant();
+  });
+
+  it("keep their number when an autoscaler takes over, and get new labels, strategy and traffic policies", async () => {
+    const field = (kind: string, name: string) =>
+      place.kubectl("get", `${kind}/steady-gatewright`, `--output=jsonpath={.spec.${name}}`);
+    await load?.steadily(async () => {
+      await configure({
+        autoscaling: {
+          minReplicas: 1,
+          maxReplicas: 3,
+          targetMemoryPercent: 70,
+          behavior: { scaleDown: { selectPolicy: "Disabled" } },
+        },
+        rollingUpdate: { maxSurge: "100%", maxUnavailable: 0 },
+        minReadySeconds: 2,
+        podLabels: { team: "shop" },
+        service: { internalTrafficPolicy: "Cluster", trafficDistribution: "PreferSameZone" },
+      });
+      await until(
+        "both pods have the label",
+        async () => {
+          const teams = "--output=jsonpath={range .items[*]}{.metadata.labels.team}/{.spec.initContainers} {end}";
+          assert.deepEqual(await words("get", "pods", of("steady"), teams), ["shop/", "shop/"]);
+          return true;
+        },
+        patienceMs,
+      );
+    });
+    assert.equal(await field("deployment", "replicas"), "2");
+    assert.equal(await field("deployment", "strategy.rollingUpdate.maxSurge"), "100%");
+    assert.equal(await field("service", "trafficDistribution"), "PreferSameZone");
+    assert.equal(await field("hpa", "metrics[*].containerResource.container"), "envoy envoy");
+    assert.equal(await field("hpa", "behavior.scaleDown.selectPolicy"), "Disabled");
   });
 
   slow.it("get host ports only when the class grants them, without a failed request", async () => {
