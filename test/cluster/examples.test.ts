@@ -11,6 +11,7 @@ import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { ownLab } from "./support/own-lab.ts";
 import { followInferenceGuide } from "./support/inference-guide.ts";
+import { followFlaggerGuide } from "./support/flagger-guide.ts";
 
 describeInLab("the examples and guides in a cluster", function () {
   this.timeout(20 * 60_000);
@@ -77,6 +78,9 @@ function describeExamples(): void {
   slow.it("the guide to DNS gives the records that external-dns writes", followDnsGuide);
   slow.it("the guide to certificates gets one from Pebble by cert-manager, and renews it", followCertificatesGuide);
   slow.it("the guide to model servers reaches the pod that the picker names", () => followInferenceGuide(lab, reader));
+  slow.it("the guide to Flagger promotes a good version and rolls back a bad one, and the guard holds", () =>
+    followFlaggerGuide(lab, reader),
+  );
   // This is last, because it changes the class.
   it("the guide to bare metal serves on a node's port", async () => {
     await reader.follow(...(await blocksIn("docs/guides/bare-metal.md")));

@@ -13,4 +13,11 @@ export { type Lab, type LabOptions, type LabStatus, openLab, type UpOptions } fr
 export { LabError, messageOf } from "./lab-error.ts";
 export { mustRun, runCommand } from "./run-command.ts";
 export { preflight, type Problem } from "./preflight.ts";
-export { addonPrograms, type GoProgram, helmProgram, labPrograms, rateLimitProgram } from "./programs.ts";
+export {
+  addonPrograms,
+  flaggerProgram,
+  type GoProgram,
+  helmProgram,
+  labPrograms,
+  rateLimitProgram,
+} from "./programs.ts";

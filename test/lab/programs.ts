@@ -103,6 +103,16 @@ export const rateLimitProgram = {
   coldMinutes: 2,
 } as const satisfies GoProgram;
 
+/** Flagger, for the cluster test of its guide, which builds it. It does not compile with the libraries of the lab's Kubernetes. */
+export const flaggerProgram = {
+  name: "flagger",
+  module: folder("flagger"),
+  package: "github.com/fluxcd/flagger/cmd/flagger",
+  flags: ["-ldflags=-s -w"],
+  environment: go126,
+  coldMinutes: 4,
+} as const satisfies GoProgram;
+
 const addon = <Name extends string>(name: Name) => ({
   name,
   module: folder("addons"),

@@ -117,6 +117,8 @@ export type Labels = Readonly<Record<string, string>>;
 export type Prometheus = Awaited<ReturnType<typeof startPrometheus>>;
 
 const address = "127.0.0.1:19090";
+/** In the lab's network. */
+export const prometheusUrl = `http://${address}`;
 
 /** It scrapes the pods that exist now every two seconds, and its alerts fire after four. */
 export async function startPrometheus(lab: Lab, folder: string, objects: readonly Monitoring[]) {
@@ -148,7 +150,7 @@ export async function startPrometheus(lab: Lab, folder: string, objects: readonl
   const ended = once(child, "exit");
 
   async function ask<Data>(resource: string, ...options: readonly string[]): Promise<Data> {
-    const { stdout, stderr } = await lab.run(["curl", "-sS", `http://${address}/api/v1/${resource}`, ...options]);
+    const { stdout, stderr } = await lab.run(["curl", "-sS", `${prometheusUrl}/api/v1/${resource}`, ...options]);
     assert.match(stdout, /^\{"status":"success"/, stdout + stderr);
     return (JSON.parse(stdout) as { readonly data: Data }).data;
   }
