@@ -41,7 +41,7 @@ async function install(): Promise<void> {
 
 function describeExamples(): void {
   before(install);
-  after(removeLab);
+  after(() => removeLab());
   beforeEach(async () => {
     const environment = { ...lab.environment, PATH: `${folder}:${process.env["PATH"]}`, CURL_HOME: folder };
     reader = await openReader({ inside: lab.inside, environment });
