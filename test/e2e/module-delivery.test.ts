@@ -104,6 +104,14 @@ for (const delivery of ["Mirror", "Agent"] as const)
     const reports = (pattern: RegExp) => until(() => pattern.test(operator.status()), 30_000);
     const use = (module: object) => operator.apply(moduleExtension(module));
 
+    /** Puts a script into the module's stage, and returns the greeting of the first response that the script has marked. */
+    async function greetingBesideScript() {
+      const inlineCode = 'function envoy_on_response(handle) handle:headers():add("x-script", "yes") end';
+      await operator.apply({ ...moduleExtension({}, "script"), spec: { lua: { inlineCode } } });
+      const isMarked = ({ headers }) => "x-script" in headers;
+      return (await eventually(target, "/", isMarked, { withinMs: 30_000 })).headers["x-greeting"];
+    }
+
     async function reset(): Promise<void> {
       await operator.removeExtension();
       await greets(undefined);
@@ -549,12 +557,7 @@ for (const delivery of ["Mirror", "Agent"] as const)
           await reports(/Programmed=False FetchFailed.*previous code keeps running/);
           await greets("warm");
           // The stuck update must not hold back a new extension in its stage.
-          const inlineCode = 'function envoy_on_response(handle) handle:headers():add("x-script", "yes") end';
-          await operator.apply({ ...moduleExtension({}, "script"), spec: { lua: { inlineCode } } });
-          const { headers } = await eventually(target, "/", (answer) => "x-script" in answer.headers, {
-            withinMs: 30_000,
-          });
-          assert.equal(headers["x-greeting"], "warm");
+          assert.equal(await greetingBesideScript(), "warm");
           await operator.removeExtension("script");
           await restartProxy();
           await denies();
@@ -565,6 +568,24 @@ for (const delivery of ["Mirror", "Agent"] as const)
         await greets("cold");
         await reports(/Programmed=True/);
         await operator.apply(...policy());
+      });
+
+    if (hasAgent)
+      it("keeps running code whose file is deleted and cannot be fetched, through an edit of its stage", async () => {
+        await operator.apply(...policy({ architecture: "arm64" }));
+        await use((await pushForBoth("loaded")).module);
+        await greets("loaded");
+        await registry.stop();
+        try {
+          await rm(join(folder, "pod/modules"), { recursive: true, maxRetries: 5 });
+          assert.equal(await greetingBesideScript(), "loaded");
+          await reports(/Programmed=False FetchFailed.*cannot be reached.*previous code keeps running/);
+          await greets("loaded");
+          await operator.removeExtension("script");
+        } finally {
+          await registry.start();
+          await operator.apply(...policy());
+        }
       });
 
     it("gives a module only to those Envoys of a Gateway whose version can load it", async () => {

@@ -16,6 +16,10 @@ const notThere = /envoy_dynamic_module_([0-9a-f]{64})\.so: cannot open shared ob
 export const awaitedFiles = (error: string, isFilter: boolean): readonly string[] =>
   [...error.matchAll(underWay), ...(isFilter ? [] : error.matchAll(notThere))].map(([, sha256 = ""]) => sha256);
 
+/** Whether the dynamic linker has not found the module at `path`. */
+export const cannotOpen = (error: string, path: string): boolean =>
+  error.includes(`${path}: cannot open shared object file`);
+
 /** What a module needs and the dynamic linker has not found, in words. It has run none of the module's code by then. */
 export function missingLibrary(error: string): string | undefined {
   const [, library] = /\s([^\s/]+): cannot open shared object file/.exec(error) ?? [];

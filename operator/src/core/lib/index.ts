@@ -60,6 +60,7 @@ export type {
 } from "./xds-resource.ts";
 export {
   awaitedFiles,
+  cannotOpen,
   downloadError,
   errorOfListener,
   isAboutFile,

@@ -64,7 +64,7 @@ export function createAgentModules(store: RunningModuleStore, architecture = own
     },
     // The dynamic loader finds a loaded library by its path, even if the file was deleted.
     lost: (id) => {
-      const file = orders.get(id)?.isReplaced ? offered.get(id) : undefined;
+      const file = offered.get(id);
       return file && !existsSync(file.path) ? file : undefined;
     },
     failure: (id) => {

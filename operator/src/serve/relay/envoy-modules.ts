@@ -1,6 +1,7 @@
 import type { DeltaDiscoveryRequest } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import {
   awaitedFiles,
+  cannotOpen,
   type Clock,
   growingPause,
   missingLibraryMessage,
@@ -30,7 +31,13 @@ export type ModuleSupply = {
 };
 
 /** What Envoy made of a build. It never gets one that has a failure. */
-type Probed = { readonly build: Build; readonly isMissing: boolean; readonly failure: ModuleFailure | undefined };
+type Probed = {
+  readonly build: Build;
+  /** Whether the file had been deleted from the disk that Envoy reads. */
+  readonly wasDeleted: boolean;
+  readonly isMissing: boolean;
+  readonly failure: ModuleFailure | undefined;
+};
 
 type Wait = { state: "holding" | "late" | "overdue"; readonly hold: Promise<void>; wake: () => void };
 
@@ -145,7 +152,8 @@ export class EnvoyModules {
       if (failure === undefined || isReplaced || held) return [];
       const instead = this.#resolve(id);
       const isLeftOut = instead.kind === "failed" && instead.failOpen;
-      return [{ order: id, ...failure, keepsPrevious: instead.kind === "previous", ...(isLeftOut && { isLeftOut }) }];
+      const keepsPrevious = instead.kind === "previous" || instead.kind === "ready";
+      return [{ order: id, ...failure, keepsPrevious, ...(isLeftOut && { isLeftOut }) }];
     });
   }
 
@@ -220,10 +228,11 @@ export class EnvoyModules {
   async #probe(id: string): Promise<void> {
     const [file, build] = [this.#fileOf(id), this.#buildOf(id)];
     if (file === undefined || build === undefined || this.#isClosed) return;
+    const wasDeleted = this.#isDeleted(id);
     const error = await this.#probes.load(rewritten(build, () => file));
-    const isMissing = awaitedFiles(error ?? "", true).length > 0;
+    const isMissing = awaitedFiles(error ?? "", true).length > 0 || (wasDeleted && cannotOpen(error ?? "", file.path));
     const failure = error === undefined || isMissing ? undefined : failureOf(error);
-    this.#probed.set(id, { build, isMissing, failure });
+    this.#probed.set(id, { build, wasDeleted, isMissing, failure });
   }
 
   #isLacking(id: string): boolean {
@@ -237,7 +246,14 @@ export class EnvoyModules {
 
   #probeOf(id: string): Probed | undefined {
     const [probe, build] = [this.#probed.get(id), this.#buildOf(id)];
+    // Envoy can load a deleted file only while it still runs that code, and only a new probe tells.
+    if (probe?.wasDeleted === false && this.#isDeleted(id)) return undefined;
     return probe?.build.sha256 === build?.sha256 && probe?.build.settings === build?.settings ? probe : undefined;
+  }
+
+  #isDeleted(id: string): boolean {
+    const lost = this.#supply.resolve(id).kind === "ready" ? undefined : this.#supply.lost(id);
+    return lost !== undefined && lost.downloadFolder === undefined;
   }
 
   #fileOf(id: string): ReadyFile | undefined {
