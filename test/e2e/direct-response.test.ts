@@ -17,6 +17,8 @@ const filters = {
   page: { directResponse: { status: 503, contentType: "text/html", bodyFrom: { name: "pages", key: "page" } } },
   edited: { directResponse: { status: 200, bodyFrom: { name: "edited", key: "page" } } },
   foreign: { directResponse: { status: 200, bodyFrom: { name: "pages", namespace: "team-b", key: "page" } } },
+  wide: { directResponse: { status: 200, body: "東".repeat(30_000) } },
+  long: { directResponse: { status: 200, bodyFrom: { name: "long", key: "page" } } },
   created: { directResponse: { status: 201 } },
   moved: { directResponse: { status: 302, headers: [{ name: "location", value: "app://start" }] } },
   member: { rbac: { policies: [{ name: "a", permissions: [{ header: { name: "x-member", value: "1" } }] }] } },
@@ -64,6 +66,9 @@ describe("directResponse", function () {
       service("app", [echo]),
       ...Object.entries(filters).map(([name, spec]) => typedFilter(name, spec)),
       httpRoute("app", "a.example", all),
+      httpRoute("large", "a.example", rules(rule("/wide", "wide"), rule("/long", "long"))),
+      httpRoute("gone", "a.example", rules({ ...rule("/gone", "text"), backendRefs: [{ name: "gone", port: 80 }] })),
+      configMap("team-a/long", `${page} `),
       configMap("team-a/pages", page),
       configMap("team-b/pages", "private"),
     );
@@ -93,6 +98,15 @@ describe("directResponse", function () {
     const route = await gateway.statusWhen("HTTPRoute", "team-a", "app", () => true);
     assert.match(JSON.stringify(route), /rules\[5\].backendRefs: has no effect beside directResponse/);
   });
+
+  for (const name of ["wide", "long"])
+    it(`rejects a body of too many bytes before Envoy does: ${name}`, async () => {
+      assert.equal((await ask(`/${name}`)).status, 500);
+      const status = JSON.stringify(await gateway.statusWhen("HTTPFilter", "team-a", name, () => true));
+      assert.match(status, /"False".*spec\.directResponse\.body/);
+    });
+
+  it("answers after the rule's Service is deleted", async () => assert.equal((await ask("/gone")).body, text));
 
   it("lets no path parameter lead past an error to the backend", async () =>
     assert.equal((await ask("/page;a/b")).status, 503));

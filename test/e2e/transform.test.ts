@@ -57,6 +57,12 @@ describe("transform", function () {
       ...Object.entries(filters).map(([name, config]) => httpFilter(name, ["transform", "TransformConfig", config])),
       ...Object.entries(futile).map(([name, [config]]) => httpFilter(name, ["transform", "TransformConfig", config])),
       httpRoute("app", "a.example", rules(...all)),
+      service("down", []),
+      httpRoute(
+        "down",
+        "a.example",
+        rules({ ...all[1], ...atPath("/down"), backendRefs: [{ name: "down", port: 80 }] }),
+      ),
     );
     gateway = await startStandalone({ files: { "all.yaml": objects } });
     await eventually({ port, host: "a.example" }, "/request", ({ status }) => status === 200, { withinMs: 240_000 });
@@ -81,6 +87,18 @@ describe("transform", function () {
       const { status, headers } = await post("/response", name);
       assert.deepEqual([status, headers["x-name"], headers["x-role"]], [200, undefined, undefined]);
     });
+
+  for (const body of ["", "<p>no JSON</p>", '{"name": "cut'])
+    it(`passes on the body ${JSON.stringify(body)} unchanged, with its type`, async () => {
+      const options = { method: "POST", headers: { "content-type": "application/json" }, body };
+      for (const path of ["/request", "/response"]) {
+        const answer = await send({ port, host: "a.example" }, path, options);
+        assert.deepEqual([answer.status, answer.body, seen["content-type"]], [200, body, "application/json"]);
+      }
+    });
+
+  it("keeps the 503 of a Service without endpoints", async () =>
+    assert.equal((await post("/down", "ann")).status, 503));
 
   it("passes on no body that is too large to change", async () => {
     const name = "a".repeat(270_000);
