@@ -17,7 +17,7 @@ import type { StoredKind } from "../../core/store/index.ts";
 import { checkExtension } from "../../xds/index.ts";
 import { namespaceOf } from "../overview/index.ts";
 import { tellExtensions } from "./extensions.ts";
-import { tellModuleSources } from "./module-sources.ts";
+import { tellDatabaseSecrets, tellModuleSources } from "./module-sources.ts";
 import type { Reporter } from "./reporter.ts";
 import { ruleOfReason } from "./rules.ts";
 import type { Translated } from "./translate.ts";
@@ -37,6 +37,7 @@ export function tellConditions(translated: Translated, options: ConditionOptions
   tellPolicies(translated, options);
   tellExtensions(translated, options.reporter, options.isComplete);
   tellModuleSources(translated, options.reporter);
+  tellDatabaseSecrets(translated, options.reporter);
   tellStatuses(translated, options);
   tellEnvoy(translated, options);
 }

@@ -57,6 +57,12 @@ describe("check of countries and networks", () => {
     ["one header for both", countries, { geoIP: { countryHeader: "x-a", asnHeader: "X_A" } }, /must differ/],
     ["a short interval", { countryDatabase: { url, refreshInterval: "5ms" } }, headers, /not a time from 1s to 504h/],
     ["another scheme", { countryDatabase: { url: "ftp://a.example/b" } }, headers, /countryDatabase.url/],
+    [
+      "an absent Secret",
+      { countryDatabase: { url, credentialsSecret: "maxmind" } },
+      headers,
+      /countryDatabase.credentialsSecret.*Secret gatewright-system\/maxmind does not exist/,
+    ],
     ["plain HTTP", { countryDatabase: { url: "http://a.example/b" } }, headers, /plain HTTP without sha256/],
   ];
   for (const [name, geoIP, filter, message] of mistakes)

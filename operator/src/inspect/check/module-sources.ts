@@ -1,5 +1,6 @@
-import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
-import { allowsPlainHttp } from "../../core/lib/index.ts";
+import { HTTPFilterReasonDatabaseUnavailable, type MeshConfigSpec } from "@gatewright/crd-types/config/v1";
+import { allowsPlainHttp, namespaceOf } from "../../core/lib/index.ts";
+import { objectKey } from "../../core/store/index.ts";
 import { databaseField, databasesNamedBy, providersOf } from "../../gatewayapi/index.ts";
 import type { Reporter } from "./reporter.ts";
 import type { Translated } from "./translate.ts";
@@ -43,6 +44,21 @@ export function tellModuleSources({ store: { objects }, filters }: Translated, r
       const at = `${field}.${order.keysUrl === undefined ? "issuer" : "keysURL"}`;
       if (message)
         reporter.tell({ kind: "HTTPFilter", key, field: at, rule: "plain-http", severity: "warning", message });
+    }
+}
+
+/** Reports the Secrets that the databases of a MeshConfig name, and that do not exist. */
+export function tellDatabaseSecrets({ store: { objects } }: Translated, reporter: Reporter): void {
+  for (const key of objects.MeshConfig.keys())
+    for (const [kind, { credentialsSecret }] of databasesNamedBy(objects.MeshConfig.get(key))) {
+      const secret = credentialsSecret && objectKey(namespaceOf(key), credentialsSecret);
+      if (!secret || objects.Secret.get(secret) !== undefined) continue;
+      reporter.tellProblem("MeshConfig", key, {
+        reason: HTTPFilterReasonDatabaseUnavailable,
+        field: `${databaseField(kind)}.credentialsSecret`,
+        message: `Secret ${secret} does not exist`,
+        subject: { kind: "Secret", key: secret, trouble: "missing" },
+      });
     }
 }
 
