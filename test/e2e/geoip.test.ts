@@ -1,6 +1,6 @@
 // Countries and networks, with a real Envoy: in standalone mode, and behind an agent as in a pod.
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { Agent } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -182,7 +182,26 @@ describe("countries and networks", function () {
         .steps.map(({ text }) => text)
         .join("\n");
     assert.match(linesFor("/headers"), /HTTPFilter team-a\/headers, geoip: looks up the country and autonomous system/);
+    const placesFor = (path: string) =>
+      explain(tables, `http://a.example:${port}${path}`).backends[0]?.opaqueHeaders?.filter((name) =>
+        /country|asn/.test(name),
+      );
+    assert.deepEqual([placesFor("/headers")?.toSorted(), placesFor("/allow")], [["x-asn", "x-country"], []]);
     assert.match(linesFor("/allow"), /500, if the proxy has no database[^]*403, if its policies deny/);
+  });
+
+  // Earlier Envoys start a thread and an inotify instance for each name, so the author of a route could exhaust them.
+  it("opens a database once for all names of headers, and serves through their edits", async () => {
+    const [, pid] = /envoyPid=(\d+)/.exec(product.output()) ?? assert.fail();
+    const names = Array.from({ length: 12 }, (_, index) => `country-${index}`);
+    const named = names.map((name) => typedFilter(name, { geoIP: { countryHeader: name } }));
+    const route = httpRoute("named", "a.example", rules(...names.map((name) => rule(`/${name}`, name))));
+    await product.write("named.yaml", joinDocuments(route, ...named));
+    await until("/country-11", french, "country-11=FR");
+    const mappings = (await readFile(`/proc/${pid}/maps`, "utf8")).match(/country\.mmdb/g) ?? [];
+    assert.equal(mappings.length, 1);
+    await product.remove("named.yaml");
+    while ((await ask("/country-11", french)) !== "") assert.deepEqual(await each("/allow", german, french), ["", 403]);
   });
 
   it("takes a new database without a failed request, and keeps it if the next is broken", async () => {

@@ -32,7 +32,7 @@ export const replayLookup: FilterReplay = (config, request) => {
   const { headers, isRequired } = contextOf(config);
   const kinds = databaseKinds.filter((kind) => kind in fieldsOf(headers));
   const names = kinds.map((kind) => textOf(fieldsOf(headers)[kind]));
-  for (const name of names) request.unsettled.add(name);
+  for (const name of names) request.headers.set(name, [undefined]);
   return {
     text: `looks up the ${kinds.map((kind) => results[kind]).join(" and ")} of ${request.client ?? "the client"} for ${names.join(" and ")}`,
     ...(isRequired === true && {
