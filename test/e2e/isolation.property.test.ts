@@ -34,6 +34,12 @@ const countryOfA = filterOf("team-a/country", {
   geoIP: { countryHeader: "x-country" },
 });
 
+/** All clients are in Germany. Its Service takes no others, so B must not disturb the lookup. */
+const nearbyOfA = filterOf("team-a/nearby", {
+  targetRefs: [{ name: "script" }],
+  rbac: { policies: [{ name: "p", principals: [{ countries: ["DE"], asns: [64_496] }] }] },
+});
+
 /** A's rule for a URL of B's host. Only its requests reach the Service with `x-team`. */
 const besideB = (name: string) =>
   routeOf(`team-a/${name}`, {
@@ -150,6 +156,7 @@ describe("random objects of another team", function () {
         ...inputs.flat(),
         cacheOfA,
         countryOfA,
+        nearbyOfA,
         ...inputs.map((_, at) => besideB(`b${at}`)),
         ...(hasGatewayLogin ? [gatewayLogin] : []),
       ];
@@ -177,5 +184,27 @@ describe("random objects of another team", function () {
         (seen.arrivals.get(service) ?? 0) > seen.requests / 50,
         `too few requests reached ${service}: ${JSON.stringify([...seen.arrivals])}`,
       );
+  });
+
+  it("pass no guard that refuses the client's country", async () => {
+    const abroad = filterOf("team-a/abroad", {
+      targetRefs: [{ name: "login" }, { name: "session" }, { name: "script" }],
+      rbac: { action: "DENY", policies: [{ name: "p", principals: [{ countries: ["DE"] }] }] },
+    });
+    const inputs = Array.from({ length: perRound }, (_, at) =>
+      tenantObjects(`b${at}`, teams.port, randomFrom(Math.imul(seed, 1_000_003) - at - 1)),
+    );
+    // The earlier routes end first, and with them their late requests.
+    await teams.write([abroad]);
+    await teams.write([...inputs.flat(), abroad]);
+    const headers = { "x-gatewright-country": "FR", "x-country": "FR", "x-forwarded-for": "192.0.2.1" };
+    let refusals = 0;
+    for (const at of inputs.keys()) {
+      const answer = await teams.ask(`b${at}.test`, "/0", { headers }).catch(() => undefined);
+      if (answer?.status === 403) refusals++;
+    }
+    const reached = teams.arrivals.filter(({ service }) => /^(?:login|session|script)$/.test(service));
+    assert.deepEqual(reached, [], `FUZZ_SEED=${seed}`);
+    assert.ok(refusals > 0, "no request has reached the guard");
   });
 });
