@@ -168,6 +168,11 @@ describe("client certificates", function () {
     assert.deepEqual(await told("public", { shows: ann }), []);
   });
 
+  it("tells of all names of a certificate", async () => {
+    const shows = makeCertificate({ dnsNames: ["eve", "eva"], uris: ["urn:a", "urn:b"], issuer: staff });
+    assert.match(JSON.stringify(await told("plain", { shows })), /;URI=urn:a;URI=urn:b;DNS=eve;DNS=eva"/);
+  });
+
   for (const way of Object.keys(ways))
     it(`lets no ${way} of another namespace's route forge the header`, async () => {
       const headers = [`x-way: ${way}`];
