@@ -108,8 +108,8 @@ for (const delivery of ["Mirror", "Agent"] as const)
     async function greetingBesideScript() {
       const inlineCode = 'function envoy_on_response(handle) handle:headers():add("x-script", "yes") end';
       await operator.apply({ ...moduleExtension({}, "script"), spec: { lua: { inlineCode } } });
-      const isMarked = ({ headers }) => "x-script" in headers;
-      return (await eventually(target, "/", isMarked, { withinMs: 30_000 })).headers["x-greeting"];
+      const { headers } = await eventually(target, "/", (answer) => "x-script" in answer.headers, { withinMs: 30_000 });
+      return headers["x-greeting"];
     }
 
     async function reset(): Promise<void> {

@@ -83,6 +83,13 @@ describe("gatewright import, with files as others save them", function () {
       assert.equal(await verifying(value), await verifying("on"));
     });
 
+  it("passes the client's certificate to the backend only where an annotation asks for it", async () => {
+    const passing = (value: string) =>
+      result(input({ "auth-tls-secret": "shop/certificate", "auth-tls-pass-certificate-to-upstream": value }));
+    assert.match(await passing("true"), /name: ssl-client-cert\s+value: .%DOWNSTREAM_PEER_CERT%/);
+    assert.doesNotMatch(await passing("false"), /DOWNSTREAM_PEER_CERT/);
+  });
+
   it("imports users of an htpasswd file with CRLF and comment fields", async () => {
     const user = "ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=";
     const guarded = (auth: string) =>
