@@ -138,8 +138,8 @@ export type Translation = {
   readonly filters: Table<FilterView>;
   /** By Gateway key. */
   readonly classFilters: Table<ClassFilters>;
-  /** By Gateway key, unless all have their defaults. */
-  readonly clientSettings: Table<ClientSettings>;
+  /** By Gateway key, unless all have their defaults. Programs of earlier releases build a translation without it. */
+  readonly clientSettings?: Table<ClientSettings>;
   /** By BackendTLSPolicy key. */
   readonly tlsPolicies: Table<BackendTlsView>;
   /** Read it with `meshSettingsOf`. */

@@ -36,13 +36,13 @@ export const remarksAt = (
   view: RulesView,
   parent: ParentView,
   remarkable: RemarkableFilters | undefined,
-  settings: Table<ClientSettings>,
+  settings?: Table<ClientSettings>,
 ): readonly Remark[] => [...remarksByFilters(view, parent, remarkable), ...remarksBySettings(view, parent, settings)];
 
 /** Only routes that change the header depend on the settings. */
-const remarksBySettings = ({ rules }: RulesView, { gateway }: ParentView, settings: Table<ClientSettings>) =>
+const remarksBySettings = ({ rules }: RulesView, { gateway }: ParentView, settings?: Table<ClientSettings>) =>
   rules.flatMap(({ routes: [first] }) =>
-    first && changesCertificateHeader(first.route) && settings.get(gateway)?.certificateDetails
+    first && changesCertificateHeader(first.route) && settings?.get(gateway)?.certificateDetails
       ? {
           field: first.route.origin.field ?? "spec.rules",
           message: `its change of ${certificateHeader} has no effect: the Gateway sets that header, and the rule reaches another namespace`,

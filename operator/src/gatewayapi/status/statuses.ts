@@ -73,7 +73,7 @@ export type StatusSources = PolicySources &
     readonly virtualHosts: Table<VirtualHost>;
     readonly attachments: Table<AttachmentView>;
     readonly backendLimits: Table<BackendLimits>;
-    readonly clientSettings: Table<ClientSettings>;
+    readonly clientSettings?: Table<ClientSettings>;
     readonly servicePolicies: ServicePolicies;
     readonly failover?: Failover;
     readonly backendTraffic: BackendTrafficPolicies;
