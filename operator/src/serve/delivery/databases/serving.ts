@@ -1,4 +1,5 @@
 import { hash, randomUUID } from "node:crypto";
+import { existsSync } from "node:fs";
 import { copyFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { gatewayOf } from "../../../core/ir/index.ts";
@@ -56,7 +57,8 @@ export function servingDatabases<D extends Base>(
     serving: { ...delivery.serving, ...serving },
     close: async () => {
       await Promise.all([delivery.close(), store.close(), ...byGateway.values().map((local) => local.close())]);
-      await rm(folder, { recursive: true, force: true });
+      // Even with `force`, removing it would throw if the cache's path is no folder.
+      if (existsSync(folder)) await rm(folder, { recursive: true, force: true });
     },
   };
 }
