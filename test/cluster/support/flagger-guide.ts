@@ -54,7 +54,7 @@ export async function followFlaggerGuide(lab: Lab, reader: Reader): Promise<void
     return { answers, log, weights: log.match(/(?<=canary weight )\d+/g) };
   }
 
-  const [good, bad] = await Promise.all([prepare("good"), prepare("bad")]);
+  const [good, bad] = await Promise.all([prepare("promoted"), prepare("undone")]);
   const prometheus = await startPrometheus(lab, reader.folder, await podMonitors(reader.folder));
   try {
     const [promoted, undone] = await Promise.all([release(good), release(bad)]);
@@ -74,7 +74,7 @@ export async function followFlaggerGuide(lab: Lab, reader: Reader): Promise<void
   } finally {
     await prometheus.close();
   }
-  await lab.kubectl(["delete", "namespaces", "good", "bad", "--wait=false"]);
+  await lab.kubectl(["delete", "namespaces", "promoted", "undone", "--wait=false"]);
 }
 
 async function startFlagger(lab: Lab, reader: Reader): Promise<void> {
