@@ -54,6 +54,8 @@ export const edgeCases: readonly Case[] = [
   ),
   ...[
     { accessLog: { only: { errors: false } } },
-    { tracing: { mode: "Disabled", attributes: [{ name: "a", sourceType: "Attribute" }] } },
+    ...["Attribute", "Header", "Literal"].map((sourceType) => ({
+      tracing: { mode: "Disabled", attributes: [{ name: "a", sourceType }] },
+    })),
   ].map((telemetry) => object("MeshConfig", { telemetry })),
 ];
