@@ -7,7 +7,7 @@ const layout = [
   { folders: ["modules", "providers", "filters", "gatewayapi", "xds"] },
   { group: "cluster", folders: ["kubernetes", "source", "discovery", "lease", "identity", "infra", "writer"] },
   { group: "serve", folders: ["reconcile", "ads", "relay", "delivery", "agent", "admission", "envoy"] },
-  { group: "mesh", folders: ["nodes"] },
+  { group: "mesh", folders: ["node-identity", "nodes"] },
   { group: "inspect", folders: ["overview", "explain", "check", "dashboard", "doctor"] },
   { group: "commands", folders: ["node", "capture-test", "standalone", "import", "module", "operator", "cli"] },
 ] as const;
@@ -132,16 +132,19 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     libraries: ["@gatewright/crd-types"],
   },
   writer: { folders: ["gatewayapi", "kubernetes", "lib", "store"], libraries: ["@gatewright/crd-types", "yaml"] },
+  "node-identity": {
+    folders: ["ads", "discovery", "identity", "ir", "kubernetes", "lease", "lib", "store"],
+    libraries: ["@gatewright/crd-types", "@grpc/grpc-js"],
+  },
   nodes: {
     folders: [
       "ads",
       "discovery",
       "gatewayapi",
-      "identity",
       "ir",
       "kubernetes",
-      "lease",
       "lib",
+      "node-identity",
       "reconcile",
       "store",
       "xds",
@@ -168,7 +171,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
   },
   envoy: { folders: ["lib"], libraries: [] },
   node: {
-    folders: ["envoy", "ir", "lib", "telemetry", "xds"],
+    folders: ["envoy", "ir", "lib", "node-identity", "telemetry", "xds"],
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"],
   },
   doctor: {

@@ -1,6 +1,8 @@
 import { Namespace } from "@gatewright/constructs/api";
+import type { PodTemplateSpec } from "@gatewright/crd-types/core/v1";
 import { ApiObject, Chart, Duration } from "cdk8s";
 import {
+  ApiResource,
   Capability,
   type ContainerProps,
   DaemonSet,
@@ -9,11 +11,13 @@ import {
   EnvValue,
   Probe,
   Secret,
+  ServiceAccount,
   Volume,
 } from "cdk8s-plus-28";
 import type { Construct } from "constructs";
 import { addCaptureTest, testServiceHost } from "./mesh-capture-test.ts";
 import { meshNamespace, name as product, type OperatorOptions, ports } from "./operator-options.ts";
+import { grant } from "./roles.ts";
 import { noCapabilities, probesAt, specOf, startupTiming } from "./workload.ts";
 
 /** The name of the DaemonSet, and of the Secret that the operator writes for the nodes. */
@@ -29,6 +33,16 @@ const everyNode = { nodeSelector: { "kubernetes.io/os": "linux" }, tolerations: 
 
 /** How long a replaced pod keeps its open connections. */
 const handoverSeconds = 300;
+
+/** Only the operator accepts this token: it proves on which node the pod runs, and gives no access to the API server. */
+const tokenFolder = "/etc/gatewright/token";
+const tokenVolume = {
+  name: "token",
+  projected: {
+    defaultMode: 0o400,
+    sources: [{ serviceAccountToken: { audience: "gatewright.dev/node", expirationSeconds: 3_600, path: "token" } }],
+  },
+};
 
 export const meshDefaults = {
   /** Not the distroless variant, which has no `cp`. */
@@ -48,23 +62,37 @@ export class MeshNodes extends Chart {
       metadata: { name: namespace, labels: { ...labels, "pod-security.kubernetes.io/enforce": "privileged" } },
     });
     const annotations = { "prometheus.io/scrape": "true", "prometheus.io/port": String(hostPorts.metrics) };
+    const spec = specOf((draft) => daemonSet(draft, options), options, {
+      selector,
+      labels,
+      annotations,
+      pod: everyNode,
+      resources: options.meshResources ?? meshDefaults.resources,
+    });
     new ApiObject(this, "daemon-set", {
       apiVersion: "apps/v1",
       kind: "DaemonSet",
       metadata: { name, namespace, labels },
       spec: {
-        ...specOf((draft) => daemonSet(draft, options), options, {
-          selector,
-          labels,
-          annotations,
-          pod: everyNode,
-          resources: options.meshResources ?? meshDefaults.resources,
-        }),
+        ...spec,
+        template: withToken(spec.template),
         updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } },
       },
     });
     addCaptureTest(this, options, { port: hostPorts.health, everyNode });
+    const subject = ServiceAccount.fromServiceAccountName(this, "operator", product, {
+      namespaceName: options.namespace,
+    });
+    grant(this, "token-reviews", { metadata: { name: `${name}-${options.namespace}`, labels }, subject }, [
+      { verbs: ["create"], resources: [ApiResource.TOKEN_REVIEWS] },
+    ]);
   }
+}
+
+/** cdk8s-plus has no projected volumes, so the draft has an empty one in its place. */
+function withToken({ spec, ...template }: PodTemplateSpec): PodTemplateSpec {
+  const volumes = spec?.volumes?.map((volume) => (volume.name === tokenVolume.name ? tokenVolume : volume));
+  return { ...template, ...(spec && volumes && { spec: { ...spec, volumes } }) };
 }
 
 function daemonSet(scope: Construct, options: OperatorOptions): DaemonSet {
@@ -100,6 +128,7 @@ const agent = (scope: Construct, envoy: Volume, options: OperatorOptions): Conta
       "--envoy": "/opt/envoy/envoy",
       "--ads-name": `${product}.${options.namespace}.svc`,
       "--ads-port": ports.ads,
+      "--token-file": `${tokenFolder}/token`,
       "--handover-seconds": handoverSeconds,
       "--test-service": testServiceHost(options),
       "--source-address": options.meshSourceAddress,
@@ -120,6 +149,7 @@ const agent = (scope: Construct, envoy: Volume, options: OperatorOptions): Conta
   volumeMounts: [
     { volume: envoy, path: "/opt/envoy", readOnly: true },
     { volume: identity(scope), path: "/etc/gatewright/identity", readOnly: true },
+    { volume: Volume.fromEmptyDir(scope, "token", tokenVolume.name), path: tokenFolder, readOnly: true },
     { volume: Volume.fromEmptyDir(scope, "work", "work"), path: "/tmp" },
   ],
 });

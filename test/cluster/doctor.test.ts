@@ -111,7 +111,14 @@ function describeDoctor(): void {
     const webhook = { apiVersion: "admissionregistration.k8s.io/v1", kind: "ValidatingWebhookConfiguration", metadata };
     await kubectl("create --filename=-", JSON.stringify(webhook));
     await says(
-      [/^exit 0/, /webhook ok the API server reaches/, /operator-rights ok/, /own-crds ok/, /mesh-nodes ok/],
+      [
+        /^exit 0/,
+        /webhook ok the API server reaches/,
+        /operator-rights ok/,
+        /own-crds ok/,
+        /mesh-nodes ok/,
+        /node-identity ok/,
+      ],
       "--strict",
     );
   });
@@ -148,8 +155,10 @@ function describeDoctor(): void {
   it("finds an operator that is down or lacks rights, and a webhook that cannot be reached", async () => {
     await kubectl(`scale deployment/gatewright --replicas=0 -n ${systemNamespace}`);
     await kubectl(`delete clusterrolebinding gatewright-operator-${systemNamespace}`);
+    await kubectl(`delete clusterrolebinding gatewright-node-${systemNamespace}`);
     await says([
       /^exit 1/,
+      /node-identity error nodes get no certificates: .*may not create tokenreviews/,
       /operator error 0 of 0/,
       /operator-rights error .*may not list, watch/,
       /webhook error .*failed calling/,

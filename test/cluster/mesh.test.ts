@@ -245,6 +245,18 @@ function describeMesh(): void {
     }
   });
 
+  it("gives each node a certificate for its own name, by a token that the API server refuses", async () => {
+    const read = (node: string, file: string, as: string) =>
+      onNode(node, "node", "-p", `const text = fs.readFileSync("${file}", "utf8"); ${as}`);
+    for (const node of ["node", "node-2"]) {
+      const subject = "new (require('crypto').X509Certificate)(text).subject";
+      assert.equal((await read(node, "/tmp/gatewright-node/identity/pair.pem", subject)).trim(), `CN=node:${node}`);
+    }
+    const token = (await read("node", "/etc/gatewright/token/token", "text")).trim();
+    const review = JSON.stringify({ apiVersion: "authentication.k8s.io/v1", kind: "TokenReview", spec: { token } });
+    assert.match(await lab.kubectl(["create", "--filename=-", "--output=jsonpath={.status}"], review), /audience/);
+  });
+
   it("writes rules that the node's own nft can read", async () => {
     assert.match(
       await mustRun(["ip", "netns", "exec", `gatewright-${lab.name}.2`, "nft", "list", "ruleset"]),
@@ -258,7 +270,12 @@ function describeMesh(): void {
   });
 
   it("keeps the node's admin socket and key from other pods, also from those in the node's network", async () => {
-    const files = ["/tmp/gatewright-node/envoy/admin.sock", "/etc/gatewright/identity/tls.key"];
+    const files = [
+      "/tmp/gatewright-node/envoy/admin.sock",
+      "/etc/gatewright/identity/tls.key",
+      "/tmp/gatewright-node/identity/pair.pem",
+      "/etc/gatewright/token/token",
+    ];
     assert.match(await onNode("node-2", "node", "-p", `${JSON.stringify(files)}.every(fs.existsSync)`), /true/);
     const address = await field("blog", "pod/client", ".status.hostIP")();
     for (const pod of ["client", "host"]) {

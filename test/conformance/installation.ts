@@ -64,7 +64,8 @@ export async function installGatewright(lab: Lab, options: InstallOptions): Prom
   return await acceptedClass(lab);
 }
 
-const meshSettings = `
+/** Enables the mesh, with consumer routes. */
+export const meshSettings = `
 apiVersion: config.aether.io/v1
 kind: MeshConfig
 metadata: { name: mesh, namespace: ${systemNamespace} }

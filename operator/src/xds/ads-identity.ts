@@ -1,3 +1,4 @@
+import { dirname } from "node:path/posix";
 import { create, type JsonObject } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import { DiscoveryResponseSchema } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
@@ -18,6 +19,8 @@ import { readableMessage } from "./readable.ts";
 export type AdsIdentity = {
   /** Where `tls.crt`, `tls.key` and `ca.crt` are: a mounted Secret, which may change while Envoy runs. */
   readonly secretFolder: string;
+  /** A certificate and its key in one file, instead of those in `secretFolder`. Another may be moved to its place. */
+  readonly pairFile?: string;
   /** Where the files of `adsIdentityFiles` are. */
   readonly configFolder: string;
   /** The name that the operator's certificate has to have. */
@@ -28,16 +31,20 @@ const identityName = "identity";
 const trustName = "trust";
 
 /** The files that Envoy reads beside its bootstrap, by name. It reloads certificates only if they are SDS secrets. */
-export function adsIdentityFiles({ secretFolder, serverName }: AdsIdentity): Readonly<Record<string, JsonObject>> {
-  const watchedDirectory = { path: secretFolder };
-  const file = (name: string): Init<typeof DataSourceSchema> => ({
-    specifier: { case: "filename", value: `${secretFolder}/${name}` },
+export function adsIdentityFiles(options: AdsIdentity): Readonly<Record<string, JsonObject>> {
+  const { secretFolder, pairFile, serverName } = options;
+  const file = (path: string): Init<typeof DataSourceSchema> => ({
+    specifier: { case: "filename", value: path },
   });
   const identity: Init<typeof SecretSchema> = {
     name: identityName,
     type: {
       case: "tlsCertificate",
-      value: { certificateChain: file("tls.crt"), privateKey: file("tls.key"), watchedDirectory },
+      value: {
+        certificateChain: file(pairFile ?? `${secretFolder}/tls.crt`),
+        privateKey: file(pairFile ?? `${secretFolder}/tls.key`),
+        watchedDirectory: { path: pairFile === undefined ? secretFolder : dirname(pairFile) },
+      },
     },
   };
   const trust: Init<typeof SecretSchema> = {
@@ -45,8 +52,8 @@ export function adsIdentityFiles({ secretFolder, serverName }: AdsIdentity): Rea
     type: {
       case: "validationContext",
       value: {
-        trustedCa: file("ca.crt"),
-        watchedDirectory,
+        trustedCa: file(`${secretFolder}/ca.crt`),
+        watchedDirectory: { path: secretFolder },
         matchTypedSubjectAltNames: [
           {
             sanType: SubjectAltNameMatcher_SanType.DNS,

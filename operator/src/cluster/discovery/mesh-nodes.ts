@@ -1,9 +1,19 @@
 // On which nodes the mesh applies, from the pods of its two DaemonSets: docs/adr/0059-a-pod-tests-each-nodes-capture.md
 import type { Pod } from "@gatewright/crd-types/core/v1";
-import { compareText } from "../../core/lib/index.ts";
+import { compareText, type Fields } from "../../core/lib/index.ts";
 
 const component = "app.kubernetes.io/component";
 export const meshPodSelector = `app.kubernetes.io/name=gatewright,${component} in (node,capture-test)`;
+
+export const isMeshProxy = (labels: Fields): boolean =>
+  labels["app.kubernetes.io/name"] === "gatewright" && labels[component] === "node";
+
+/** Whether a proxy's pod gets a certificate of its own, or has only that of all nodes. Undefined for other pods. */
+export function certificateOf({ metadata, spec }: Pod): "own" | "shared" | undefined {
+  if (!isMeshProxy(metadata?.labels ?? {})) return undefined;
+  const hasToken = spec?.containers?.some(({ args = [] }) => args.some((each) => /^--token-file(=|$)/.test(each)));
+  return hasToken ? "own" : "shared";
+}
 
 export type MeshPod = {
   readonly node: string;

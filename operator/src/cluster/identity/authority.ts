@@ -1,5 +1,5 @@
 import "reflect-metadata";
-import { createPrivateKey, randomBytes, webcrypto } from "node:crypto";
+import { createPrivateKey, KeyObject, randomBytes, webcrypto } from "node:crypto";
 import {
   AuthorityKeyIdentifierExtension,
   BasicConstraintsExtension,
@@ -58,14 +58,28 @@ export async function createAuthority(lifetime: Lifetime): Promise<KeyPair> {
     },
     webcrypto,
   );
-  return pairOf(certificate, keys.privateKey);
+  return pairOf(pemOf(certificate), keys.privateKey);
 }
 
 /** Issues a certificate with a new key. Throws if the CA's key cannot be read. */
 export async function issueCertificate(authority: KeyPair, subject: Subject, lifetime: Lifetime): Promise<KeyPair> {
+  const keys = await webcrypto.subtle.generateKey(algorithm, true, ["sign", "verify"]);
+  // X.509 limits the common name to 64 characters; the alternative names identify the subject.
+  const named = { ...subject, commonName: subject.commonName.slice(0, 64) };
+  return pairOf(await signCertificate(authority, named, lifetime, KeyObject.from(keys.publicKey)), keys.privateKey);
+}
+
+/** Returns a certificate in PEM for the holder of a key of the curve P-256. Throws if the CA's key cannot be read. */
+export async function signCertificate(
+  authority: KeyPair,
+  subject: Subject,
+  lifetime: Lifetime,
+  holderKey: KeyObject,
+): Promise<string> {
   const issuer = new X509Certificate(authority.certificate);
   const { key: signingKey, algorithm: signingAlgorithm } = await importSigningKey(authority.privateKey);
-  const keys = await webcrypto.subtle.generateKey(algorithm, true, ["sign", "verify"]);
+  const der = holderKey.export({ format: "der", type: "spki" });
+  const publicKey = await webcrypto.subtle.importKey("spki", der, algorithm, true, ["verify"]);
   const names = [
     ...(subject.dnsNames ?? []).map((value) => ({ type: "dns", value }) as const),
     ...(subject.uris ?? []).map((value) => ({ type: "url", value }) as const),
@@ -77,11 +91,10 @@ export async function issueCertificate(authority: KeyPair, subject: Subject, lif
       // A certificate that outlives its issuer is useless, and would be renewed too late.
       notAfter: new Date(Math.min(lifetime.notAfter.getTime(), issuer.notAfter.getTime())),
       serialNumber: serialNumber(),
-      // The common name holds 64 characters; the alternative names identify the subject.
-      subject: [{ CN: [subject.commonName.slice(0, 64)] }],
+      subject: [{ CN: [subject.commonName] }],
       // Copied in its encoded form: a re-encoded name might no longer match.
       issuer: issuer.subjectName,
-      publicKey: keys.publicKey,
+      publicKey,
       signingKey,
       signingAlgorithm,
       extensions: [
@@ -90,19 +103,21 @@ export async function issueCertificate(authority: KeyPair, subject: Subject, lif
         new ExtendedKeyUsageExtension([use]),
         new SubjectAlternativeNameExtension(names),
         await AuthorityKeyIdentifierExtension.create(issuer, false),
-        await SubjectKeyIdentifierExtension.create(keys.publicKey),
+        await SubjectKeyIdentifierExtension.create(publicKey),
       ],
     },
     webcrypto,
   );
-  return pairOf(certificate, keys.privateKey);
+  return pemOf(certificate);
 }
 
-async function pairOf(certificate: X509Certificate, key: webcrypto.CryptoKey): Promise<KeyPair> {
+const pemOf = (certificate: X509Certificate): string => `${certificate.toString("pem").trim()}\n`;
+
+async function pairOf(certificate: string, key: webcrypto.CryptoKey): Promise<KeyPair> {
   const der = Buffer.from(await webcrypto.subtle.exportKey("pkcs8", key));
   const privateKey = createPrivateKey({ key: der, format: "der", type: "pkcs8" });
   return {
-    certificate: `${certificate.toString("pem").trim()}\n`,
+    certificate,
     privateKey: new Sensitive(privateKey.export({ format: "pem", type: "pkcs8" }).toString()),
   };
 }

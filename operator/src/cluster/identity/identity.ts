@@ -1,11 +1,11 @@
 import { apiFailure, type ApiResponse, type ApiServer, isSuccess, resourcePath } from "../kubernetes/index.ts";
 import type { ConfigurationKey } from "../../core/ir/index.ts";
-import type { Logger } from "../../core/lib/index.ts";
+import { ageOf, type Logger } from "../../core/lib/index.ts";
 import { issueCertificate, type KeyPair, lifetimeFrom } from "./authority.ts";
-import { proxySecretData } from "./proxy-identity.ts";
+import { certifyProxy, proxySecretData, type ProxySubject } from "./proxy-identity.ts";
 import { replicaCertificate } from "./replica-identity.ts";
 import { createReloadableCredentials, type ServerCredentials } from "./server-credentials.ts";
-import { ageOf, createTrust, formatTrust, parseTrust, renewTrust, type SecretData, type Trust } from "./trust.ts";
+import { createTrust, formatTrust, parseTrust, renewTrust, type SecretData, type Trust } from "./trust.ts";
 
 export type IdentityOptions = {
   readonly api: ApiServer;
@@ -29,6 +29,8 @@ export type Identity = {
   readonly bundle: () => string;
   /** Returns `data` for the Secret of a configuration's proxies, given its current `data`. */
   readonly proxySecretData: (configuration: ConfigurationKey, existing: SecretData | undefined) => Promise<SecretData>;
+  /** Returns a client certificate in PEM. */
+  readonly certifyProxy: (subject: ProxySubject, durationMs: number) => Promise<string>;
   /** The client certificate with which this replica calls the others. */
   readonly replicaCertificate: () => Promise<KeyPair>;
   /** Reports the Secret's current state: another replica or an admin may have changed or damaged it. */
@@ -212,6 +214,7 @@ export async function createIdentity(options: IdentityOptions): Promise<Identity
     credentials: reloadable.credentials,
     bundle: () => trust.bundle,
     proxySecretData: (key, existing) => proxySecretData(key, trust, existing, now()),
+    certifyProxy: (subject, durationMs) => certifyProxy(subject, trust, now(), durationMs),
     replicaCertificate: async () => (asReplica = await replicaCertificate(trust, asReplica, now())),
     observe: async (secret) => {
       const read = secret === undefined ? "it was deleted" : readSecret(secret);

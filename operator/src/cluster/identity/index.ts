@@ -11,4 +11,5 @@ export {
 export { isProxy } from "./proxy-identity.ts";
 export { isReplica } from "./replica-identity.ts";
 export type { ServerCredentials, ServerMaterial } from "./server-credentials.ts";
-export { ageOf, certificatesIn, isIssuedBy, type SecretData } from "./trust.ts";
+export { ageOf, certificatesIn, isIssuedBy } from "../../core/lib/index.ts";
+export type { SecretData } from "./trust.ts";

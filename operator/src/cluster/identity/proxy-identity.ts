@@ -1,7 +1,8 @@
-import { X509Certificate } from "node:crypto";
+import { type KeyObject, X509Certificate } from "node:crypto";
 import { type ConfigurationKey, gatewayOf, nodesConfiguration } from "../../core/ir/index.ts";
-import { issueCertificate, lifetimeFrom } from "./authority.ts";
-import { ageOf, isIssuedBy, readPair, type SecretData, toBase64, type Trust } from "./trust.ts";
+import { ageOf, isIssuedBy } from "../../core/lib/index.ts";
+import { issueCertificate, lifetimeFrom, signCertificate } from "./authority.ts";
+import { readPair, type SecretData, toBase64, type Trust } from "./trust.ts";
 
 const proxyCertificateMs = 30 * 86_400_000;
 
@@ -36,6 +37,27 @@ export async function proxySecretData(
   );
   return { ...believed, "tls.crt": toBase64(pair.certificate), "tls.key": toBase64(pair.privateKey.reveal()) };
 }
+
+/** One proxy of a configuration, which keeps its key to itself. */
+export type ProxySubject = {
+  readonly configuration: ConfigurationKey;
+  readonly commonName: string;
+  /** Of the curve P-256. */
+  readonly publicKey: KeyObject;
+};
+
+export const certifyProxy = (
+  { configuration, commonName, publicKey }: ProxySubject,
+  trust: Trust,
+  now: number,
+  durationMs: number,
+): Promise<string> =>
+  signCertificate(
+    trust.authority,
+    { commonName, uris: [proxyUri(configuration)], use: "client" },
+    lifetimeFrom(now, durationMs),
+    publicKey,
+  );
 
 function isGood(key: ConfigurationKey, trust: Trust, existing: SecretData, now: number): boolean {
   const pair = readPair(existing, "tls");

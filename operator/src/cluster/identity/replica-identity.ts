@@ -1,5 +1,6 @@
+import { ageOf, isIssuedBy } from "../../core/lib/index.ts";
 import { issueCertificate, type KeyPair, lifetimeFrom } from "./authority.ts";
-import { ageOf, isIssuedBy, type Trust } from "./trust.ts";
+import type { Trust } from "./trust.ts";
 
 const replicaUri = "spiffe://gatewright.dev/operator";
 const certificateMs = 86_400_000;

@@ -1,5 +1,5 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { Sensitive } from "../../core/lib/index.ts";
+import { ageOf, certificatesIn, Sensitive } from "../../core/lib/index.ts";
 import { createAuthority, type KeyPair, lifetimeFrom } from "./authority.ts";
 
 /** The CA of operator and proxies during its rotation. */
@@ -39,27 +39,8 @@ export async function renewTrust(trust: Trust, now: number, durationMs = authori
   };
 }
 
-/** The elapsed part of a certificate's lifetime: 1 when it expires. */
-export function ageOf(pem: string, now: number): number {
-  const { validFromDate, validToDate } = new X509Certificate(pem);
-  const from = validFromDate.getTime();
-  return (now - from) / (validToDate.getTime() - from);
-}
-
 const bundleOf = (first: readonly string[], previous: string, now: number): string =>
   [...new Set([...first, ...certificatesIn(previous)])].filter((pem) => ageOf(pem, now) < 1).join("");
-
-/** The certificates of a bundle, each in PEM with a final line break. */
-export const certificatesIn = (bundle: string): readonly string[] =>
-  [...bundle.matchAll(/-----BEGIN CERTIFICATE-----[\s\S]*?-----END CERTIFICATE-----/g)].map(([pem]) => `${pem}\n`);
-
-/** Whether one of the authorities in `bundle` has signed a certificate. */
-export function isIssuedBy(pem: string, bundle: string): boolean {
-  const certificate = new X509Certificate(pem);
-  return certificatesIn(bundle)
-    .map((each) => new X509Certificate(each))
-    .some((issuer) => certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey));
-}
 
 /** `data` of a Secret, in base64. */
 export type SecretData = Readonly<Record<string, string>>;

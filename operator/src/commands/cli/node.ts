@@ -18,6 +18,7 @@ type Options = {
   readonly adsPort: number;
   readonly adsSocket?: string;
   readonly identityFolder: string;
+  readonly tokenFile?: string;
   readonly folder: string;
   readonly concurrency: number;
   readonly drainSeconds: number;
@@ -50,6 +51,12 @@ export function nodeCommand(io: Io, finish: Finish): Command {
     .addOption(portOption("--ads-port", "port of the operator's xDS server", 18_000))
     .option("--ads-socket <path>", "a Unix socket of an xDS server instead, without mTLS")
     .option("--identity-folder <dir>", "the folder with tls.crt, tls.key and ca.crt", "/etc/gatewright/identity")
+    .addOption(
+      new Option(
+        "--token-file <path>",
+        "this pod's token for the audience gatewright.dev/node, with which the node gets a certificate of its own",
+      ).conflicts("adsSocket"),
+    )
     .option("--folder <dir>", "a folder for Envoy's files, which only this user may access", "/tmp/gatewright-node")
     .addOption(
       new Option("--concurrency <threads>", "worker threads of Envoy")

@@ -23,6 +23,8 @@ export type RunNodeOptions = {
   readonly ads: SocketLocation;
   /** Where `tls.crt`, `tls.key` and `ca.crt` are. Omitted for a Unix socket. */
   readonly identityFolder?: string;
+  /** The token of this pod, for which the operator issues a certificate that names the node. */
+  readonly tokenFile?: string;
   readonly folder: string;
   readonly concurrency: number;
   readonly drainSeconds: number;
@@ -39,7 +41,7 @@ const failed = (message: string): NodeEnd => ({ kind: "failed", message });
 
 /** Handles requests to Services on this node until it is asked to end. */
 export async function runNode(options: RunNodeOptions): Promise<NodeEnd> {
-  const { logger, ads, identityFolder, handoverSeconds } = options;
+  const { logger, ads, identityFolder, tokenFile, handoverSeconds } = options;
   const [first, ...others] = oneOfEachFamily(options.addresses);
   if (first === undefined) return failed("the node has no IP address: set --node-address");
   const resolution = await resolveEnvoy({
@@ -72,6 +74,7 @@ export async function runNode(options: RunNodeOptions): Promise<NodeEnd> {
     ...(identityFolder !== undefined && {
       identity: { secretFolder: identityFolder, serverName: "address" in ads ? ads.address : "" },
     }),
+    ...(tokenFile !== undefined && { tokenFile }),
     folder: options.folder,
     concurrency: options.concurrency,
     logger,

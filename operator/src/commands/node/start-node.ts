@@ -1,29 +1,25 @@
-import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { askAdmin, createWatchdog, startEnvoyProcess } from "../../serve/envoy/index.ts";
 import { nodeClusterOf, nodesConfiguration } from "../../core/ir/index.ts";
-import { type AdsIdentity, adsIdentityFiles, buildBootstrap, type SocketLocation } from "../../xds/index.ts";
+import { buildBootstrap } from "../../xds/index.ts";
 import { type CaptureKeeper, createCaptureKeeper, type KeeperOptions } from "./capture-keeper.ts";
 import type { Capture } from "./captures.ts";
 import { drainConnections, stopAccepting } from "./drain-connections.ts";
 import { envoyHeapBytes } from "./envoy-heap.ts";
 import { flagsOf } from "./flags.ts";
+import { type IdentityOptions, prepareIdentity } from "./identity.ts";
 import { createLapses } from "./lapses.ts";
 import { watchListeners } from "./listener-watch.ts";
 import { createPodProbes } from "./pod-probes.ts";
 import { createStaleConnections } from "./stale-connections.ts";
 
-export type NodeOptions = KeeperOptions & {
-  /** Envoy's program. */
-  readonly envoy: string;
-  readonly nodeName: string;
-  readonly ads: SocketLocation;
-  /** Omitted for a Unix socket. */
-  readonly identity?: Omit<AdsIdentity, "configFolder">;
-  /** For files of this process and Envoy's admin socket. Only this user can access it. */
-  readonly folder: string;
-  readonly concurrency: number;
-};
+export type NodeOptions = KeeperOptions &
+  IdentityOptions & {
+    /** Envoy's program. */
+    readonly envoy: string;
+    readonly nodeName: string;
+    readonly concurrency: number;
+  };
 
 export type Node = {
   /** What keeps it from handling requests; undefined: nothing. */
@@ -44,10 +40,7 @@ const maxTcpDrainMs = 5_000;
 /** Runs an Envoy for requests to Services, and captures their connections while it can take them. */
 export async function startNode(options: NodeOptions): Promise<Node> {
   const { point, folder, logger, run } = options;
-  const identity = options.identity && { ...options.identity, configFolder: folder };
-  for (const [name, content] of Object.entries(identity ? adsIdentityFiles(identity) : {}))
-    await writeFile(join(folder, name), JSON.stringify(content), { mode: 0o600 });
-
+  const { identity, own } = await prepareIdentity(options);
   const stale = createStaleConnections(run, point.port, logger);
   const probes = createPodProbes();
   const lapses = createLapses(logger);
@@ -109,12 +102,13 @@ export async function startNode(options: NodeOptions): Promise<Node> {
   function stopFollowing(): void {
     isStopping = true;
     stopWatching();
+    own?.close();
     stale.close();
     probes.close();
   }
 
   return {
-    problem: () => problem ?? keeper?.problem() ?? lapses.problem(),
+    problem: () => own?.problem() ?? problem ?? keeper?.problem() ?? lapses.problem(),
     metrics: async () =>
       lapses.metrics() + ((await askAdmin(envoy.admin, "GET", "/stats/prometheus?usedonly", 10_000))?.body ?? ""),
     takeOver: () => {

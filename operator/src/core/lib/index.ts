@@ -1,4 +1,5 @@
 export { type AddressRules, createAddressGuard } from "./address-guard.ts";
+export { ageOf, certificatesIn, isIssuedBy } from "./certificates.ts";
 export { claimPaths } from "./claim-paths.ts";
 export { isAnyAddress } from "./any-address.ts";
 export { userCacheFolder } from "./cache-folder.ts";

@@ -1,4 +1,5 @@
 import { listed } from "../../gatewayapi/index.ts";
+import type { Installation } from "./cluster-facts.ts";
 import type { Right } from "./reader.ts";
 
 type Resource = Omit<Right, "verb" | "namespace">;
@@ -30,3 +31,11 @@ export function describeRights(rights: readonly Right[]): string {
   );
   return listed(each, "; ", 8);
 }
+
+export const accountOf = ({ deployment }: Installation): string =>
+  deployment.spec?.template.spec?.serviceAccountName ?? "default";
+
+export const operatorSubject = (namespace: string, installation: Installation) => ({
+  user: `system:serviceaccount:${namespace}:${accountOf(installation)}`,
+  groups: ["system:serviceaccounts", `system:serviceaccounts:${namespace}`, "system:authenticated"],
+});

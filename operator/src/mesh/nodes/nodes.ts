@@ -1,26 +1,26 @@
 import type { AdsServer } from "../../serve/ads/index.ts";
-import type { Identity, SecretData } from "../../cluster/identity/index.ts";
 import { nodesConfiguration } from "../../core/ir/index.ts";
 import { createListWatch, type ListWatch, type Namespaces } from "../../cluster/kubernetes/index.ts";
-import type { LeaderElection } from "../../cluster/lease/index.ts";
-import { type Logger, messageOf, systemClock } from "../../core/lib/index.ts";
+import { systemClock } from "../../core/lib/index.ts";
 import { meshPodSelector } from "../../cluster/discovery/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
-import { type Change, objectKey } from "../../core/store/index.ts";
+import type { Change } from "../../core/store/index.ts";
 import { withPods } from "../../xds/index.ts";
-import { applyNodeSecret, nodeSecretName, type NodeSecretOptions } from "./node-secret.ts";
+import {
+  keepSharedCertificate,
+  type NodeAuthorizer,
+  type SharedCertificateOptions,
+} from "../node-identity/kubernetes/index.ts";
 import { createPodAddresses } from "./pod-addresses.ts";
 import { createNodeCount, notInstalled } from "./mesh-pods.ts";
 
-export type NodesOptions = NodeSecretOptions & {
+export type NodesOptions = SharedCertificateOptions & {
   /** Where the DaemonSet runs. Undefined: it is not installed. */
   readonly meshNamespace?: string;
   readonly namespaces: Namespaces;
-  readonly identity: Pick<Identity, "onChange">;
-  readonly election: Pick<LeaderElection, "isLeader" | "onChange">;
+  readonly nodeAuthorizer: Pick<NodeAuthorizer, "observe">;
   readonly reconciler: Pick<Reconciler, "onRound" | "needsPods" | "countMeshNodes">;
-  readonly ads: Pick<AdsServer, "publish" | "tailor">;
-  readonly logger: Logger;
+  readonly ads: Pick<AdsServer, "publish" | "tailor" | "reauthorize">;
 };
 
 /** What the nodes' proxies need from the cluster: a certificate, and the addresses of pods. */
@@ -31,8 +31,8 @@ export type Nodes = {
   readonly close: () => void;
 };
 
-const retryMs = 5_000;
-const renewalMs = 3_600_000;
+/** How long a node keeps its stream after its certificate has ceased to count. */
+const reauthorizeMs = 10_000;
 
 export function createNodes(options: NodesOptions): Nodes | undefined {
   if (options.meshNamespace === undefined) {
@@ -40,14 +40,16 @@ export function createNodes(options: NodesOptions): Nodes | undefined {
     return undefined;
   }
   const count = countNodes(options, options.meshNamespace);
-  const secret = keepSecret(options, options.meshNamespace);
+  const secret = keepSharedCertificate(options, options.meshNamespace);
   const pods = watchPods(options);
   // While the mesh is disabled, nodes must still get a response: it makes them ready, and removes the listeners that they have.
   options.ads.publish(nodesConfiguration, []);
+  const timer = setInterval(() => options.ads.reauthorize(nodesConfiguration), reauthorizeMs).unref();
   return {
     observe: secret.observe,
     synced: () => pods.synced().then(count.synced),
     close: () => {
+      clearInterval(timer);
       secret.close();
       pods.close();
       count.close();
@@ -55,53 +57,9 @@ export function createNodes(options: NodesOptions): Nodes | undefined {
   };
 }
 
-function keepSecret(options: NodesOptions, namespace: string): Omit<Nodes, "synced"> {
-  const { identity, election, logger } = options;
-  const secret = objectKey(namespace, nodeSecretName);
-  let data: SecretData | undefined;
-  let work = Promise.resolve();
-  let cancel: (() => void) | undefined;
-  let isClosed = false;
-
-  async function write(): Promise<void> {
-    cancel?.();
-    if (isClosed || !election.isLeader()) return;
-    let pauseMs = renewalMs;
-    try {
-      const before = data;
-      const written = await applyNodeSecret(options, namespace, before);
-      // What the watch has reported meanwhile is newer.
-      if (data === before) data = written;
-    } catch (error) {
-      logger.warn({ secret, err: messageOf(error) }, "the certificate of the nodes cannot be written; trying again");
-      pauseMs = retryMs;
-    }
-    if (!isClosed) cancel = systemClock.after(pauseMs, update);
-  }
-
-  function update(): void {
-    work = work.then(write);
-  }
-
-  identity.onChange(update);
-  election.onChange(update);
-  return {
-    observe: (changes) => {
-      for (const { kind, key, object } of changes) {
-        if (kind !== "Secret" || key !== secret) continue;
-        data = object?.data;
-        update();
-      }
-    },
-    close: () => {
-      isClosed = true;
-      cancel?.();
-    },
-  };
-}
-
-function countNodes({ api, logger, reconciler }: NodesOptions, namespace: string): Omit<Nodes, "observe"> {
-  const onEvents = createNodeCount(namespace, systemClock, reconciler.countMeshNodes);
+function countNodes(options: NodesOptions, namespace: string): Omit<Nodes, "observe"> {
+  const { api, logger, reconciler, nodeAuthorizer } = options;
+  const count = createNodeCount(namespace, systemClock, reconciler.countMeshNodes);
   const listed = Promise.withResolvers<void>();
   const watch = createListWatch({
     api,
@@ -109,11 +67,14 @@ function countNodes({ api, logger, reconciler }: NodesOptions, namespace: string
     path: `/api/v1/namespaces/${namespace}/pods`,
     name: "Pod of the mesh",
     selectors: { labelSelector: meshPodSelector },
-    onEvents,
+    onEvents: (events) => {
+      nodeAuthorizer.observe(events);
+      count(events);
+    },
     onState: () => {
       if (!watch.state().isListed) return;
       // An empty list has no events.
-      onEvents([]);
+      count([]);
       listed.resolve();
     },
   });

@@ -28,6 +28,8 @@ export type Connection = {
   /** Sends past the relay. */
   readonly write: (bytes: Buffer) => void;
   readonly end: Call["end"];
+  /** Also closes the connection, since a client can present another certificate only on a new one. */
+  readonly refuse: (message: string) => void;
   /** Closes the connection of a client that no longer reads, and so would not receive a status. */
   readonly cut: (reason: string) => void;
   readonly handlers: CallHandlers;
@@ -59,6 +61,11 @@ export function createConnection(options: ConnectionOptions, pipe: Pipe): Connec
     call.end(code, details);
   };
 
+  function refuse(message: string): void {
+    finish(message);
+    call.end(status.permissionDenied, message, { closesConnection: true });
+  }
+
   function fail(error: unknown): void {
     logger.error({ err: error }, "failed to serve an xDS client; this is a bug");
     end(status.internal, "internal error");
@@ -71,7 +78,7 @@ export function createConnection(options: ConnectionOptions, pipe: Pipe): Connec
       if (decoded.node === undefined || decoded.node.id === "")
         return end(status.invalidArgument, "the first request has no node");
       const admitted = admit(decoded.node, call.peer());
-      if (admitted.kind === "refused") return end(status.permissionDenied, admitted.message);
+      if (admitted.kind === "refused") return refuse(admitted.message);
       admission = admitted;
     }
     const { stream, logger: own, relay } = admission;
@@ -126,6 +133,7 @@ export function createConnection(options: ConnectionOptions, pipe: Pipe): Connec
     send: (framed) => dispatch(admission?.relay?.pass(framed) ?? { kind: "forward", framed }),
     write: (framed) => dispatch({ kind: "forward", framed }),
     end,
+    refuse,
     cut: (reason) => {
       finish(reason);
       call.cut();

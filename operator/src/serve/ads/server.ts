@@ -36,7 +36,13 @@ import { removeStaleSocket } from "./unix-socket.ts";
 export type AuthorizeRequest = { readonly nodeId: string; readonly nodeCluster: string; readonly peer: Peer };
 
 export type Authorization =
-  { readonly kind: "proxy"; readonly key: string } | { readonly kind: "refused"; readonly message: string };
+  | {
+      readonly kind: "proxy";
+      readonly key: string;
+      /** The name that the client has proven. It replaces the node ID that the client claims. */
+      readonly node?: string;
+    }
+  | { readonly kind: "refused"; readonly message: string };
 
 export type AdsServerOptions = {
   readonly logger: Logger;
@@ -105,6 +111,8 @@ export type AdsServer = {
   readonly tailor: (proxy: string, nodeId: string, tailor: Tailor | undefined) => void;
   /** Sets where a client runs, which decides the endpoints that it prefers. */
   readonly locate: (nodeId: string, location: EnvoyLocation | undefined) => void;
+  /** Asks `authorize` again for each client of a proxy, and disconnects those that it refuses now. */
+  readonly reauthorize: (proxy: string) => void;
   /** Removes a deleted proxy and disconnects its clients. */
   readonly remove: (proxy: string) => void;
   /** Sends a rejected resource again, if the cause was outside of it, such as a port in use. */
@@ -144,6 +152,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
   const locations = new Map<string, EnvoyLocation>();
   const connections = new Map<Stream, Connection>();
   const identities = new WeakMap<Stream, Pick<AdsClient, "nodeId" | "address">>();
+  const authorized = new WeakMap<Stream, AuthorizeRequest>();
   const counters = createCounters();
   const answerListeners = new Set<(answer: Answer) => void>();
   const tableListeners = new Set<Parameters<TableSubscriptions["onUnknown"]>[0]>();
@@ -257,13 +266,15 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
     let node: Node | undefined;
     let proxy: Proxy | undefined;
 
-    function admit(from: Node, peer: Peer): Admission {
-      const authorization = authorize({ nodeId: from.id, nodeCluster: from.cluster, peer });
+    function admit(claimed: Node, peer: Peer): Admission {
+      const request = { nodeId: claimed.id, nodeCluster: claimed.cluster, peer };
+      const authorization = authorize(request);
       if (authorization.kind === "refused") {
         counters.streams.refused++;
-        logger.warn({ node: from.id, peer: peer.address, reason: authorization.message }, "rejected an xDS client");
+        logger.warn({ node: claimed.id, peer: peer.address, reason: authorization.message }, "rejected an xDS client");
         return authorization;
       }
+      const from = { ...claimed, id: authorization.node ?? claimed.id };
       node = from;
       proxy = proxyOf(authorization.key);
       const own = logger.child({ proxy: proxy.key, node: from.id });
@@ -271,6 +282,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       proxy.streams.add(stream);
       connections.set(stream, connection);
       identities.set(stream, { nodeId: from.id, address: peer.address });
+      authorized.set(stream, request);
       counters.streams.open++;
       counters.streams.total++;
       own.info({ protocol, peer: peer.address }, "Envoy connected");
@@ -346,6 +358,13 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       const streams = new Set(all.filter((stream) => identities.get(stream)?.nodeId === nodeId));
       for (const stream of streams) stream.resend("endpoint", hasVariants);
       takeTurns({ streams });
+    },
+    reauthorize: (key) => {
+      for (const stream of proxies.get(key)?.streams ?? []) {
+        const request = authorized.get(stream);
+        const authorization = request && authorize(request);
+        if (authorization?.kind === "refused") connections.get(stream)?.refuse(authorization.message);
+      }
     },
     remove: (key) => {
       const proxy = proxies.get(key);

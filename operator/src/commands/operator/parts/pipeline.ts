@@ -1,5 +1,9 @@
-import { authorizeProxy } from "../../../cluster/identity/index.ts";
 import { findClusterDomain, systemClock } from "../../../core/lib/index.ts";
+import {
+  certificateMethods,
+  createNodeAuthorizer,
+  type NodeAuthorizer,
+} from "../../../mesh/node-identity/kubernetes/index.ts";
 import { createProviderStore, type ProviderStore } from "../../../providers/index.ts";
 import {
   type AdsServer,
@@ -26,6 +30,7 @@ export type Pipeline = {
   readonly savedKeys: SavedKeys;
   readonly providers: ProviderStore;
   readonly clusterDomain: string | undefined;
+  readonly nodeAuthorizer: NodeAuthorizer;
   readonly ads: AdsServer;
   readonly logs: LogService;
   readonly reconciler: Reconciler;
@@ -40,8 +45,8 @@ export type Later = {
 };
 
 export async function createPipeline(options: OperatorOptions, ground: Ground, later: Later): Promise<Pipeline> {
-  const { logger, controllerName, dashboardPort } = options;
-  const { api, namespace, sessionKey } = ground;
+  const { logger, controllerName, dashboardPort, meshNamespace } = options;
+  const { api, namespace, identity, sessionKey } = ground;
   const { isServing, isLeader } = later;
   const pods = createEnvoyPods(later.runtimeOf);
   const modules = createOperatorDelivery(
@@ -61,12 +66,18 @@ export async function createPipeline(options: OperatorOptions, ground: Ground, l
   const providers = createProviderStore({ logger, memory: savedKeys });
   const clusterDomain = await findClusterDomain();
   const logs = createLogService();
+  const nodeAuthorizer = createNodeAuthorizer();
   const ads = createAdsServer({
     logger,
-    authorize: authorizeProxy,
+    authorize: nodeAuthorizer.authorize,
     tailorOf: keepingEarlierSockets,
     ...modules.serving,
-    methods: { ...modules.serving.methods, ...logs.methods, ...keyMethods(providers.fetchKeys) },
+    methods: {
+      ...modules.serving.methods,
+      ...logs.methods,
+      ...keyMethods(providers.fetchKeys),
+      ...(meshNamespace !== undefined && certificateMethods({ api, identity, namespace: meshNamespace, logger })),
+    },
   });
   const reconciler = createReconciler({
     logger,
@@ -85,5 +96,5 @@ export async function createPipeline(options: OperatorOptions, ground: Ground, l
     modules,
     providers,
   });
-  return { pods, modules, savedKeys, providers, clusterDomain, ads, logs, reconciler };
+  return { pods, modules, savedKeys, providers, clusterDomain, nodeAuthorizer, ads, logs, reconciler };
 }

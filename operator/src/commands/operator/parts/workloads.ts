@@ -21,7 +21,7 @@ export type Workloads = {
 
 export function createWorkloads(options: OperatorOptions, replica: Replica, { applier }: Writers): Workloads {
   const { api, namespace, namespaces, adsName, clusterDomain, discovery, identity, election } = replica;
-  const { ads, modules, reconciler } = replica;
+  const { ads, modules, nodeAuthorizer, reconciler } = replica;
   const adsHost = absoluteName(adsName, clusterDomain);
   // Our own pod names no user. So if we do not run as the image's user, the platform assigns one to each pod.
   const assignsUsers = clusterDomain !== undefined && process.getuid?.() !== imageUser;
@@ -62,6 +62,6 @@ export function createWorkloads(options: OperatorOptions, replica: Replica, { ap
     ...(options.proxyImage !== undefined && { image: options.proxyImage }),
     ...(options.agentImage !== undefined && { agentImage: options.agentImage }),
   });
-  const nodes = createNodes({ ...options, api, namespaces, identity, election, reconciler, ads });
+  const nodes = createNodes({ ...options, api, namespaces, identity, election, nodeAuthorizer, reconciler, ads });
   return { tryInPod, runtimes, proxies, nodes };
 }

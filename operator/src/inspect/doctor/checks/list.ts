@@ -9,6 +9,7 @@ import { checkKubernetes } from "./kubernetes.ts";
 import { checkLogins } from "./logins.ts";
 import { checkMeshNodes } from "./mesh-nodes.ts";
 import { checkNetworkPlugin } from "./network-plugin.ts";
+import { checkNodeIdentity } from "./node-identity.ts";
 import { checkOperatorRights } from "./operator-rights.ts";
 import { checkOperator } from "./operator.ts";
 import { checkOwnCrds } from "./own-crds.ts";
@@ -32,4 +33,5 @@ export const checks: Readonly<Record<string, Check>> = {
   signatures: checkSignatures,
   "network-plugin": checkNetworkPlugin,
   "mesh-nodes": checkMeshNodes,
+  "node-identity": checkNodeIdentity,
 };

@@ -4,7 +4,7 @@ import { storedKinds } from "../../../core/store/index.ts";
 import { type Check, type ClusterFacts, crdKind, type Installation } from "../cluster-facts.ts";
 import { pathOf, type Right } from "../reader.ts";
 import { error, ok } from "../result.ts";
-import { describeRights, rightsTo } from "../rights.ts";
+import { accountOf, describeRights, operatorSubject, rightsTo } from "../rights.ts";
 
 const {
   ConfigMap,
@@ -48,11 +48,7 @@ export const checkOperatorRights: Check = async (cluster) => {
   const { reader, namespace } = cluster;
   const installation = await cluster.installation();
   if (installation === undefined) return [];
-  const account = installation.deployment.spec?.template.spec?.serviceAccountName ?? "default";
-  const subject = {
-    user: `system:serviceaccount:${namespace}:${account}`,
-    groups: ["system:serviceaccounts", `system:serviceaccounts:${namespace}`, "system:authenticated"],
-  };
+  const account = accountOf(installation);
   const watched = await watchedNamespaces(cluster, installation);
   const rights = [
     ...rightsOfScope("Cluster"),
@@ -63,7 +59,7 @@ export const checkOperatorRights: Check = async (cluster) => {
     // One binding grants all rights in a namespace.
     ...(watched ?? []).flatMap((each) => rightsTo(["list"], [Secret], each)),
   ];
-  const lacking = await reader.lacking(rights, subject);
+  const lacking = await reader.lacking(rights, operatorSubject(namespace, installation));
   if (lacking.length === 0)
     return [ok(`ServiceAccount ${namespace}/${account} has the rights that the operator needs`)];
   const bind = `, and bind the ClusterRole gatewright-operator-${namespace}-namespaced in each watched namespace`;

@@ -21,8 +21,8 @@ export type Call = {
   /** While paused, requests stay in the network. */
   readonly pause: () => void;
   readonly resume: () => void;
-  /** Ends the call after everything queued is sent. */
-  readonly end: (code: Status, details: string) => void;
+  /** Ends the call after everything queued is sent. With `closesConnection`, the connection takes no further calls. */
+  readonly end: (code: Status, details: string, options?: { readonly closesConnection: boolean }) => void;
   /** Closes the connection without waiting for a client that does not read. */
   readonly cut: () => void;
 };
@@ -86,10 +86,11 @@ export function createCall(
     handlers.onEnd(reason);
   }
 
-  function end(code: Status, details: string): void {
+  function end(code: Status, details: string, { closesConnection } = { closesConnection: false }): void {
     if (ending !== undefined || stream.destroyed) return;
     ending = { code, details };
     over(details);
+    if (closesConnection) stream.session?.close();
     stream.resume();
     write();
   }

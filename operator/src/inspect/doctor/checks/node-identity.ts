@@ -1,0 +1,32 @@
+import { certificateOf, meshPodOf } from "../../../cluster/discovery/index.ts";
+import { listed } from "../../../gatewayapi/index.ts";
+import type { Check } from "../cluster-facts.ts";
+import { error, orOk, warning } from "../result.ts";
+import { describeRights, operatorSubject, rightsTo } from "../rights.ts";
+
+const reinstall = "apply the manifests of this release, or upgrade the Helm release again";
+
+export const checkNodeIdentity: Check = async ({ reader, namespace, installation, installedMesh }) => {
+  const [installed, mesh] = [await installation(), await installedMesh()];
+  if (installed === undefined || mesh === undefined) return [];
+  const nodesWith = (certificate: ReturnType<typeof certificateOf>) => [
+    ...new Set(mesh.pods.filter((pod) => certificateOf(pod) === certificate).map((pod) => meshPodOf(pod).node)),
+  ];
+  const [own, sharing] = [nodesWith("own"), nodesWith("shared")];
+  if (own.length + sharing.length === 0) return [];
+  const rights = [
+    ...rightsTo(["create"], [{ group: "authentication.k8s.io", plural: "tokenreviews" }]),
+    ...rightsTo(["get"], [{ group: "", plural: "pods" }], mesh.namespace),
+  ];
+  const lacking = own.length === 0 ? [] : await reader.lacking(rights, operatorSubject(namespace, installed));
+  const shares = `a pod on ${listed(sharing.toSorted())} has only the certificate that all nodes share, so any node can get the addresses of the pods there`;
+  return orOk(
+    [
+      ...(lacking.length > 0
+        ? [error(`nodes get no certificates: the operator may not ${describeRights(lacking)}`, reinstall)]
+        : []),
+      ...(sharing.length > 0 ? [warning(shares, `wait for the DaemonSet's rollout, or ${reinstall}`)] : []),
+    ],
+    "each node has a token for a certificate of its own, and the operator may check it",
+  );
+};

@@ -1,0 +1,151 @@
+import { createPrivateKey, generateKeyPairSync, X509Certificate } from "node:crypto";
+import { mkdir, readFile, rename, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import {
+  ageOf,
+  type Clock,
+  createBackoff,
+  isIssuedBy,
+  type Logger,
+  messageOf,
+  Sensitive,
+  systemClock,
+} from "../../core/lib/index.ts";
+import { askOperator, type OperatorAddress, type Reply, type SharedFiles } from "./ask-operator.ts";
+import { nodeOfCommonName } from "./protocol.ts";
+
+export type NodeIdentityOptions = {
+  readonly operator: OperatorAddress;
+  /** Where `tls.crt`, `tls.key` and `ca.crt` of all nodes are. */
+  readonly secretFolder: string;
+  /** The pod's token, which the kubelet replaces before it expires. */
+  readonly tokenFile: string;
+  /** A private folder. What it holds outlasts a restart of the container. */
+  readonly folder: string;
+  readonly logger: Logger;
+  readonly clock?: Clock;
+  /** Milliseconds since 1970. Default: `Date.now`. */
+  readonly now?: () => number;
+};
+
+export type NodeIdentity = {
+  /** The certificate and key for Envoy: the node's own while they are valid, otherwise those of all nodes. */
+  readonly pairFile: string;
+  /** Why the operator does not know this node. An operator that goes down later is no such problem. */
+  readonly problem: () => string | undefined;
+  readonly close: () => void;
+};
+
+const renewAt = 1 / 3;
+/** The mounted files can change at any time. */
+const checkMs = 10_000;
+
+/**
+ * Gets a certificate that names this node, and renews it with a new key. Resolves at once if a valid one is stored,
+ * otherwise after the first attempt.
+ */
+export async function keepNodeIdentity(options: NodeIdentityOptions): Promise<NodeIdentity> {
+  const { secretFolder, folder, logger, clock = systemClock, now = Date.now } = options;
+  const pairFile = join(folder, "identity", "pair.pem");
+  // As Envoy's own attempts to connect.
+  const backoff = createBackoff({ firstMs: 200, maxMs: 2_000 });
+  let pair = await readFile(pairFile, "utf8").catch(() => "");
+  let problem: string | undefined;
+  let logged: string | undefined;
+  let cancel: (() => void) | undefined;
+  let isClosed = false;
+
+  async function readShared(): Promise<SharedFiles> {
+    const read = (name: string) => readFile(join(secretFolder, name), "utf8");
+    return { authorities: await read("ca.crt"), certificate: await read("tls.crt"), key: await read("tls.key") };
+  }
+
+  /** Envoy reads the file again when another is moved into its folder. */
+  async function store(next: string): Promise<void> {
+    if (next === pair) return;
+    const draft = join(folder, "pair.new");
+    await writeFile(draft, next, { mode: 0o600 });
+    await rename(draft, pairFile);
+    pair = next;
+  }
+
+  const isValid = ({ authorities }: SharedFiles): boolean =>
+    nodeOf(pair) !== undefined && ageOf(pair, now()) < 1 && isIssuedBy(pair, authorities);
+
+  async function exchange(shared: SharedFiles): Promise<Reply> {
+    const { publicKey, privateKey } = generateKeyPairSync("ec", {
+      namedCurve: "P-256",
+      publicKeyEncoding: { type: "spki", format: "pem" },
+      privateKeyEncoding: { type: "pkcs8", format: "pem" },
+    });
+    const token = new Sensitive((await readFile(options.tokenFile, "utf8")).trim());
+    const reply = await askOperator(options.operator, shared, { token, publicKey });
+    if (reply.kind === "issued") await store(`${reply.certificate}${privateKey}`);
+    return reply;
+  }
+
+  function note(reply: Reply, isProven: boolean): void {
+    const failure =
+      "message" in reply
+        ? `${reply.kind === "refused" ? "the node gets no certificate" : "the operator cannot be reached"}: ${reply.message}`
+        : undefined;
+    if (failure === undefined || isProven) problem = undefined;
+    else if (reply.kind === "refused" || problem !== undefined) problem = failure;
+    // The reasons of failed connections differ by their time alone.
+    const news = reply.kind === "refused" ? failure : reply.kind;
+    if (reply.kind === "issued") logger.info({ node: nodeOf(pair) }, "got a certificate for this node");
+    else if (news !== logged) logger.warn({}, failure ?? "this operator gives nodes no certificates of their own");
+    logged = news;
+  }
+
+  /** Resolves to the pause before the next check. */
+  async function check(): Promise<number> {
+    const shared = await readShared();
+    if (isValid(shared) && ageOf(pair, now()) < renewAt) {
+      problem = undefined;
+      return checkMs;
+    }
+    const reply = await exchange(shared).catch(refusal);
+    const isProven = reply.kind === "issued" || isValid(shared);
+    note(reply, isProven);
+    if (isProven) backoff.reset();
+    else await store(`${shared.certificate.trim()}\n${shared.key}`);
+    return isProven || reply.kind === "refused" ? checkMs : backoff.next();
+  }
+
+  async function keep(): Promise<void> {
+    const pauseMs = await check().catch((error: unknown) => {
+      note(refusal(error), false);
+      return checkMs;
+    });
+    if (!isClosed) cancel = clock.after(pauseMs, () => void keep());
+  }
+
+  await mkdir(dirname(pairFile), { recursive: true, mode: 0o700 });
+  if (await readShared().then(isValid, () => false)) void keep();
+  else {
+    problem = "the node has no certificate yet";
+    await keep();
+  }
+  return {
+    pairFile,
+    problem: () => problem,
+    close: () => {
+      isClosed = true;
+      cancel?.();
+    },
+  };
+}
+
+const refusal = (error: unknown): Reply => ({ kind: "refused", message: messageOf(error) });
+
+/** Also undefined for a file that a crash of the machine has cut short. */
+function nodeOf(pair: string): string | undefined {
+  try {
+    const certificate = new X509Certificate(pair);
+    const isWhole = certificate.checkPrivateKey(createPrivateKey(pair));
+    return isWhole ? nodeOfCommonName(certificate.subject.replace(/^CN=/, "")) : undefined;
+  } catch {
+    return undefined;
+  }
+}

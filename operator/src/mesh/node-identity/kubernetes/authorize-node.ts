@@ -1,0 +1,59 @@
+import type { Pod } from "@gatewright/crd-types/core/v1";
+import { certificateOf, meshPodOf } from "../../../cluster/discovery/index.ts";
+import { authorizeProxy } from "../../../cluster/identity/index.ts";
+import type { ObjectEvent, RawObject } from "../../../cluster/kubernetes/index.ts";
+import { nodesConfiguration } from "../../../core/ir/index.ts";
+import type { Authorization, AuthorizeRequest } from "../../../serve/ads/index.ts";
+import { nodeOfCommonName } from "../protocol.ts";
+
+export type NodeAuthorizer = {
+  /** As `authorizeProxy`, and decides which node an Envoy of the mesh is. */
+  readonly authorize: (request: AuthorizeRequest) => Authorization;
+  /** Takes the changes of the mesh's pods. */
+  readonly observe: (events: readonly ObjectEvent[]) => void;
+};
+
+/**
+ * A node is the one that its certificate names. Every node can read the shared certificate, so that one counts only for
+ * a node whose pod has no other, or while no pod has.
+ */
+export function createNodeAuthorizer(now: () => number = Date.now): NodeAuthorizer {
+  const withOwn = new Set<string>();
+  const nodeOfSharing = new Map<string, string>();
+  /** Made when it is needed: pods change less often than nodes are authorized again. */
+  let sharingNodes: ReadonlySet<string> | undefined;
+
+  function mayShare(node: string): boolean {
+    sharingNodes ??= new Set(nodeOfSharing.values());
+    return withOwn.size === 0 || sharingNodes.has(node);
+  }
+
+  return {
+    authorize: (request) => {
+      const authorization = authorizeProxy(request);
+      if (authorization.kind === "refused" || authorization.key !== nodesConfiguration) return authorization;
+      const { subject, valid_to: validTo = "" } = request.peer.certificate ?? {};
+      const node = nodeOfCommonName(String(subject?.CN));
+      if (node === undefined)
+        return mayShare(request.nodeId)
+          ? authorization
+          : { kind: "refused", message: "this node needs a certificate of its own, and has the one of all nodes" };
+      return now() <= Date.parse(validTo)
+        ? { ...authorization, node }
+        : { kind: "refused", message: "its certificate has expired" };
+    },
+    observe: (events) => {
+      for (const event of events) {
+        withOwn.delete(event.key);
+        nodeOfSharing.delete(event.key);
+        if (event.kind === "gone" || !isPod(event.object)) continue;
+        const certificate = certificateOf(event.object);
+        if (certificate === "own") withOwn.add(event.key);
+        if (certificate === "shared") nodeOfSharing.set(event.key, meshPodOf(event.object).node);
+      }
+      sharingNodes = undefined;
+    },
+  };
+}
+
+const isPod = (object: RawObject): object is RawObject & Pod => "spec" in object;

@@ -1,0 +1,97 @@
+// The certificate that all nodes share. With it a node asks for its own, and nodes of earlier releases have no other.
+import type { Identity, SecretData } from "../../../cluster/identity/index.ts";
+import { nodesConfiguration } from "../../../core/ir/index.ts";
+import { apiFailure, type ApiServer, isSuccess, resourcePath } from "../../../cluster/kubernetes/index.ts";
+import type { LeaderElection } from "../../../cluster/lease/index.ts";
+import { controllerAnnotation, deepEqual, type Logger, messageOf, systemClock } from "../../../core/lib/index.ts";
+import { type Change, objectKey } from "../../../core/store/index.ts";
+
+/** The DaemonSet of the charts mounts it. */
+const nodeSecretName = "gatewright-node";
+
+export type SharedCertificateOptions = {
+  readonly api: ApiServer;
+  readonly identity: Pick<Identity, "proxySecretData" | "onChange">;
+  readonly election: Pick<LeaderElection, "isLeader" | "onChange">;
+  readonly logger: Logger;
+  readonly controllerName: string;
+};
+
+export type SharedCertificate = {
+  readonly observe: (changes: readonly Change[]) => void;
+  readonly close: () => void;
+};
+
+const retryMs = 5_000;
+const renewalMs = 3_600_000;
+
+/** The leader writes the Secret in the DaemonSet's namespace, and renews it. */
+export function keepSharedCertificate(options: SharedCertificateOptions, namespace: string): SharedCertificate {
+  const { identity, election, logger } = options;
+  const secret = objectKey(namespace, nodeSecretName);
+  let data: SecretData | undefined;
+  let work = Promise.resolve();
+  let cancel: (() => void) | undefined;
+  let isClosed = false;
+
+  async function write(): Promise<void> {
+    cancel?.();
+    if (isClosed || !election.isLeader()) return;
+    let pauseMs = renewalMs;
+    try {
+      const before = data;
+      const written = await applyNodeSecret(options, namespace, before);
+      // What the watch has reported meanwhile is newer.
+      if (data === before) data = written;
+    } catch (error) {
+      logger.warn({ secret, err: messageOf(error) }, "the certificate of the nodes cannot be written; trying again");
+      pauseMs = retryMs;
+    }
+    if (!isClosed) cancel = systemClock.after(pauseMs, update);
+  }
+
+  function update(): void {
+    work = work.then(write);
+  }
+
+  identity.onChange(update);
+  election.onChange(update);
+  return {
+    observe: (changes) => {
+      for (const { kind, key, object } of changes) {
+        if (kind !== "Secret" || key !== secret) continue;
+        data = object?.data;
+        update();
+      }
+    },
+    close: () => {
+      isClosed = true;
+      cancel?.();
+    },
+  };
+}
+
+/** Writes the certificate of the nodes' proxies, unless `existing` is still good. Returns the Secret's data; throws if the write fails. */
+async function applyNodeSecret(
+  { api, identity, controllerName }: SharedCertificateOptions,
+  namespace: string,
+  existing: SecretData | undefined,
+): Promise<SecretData> {
+  const data = await identity.proxySecretData(nodesConfiguration, existing);
+  if (deepEqual({ ...existing, ...data }, existing)) return data;
+  const metadata = {
+    name: nodeSecretName,
+    namespace,
+    labels: { "app.kubernetes.io/managed-by": "gatewright" },
+    annotations: { [controllerAnnotation]: controllerName },
+  };
+  const response = await api.request({
+    method: "PATCH",
+    path: resourcePath({ group: "", version: "v1", plural: "secrets", namespace, name: nodeSecretName }),
+    query: { fieldManager: "gatewright", force: true },
+    contentType: "application/apply-patch+yaml",
+    body: { apiVersion: "v1", kind: "Secret", metadata, type: "Opaque", data },
+  });
+  if (!isSuccess(response)) throw new Error(apiFailure(response));
+  return data;
+}

@@ -1,0 +1,36 @@
+// How a node gets a certificate that names it: docs/adr/0106-each-node-proves-its-name.md
+import { fieldsOf, parseJson, Sensitive, textOf } from "../../core/lib/index.ts";
+
+/** A gRPC method on the port of xDS. The request is a `CertificateRequest` in JSON, and the response a certificate in PEM. */
+export const certificateMethod = "/gatewright.v1.Nodes/Certify";
+
+export type CertificateRequest = {
+  /** The token of the node's pod. */
+  readonly token: Sensitive;
+  /** SPKI in PEM. */
+  readonly publicKey: string;
+};
+
+export const formatRequest = ({ token, publicKey }: CertificateRequest): Buffer =>
+  Buffer.from(JSON.stringify({ token: token.reveal(), publicKey }));
+
+const maxRequestBytes = 16 * 1024;
+
+export function parseRequest(message: Buffer): CertificateRequest | undefined {
+  if (message.length > maxRequestBytes) return undefined;
+  const fields = fieldsOf(parseJson(message.toString()));
+  const [token, publicKey] = [textOf(fields["token"]), textOf(fields["publicKey"])];
+  return token === "" || publicKey === "" ? undefined : { token: new Sensitive(token), publicKey };
+}
+
+const prefix = "node:";
+
+/**
+ * The node is in the common name, as in a kubelet's certificate. The alternative name stays that of all nodes, so
+ * that an operator of an earlier release accepts the certificate after a rollback.
+ */
+export const commonNameOf = (node: string): string => `${prefix}${node}`;
+
+/** Undefined for the certificate that all nodes share. */
+export const nodeOfCommonName = (commonName: string): string | undefined =>
+  commonName.startsWith(prefix) ? commonName.slice(prefix.length) : undefined;
