@@ -17,7 +17,7 @@ import {
 import type { Construct } from "constructs";
 import { addCaptureTest, testServiceHost } from "./mesh-capture-test.ts";
 import { meshNamespace, name as product, type OperatorOptions, ports } from "./operator-options.ts";
-import { grant } from "./roles.ts";
+import { grant, resource } from "./roles.ts";
 import { noCapabilities, probesAt, specOf, startupTiming } from "./workload.ts";
 
 /** The name of the DaemonSet, and of the Secret that the operator writes for the nodes. */
@@ -83,8 +83,14 @@ export class MeshNodes extends Chart {
     const subject = ServiceAccount.fromServiceAccountName(this, "operator", product, {
       namespaceName: options.namespace,
     });
-    grant(this, "token-reviews", { metadata: { name: `${name}-${options.namespace}`, labels }, subject }, [
+    grant(this, "operator-role", { metadata: { name: `${name}-${options.namespace}`, labels }, subject }, [
       { verbs: ["create"], resources: [ApiResource.TOKEN_REVIEWS] },
+      // Publishes the roots of the mesh.
+      { verbs: ["attest"], resources: [resource("certificates.k8s.io", "signers", "gatewright.dev/mesh")] },
+      {
+        verbs: ["create", "delete", "patch"],
+        resources: [resource("certificates.k8s.io", "clustertrustbundles", "gatewright.dev:mesh:roots")],
+      },
     ]);
   }
 }

@@ -1,28 +1,18 @@
-import { apiFailure, type ApiResponse, type ApiServer, isSuccess, resourcePath } from "../kubernetes/index.ts";
 import type { ConfigurationKey } from "../../core/ir/index.ts";
-import { ageOf, type Logger } from "../../core/lib/index.ts";
+import { ageOf } from "../../core/lib/index.ts";
 import { issueCertificate, type KeyPair, lifetimeFrom } from "./authority.ts";
 import { certifyProxy, proxySecretData, type ProxySubject } from "./proxy-identity.ts";
 import { replicaCertificate } from "./replica-identity.ts";
 import { createReloadableCredentials, type ServerCredentials } from "./server-credentials.ts";
-import { createTrust, formatTrust, parseTrust, renewTrust, type SecretData, type Trust } from "./trust.ts";
+import { openStoredTrust, type StoredTrustOptions, type TrustUpkeep } from "./stored-trust.ts";
+import type { SecretData } from "./trust.ts";
 
-export type IdentityOptions = {
-  readonly api: ApiServer;
-  /** For reading or creating the Secret the first time. Default: `api`. */
-  readonly apiAtStart?: ApiServer;
-  readonly logger: Logger;
-  /** The namespace of the CA's Secret. */
-  readonly namespace: string;
-  /** The name of the CA's Secret. A Secret that an admin created is used but never changed. */
-  readonly secretName: string;
+export type IdentityOptions = StoredTrustOptions & {
   /** DNS names by which proxies connect to this operator. */
   readonly serverNames: readonly string[];
-  /** Milliseconds since 1970. Default: `Date.now`. */
-  readonly now?: () => number;
 };
 
-export type Identity = {
+export type Identity = TrustUpkeep & {
   /** Credentials of the xDS server, which requires client certificates. */
   readonly credentials: ServerCredentials;
   /** The trusted CAs, in PEM. */
@@ -33,21 +23,6 @@ export type Identity = {
   readonly certifyProxy: (subject: ProxySubject, durationMs: number) => Promise<string>;
   /** The client certificate with which this replica calls the others. */
   readonly replicaCertificate: () => Promise<KeyPair>;
-  /** Reports the Secret's current state: another replica or an admin may have changed or damaged it. */
-  readonly observe: (secret: ObservedSecret | undefined) => Promise<void>;
-  /** What is wrong with the Secret; undefined if it is valid. The last valid content stays in use in any case. */
-  readonly damage: () => SecretDamage | undefined;
-  /**
-   * If `mayWrite`, restores a deleted or damaged Secret from memory, so that all certificates stay valid. Returns the
-   * restored Secret; undefined if there was nothing to do, another replica was faster, or the Secret is an admin's.
-   * Throws if the Secret cannot be written.
-   */
-  readonly mend: (mayWrite: boolean) => Promise<ObservedSecret | undefined>;
-  /**
-   * Renews certificates that expire soon, and the CA only if `mayWrite`. Call it regularly and after a change of
-   * leader.
-   */
-  readonly renew: (mayWrite: boolean) => Promise<void>;
   /**
    * Calls the listener when the CA has changed, so that the Secrets of proxies must be updated. Returns a function that
    * unsubscribes.
@@ -55,179 +30,46 @@ export type Identity = {
   readonly onChange: (listener: () => void) => () => void;
 };
 
-export type ObservedSecret = {
-  readonly metadata: {
-    readonly labels?: Readonly<Record<string, string>>;
-    readonly resourceVersion?: string;
-    readonly uid?: string;
-  };
-  readonly type?: string;
-  readonly data?: SecretData;
-};
-
-export type SecretDamage = {
-  readonly message: string;
-  /** Whether we may restore the Secret; one that an admin created is not ours. */
-  readonly isOurs: boolean;
-  /** The damaged Secret; undefined if it was deleted. */
-  readonly secret?: ObservedSecret;
-};
-
-const isSecret = (body: unknown): body is ObservedSecret =>
-  typeof body === "object" && body !== null && "metadata" in body && typeof body.metadata === "object";
-
 const serverCertificateMs = 7 * 86_400_000;
 const renewAt = 2 / 3;
-const managedBy = { "app.kubernetes.io/managed-by": "gatewright" };
-const carriesOurLabel = ({ metadata }: ObservedSecret): boolean =>
-  metadata.labels?.["app.kubernetes.io/managed-by"] === "gatewright";
 
 /**
  * The operator's CA, which all replicas share and renew through a Secret, and the certificates that it issues for this
  * replica and for proxies. Throws if the Secret cannot be read, created or used, since no proxy could connect.
  */
 export async function createIdentity(options: IdentityOptions): Promise<Identity> {
-  const { api, apiAtStart = api, logger, namespace, secretName, serverNames, now = Date.now } = options;
+  const { serverNames, now = Date.now } = options;
   const listeners = new Set<() => void>();
   const reloadable = createReloadableCredentials();
-  const secretKey = `Secret ${namespace}/${secretName}`;
-  let { trust, version, isOurs } = await load();
   let serverCertificate = "";
   let asReplica: KeyPair | undefined;
-  let damage: SecretDamage | undefined;
-
-  function pathOf(name?: string): string {
-    return resourcePath({
-      group: "",
-      version: "v1",
-      plural: "secrets",
-      namespace,
-      ...(name !== undefined && { name }),
-    });
-  }
-
-  async function load() {
-    const found = await apiAtStart.request({ method: "GET", path: pathOf(secretName) });
-    if (isSuccess(found)) return readAnswer(found);
-    if (found.status !== 404) throw new Error(`${secretKey} cannot be read: ${apiFailure(found)}`);
-    const made = await apiAtStart.request({
-      method: "POST",
-      path: pathOf(),
-      body: secretOf(await createTrust(now())),
-    });
-    if (isSuccess(made)) {
-      logger.info({ secret: `${namespace}/${secretName}` }, "created a CA for operator and proxies");
-      return readAnswer(made);
-    }
-    // Another replica was faster.
-    const again = made.status === 409 ? await apiAtStart.request({ method: "GET", path: pathOf(secretName) }) : made;
-    if (!isSuccess(again)) throw new Error(`${secretKey} cannot be created: ${apiFailure(made)}`);
-    return readAnswer(again);
-  }
-
-  function secretOf(wanted: Trust, resourceVersion?: string, type = "kubernetes.io/tls") {
-    return {
-      apiVersion: "v1",
-      kind: "Secret",
-      metadata: { name: secretName, namespace, labels: managedBy, ...(resourceVersion && { resourceVersion }) },
-      type,
-      data: formatTrust(wanted),
-    };
-  }
-
-  function readAnswer({ body }: ApiResponse) {
-    const result = isSecret(body) ? readSecret(body) : "it is not a Secret";
-    if (typeof result === "string")
-      throw new Error(`${secretKey} cannot be used: ${result}; delete it to have a new one created`);
-    return result;
-  }
-
-  function readSecret(secret: ObservedSecret) {
-    const reading = parseTrust(secret.data ?? {});
-    if (reading.kind === "unusable") return reading.message;
-    return { trust: reading.trust, version: secret.metadata.resourceVersion, isOurs: carriesOurLabel(secret) };
-  }
-
-  /** Records the damage. The CA in memory stays in use. */
-  function noteDamage(message: string, secret: ObservedSecret | undefined): void {
-    damage = {
-      message,
-      isOurs: isOurs && (secret === undefined || carriesOurLabel(secret)),
-      ...(secret !== undefined && { secret }),
-    };
-    logger.warn(
-      { secret: `${namespace}/${secretName}`, problem: message },
-      damage.isOurs
-        ? "the CA's Secret cannot be used: restoring its last content"
-        : "the CA's Secret cannot be used: its owner must fix it. Its last content stays in effect until the operator restarts",
-    );
-  }
-
-  async function storeAgain({ secret }: SecretDamage): Promise<ObservedSecret | undefined> {
-    const answer =
-      secret === undefined
-        ? await api.request({ method: "POST", path: pathOf(), body: secretOf(trust) })
-        : await api.request({
-            method: "PUT",
-            path: pathOf(secretName),
-            // The type of a Secret is immutable.
-            body: secretOf(trust, secret.metadata.resourceVersion, secret.type),
-          });
-    // It was deleted or created meanwhile, which `observe` will report.
-    if (answer.status === 409 || (secret !== undefined && answer.status === 404)) return undefined;
-    if (!isSuccess(answer) || !isSecret(answer.body))
-      throw new Error(`${secretKey} cannot be restored: ${apiFailure(answer)}`);
-    damage = undefined;
-    await believe(readAnswer(answer));
-    return answer.body;
-  }
+  const { current, ...upkeep } = await openStoredTrust(options, {
+    purpose: "operator and proxies",
+    onChange: async () => {
+      await issueServerCertificate();
+      for (const listener of listeners) listener();
+    },
+  });
 
   async function issueServerCertificate(): Promise<void> {
+    const trust = current();
     const subject = { commonName: serverNames[0] ?? "gatewright", dnsNames: serverNames, use: "server" } as const;
     const pair = await issueCertificate(trust.authority, subject, lifetimeFrom(now(), serverCertificateMs));
     serverCertificate = pair.certificate;
     reloadable.reload(pair, trust.bundle);
   }
 
-  async function believe(read: Exclude<ReturnType<typeof readSecret>, string>): Promise<void> {
-    const before = trust;
-    ({ trust, version, isOurs } = read);
-    if (before.bundle === trust.bundle && before.authority.certificate === trust.authority.certificate) return;
-    await issueServerCertificate();
-    logger.info({ secret: `${namespace}/${secretName}` }, "the CA for operator and proxies has changed");
-    for (const listener of listeners) listener();
-  }
-
-  async function renewAuthority(): Promise<void> {
-    const renewed = await renewTrust(trust, now());
-    if (renewed === trust) return;
-    const answer = await api.request({ method: "PUT", path: pathOf(secretName), body: secretOf(renewed, version) });
-    // On a conflict another replica has renewed the CA, which `observe` will report.
-    if (isSuccess(answer)) await believe(readAnswer(answer));
-    else if (answer.status !== 409)
-      logger.warn({ secret: `${namespace}/${secretName}`, failure: apiFailure(answer) }, "the CA cannot be renewed");
-  }
-
   await issueServerCertificate();
 
   return {
+    ...upkeep,
     credentials: reloadable.credentials,
-    bundle: () => trust.bundle,
-    proxySecretData: (key, existing) => proxySecretData(key, trust, existing, now()),
-    certifyProxy: (subject, durationMs) => certifyProxy(subject, trust, now(), durationMs),
-    replicaCertificate: async () => (asReplica = await replicaCertificate(trust, asReplica, now())),
-    observe: async (secret) => {
-      const read = secret === undefined ? "it was deleted" : readSecret(secret);
-      if (typeof read === "string") return noteDamage(read, secret);
-      damage = undefined;
-      if (read.version !== version) await believe(read);
-    },
-    damage: () => damage,
-    mend: async (mayWrite) => (mayWrite && damage?.isOurs === true ? await storeAgain(damage) : undefined),
+    bundle: () => current().bundle,
+    proxySecretData: (key, existing) => proxySecretData(key, current(), existing, now()),
+    certifyProxy: (subject, durationMs) => certifyProxy(subject, current(), now(), durationMs),
+    replicaCertificate: async () => (asReplica = await replicaCertificate(current(), asReplica, now())),
     renew: async (mayWrite) => {
-      if (mayWrite && isOurs && damage === undefined) await renewAuthority();
-      if (!isOurs && ageOf(trust.authority.certificate, now()) > 5 / 6)
-        logger.warn({ secret: `${namespace}/${secretName}` }, "the CA expires soon: its owner must renew it");
+      await upkeep.renew(mayWrite);
       if (ageOf(serverCertificate, now()) >= renewAt) await issueServerCertificate();
     },
     onChange: (listener) => {

@@ -1,4 +1,4 @@
-import { createIdentity, type Identity, type ObservedSecret } from "../../cluster/identity/index.ts";
+import { createIdentity, type Identity, type ObservedSecret, type TrustUpkeep } from "../../cluster/identity/index.ts";
 import type { ApiServer } from "../../cluster/kubernetes/index.ts";
 import { type Clock, type Logger, messageOf } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
@@ -22,7 +22,7 @@ export async function findIdentity(
 }
 
 export type AuthorityKeeperOptions = {
-  readonly identity: Identity;
+  readonly identity: TrustUpkeep;
   /** The Secret's `namespace/name`. */
   readonly secret: string;
   readonly isLeader: () => boolean;

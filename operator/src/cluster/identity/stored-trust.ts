@@ -1,0 +1,197 @@
+import { apiFailure, type ApiResponse, type ApiServer, isSuccess, resourcePath } from "../kubernetes/index.ts";
+import { ageOf, type Logger } from "../../core/lib/index.ts";
+import { createTrust, formatTrust, parseTrust, renewTrust, type SecretData, type Trust } from "./trust.ts";
+
+export type StoredTrustOptions = {
+  readonly api: ApiServer;
+  /** For reading or creating the Secret the first time. Default: `api`. */
+  readonly apiAtStart?: ApiServer;
+  readonly logger: Logger;
+  /** The namespace of the CA's Secret. */
+  readonly namespace: string;
+  /** The name of the CA's Secret. A Secret that an admin created is used but never changed. */
+  readonly secretName: string;
+  /** Milliseconds since 1970. Default: `Date.now`. */
+  readonly now?: () => number;
+};
+
+/** What keeps a CA and its Secret equal. */
+export type TrustUpkeep = {
+  /** Reports the Secret's current state: another replica or an admin may have changed or damaged it. */
+  readonly observe: (secret: ObservedSecret | undefined) => Promise<void>;
+  /** What is wrong with the Secret; undefined if it is valid. The last valid content stays in use in any case. */
+  readonly damage: () => SecretDamage | undefined;
+  /**
+   * If `mayWrite`, restores a deleted or damaged Secret from memory, so that all certificates stay valid. Returns the
+   * restored Secret; undefined if there was nothing to do, another replica was faster, or the Secret is an admin's.
+   * Throws if the Secret cannot be written.
+   */
+  readonly mend: (mayWrite: boolean) => Promise<ObservedSecret | undefined>;
+  /**
+   * Renews certificates that expire soon, and the CA only if `mayWrite`. Call it regularly and after a change of
+   * leader.
+   */
+  readonly renew: (mayWrite: boolean) => Promise<void>;
+};
+
+export type StoredTrust = TrustUpkeep & { readonly current: () => Trust };
+
+export type ObservedSecret = {
+  readonly metadata: {
+    readonly labels?: Readonly<Record<string, string>>;
+    readonly resourceVersion?: string;
+    readonly uid?: string;
+  };
+  readonly type?: string;
+  readonly data?: SecretData;
+};
+
+export type SecretDamage = {
+  readonly message: string;
+  /** Whether we may restore the Secret; one that an admin created is not ours. */
+  readonly isOurs: boolean;
+  /** The damaged Secret; undefined if it was deleted. */
+  readonly secret?: ObservedSecret;
+};
+
+const isSecret = (body: unknown): body is ObservedSecret =>
+  typeof body === "object" && body !== null && "metadata" in body && typeof body.metadata === "object";
+
+const managedBy = { "app.kubernetes.io/managed-by": "gatewright" };
+const carriesOurLabel = ({ metadata }: ObservedSecret): boolean =>
+  metadata.labels?.["app.kubernetes.io/managed-by"] === "gatewright";
+
+/**
+ * A CA that all replicas share and renew through a Secret. `purpose` completes "the CA for" in the log. Throws if the
+ * Secret cannot be read, created or used.
+ */
+export async function openStoredTrust(
+  options: StoredTrustOptions,
+  { purpose, onChange }: { readonly purpose: string; readonly onChange: () => Promise<void> | void },
+): Promise<StoredTrust> {
+  const { api, apiAtStart = api, logger, namespace, secretName, now = Date.now } = options;
+  const secretKey = `Secret ${namespace}/${secretName}`;
+  let { trust, version, isOurs } = await load();
+  let damage: SecretDamage | undefined;
+
+  function pathOf(name?: string): string {
+    return resourcePath({
+      group: "",
+      version: "v1",
+      plural: "secrets",
+      namespace,
+      ...(name !== undefined && { name }),
+    });
+  }
+
+  async function load() {
+    const found = await apiAtStart.request({ method: "GET", path: pathOf(secretName) });
+    if (isSuccess(found)) return readAnswer(found);
+    if (found.status !== 404) throw new Error(`${secretKey} cannot be read: ${apiFailure(found)}`);
+    const made = await apiAtStart.request({
+      method: "POST",
+      path: pathOf(),
+      body: secretOf(await createTrust(now())),
+    });
+    if (isSuccess(made)) {
+      logger.info({ secret: `${namespace}/${secretName}` }, `created a CA for ${purpose}`);
+      return readAnswer(made);
+    }
+    // Another replica was faster.
+    const again = made.status === 409 ? await apiAtStart.request({ method: "GET", path: pathOf(secretName) }) : made;
+    if (!isSuccess(again)) throw new Error(`${secretKey} cannot be created: ${apiFailure(made)}`);
+    return readAnswer(again);
+  }
+
+  function secretOf(wanted: Trust, resourceVersion?: string, type = "kubernetes.io/tls") {
+    return {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: { name: secretName, namespace, labels: managedBy, ...(resourceVersion && { resourceVersion }) },
+      type,
+      data: formatTrust(wanted),
+    };
+  }
+
+  function readAnswer({ body }: ApiResponse) {
+    const result = isSecret(body) ? readSecret(body) : "it is not a Secret";
+    if (typeof result === "string")
+      throw new Error(`${secretKey} cannot be used: ${result}; delete it to have a new one created`);
+    return result;
+  }
+
+  function readSecret(secret: ObservedSecret) {
+    const reading = parseTrust(secret.data ?? {});
+    if (reading.kind === "unusable") return reading.message;
+    return { trust: reading.trust, version: secret.metadata.resourceVersion, isOurs: carriesOurLabel(secret) };
+  }
+
+  /** Records the damage. The CA in memory stays in use. */
+  function noteDamage(message: string, secret: ObservedSecret | undefined): void {
+    damage = {
+      message,
+      isOurs: isOurs && (secret === undefined || carriesOurLabel(secret)),
+      ...(secret !== undefined && { secret }),
+    };
+    logger.warn(
+      { secret: `${namespace}/${secretName}`, problem: message },
+      damage.isOurs
+        ? "the CA's Secret cannot be used: restoring its last content"
+        : "the CA's Secret cannot be used: its owner must fix it. Its last content stays in effect until the operator restarts",
+    );
+  }
+
+  async function storeAgain({ secret }: SecretDamage): Promise<ObservedSecret | undefined> {
+    const answer =
+      secret === undefined
+        ? await api.request({ method: "POST", path: pathOf(), body: secretOf(trust) })
+        : await api.request({
+            method: "PUT",
+            path: pathOf(secretName),
+            // The type of a Secret is immutable.
+            body: secretOf(trust, secret.metadata.resourceVersion, secret.type),
+          });
+    // It was deleted or created meanwhile, which `observe` will report.
+    if (answer.status === 409 || (secret !== undefined && answer.status === 404)) return undefined;
+    if (!isSuccess(answer) || !isSecret(answer.body))
+      throw new Error(`${secretKey} cannot be restored: ${apiFailure(answer)}`);
+    damage = undefined;
+    await believe(readAnswer(answer));
+    return answer.body;
+  }
+
+  async function believe(read: Exclude<ReturnType<typeof readSecret>, string>): Promise<void> {
+    const before = trust;
+    ({ trust, version, isOurs } = read);
+    if (before.bundle === trust.bundle && before.authority.certificate === trust.authority.certificate) return;
+    logger.info({ secret: `${namespace}/${secretName}` }, `the CA for ${purpose} has changed`);
+    await onChange();
+  }
+
+  async function renewAuthority(): Promise<void> {
+    const renewed = await renewTrust(trust, now());
+    if (renewed === trust) return;
+    const answer = await api.request({ method: "PUT", path: pathOf(secretName), body: secretOf(renewed, version) });
+    // On a conflict another replica has renewed the CA, which `observe` will report.
+    if (isSuccess(answer)) await believe(readAnswer(answer));
+    else if (answer.status !== 409)
+      logger.warn({ secret: `${namespace}/${secretName}`, failure: apiFailure(answer) }, "the CA cannot be renewed");
+  }
+
+  return {
+    current: () => trust,
+    observe: async (secret) => {
+      const read = secret === undefined ? "it was deleted" : readSecret(secret);
+      if (typeof read === "string") return noteDamage(read, secret);
+      damage = undefined;
+      if (read.version !== version) await believe(read);
+    },
+    damage: () => damage,
+    mend: async (mayWrite) => (mayWrite && damage?.isOurs === true ? await storeAgain(damage) : undefined),
+    renew: async (mayWrite) => {
+      if (mayWrite && isOurs && damage === undefined) await renewAuthority();
+      if (!isOurs && ageOf(trust.authority.certificate, now()) > 5 / 6)
+        logger.warn({ secret: `${namespace}/${secretName}` }, "the CA expires soon: its owner must renew it");
+    },
+  };
+}

@@ -1,0 +1,102 @@
+import { openStoredTrust, type Trust } from "../../cluster/identity/index.ts";
+import type { ApiServer, ServedKinds } from "../../cluster/kubernetes/index.ts";
+import type { LeaderElection } from "../../cluster/lease/index.ts";
+import { messageOf } from "../../core/lib/index.ts";
+import { type Change, objectKey } from "../../core/store/index.ts";
+import { createRootsBundle } from "../../mesh/keys/index.ts";
+import { type AuthorityKeeper, type AuthorityKeeperOptions, createAuthorityKeeper } from "./authority.ts";
+
+export type MeshAuthorityOptions = Pick<AuthorityKeeperOptions, "events" | "logger" | "clock"> & {
+  readonly api: ApiServer;
+  /** The operator's. */
+  readonly namespace: string;
+  readonly controllerName: string;
+  readonly discovery: ServedKinds;
+  readonly election: Pick<LeaderElection, "isLeader" | "onChange">;
+};
+
+export type MeshAuthority = {
+  /** Undefined until its Secret could be read or created. */
+  readonly current: () => Trust | undefined;
+  /** Also called when there is a CA for the first time. */
+  readonly onChange: (listener: () => void) => void;
+  readonly observe: (changes: readonly Change[]) => void;
+  /** Sets whether the cluster should have the ClusterTrustBundle of the roots. Until the first call, it is left as it is. */
+  readonly publishRoots: (isWanted: boolean) => void;
+  /** Resolves after the first attempt to open the Secret: a damaged one must not keep Gateways from being served. */
+  readonly synced: () => Promise<void>;
+  readonly close: () => void;
+};
+
+const secretName = "gatewright-mesh-ca";
+const retryMs = 5_000;
+
+/** The CA of identities in the mesh. Other clusters may trust it, so it is not the one with which Envoys reach the operator. */
+export function keepMeshAuthority(options: MeshAuthorityOptions): MeshAuthority {
+  const { namespace, discovery, election, logger, clock } = options;
+  const secret = objectKey(namespace, secretName);
+  const listeners = new Set<() => void>();
+  let opened: { readonly current: () => Trust; readonly keeper: AuthorityKeeper } | undefined;
+  /** What the watch has reported while the Secret was being opened. */
+  let missed: readonly Change[] = [];
+  let isWanted: boolean | undefined;
+  let cancelRetry: (() => void) | undefined;
+  let isClosed = false;
+
+  const bundle = createRootsBundle({
+    ...options,
+    kind: () => discovery.served().get("ClusterTrustBundle"),
+    roots: () => (isWanted === true ? opened?.current().bundle : undefined),
+    isLeader: () => election.isLeader() && opened !== undefined && isWanted !== undefined,
+  });
+
+  function onChange(): void {
+    bundle.update();
+    for (const listener of listeners) listener();
+  }
+
+  async function open(): Promise<void> {
+    missed = [];
+    try {
+      const identity = await openStoredTrust({ ...options, secretName }, { purpose: "the mesh", onChange });
+      if (isClosed) return;
+      const { isLeader } = election;
+      const keeper = createAuthorityKeeper({ ...options, identity, secret, isLeader, onRenewed: () => undefined });
+      opened = { current: identity.current, keeper };
+      keeper.observe(missed);
+    } catch (error) {
+      logger.error({ secret, err: messageOf(error) }, "the mesh has no CA; trying again");
+      if (!isClosed) cancelRetry = clock.after(retryMs, () => void open());
+      return;
+    }
+    onChange();
+  }
+
+  const firstAttempt = open();
+  discovery.onChange(bundle.update);
+  election.onChange(() => {
+    opened?.keeper.update();
+    bundle.update();
+  });
+  return {
+    current: () => opened?.current(),
+    onChange: (listener) => void listeners.add(listener),
+    observe: (changes) => {
+      bundle.observe(changes);
+      if (opened !== undefined) return opened.keeper.observe(changes);
+      missed = [...missed, ...changes.filter(({ kind, key }) => kind === "Secret" && key === secret)].slice(-1);
+    },
+    publishRoots: (wanted) => {
+      if (wanted === isWanted) return;
+      isWanted = wanted;
+      bundle.update();
+    },
+    synced: () => firstAttempt,
+    close: () => {
+      isClosed = true;
+      cancelRetry?.();
+      opened?.keeper.close();
+      bundle.close();
+    },
+  };
+}

@@ -1,0 +1,1 @@
+export { createRootsBundle, type RootsBundleOptions } from "./roots-bundle.ts";
