@@ -7,7 +7,7 @@ const layout = [
   { folders: ["modules", "providers", "filters", "gatewayapi", "xds"] },
   { group: "cluster", folders: ["kubernetes", "source", "discovery", "lease", "identity", "infra", "writer"] },
   { group: "serve", folders: ["reconcile", "ads", "relay", "delivery", "agent", "admission", "envoy"] },
-  { group: "mesh", folders: ["node-identity", "nodes"] },
+  { group: "mesh", folders: ["node-identity", "keys", "nodes"] },
   { group: "inspect", folders: ["overview", "explain", "check", "dashboard", "doctor"] },
   { group: "commands", folders: ["node", "capture-test", "standalone", "import", "module", "operator", "cli"] },
 ] as const;
@@ -31,6 +31,7 @@ const translationSteps = [
   "routes",
   "gateway",
   "mesh",
+  "mtls",
   "observability",
   "extensions",
   "status",
@@ -136,6 +137,10 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     folders: ["ads", "discovery", "identity", "ir", "kubernetes", "lease", "lib", "store"],
     libraries: ["@gatewright/crd-types", "@grpc/grpc-js"],
   },
+  keys: {
+    folders: ["ads", "identity", "ir", "kubernetes", "lib", "reconcile", "store", "xds"],
+    libraries: ["@gatewright/crd-types"],
+  },
   nodes: {
     folders: [
       "ads",
@@ -178,7 +183,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     folders: ["discovery", "filters", "gatewayapi", "kubernetes", "lib", "modules", "providers", "store"],
     libraries: ["@gatewright/crd-types"],
   },
-  "capture-test": { folders: ["lib", "telemetry"], libraries: [] },
+  "capture-test": { folders: ["ir", "lib", "telemetry"], libraries: [] },
   admission: {
     folders: ["gatewayapi", "identity", "kubernetes", "lib", "source", "store", "xds"],
     libraries: ["@gatewright/crd-types"],

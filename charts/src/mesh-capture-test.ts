@@ -1,7 +1,7 @@
 import { Service } from "@gatewright/constructs/api";
 import type { PodSpec } from "@gatewright/crd-types/core/v1";
 import { ApiObject } from "cdk8s";
-import { DaemonSet } from "cdk8s-plus-28";
+import { DaemonSet, EnvFieldPaths, EnvValue } from "cdk8s-plus-28";
 import type { Construct } from "constructs";
 import { meshNamespace, name as product, type OperatorOptions } from "./operator-options.ts";
 import { noCapabilities, probesAt, specOf } from "./workload.ts";
@@ -50,8 +50,10 @@ const daemonSet = (scope: Construct, options: OperatorOptions, port: number): Da
         args: [
           "capture-test",
           `--service=${testServiceHost(options)}`,
+          "--node-address=$(NODE_IP)",
           ...(options.logFormat === undefined ? [] : [`--log-format=${options.logFormat}`]),
         ],
+        envVariables: { NODE_IP: EnvValue.fromFieldRef(EnvFieldPaths.NODE_IP) },
         ...probesAt(port),
         securityContext: { capabilities: noCapabilities },
       },

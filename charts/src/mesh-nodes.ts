@@ -108,8 +108,8 @@ function daemonSet(scope: Construct, options: OperatorOptions): DaemonSet {
     dns: { policy: DnsPolicy.CLUSTER_FIRST_WITH_HOST_NET },
     automountServiceAccountToken: false,
     terminationGracePeriod: Duration.seconds(handoverSeconds + 10),
-    // Kubernetes grants added capabilities only to root.
-    securityContext: { ensureNonRoot: false, user: 0, group: 0 },
+    // Kubernetes grants added capabilities only to root. The group root may reach enrolled ports without mTLS, so Envoy has another.
+    securityContext: { ensureNonRoot: false, user: 0, group: 15_001 },
     initContainers: [copyEnvoy(envoy, options)],
     containers: [agent(scope, envoy, options)],
   });

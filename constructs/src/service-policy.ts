@@ -17,7 +17,7 @@ function specOf(options: ServicePolicyOptions): ServicePolicySpec {
   return { targetRefs: targets.map((target) => ("apiGroup" in target ? localReference(target) : target)), ...settings };
 }
 
-/** Load balancing, health checks, outlier detection, circuit breakers, load shedding and failover of Services. */
+/** Load balancing, health checks, outlier detection, circuit breakers, load shedding, failover and mTLS of Services. */
 export class ServicePolicy extends api.ServicePolicy {
   constructor(scope: Construct, id: string, props: ServicePolicyOptions | api.ServicePolicyProps) {
     rejectField(pathOf(scope, id), props, "targetRefs", "targets");

@@ -5,7 +5,7 @@ import type { Inputs } from "./inputs.ts";
 import { listed } from "./messages.ts";
 import type { DesiredCondition } from "./views.ts";
 
-const meshNotRunning = "MeshNotRunning";
+export const meshNotRunning = "MeshNotRunning";
 export const captureFailed = "CaptureFailed";
 
 /** Says on how many nodes the mesh applies. Undefined if that is not known, as in `check`. */

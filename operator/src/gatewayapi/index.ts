@@ -94,3 +94,4 @@ export { providersOf } from "./filters/index.ts";
 export { listed } from "./messages.ts";
 export { entryText } from "./entry-text.ts";
 export { databaseField, databasesNamedBy } from "./databases.ts";
+export type { EnrolledPort, Enrolment } from "./enrolment.ts";

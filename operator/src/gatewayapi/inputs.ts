@@ -6,6 +6,7 @@ import {
   type ExtensionSpec,
   type ExtensionResult,
   type GatewayKey,
+  type NodeReport,
   type Observation,
   parseConfigurationKey,
   type ProviderState,
@@ -15,6 +16,7 @@ import {
 import type { Sensitive, Table } from "../core/lib/index.ts";
 import type { DatabaseState, ModuleState } from "../modules/index.ts";
 import type { Store } from "../core/store/index.ts";
+import type { EnrolledPort } from "./enrolment.ts";
 
 /** All inputs of translation. Equal inputs give the same IR and statuses, whatever the order of changes. */
 export type Inputs = {
@@ -40,6 +42,12 @@ export type Inputs = {
   readonly invalidObjects?: Table<true>;
   /** Where the mesh runs, at `nodesConfiguration`. Without an entry it is assumed to run. */
   readonly meshNodes?: Table<MeshNodes>;
+  /** The roots of the mesh's own CA in PEM, at `nodesConfiguration`. Without them no connection with mTLS succeeds. */
+  readonly meshRoots?: Table<string>;
+  /** The step that each port has reached, with its last settings, by `enrolledPortKey`. A port without an entry is enforced. */
+  readonly enrolmentSteps?: Table<EnrolledPort>;
+  /** What each node of the mesh says about mTLS, by its name. Only statuses read it. */
+  readonly nodeReports?: Table<NodeReport>;
   /** Undefined: invalid parameters have no fallback. */
   readonly inEffect?: InEffect;
   /** The code of each TrafficExtension, by its key and then by class. None: nothing is fetched, and fail strategies apply. */

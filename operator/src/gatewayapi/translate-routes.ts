@@ -22,6 +22,14 @@ import { createFilterServers, createServiceFilters, providersOf, type ServiceFil
 import type { Inputs } from "./inputs.ts";
 import type { BackendTls, BackendTlsView, ServicePolicies } from "./policies/index.ts";
 import { createNodesGrants, indexCapturedTables, type MeshView } from "./mesh/index.ts";
+import {
+  createEnrolledPods,
+  createEnrolments,
+  createReceivers,
+  type EnrolledPods,
+  type Enrolments,
+  type Receivers,
+} from "./mtls/index.ts";
 import { createGrants } from "./refs/index.ts";
 import type { RouteObjects } from "./route-objects.ts";
 import {
@@ -43,6 +51,8 @@ import type { FilterView, GatewaySide, RulesView, TelemetryView } from "./views.
 export type RouteSide = RouteTables & {
   readonly extensions: Extensions;
   readonly failover: Failover;
+  readonly enrolledPods: EnrolledPods;
+  readonly receivers: Receivers;
   /** By Service key. */
   readonly serviceFilters: Table<ServiceFilters>;
   /** By `routeKey`, for those that refer to a Gateway of ours. */
@@ -63,6 +73,7 @@ export type RouteSources = {
   readonly proxies: Table<Proxy, GatewayKey>;
   /** Read it with `meshSettingsOf`. */
   readonly mesh: Table<MeshView>;
+  readonly enrolments?: Enrolments;
   readonly routeObjects: RouteObjects;
   /** By HTTPFilter key. */
   readonly filters: Table<FilterView>;
@@ -108,6 +119,9 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
   const ofProviders = graph.index("backendsOfProviders", filters, (view) => calledBy(view).map(({ key }) => key));
   const serviceFilters = createServiceFilters(graph, store, filters);
   const failover = createFailover(store, { ...gatewaySide, grants, serviceFilters });
+  const enrolments = gatewaySide.enrolments ?? createEnrolments(graph, inputs, gatewaySide.mesh);
+  const enrolledPods = createEnrolledPods(graph, store, enrolments, serviceFilters);
+  const receivers = createReceivers(graph, { ...gatewaySide, enrolments, enrolledPods, serviceFilters });
   const standbys = indexStandbys(graph, store.objects.ServicePolicy);
   const backends = createBackends(
     graph,
@@ -142,12 +156,13 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
       graph.index("clustersOfListeners", gatewaySide.listenerClusters, (names) => names),
     ],
     gatewaySide.podsOf,
+    receivers.clusters,
   );
   // Hosts come last: they join the rules of all routes with the listeners that these are attached to.
-  const live = createLiveTables(graph, listenerGroups, [indexCapturedTables(graph, attachments)]);
+  const live = createLiveTables(graph, listenerGroups, [indexCapturedTables(graph, attachments), receivers.rules]);
   const virtualHosts = createVirtualHosts(
     graph,
-    { ...gatewaySide, serviceFilters },
+    { ...gatewaySide, serviceFilters, receivedRules: receivers.rules },
     live,
     rules,
     extensions.extendHost,
@@ -162,6 +177,8 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
     backendsOfRoute,
     extensions,
     failover,
+    enrolledPods,
+    receivers,
     tlsPolicies: backendTls.policies,
     virtualHosts,
     clusters,

@@ -1,6 +1,6 @@
 // The order of translation: each step reads those before it.
 
-import type { ClientSettings, GatewayKey, Ir, Listener, ProviderOrder } from "../core/ir/index.ts";
+import type { ClientSettings, GatewayKey, Ir, Listener, MeshNode, ProviderOrder } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
 import type { DatabaseOrder } from "../modules/index.ts";
 import {
@@ -92,6 +92,7 @@ import {
   type MeshView,
   withNodes,
 } from "./mesh/index.ts";
+import { createEnrolments, createMeshNodes, type Enrolments, withCallerIdentity, withMtls } from "./mtls/index.ts";
 import { createTelemetry, withRouteAttributes } from "./observability/index.ts";
 import { createGrants, type Grants } from "./refs/index.ts";
 import { createStatuses } from "./status/index.ts";
@@ -144,6 +145,9 @@ export type Translation = {
   readonly tlsPolicies: Table<BackendTlsView>;
   /** Read it with `meshSettingsOf`. */
   readonly mesh: Table<MeshView>;
+  readonly enrolments: Enrolments;
+  /** What each node needs for mTLS, by its name. */
+  readonly meshNodes: Table<MeshNode>;
   /** By name; only ours. */
   readonly xmeshes: Table<XMeshView>;
   /** The times at which statuses change without an edit, in milliseconds. */
@@ -162,7 +166,13 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
   const { rules, filters } = routes;
   // Listeners of connections carry the backends of TCP, TLS and UDP routes in their filter chains, so they come after rules.
   const listeners = createListeners(graph, inputs, { ...side, rules });
-  const captured = createCapturedListeners(graph, inputs, { ...side, rules });
+  const { enrolments } = side;
+  const captured = withCallerIdentity(
+    graph,
+    createCapturedListeners(graph, inputs, { ...side, rules }),
+    enrolments,
+    routes,
+  );
   const extended = graph.derive<Listener>("extendedListeners", {
     keysOf: [listeners, captured],
     compute: (key) => routes.extensions.extendListener(key, listeners.get(key) ?? captured.get(key)),
@@ -170,8 +180,8 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
   // HTTP/3 comes after extensions, some of which rule it out.
   const http3 = createHttp3(graph, inputs, extended, proxies);
   const allListeners = graph.derive<Listener>("allListeners", {
-    keysOf: [extended, http3.listeners],
-    compute: (key) => extended.get(key) ?? http3.listeners.get(key),
+    keysOf: [extended, http3.listeners, routes.receivers.listener],
+    compute: (key) => extended.get(key) ?? http3.listeners.get(key) ?? routes.receivers.listener.get(key),
   });
   const clusterUses = createClusterUses(graph, routes.clusterUses, allListeners, (use) =>
     isDeniedCluster(use, side.backendLimits, routes.clusters),
@@ -209,6 +219,8 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     clientSettings: side.clientSettings,
     tlsPolicies: routes.tlsPolicies,
     mesh: side.mesh,
+    enrolments,
+    meshNodes: createMeshNodes(graph, inputs, enrolments, routes.enrolledPods),
     xmeshes: side.xmeshes,
     deadlines: side.deadlines,
   };
@@ -237,6 +249,7 @@ export function createGatewaySide(
     readonly overlapsOf: OverlapsOf;
     readonly telemetry: Table<TelemetryView>;
     readonly filteredPorts: FilteredPorts;
+    readonly enrolments: Enrolments;
     readonly xmeshes: Table<XMeshView>;
     readonly rateLimitService: RateLimitService;
   } {
@@ -272,7 +285,14 @@ export function createGatewaySide(
     mesh,
     (view) => view.filters,
   );
-  const { readService, ...backends } = createBackendSide(graph, inputs, { grants, authorities, certificates });
+  // Enrolled ports come before backends, whose clusters they change.
+  const enrolments = createEnrolments(graph, inputs, mesh);
+  const { readService, ...backends } = createBackendSide(graph, inputs, {
+    grants,
+    authorities,
+    certificates,
+    enrolments,
+  });
   const rateLimitService = createRateLimitService(graph, classes, rootNamespace);
   const filters = createFilters(graph, inputs, grants, readService, rateLimitService);
   const readBackend = withKeyServers(graph, withUrlBackends(readService, filters), filters);
@@ -310,12 +330,13 @@ export function createGatewaySide(
   const listenerGroups = createListenerGroups(graph, gateways, listenerSets);
   // Hosts of all listeners of a port come before attachment: the most specific listener gets a request.
   const served = createServedHosts(graph, listenerGroups);
-  const { routeObjects, services, filteredPorts } = createMeshRoutes(graph, inputs, mesh);
+  const { routeObjects, services, filteredPorts } = createMeshRoutes(graph, inputs, mesh, enrolments.portsOf);
   const attachPoints = createAttachPoints(graph, listenerGroups, served);
   return {
     classes,
     classFilters,
     mesh,
+    enrolments,
     xmeshes,
     filteredPorts,
     routeObjects,
@@ -363,13 +384,14 @@ type BackendSources = {
   readonly grants: Grants;
   readonly authorities: Authorities;
   readonly certificates: CertificateTables;
+  readonly enrolments: Enrolments;
 };
 
 /** Translates backends and their policies, which do not depend on who refers to them. */
 function createBackendSide(
   graph: Graph,
   { store, settings }: Inputs,
-  { grants, authorities, certificates }: BackendSources,
+  { grants, authorities, certificates, enrolments }: BackendSources,
 ) {
   const targets = policyTargetsIn(store);
   const backendTls = createBackendTls(graph, store, authorities, targets);
@@ -389,6 +411,7 @@ function createBackendSide(
       certificateOf: (namespace, ref) =>
         clientCertificateOf({ kind: "XBackend", namespace }, ref, grants, certificates),
       bypasses: createBypasses(graph, store, guards, podsOf),
+      withMtls: (plain) => withMtls(plain, enrolments),
       isFromFiles: settings.isOnlyController === true,
     },
     settings.clusterDomain,

@@ -16,7 +16,8 @@ import { hashPolicies, trafficSettings } from "./traffic-policy.ts";
 import { upstreamSocket } from "./upstream-socket.ts";
 import { adsConfigSource, encode, type Init, packAny, typeUrl } from "../core/proto/index.ts";
 import { type Build, type Encoded, encodedBody, type ProblemDetail } from "./resource.ts";
-import { upgradeRetryPolicy } from "./retry-policy.ts";
+import { toPod } from "./mesh/index.ts";
+import { alsoIfUnreached, receiverRetryPolicy, upgradeRetryPolicy } from "./retry-policy.ts";
 
 type ClusterInit = Init<typeof ClusterSchema>;
 
@@ -68,6 +69,7 @@ function discovery(cluster: Cluster): ClusterInit {
   // Envoy's TCP proxy counts no attempts, which a composite cluster needs.
   if (endpoints.kind === "failover" && cluster.protocol === "tcp") return aggregate(membersOf(cluster));
   if (endpoints.kind === "failover") return composite(attemptsOf(endpoints.members, ruleRetries !== undefined));
+  if (endpoints.kind === "pod") return toPod(endpoints.port);
   if (endpoints.kind === "none")
     return {
       clusterDiscoveryType: { case: "type", value: Cluster_DiscoveryType.STATIC },
@@ -93,7 +95,7 @@ const sharedParts = new Map<string, Uint8Array>();
 /** The encoded settings that clusters share. With one cluster per Service, there are many. */
 function sharedPart(cluster: Cluster): Uint8Array {
   const { endpoints, protocol, ruleRetries, keepsSessions, hasSessions, isPerClient = false, keepaliveMs } = cluster;
-  const key = `${endpoints.kind} ${protocol} ${ruleRetries !== undefined} ${keepsSessions} ${hasSessions} ${cluster.followsSession} ${cluster.followsPicker}`;
+  const key = `${endpoints.kind} ${protocol} ${ruleRetries !== undefined} ${keepsSessions} ${hasSessions} ${cluster.followsSession} ${cluster.followsPicker} ${cluster.mtls?.carries}`;
   const isPlain =
     (cluster.traffic ?? cluster.credentials ?? cluster.servesTokens) === undefined && endpoints.kind !== "failover";
   const isShared = isPlain && !isPerClient && keepaliveMs === undefined;
@@ -148,10 +150,7 @@ const httpOptions = (
 
 function protocolOptions(
   cluster: Cluster,
-  {
-    idleTimeoutMs = cluster.isPerClient ? perClientIdleTimeoutMs : defaultIdleTimeoutMs,
-    keepsHeaderCase,
-  }: BackendSettings,
+  { idleTimeoutMs = idleTimeoutOf(cluster), keepsHeaderCase }: BackendSettings,
 ): Init<typeof HttpProtocolOptionsSchema> {
   const { protocol, ruleRetries, traffic, endpoints } = cluster;
   const protocolConfig =
@@ -164,14 +163,31 @@ function protocolOptions(
       maxHeadersCount: maxHeaders.count,
       maxResponseHeadersKb: maxHeaders.kibibytes,
     },
-    upstreamProtocolOptions: { case: "explicitHttpConfig", value: { protocolConfig } },
+    upstreamProtocolOptions:
+      endpoints.kind === "pod"
+        ? { case: "useDownstreamProtocolConfig", value: { httpProtocolOptions: {}, http2ProtocolOptions: http2 } }
+        : { case: "explicitHttpConfig", value: { protocolConfig } },
     hashPolicy: hashPolicies(traffic),
     httpFilters: upstreamFilters(cluster),
     // Set once on the cluster instead of on every route.
-    ...(ruleRetries === undefined && { retryPolicy: retryPolicyOf(cluster) }),
+    ...(ruleRetries === undefined && { retryPolicy: ownRetryPolicy(cluster) }),
     ...(endpoints.kind === "attempts" && { retryPolicy: upgradeRetryPolicy(endpoints.clusters.length) }),
   };
 }
+
+function ownRetryPolicy(cluster: Cluster) {
+  if (cluster.endpoints.kind === "pod") return receiverRetryPolicy;
+  const policy = retryPolicyOf(cluster);
+  return cluster.mtls?.carries === "requests" ? alsoIfUnreached(policy) : policy;
+}
+
+function idleTimeoutOf({ mtls, isPerClient }: Cluster): number {
+  if (isPerClient) return perClientIdleTimeoutMs;
+  return mtls?.carries === "requests" ? mtlsIdleTimeoutMs : defaultIdleTimeoutMs;
+}
+
+/** A handshake costs as much as ten requests, and the receiver closes no idle connection earlier. */
+const mtlsIdleTimeoutMs = 60_000;
 
 /**
  * Some servers close idle connections after one second. A request in flight is then lost, and may or may not have been

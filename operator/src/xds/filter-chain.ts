@@ -8,6 +8,7 @@ import { buildHttpConnectionManager } from "./http-connection-manager.ts";
 import { cidrOf } from "./forwarding.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import { type ListenerChain, trustedRanges } from "./listener-chains.ts";
+import { callerEntry, receiverSocket } from "./mesh/index.ts";
 import { type Encoded, encodeResource, type ProblemDetail } from "./resource.ts";
 import { buildTcpProxy } from "./tcp-proxy.ts";
 import { buildNetworkEntries, type NetworkUse } from "./traffic-extension/index.ts";
@@ -85,7 +86,12 @@ function initOf({ chain, place, networkExtensions }: PlacedChain, context: Chain
       transportProtocol: isEncrypted(chain) && !place.quic ? "tls" : "",
       ...(chain.isFromTrusted && { sourcePrefixRanges: trustedRanges(place.clients).flatMap(halvedIfAll).map(cidrOf) }),
     },
-    filters: [...extended.filters, buildNetworkFilter(chain, place, context)],
+    filters: [
+      ...(chain.identifiesPods ? [callerEntry] : []),
+      ...extended.filters,
+      buildNetworkFilter(chain, place, context),
+    ],
+    ...(chain.mtls && { transportSocket: receiverSocket(chain.mtls) }),
     ...(chain.tls === undefined ? {} : { transportSocket: terminating(chain.tls, hasSecret, place.clients?.tls) }),
     // Disconnects a client that connects and sends nothing.
     transportSocketConnectTimeout: durationFromMs(10_000),
@@ -95,15 +101,16 @@ function initOf({ chain, place, networkExtensions }: PlacedChain, context: Chain
 export const isEncrypted = ({ tls, passthrough }: FilterChain): boolean => tls !== undefined || passthrough === true;
 
 function buildNetworkFilter(
-  { http, tcp, tls, isFromTrusted }: ListenerChain,
+  { http, tcp, tls, mtls, isFromTrusted }: ListenerChain,
   { name, accessLog, clients, quic }: PlacedChain["place"],
   { routeTableName }: ChainContext,
 ): NonNullable<ChainInit["filters"]>[number] {
   const statPrefix = quic?.beside ?? name;
+  const ofMtls = mtls && ({ isReceiver: true } as const);
   if (http === undefined)
     return {
       name: "envoy.filters.network.tcp_proxy",
-      configType: { case: "typedConfig", value: buildTcpProxy(tcp, { statPrefix, accessLog, clients }) },
+      configType: { case: "typedConfig", value: buildTcpProxy(tcp, { statPrefix, accessLog, clients, ...ofMtls }) },
     };
   const routeTable = routeTableName(http.routeTable);
   const manager = buildHttpConnectionManager(http, {
@@ -114,6 +121,7 @@ function buildNetworkFilter(
     isFromTrusted: isFromTrusted === true,
     ...(tls?.clients && { validation: tls.clients }),
     ...(quic && { isHttp3: true }),
+    ...ofMtls,
   });
   return {
     name: "envoy.filters.network.http_connection_manager",

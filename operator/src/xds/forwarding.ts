@@ -40,6 +40,11 @@ const mutating = (mutations: readonly Mutation[]): Settings => ({
   ],
 });
 
+/** Envoy removes only the usual spelling of that header. */
+const forgedCertificate = remove("x-forwarded-client_cert");
+
+export const withoutForgedCertificates: Settings = mutating([madeUp, forgedCertificate]);
+
 /**
  * How Envoy finds the client's address, and which forwarding headers it keeps. Without an `internal_address_config` no
  * address is "internal"; with an empty one, Envoy 1.40 lets loopback clients control it with `x-envoy-…`.
@@ -50,8 +55,7 @@ export function forwarding(
   isFromTrusted: boolean,
   forwardsCertificates = false,
 ): Settings {
-  // Envoy removes only the usual spelling of that header.
-  const forged = forwardsCertificates ? [remove("x-forwarded-client_cert")] : [];
+  const forged = forwardsCertificates ? [forgedCertificate] : [];
   // No connection comes from this address, so Envoy keeps the headers and never takes the client's address from them.
   if (trusted?.kind === "pods") return trusting([{ address: "0.0.0.0", prefixLength: 32 }], []);
   if (trusted?.kind === "hops")

@@ -23,6 +23,7 @@ import { forwarding } from "./forwarding.ts";
 import { keepingHeaderCase } from "./header-case.ts";
 import { refuseAmbiguous } from "./ambiguous-requests.ts";
 import { buildHttpFilters, upgradeTypes } from "./filters/index.ts";
+import { callersEntry, receiverSettings } from "./mesh/index.ts";
 import { adsConfigSource } from "../core/proto/index.ts";
 import { buildRequestLogs } from "./request-logs.ts";
 import { withTracing } from "./tracing.ts";
@@ -37,13 +38,15 @@ export type HttpOptions = {
   /** Whether the peers are proxies of `clients.trustedProxies`. */
   readonly isFromTrusted: boolean;
   readonly isHttp3?: true;
+  /** Its peers are Envoys of the mesh or of Gateways, with mTLS. */
+  readonly isReceiver?: true;
   /** Set if its chain asks for client certificates. */
   readonly validation?: ClientValidation;
 };
 
 /** Settings are Envoy's for an edge proxy unless a comment says otherwise: https://www.envoyproxy.io/docs/envoy/latest/configuration/best_practices/edge */
 export function buildHttpConnectionManager(http: HttpConnectionManager, options: HttpOptions): Message {
-  const { statPrefix, routeTable, accessLog, clients = {}, isFromTrusted } = options;
+  const { statPrefix, routeTable, accessLog, clients = {}, isFromTrusted, isReceiver } = options;
   const maxHeadersKibibytes = clients.maxHeadersKibibytes ?? maxHeaders.kibibytes;
   return create(HttpConnectionManagerSchema, {
     statPrefix,
@@ -53,6 +56,7 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
         ? { case: "routeConfig", value: { name: http.routeTable } }
         : { case: "rds", value: { routeConfigName: routeTable, configSource: adsConfigSource() } },
     httpFilters: [
+      ...(isReceiver ? [callersEntry] : []),
       ...refuseUnreadable(clients.trustedProxies, isFromTrusted),
       ...refuseAmbiguous(http, clients),
       ...buildHttpFilters(http, statPrefix),
@@ -62,7 +66,9 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
       ...buildRequestLogs(http),
     ],
     ...withTracing(
-      forwarding(clients.trustedProxies, isFromTrusted, clients.certificateDetails !== undefined),
+      isReceiver
+        ? receiverSettings
+        : forwarding(clients.trustedProxies, isFromTrusted, clients.certificateDetails !== undefined),
       http.tracing,
     ),
     ...clientCertificateHeader(clients, options.validation),
@@ -102,6 +108,8 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
     },
     http2ProtocolOptions: {
       maxConcurrentStreams: 100,
+      // A caller sends upgrades over HTTP/2 to a pod that speaks nothing else.
+      ...(isReceiver && { allowConnect: true }),
       // An upload advances by a window in each round trip. The windows also bound what Envoy buffers for a client.
       initialStreamWindowSize: 512 * 1024,
       initialConnectionWindowSize: 4 * 1024 * 1024,

@@ -2,7 +2,8 @@ export { decoratedAddress, unreadableAddress } from "./client-address.ts";
 export { escapedDotsFilter, methodCaseFilter } from "./ambiguous-requests.ts";
 export { type AdsIdentity, adsIdentityFiles } from "./ads-identity.ts";
 export { type BootstrapOptions, buildBootstrap, type SocketLocation } from "./bootstrap.ts";
-export { type CapturePoint, withPods } from "./mesh/index.ts";
+export { buildSecret } from "./secret.ts";
+export { buildAmendments, callersFilter, callerText, type CapturePoint, receivedMark, withPods } from "./mesh/index.ts";
 export { keepingEarlierSockets } from "./earlier-sockets.ts";
 export { buildDrainingTable } from "./draining-table.ts";
 export {

@@ -9,7 +9,7 @@ import { connectionBufferBytes } from "../filters/index.ts";
 import { boundAddress } from "./bound-address.ts";
 import { type ChainBuild, isEncrypted, matchesOf } from "./filter-chain.ts";
 import { type Init, packAny, typeUrl } from "../core/proto/index.ts";
-import { capturing } from "./mesh/index.ts";
+import { capturing, receiving } from "./mesh/index.ts";
 import { tcpKeepalive } from "./keepalive.ts";
 import { chainsOf } from "./listener-chains.ts";
 import {
@@ -37,16 +37,19 @@ export function buildListener(listener: Listener, chainOf: (name: string) => Cha
     address: boundAddress(listener.bind),
     listenerFilters: [
       ...proxyProtocol(listener.clients?.proxyProtocol),
-      ...(listener.filterChains.some(isEncrypted) ? [tlsInspector] : []),
+      ...(listener.receives || listener.filterChains.some(isEncrypted) ? [tlsInspector] : []),
     ],
     perConnectionBufferLimitBytes: connectionBufferBytes,
     // A listener for captured connections has no socket, and that of QUIC is not TCP.
-    tcpKeepalive: listener.captures || listener.quic ? undefined : tcpKeepalive(listener.clients?.keepaliveMs),
+    tcpKeepalive: isHandedOver(listener) || listener.quic ? undefined : tcpKeepalive(listener.clients?.keepaliveMs),
     ...capturing(listener),
+    ...receiving(listener),
     ...(listener.quic && overQuic(listener)),
   });
   return { encoded: withChains(encodeResource(ListenerSchema, head), chains), problems };
 }
+
+const isHandedOver = ({ captures, receives }: Listener): boolean => (captures ?? receives) !== undefined;
 
 /** The number of `filter_chains` in Listener. */
 const filterChainsField = ListenerSchema.field.filterChains.number;
@@ -94,7 +97,7 @@ function fittingChains(
   for (const chain of chainsOf(listener)) {
     const { encoded, violations = [] } = chainOf(chain.name) ?? {};
     // Where connections are captured, chains are told apart by their names.
-    const matches = listener.captures === undefined ? matchesOf(chain) : [chain.name];
+    const matches = isHandedOver(listener) ? [chain.name] : matchesOf(chain);
     const twice = matches.filter((match) => taken.has(match)).slice(0, 1);
     const wrong = [...twice.map(takenAlready), ...violations];
     if (encoded === undefined || wrong.length > 0) {

@@ -1,7 +1,7 @@
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { RetryPolicySchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { PreviousHostsPredicateSchema } from "@gatewright/crd-types/proto/envoy/extensions/retry/host/previous_hosts/v3/previous_hosts_pb";
-import type { RetryPolicy } from "../core/ir/index.ts";
+import { type RetryPolicy, unreachedHeader } from "../core/ir/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 
 type PolicyInit = Init<typeof RetryPolicySchema>;
@@ -54,3 +54,17 @@ export const upgradeRetryPolicy = (attempts: number): PolicyInit => ({
   numRetries: attempts - 1,
   retryBackOff: { baseInterval: durationFromMs(1), maxInterval: durationFromMs(10) },
 });
+
+/** For a caller with mTLS, whose connection succeeds even if the pod refuses that of the receiver. */
+export const alsoIfUnreached = (policy: PolicyInit): PolicyInit => ({
+  ...policy,
+  retryOn: `${policy.retryOn},retriable-headers`,
+  retriableHeaders: [{ name: unreachedHeader, headerMatchSpecifier: { case: "presentMatch", value: true } }],
+});
+
+/** A receiver has only one pod, so it leaves a failed connection to the caller. */
+export const receiverRetryPolicy: PolicyInit = {
+  retryOn: "refused-stream,reset-before-request",
+  numRetries: 1,
+  retryBackOff: { baseInterval: durationFromMs(1), maxInterval: durationFromMs(10) },
+};

@@ -35,6 +35,7 @@ import { processSettings } from "./bootstrap.ts";
 import { withoutCredentials } from "./extension/index.ts";
 import { encode, messageToJson, packAny } from "../core/proto/index.ts";
 import { viaProviderCalls } from "../filters/index.ts";
+import { closeMtls } from "./mesh/index.ts";
 import { addProviderCalls } from "./provider-calls.ts";
 import { noToken, withoutTokens } from "./static-tokens.ts";
 import { readableMessage } from "./readable.ts";
@@ -60,6 +61,7 @@ export function staticConfig(tables: XdsTables, proxy: ConfigurationKey): JsonOb
   for (const listener of listeners) inlineListener(listener, routeTables, extensions);
   const clusters = decode("cluster", ClusterSchema);
   for (const cluster of clusters) inlineCluster(cluster, endpoints);
+  closeMtls(listeners, clusters);
   const secrets = decode("secret", SecretSchema);
   if (clusters.filter(withoutTokens).length > 0) secrets.push(noToken());
   const staticResources = { listeners, clusters, secrets };

@@ -18,6 +18,7 @@ import { chainKey, createFilterChains } from "./filter-chains.ts";
 import { createFilterSecrets, createTokenClusters } from "./filter-resources.ts";
 import { hasLimits } from "./filters/index.ts";
 import { buildListener } from "./listener.ts";
+import { createBlankResources } from "./mesh/index.ts";
 import { createProblems } from "./problems.ts";
 import {
   type Build,
@@ -151,6 +152,7 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
   const limitedHosts = graph.index("xds limited hosts", ir.virtualHosts, (host, key) => (hasLimits(host) ? [key] : []));
   const limitsIn = createTableLimits(graph, ir, limitedHosts);
   const entries = createSharedEntries(graph, ir, limitedHosts);
+  const blank = createBlankResources(graph, ir.listeners);
   const modulesIn = createTableModules(graph, ir);
   const routeTables = builds("route", [ir.routeTables], (key) =>
     map(ir.routeTables.get(key), (table) => routeBuild(key, table)),
@@ -175,15 +177,18 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
   return {
     cluster: resources(
       "cluster",
-      [ir.clusterUses, tokenClusters],
-      (name, use) => clusterFor(name, use) ?? tokenClusters.get(use),
+      [ir.clusterUses, tokenClusters, blank.cluster],
+      (name, use) => clusterFor(name, use) ?? tokenClusters.get(use) ?? blank.cluster.get(use),
     ),
     endpoint: resources("endpoint", [ir.clusterUses], (name) => endpoints.get(name)?.encoded),
     secret: resources("secret", [ir.secretUses, ofFilters.uses, ...bundleUses], (name) => secrets.get(name)?.encoded),
     extension: resources(
       "extension",
-      [extensionGroups, entries],
-      (name, key) => map(extensionGroups.get(key), (group) => buildExtensionGroup(name, group)) ?? entries.get(key),
+      [extensionGroups, entries, blank.extension],
+      (name, key) =>
+        map(extensionGroups.get(key), (group) => buildExtensionGroup(name, group)) ??
+        entries.get(key) ??
+        blank.extension.get(key),
     ),
     listener: resources("listener", [listenerUses], (_, key) => {
       const [first] = [...(listenerUses.get(key) ?? [])].sort();

@@ -1,5 +1,8 @@
 import { type Any, durationFromMs } from "@bufbuild/protobuf/wkt";
-import { TcpProxySchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/tcp_proxy/v3/tcp_proxy_pb";
+import {
+  TcpProxySchema,
+  UpstreamConnectMode,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/network/tcp_proxy/v3/tcp_proxy_pb";
 import {
   type AccessLog,
   bypassing,
@@ -20,13 +23,25 @@ const backoffOptions = { baseInterval: durationFromMs(5), maxInterval: durationF
 
 const closesAll: TcpProxy = { backends: [], failingWeight: 0 };
 
+/** Otherwise the pod would get a connection from a caller that is then refused. There is only one pod to try. */
+const afterHandshake = {
+  upstreamConnectMode: UpstreamConnectMode.ON_DOWNSTREAM_TLS_HANDSHAKE,
+  maxEarlyDataBytes: 16_384,
+  maxConnectAttempts: 1,
+};
+
 export type TcpOptions = {
   readonly statPrefix: string;
   readonly accessLog: AccessLog | undefined;
   readonly clients: ClientSettings | undefined;
+  /** The handshake of mTLS decides whether the caller may connect. */
+  readonly isReceiver?: true;
 };
 
-export function buildTcpProxy(tcp: TcpProxy = closesAll, { statPrefix, accessLog, clients }: TcpOptions): Any {
+export function buildTcpProxy(
+  tcp: TcpProxy = closesAll,
+  { statPrefix, accessLog, clients, isReceiver }: TcpOptions,
+): Any {
   // Routes come and go, and a client that kept its connection would bypass the routes that come later.
   const bypassesRoutes = tcp.backends.some(({ cluster }) => cluster === originalDestination);
   return packAny(TcpProxySchema, {
@@ -39,6 +54,7 @@ export function buildTcpProxy(tcp: TcpProxy = closesAll, { statPrefix, accessLog
     ...(tcp.backends.some(({ members }) => members) && { backoffOptions }),
     idleTimeout: durationFromMs(bypassesRoutes ? bypassing.idleMs : (clients?.tcpIdleTimeoutMs ?? defaultIdleMs)),
     ...(bypassesRoutes && { maxDownstreamConnectionDuration: durationFromMs(bypassing.patienceMs) }),
+    ...(isReceiver && afterHandshake),
     accessLog: accessLog === undefined ? [] : [buildAccessLog(accessLog)],
   });
 }

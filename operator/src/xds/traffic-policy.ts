@@ -16,6 +16,7 @@ import {
 } from "../core/ir/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import { pickedEndpoint, sessionEndpoint } from "../filters/index.ts";
+import { plainCheck, plainCheckSockets } from "./mesh/index.ts";
 
 type ClusterInit = Init<typeof ClusterSchema>;
 type CheckInit = Init<typeof HealthCheckSchema>;
@@ -27,6 +28,7 @@ export function trafficSettings(cluster: Cluster): ClusterInit {
     ...balancing(cluster),
     circuitBreakers: { thresholds: [{ ...noLimits, ...limits, ...(retryBudget && buildBudget(retryBudget)) }] },
     ...(healthCheck && { healthChecks: [buildHealthCheck(healthCheck, cluster)] }),
+    ...(checksWithoutMtls(cluster) && { transportSocketMatches: plainCheckSockets }),
     ...(outliers && outlierDetection(outliers)),
   };
 }
@@ -93,7 +95,7 @@ function balancing({
   endpoints,
   traffic = {},
 }: Cluster): ClusterInit {
-  if (endpoints.kind === "attempts" || endpoints.kind === "failover")
+  if (endpoints.kind === "attempts" || endpoints.kind === "failover" || endpoints.kind === "pod")
     return { lbPolicy: Cluster_LbPolicy.CLUSTER_PROVIDED };
   if (followsSession) return byMetadata(sessionEndpoint);
   if (followsPicker) return byMetadata(pickedEndpoint);
@@ -141,7 +143,11 @@ const buildHealthCheck = (check: HealthCheck, cluster: Cluster): CheckInit => ({
   // An open connection would hide that the endpoint accepts no new ones.
   reuseConnection: false,
   healthChecker: checker(check, cluster),
+  ...(checksWithoutMtls(cluster) && { transportSocketMatchCriteria: plainCheck }),
 });
+
+const checksWithoutMtls = ({ mtls, traffic }: Cluster): boolean =>
+  mtls !== undefined && traffic?.healthCheck?.port !== undefined;
 
 const range = (first: number, last: number) => ({ start: BigInt(first), end: BigInt(last + 1) });
 

@@ -47,10 +47,10 @@ export function createTrustBundles(graph: Graph, { listeners, clusters, clusterU
 }
 
 const trustOfListener = ({ filterChains }: Listener): readonly string[] =>
-  filterChains.flatMap(({ tls }) => tls?.clients?.authorities ?? []);
+  filterChains.flatMap(({ tls, mtls }) => tls?.clients?.authorities ?? mtls?.roots ?? []);
 
-const trustOfCluster = ({ tls }: Cluster): readonly string[] =>
-  tls?.authorities.kind === "bundle" ? [tls.authorities.pem] : [];
+const trustOfCluster = ({ tls, mtls }: Cluster): readonly string[] =>
+  tls?.authorities.kind === "bundle" ? [tls.authorities.pem] : [mtls?.roots ?? []].flat();
 
 const members = <V>(keys: ReadonlySet<string> | undefined, table: Table<V>): readonly V[] =>
   [...(keys ?? [])].flatMap((key) => table.get(key) ?? []);

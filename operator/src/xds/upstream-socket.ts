@@ -4,14 +4,18 @@ import { ProxyProtocolUpstreamTransportSchema } from "@gatewright/crd-types/prot
 import { RawBufferSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/raw_buffer/v3/raw_buffer_pb";
 import type { Cluster } from "../core/ir/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
+import { callerSocket } from "./mesh/index.ts";
 import { upstreamTlsSocket } from "./upstream-tls.ts";
 
-/** TLS, the PROXY protocol, or both. Undefined: neither. */
+/** The mesh's mTLS; or else TLS, the PROXY protocol, or both. Undefined: none. */
 export function upstreamSocket({
   tls,
   protocol,
   proxyProtocol,
+  mtls,
+  endpoints,
 }: Cluster): Init<typeof TransportSocketSchema> | undefined {
+  if (mtls !== undefined) return endpoints.kind === "eds" ? callerSocket(mtls) : undefined;
   const inner = tls && upstreamTlsSocket(tls, protocol);
   if (proxyProtocol === undefined) return inner;
   const value = packAny(ProxyProtocolUpstreamTransportSchema, {

@@ -7,12 +7,13 @@ import { fileURLToPath } from "node:url";
 import { type AdsServer, createAdsServer } from "../../../operator/src/serve/ads/index.ts";
 import { createDelivery } from "../../../operator/src/serve/delivery/index.ts";
 import { nodesConfiguration } from "../../../operator/src/core/ir/index.ts";
-import { silentLogger } from "../../../operator/src/core/lib/index.ts";
+import { silentLogger, systemClock } from "../../../operator/src/core/lib/index.ts";
 import {
   createNodeNetwork,
   type NodeNetwork,
   type PodAnswer,
 } from "../../../operator/src/commands/node/testing/index.ts";
+import { createIssuedKeys, type IssuedKeys } from "../../../operator/src/mesh/keys/index.ts";
 import { createReconciler, type Reconciler } from "../../../operator/src/serve/reconcile/index.ts";
 import { checkExtension, withPods } from "../../../operator/src/xds/index.ts";
 import { until } from "../../lab/testing/until.ts";
@@ -21,10 +22,16 @@ import { changeOf, controllerName, parseManifests, rootNamespace, toChange } fro
 
 export const main = fileURLToPath(new URL("../../../operator/src/main.ts", import.meta.url));
 
+/** The group root may reach enrolled ports without mTLS. */
+const asInChart = ["--regid=15001", "--clear-groups"];
+
 /** A node with pods, the real `gatewright node` on it, and an operator's pipeline that serves it. */
 export type MeshNode = {
   readonly network: NodeNetwork;
   readonly reconciler: Reconciler;
+  readonly keys: IssuedKeys;
+  /** Waits until Envoy has accepted all that follows from the calls so far. */
+  readonly untilApplied: () => Promise<unknown>;
   /** Puts the objects of a YAML text in place of those with the same names. */
   readonly apply: (text: string) => void;
   /** Removes an object, as `HTTPRoute shop/cart`. */
@@ -55,7 +62,14 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
   const adsPath = join(folder, "ads.sock");
   const network = await createNodeNetwork(pods, isBridged);
   const modules = createDelivery({ logger: silentLogger, cacheFolder: join(folder, "modules") });
-  const ads: AdsServer = createAdsServer({ logger: silentLogger, ...modules.serving });
+  const keys = createIssuedKeys({ logger: silentLogger, clock: systemClock });
+  const ads: AdsServer = createAdsServer({
+    logger: silentLogger,
+    ...modules.serving,
+    // A Unix socket has no certificates.
+    authorize: ({ nodeCluster, nodeId }) => ({ kind: "proxy", key: nodeCluster, node: nodeId }),
+    openSecrets: keys.open,
+  });
   await ads.listen(`unix:${adsPath}`);
   const reconciler = createReconciler({
     logger: silentLogger,
@@ -64,6 +78,7 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
     publisher: ads,
     modules,
   });
+  keys.follow(reconciler);
   reconciler.synced();
   const agents: ChildProcess[] = [];
   const namespaces = new Map<string, string>();
@@ -87,6 +102,12 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
   return {
     network,
     reconciler,
+    keys,
+    untilApplied: async () => {
+      await reconciler.settled();
+      await keys.issued();
+      return await until("Envoy's answers", async () => ads.clients().every(({ isCurrent }) => isCurrent) || undefined);
+    },
     apply: (text) => reconciler.apply(parseManifests(text).map(toChange)),
     remove: (reference) => {
       const [kind = "", key = ""] = reference.split(" ");
@@ -129,7 +150,14 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
         "--drain-seconds=5",
         ...more,
       ];
-      const child = network.start(process.execPath, ["--conditions=source", main, "node", ...options]);
+      const child = network.start("setpriv", [
+        ...asInChart,
+        process.execPath,
+        "--conditions=source",
+        main,
+        "node",
+        ...options,
+      ]);
       agents.push(child);
       if (process.env["SHOW_AGENT"]) child.stderr?.pipe(process.stderr);
       child.stderr?.on("data", (chunk: Buffer) => (log += chunk.toString()));

@@ -14,6 +14,8 @@ const identity = { issuer: "https://a.example" };
 export const edgeCases: readonly Case[] = [
   ...[
     { targetRefs: [{ kind: "Gateway", name: "a" }] },
+    { mtls: { callers: [{ type: "Gateway", gateway: { name: "a" } }] } },
+    { mtls: { callers: [{ type: "Gateway", serviceAccount: { name: "*" } }] } },
     { loadBalancing: { algorithm: "RingHash" } },
     {
       loadBalancing: {

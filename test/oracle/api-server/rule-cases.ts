@@ -331,6 +331,10 @@ export const writtenRuleCases: readonly Case[] = [
     targetRefs: [{ group: "gateway.networking.x-k8s.io", kind: "XBackend", name: "a" }],
     unverifiedTLS: {},
   }),
+  object("ServicePolicy", "config.aether.io/v1", {
+    targetRefs: [{ group: "gateway.networking.x-k8s.io", kind: "XBackend", name: "a" }],
+    mtls: {},
+  }),
   ...[
     { type: "EndpointSelector", endpointSelector: { matchLabels: { "-": "a" } } },
     { type: "ExternalHostname", externalHostname: { hostname: "a.b.svc.cluster.local" } },

@@ -24,7 +24,36 @@ type MeshPolicy struct {
 	// +optional
 	// +kubebuilder:default=Open
 	FailureMode MeshFailureMode `json:"failureMode,omitempty"`
+
+	// Identity configures the certificates for Services whose ServicePolicy sets `mtls`.
+	//
+	// +optional
+	Identity *MeshIdentity `json:"identity,omitempty"`
 }
+
+// MeshIdentity configures the certificates with which pods, Gateways and Services prove who they are. It is experimental.
+type MeshIdentity struct {
+	// TrustDomain begins each SPIFFE ID. Requests to enrolled Services can fail while it changes. Default:
+	// `cluster.local`.
+	//
+	// +optional
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([a-z0-9._-]*[a-z0-9])?$`
+	TrustDomain *string `json:"trustDomain,omitempty"`
+
+	// PeerBundles are the names of ClusterTrustBundles with further roots. Each of these roots can issue any identity.
+	//
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=16
+	PeerBundles []TrustBundleName `json:"peerBundles,omitempty"`
+}
+
+// TrustBundleName is the name of a ClusterTrustBundle.
+//
+// +kubebuilder:validation:MinLength=1
+// +kubebuilder:validation:MaxLength=1024
+type TrustBundleName string
 
 // ConsumerRoutePolicy says whether routes may refer to a Service in another namespace as their parent.
 //

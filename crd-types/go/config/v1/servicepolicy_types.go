@@ -51,6 +51,7 @@ type ServicePolicyList struct {
 // ServicePolicySpec is the settings and their Services.
 //
 // +kubebuilder:validation:XValidation:message="protocol and unverifiedTLS cannot be set for an XBackend, which has its own protocol and tls",rule="!(has(self.protocol) || has(self.unverifiedTLS)) || self.targetRefs.all(ref, ref.kind != 'XBackend')"
+// +kubebuilder:validation:XValidation:message="mtls can be set only for Services",rule="!has(self.mtls) || self.targetRefs.all(ref, ref.kind == 'Service')"
 type ServicePolicySpec struct {
 	// TargetRefs are the Services, ServiceImports and XBackends, in the same namespace.
 	//
@@ -130,6 +131,12 @@ type ServicePolicySpec struct {
 	//
 	// +optional
 	UnverifiedTLS *UnverifiedTLS `json:"unverifiedTLS,omitempty"`
+
+	// MTLS makes pods and Gateways reach the Services with mutual TLS, and limits who may call. It also applies where
+	// another policy without `mtls` takes precedence. It needs the mesh, and is experimental.
+	//
+	// +optional
+	MTLS *MTLS `json:"mtls,omitempty"`
 }
 
 // LoadBalancing chooses an endpoint for each request.
@@ -444,7 +451,8 @@ type Interval string
 
 // ServicePolicyStatus says whether a ServicePolicy is accepted.
 type ServicePolicyStatus struct {
-	// Conditions say whether the policy is accepted. `Accepted` is always set.
+	// Conditions say whether the policy is accepted. `Accepted` is always set. `Programmed` says whether the nodes enforce
+	// `mtls`.
 	//
 	// +optional
 	// +listType=map

@@ -1,4 +1,4 @@
-export { createAuthority, issueCertificate, lifetimeFrom } from "./authority.ts";
+export { createAuthority, issueCertificate, type KeyPair, lifetimeFrom } from "./authority.ts";
 export { nodeClusterOf } from "../../core/ir/index.ts";
 export { authorizeProxy, type ConnectingProxy } from "./authorize-proxy.ts";
 export { createIdentity, type Identity, type IdentityOptions } from "./identity.ts";

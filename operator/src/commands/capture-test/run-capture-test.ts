@@ -1,13 +1,17 @@
 import { lookup } from "node:dns/promises";
 import { get } from "node:http";
+import { reportPath } from "../../core/ir/index.ts";
 import { type Logger, messageOf, pause } from "../../core/lib/index.ts";
 import { serveHealth } from "../../core/telemetry/index.ts";
+import { createDialTest } from "./dial-test.ts";
 
 export type CaptureTestOptions = {
   /** The host name of a Service without endpoints, which the node captures. */
   readonly service: string;
   /** The port of that Service, and of this process's `/healthz` and `/readyz`. */
   readonly port: number;
+  /** An IP address of the node. Without it, mTLS is not tested. */
+  readonly nodeAddress?: string | undefined;
   readonly logger: Logger;
   readonly ending: AbortSignal;
 };
@@ -19,7 +23,13 @@ const timeoutMs = 2_000;
  * Sends requests from a pod to a Service that only the node's Envoy answers for, and is ready while they succeed. Throws if the port
  * cannot be opened. docs/adr/0059-a-pod-tests-each-nodes-capture.md
  */
-export async function runCaptureTest({ service, port, logger, ending }: CaptureTestOptions): Promise<void> {
+export async function runCaptureTest({
+  service,
+  port,
+  nodeAddress,
+  logger,
+  ending,
+}: CaptureTestOptions): Promise<void> {
   let problem: string | undefined = "the test is starting";
   let address: string | undefined;
 
@@ -33,7 +43,8 @@ export async function runCaptureTest({ service, port, logger, ending }: CaptureT
     return await request(address, port);
   }
 
-  const health = await serveHealth(port, [{ name: "capture", problem: () => problem }]);
+  const reports = nodeAddress === undefined ? {} : { [reportPath]: createDialTest(nodeAddress, port) };
+  const health = await serveHealth(port, [{ name: "capture", problem: () => problem }], reports);
   while (!ending.aborted) {
     const outcome = await test();
     if (outcome !== problem) logger[outcome ? "warn" : "info"]({}, outcome ?? "the node captures this pod's requests");

@@ -6,6 +6,7 @@ import { logFormatOption, logLevelOption, wholeNumber } from "./options.ts";
 type Options = {
   readonly service: string;
   readonly port: number;
+  readonly nodeAddress?: string;
   readonly logLevel?: LogLevel;
   readonly logFormat: LogFormat;
 };
@@ -19,19 +20,20 @@ export function captureTestCommand(io: Io, finish: Finish): Command {
         .argParser(wholeNumber(1, 65_535))
         .default(15_020),
     )
+    .option("--node-address <ip>", "an address of the node, which says what to dial in order to test mTLS")
     .addOption(logLevelOption())
     .addOption(logFormatOption())
     .addHelpText("after", "\nExit codes: 0 stopped by a signal, 2 could not run.\n")
     .action(async (options: Options) => finish(await run(io, options)));
 }
 
-async function run(io: Io, { service, port, logLevel = "info", logFormat }: Options): Promise<ExitCode> {
+async function run(io: Io, { service, port, nodeAddress, logLevel = "info", logFormat }: Options): Promise<ExitCode> {
   const { runCaptureTest } = await import("../capture-test/index.ts");
   const logger = createLogger({ level: logLevel, format: logFormat, write: io.err });
   const ending = new AbortController();
   const stopListening = io.onEndRequest(() => ending.abort());
   try {
-    await runCaptureTest({ service, port, logger, ending: ending.signal });
+    await runCaptureTest({ service, port, nodeAddress, logger, ending: ending.signal });
     return exitCodes.ok;
   } catch (error) {
     io.err(`error: ${printable(messageOf(error))}\n`);

@@ -2,6 +2,7 @@ import { deepEqual, type Logger, messageOf } from "../../core/lib/index.ts";
 import type { CapturePoint } from "../../xds/index.ts";
 import { formatCaptureTest, type TestTarget } from "./capture-test.ts";
 import type { Capture } from "./captures.ts";
+import type { Enforcer } from "./enforcer.ts";
 import { formatFlag } from "./flags.ts";
 import type { Lapses } from "./lapses.ts";
 import { applyRules, listTable } from "./nft.ts";
@@ -46,6 +47,7 @@ export function createCaptureKeeper(
   { point, run, logger, testTarget }: KeeperOptions,
   lapses: Pick<Lapses, "onWritten">,
   onChange: (captures: readonly Capture[]) => void,
+  enforcer: Omit<Enforcer, "set" | "report">,
 ): CaptureKeeper {
   let wanted: readonly Capture[] | undefined;
   let inEffect: readonly Capture[] | undefined;
@@ -65,7 +67,8 @@ export function createCaptureKeeper(
       const [captures, wasPaused] = [wanted, isPaused];
       if (captures === undefined) return;
       const tested = testTarget?.();
-      if (captures.length > 0 || tested !== undefined) await routeReplies(point, run);
+      const mtls = await enforcer.prepare();
+      if (captures.length > 0 || tested !== undefined || mtls.isEnforced) await routeReplies(point, run);
       const startedMs = performance.now();
       // The table is written as well: somebody may have deleted it, or all rules of the node.
       await applyRules(
@@ -73,6 +76,7 @@ export function createCaptureKeeper(
         formatTable(point) +
           formatCaptures(captures, inEffect ?? []) +
           formatCaptureTest(point, tested) +
+          mtls.commands +
           formatPause(wasPaused ? point.addresses : []) +
           formatFlag("owner", point.port, !wasPaused) +
           formatFlag("alive", point.port, true) +
@@ -83,7 +87,7 @@ export function createCaptureKeeper(
       lapses.onWritten(startedMs, captures);
       if (!deepEqual(inEffect, captures)) onChange(captures);
       inEffect = captures;
-      done = wasPaused === isPaused && deepEqual(wanted, captures);
+      done = mtls.onWritten() && wasPaused === isPaused && deepEqual(wanted, captures);
     }
   }
 
@@ -118,7 +122,7 @@ export function createCaptureKeeper(
     leave,
     close: async () => {
       await leave();
-      if (inEffect?.length === 0) {
+      if (inEffect?.length === 0 && !enforcer.isInUse()) {
         await run("nft", ["-f", "-"], formatRemoval());
         await removeReplyRouting(point, run);
       } else if ((await run("nft", [`list table ${stayClosedTable}`])).code !== 0)

@@ -2,6 +2,7 @@
 import { lookup } from "node:dns/promises";
 import { type Logger, messageOf, systemClock } from "../../core/lib/index.ts";
 import type { CapturePoint } from "../../xds/index.ts";
+import { jumpTo } from "./mtls-chains.ts";
 import { families, isOf, lines, openTimeout, replaceChain, table } from "./nft.ts";
 
 /**
@@ -40,7 +41,8 @@ export function formatCaptureTest(
 ): string {
   const family = target && families.find((each) => isOf(each, target.address));
   const node = family && addresses.find((address) => isOf(family, address));
-  const chain = (...rules: readonly string[]) => replaceChain("test", "nat hook output priority -105", rules);
+  const chain = (...rules: readonly string[]) =>
+    replaceChain("test", "nat hook output priority -105", [jumpTo("captureOwn"), ...rules]);
   if (target === undefined || family === undefined || node === undefined) return lines(...chain());
   const { ip, suffix } = family;
   const backend = transparentMark === undefined ? node : `${ip} saddr`;

@@ -1,8 +1,13 @@
-import { capturedMetadata, consumerOf, filteredAction, passedOnChain } from "../../core/ir/index.ts";
+import { callerFilter, capturedMetadata, consumerOf, filteredAction, passedOnChain } from "../../core/ir/index.ts";
 import { isFields } from "../../core/lib/index.ts";
 
 /** A filter chain of Envoy. */
-export type Chain = { readonly name: string; readonly isHttp: boolean };
+export type Chain = {
+  readonly name: string;
+  readonly isHttp: boolean;
+  /** Its connections call enrolled ports with the identity of their pod. */
+  readonly identifiesPods?: true;
+};
 
 export type KnownPod = {
   readonly address: string;
@@ -41,19 +46,28 @@ function capturesOf(listener: unknown): readonly Capture[] {
   const chains = list(listener, "filter_chains").map((chain) => ({
     name: String(field(chain, "name")),
     isHttp: field(list(chain, "filters").at(-1), "name") === "envoy.filters.network.http_connection_manager",
+    ...(hasCallerFilter(chain) && { identifiesPods: true as const }),
   }));
   const consumers = chains.filter(({ name }) => consumerOf(name) !== undefined);
   const others = chains.find((chain) => !consumers.includes(chain) && chain.name !== passedOnChain);
   const matcher = field(listener, "filter_chain_matcher");
   const isFiltered = field(matcher, "on_no_match", "action", "name") === filteredAction;
   const known = consumers.length === 0 ? undefined : podsOf(matcher, consumers);
+  return socketsOf(listener).map(({ address, port }) => {
+    const pods = known?.filter((pod) => isIPv6(pod.address) === isIPv6(address));
+    return { address, port, others, pods, isFiltered, isClosed };
+  });
+}
+
+export const hasCallerFilter = (chain: unknown): boolean =>
+  list(chain, "filters").some((filter) => field(filter, "name") === callerFilter);
+
+export function socketsOf(listener: unknown): readonly Pick<Capture, "address" | "port">[] {
   return [listener, ...list(listener, "additional_addresses")]
     .map((each) => field(each, "address", "socket_address"))
     .flatMap((socket) => {
       const [address, port] = [field(socket, "address"), field(socket, "port_value")];
-      if (typeof address !== "string" || typeof port !== "number") return [];
-      const pods = known?.filter((pod) => isIPv6(pod.address) === isIPv6(address));
-      return { address, port, others, pods, isFiltered, isClosed };
+      return typeof address === "string" && typeof port === "number" ? { address, port } : [];
     });
 }
 
@@ -71,13 +85,13 @@ function podsOf(matcher: unknown, consumers: readonly Chain[]): readonly KnownPo
 
 export const isIPv6 = (address: string): boolean => address.includes(":");
 
-function field(value: unknown, ...path: readonly string[]): unknown {
+export function field(value: unknown, ...path: readonly string[]): unknown {
   let found = value;
   for (const name of path) found = isFields(found) ? found[name] : undefined;
   return found;
 }
 
-function list(value: unknown, name: string): readonly unknown[] {
+export function list(value: unknown, name: string): readonly unknown[] {
   const found = field(value, name);
   return Array.isArray(found) ? found : [];
 }

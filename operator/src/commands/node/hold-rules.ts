@@ -25,6 +25,18 @@ export const holdObjects = (family: Family): readonly string[] => {
     // Ports with consumer routes, and those of them that fail closed.
     addSet(`consumed${suffix}`, `${type} . inet_service`),
     addSet(`closed${suffix}`, `${type} . inet_service`),
+    ...traitObjects(family),
+    // Clients that are held now, and those that were held and are not held again.
+    addDynamicSet(`holding${suffix}`, type, maxHold),
+    addDynamicSet(`held${suffix}`, type, "1h"),
+    ...replaceChain(`hold${suffix}`, undefined, holdChain(family)),
+  ];
+};
+
+/** The sets of the known pods and their traits, and the chain that learns those. */
+export function traitObjects(family: Family): readonly string[] {
+  const { suffix, type } = family;
+  return [
     addSet(`pods${suffix}`, type),
     // A set must be declared exactly as in earlier versions, because their table may still exist. So longer timeouts
     // are set by the rules, and not in the declaration.
@@ -32,13 +44,9 @@ export const holdObjects = (family: Family): readonly string[] => {
       addDynamicSet(`${trait.seen}${suffix}`, type, "1h"),
       addDynamicSet(`${trait.values}${suffix}`, `${type} . ${trait.type}`, "2h"),
     ]),
-    // Clients that are held now, and those that were held and are not held again.
-    addDynamicSet(`holding${suffix}`, type, maxHold),
-    addDynamicSet(`held${suffix}`, type, "1h"),
     ...replaceChain(`learn${suffix}`, undefined, learnChain(family)),
-    ...replaceChain(`hold${suffix}`, undefined, holdChain(family)),
   ];
-};
+}
 
 const learnChain = ({ suffix, ip }: Family): readonly string[] =>
   traits.flatMap(({ seen, values, field }) => {
@@ -62,28 +70,34 @@ function holdChain({ suffix, ip }: Family): readonly string[] {
   ];
 }
 
-/** Notes the traits of the pod that has sent a packet. */
-export const learnRule = ({ suffix, ip }: Family): string => `${ip} saddr @pods${suffix} jump learn${suffix}`;
+/** Notes the traits of the pod that has sent a packet. On the loopback, Envoy sends packets with the addresses of pods. */
+export const learnRule = ({ suffix, ip }: Family): string => `${ip} saddr @pods${suffix} iif != lo jump learn${suffix}`;
+
+/** Each matches packets from a pod that the node does not know. */
+export const unknownPodMatches = ({ suffix, ip }: Family): readonly string[] => [
+  `${ip} saddr != @pods${suffix}`,
+  // A new pod has the address of a pod whose end has not been reported yet.
+  ...traits.map(
+    ({ seen, values, field }) => `${ip} saddr @${seen}${suffix} ${ip} saddr . ${field} != @${values}${suffix}`,
+  ),
+];
 
 /** The rules that hold new connections. They go at the start of the NAT chain that captures, which sees only the first packet of a connection. */
-export function holdRules({ suffix, ip }: Family): readonly string[] {
-  const consumed = `${ip} daddr . tcp dport @consumed${suffix}`;
-  return [
-    `${consumed} ${ip} saddr != @pods${suffix} jump hold${suffix}`,
-    // A new pod has the address of a pod whose end has not been reported yet.
-    ...traits.map(
-      ({ seen, values, field }) =>
-        `${consumed} ${ip} saddr @${seen}${suffix} ${ip} saddr . ${field} != @${values}${suffix} jump hold${suffix}`,
-    ),
-  ];
-}
+export const holdRules = (family: Family): readonly string[] =>
+  unknownPodMatches(family).map(
+    (match) => `${family.ip} daddr . tcp dport @consumed${family.suffix} ${match} jump hold${family.suffix}`,
+  );
+
+export const forgetTraits = ({ suffix }: Family, addresses: readonly string[]): readonly string[] =>
+  traits.flatMap(({ seen }) => deleteElements(`${seen}${suffix}`, addresses));
 
 /** Replaces the ports and pods of a family, and forgets what the kernel has noted about addresses whose pod has changed. */
 export function holdElements(
-  { suffix }: Family,
+  family: Family,
   captures: readonly Capture[],
   before: readonly Capture[],
 ): readonly string[] {
+  const { suffix } = family;
   const known = knownPods(captures);
   const changed = [...known.symmetricDifference(knownPods(before))].map(addressOf);
   const consumed = captures.filter(({ pods }) => pods !== undefined);
@@ -91,7 +105,8 @@ export function holdElements(
     ...replaceElements(`consumed${suffix}`, consumed.map(elementOf)),
     ...replaceElements(`closed${suffix}`, consumed.filter(({ isClosed }) => isClosed).map(elementOf)),
     ...replaceElements(`pods${suffix}`, [...known].map(addressOf)),
-    ...[...traits.map(({ seen }) => seen), "held"].flatMap((set) => deleteElements(`${set}${suffix}`, changed)),
+    ...forgetTraits(family, changed),
+    ...deleteElements(`held${suffix}`, changed),
   ];
 }
 

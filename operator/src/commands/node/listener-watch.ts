@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type AdminAddress, askAdmin } from "../../serve/envoy/index.ts";
 import { type Capture, readCaptures } from "./captures.ts";
+import { callersPath, type Enforcement, readEnforcement } from "./enforcement.ts";
 
 /** Counters that change whenever a listener comes into use, changes or goes. */
 const counters = "/stats?usedonly&filter=%5Elistener_manager%5C.(listener_|total_listeners_)";
@@ -17,16 +18,22 @@ const askTwice = async (admin: AdminAddress, path: string) =>
 /** Calls `onCaptures` whenever Envoy's listeners change, and with undefined while Envoy does not respond. Returns how to stop. */
 export function watchListeners(
   admin: AdminAddress,
-  onCaptures: (captures: readonly Capture[] | undefined) => void,
+  onCaptures: (captures: readonly Capture[] | undefined, enforcement?: Enforcement) => void,
 ): () => void {
   const watching = new AbortController();
   let seen: string | undefined;
 
   async function read(counted: string | undefined): Promise<void> {
     const dump = counted === undefined ? undefined : await askTwice(admin, "/config_dump?resource=dynamic_listeners");
+    const listeners: unknown = dump?.status === 200 ? JSON.parse(dump.body) : undefined;
+    const readCallers = async () => (await askTwice(admin, callersPath))?.body ?? "";
+    const enforcement = listeners === undefined ? undefined : await readEnforcement(listeners, readCallers);
     if (watching.signal.aborted) return;
-    seen = dump?.status === 200 ? counted : undefined;
-    onCaptures(dump?.status === 200 ? readCaptures(JSON.parse(dump.body)) : undefined);
+    // No counter of listeners changes when the identities arrive.
+    const isComplete =
+      enforcement !== undefined && (enforcement.kind !== "enforced" || enforcement.pending.length === 0);
+    seen = isComplete ? counted : undefined;
+    onCaptures(listeners === undefined ? undefined : readCaptures(listeners), enforcement);
   }
 
   async function poll(): Promise<void> {

@@ -4,14 +4,15 @@ import type { RunProgram } from "./run-program.ts";
 
 export const table = "inet gatewright";
 
-export type Family = { readonly suffix: "4" | "6"; readonly type: string; readonly ip: string };
+/** `suffix` ends the names of its sets and chains. */
+export type Family = { readonly suffix: string; readonly type: string; readonly ip: "ip" | "ip6" };
 
 export const families: readonly Family[] = [
   { suffix: "4", type: "ipv4_addr", ip: "ip" },
   { suffix: "6", type: "ipv6_addr", ip: "ip6" },
 ];
 
-export const isOf = ({ suffix }: Family, address: string): boolean => isIPv6(address) === (suffix === "6");
+export const isOf = ({ ip }: Family, address: string): boolean => isIPv6(address) === (ip === "ip6");
 
 /**
  * nft 1.1.3 stores a key of a single `type` in a form that crashes nft 1.0.6 whenever it reads the sets of any table. That would stop a

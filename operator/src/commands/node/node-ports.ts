@@ -1,3 +1,4 @@
+import { reportPath } from "../../core/ir/index.ts";
 import { fieldOf, messageOf } from "../../core/lib/index.ts";
 import { type Endpoints, serveHealth, serveMetrics } from "../../core/telemetry/index.ts";
 import type { Node } from "./start-node.ts";
@@ -9,12 +10,12 @@ export type NodePorts =
 /** Serves health and metrics. The ports are also a lock: only the process that has them writes the node's captures. */
 export async function openNodePorts(
   { healthPort, metricsPort }: { readonly healthPort: number; readonly metricsPort: number },
-  { problem, metrics }: Pick<Node, "problem" | "metrics">,
+  { problem, metrics, report }: Pick<Node, "problem" | "metrics" | "report">,
 ): Promise<NodePorts> {
   const open: Endpoints[] = [];
   const close = () => Promise.all(open.splice(0).map((each) => each.close()));
   try {
-    open.push(await serveHealth(healthPort, [{ name: "envoy", problem }]));
+    open.push(await serveHealth(healthPort, [{ name: "envoy", problem }], { [reportPath]: report }));
     open.push(await serveMetrics(metricsPort, { contentType: "text/plain; version=0.0.4", text: metrics }));
     return { kind: "open", close };
   } catch (error) {

@@ -4,8 +4,8 @@ import { families, isOf } from "./nft.ts";
 import { sendSyn } from "./send-syn.ts";
 
 export type PodProbes = {
-  /** Takes the captures that the kernel has now. */
-  readonly update: (captures: readonly Capture[]) => void;
+  /** Takes the pods that the kernel has now, as `address id`. */
+  readonly update: (pods: ReadonlySet<string>) => void;
   readonly close: () => void;
 };
 
@@ -22,16 +22,16 @@ export function createPodProbes(): PodProbes {
   let known: ReadonlySet<string> = new Set();
   const repeating = setInterval(() => probe(known), repeatMs);
   return {
-    update: (captures) => {
-      const before = known;
-      known = new Set(
-        families.flatMap((family) => Array.from(knownPods(captures.filter(({ address }) => isOf(family, address))))),
-      );
-      probe(known.difference(before));
+    update: (pods) => {
+      probe(pods.difference(known));
+      known = pods;
     },
     close: () => clearInterval(repeating),
   };
 }
+
+export const podsOfCaptures = (captures: readonly Capture[]): ReadonlySet<string> =>
+  new Set(families.flatMap((family) => Array.from(knownPods(captures.filter(({ address }) => isOf(family, address))))));
 
 function probe(pods: ReadonlySet<string>): void {
   for (const pod of pods) void sendSyn(addressOf(pod), probePort, timeoutMs);

@@ -3,6 +3,7 @@ import type { Capture } from "./captures.ts";
 import { failOpenSets, forgetRefusal, noticeRefusal, openElements, passWhileDown } from "./fail-open.ts";
 import { flagSets } from "./flags.ts";
 import { holdElements, holdObjects, holdRules, learnRule, probePort } from "./hold-rules.ts";
+import { addMtlsChains, closingMtlsSets, jumpTo } from "./mtls-chains.ts";
 import {
   addDynamicSet,
   addSet,
@@ -21,7 +22,7 @@ import {
 /** Captures are renewed this often. */
 export const renewalMs = 2_000;
 
-/** Bits of firewall and conntrack marks. kube-proxy uses 0x4000 and 0x8000. */
+/** Bits of firewall and conntrack marks. kube-proxy uses 0x4000 and 0x8000, and mTLS `receivedMark`. */
 export const marks = {
   /** Envoy's connections from a client's address. */
   transparent: 0x10,
@@ -52,36 +53,38 @@ export function formatTable({ addresses, port, transparentMark }: CapturePoint):
       addSet(`paused${suffix}`, type),
     ]),
     ...flagSets,
+    ...addMtlsChains,
     ...failOpenSets(families),
-    ...replaceChain(
-      "refusals",
-      "filter hook output priority -5",
-      receiving.map((family) => noticeRefusal(family, family.address, port, marks.captured)),
-    ),
+    ...replaceChain("refusals", "filter hook output priority -5", [
+      jumpTo("output"),
+      ...receiving.map((family) => noticeRefusal(family, family.address, port, marks.captured)),
+    ]),
     ...families.flatMap(holdObjects),
-    ...replaceChain("newcomers", "nat hook prerouting priority -106", receiving.map(learnRule)),
+    ...replaceChain("newcomers", "nat hook prerouting priority -106", [
+      jumpTo("newcomers"),
+      ...receiving.map(learnRule),
+    ]),
     // For pods that only accept connections, or only refuse the node's probe.
-    ...replaceChain(
-      "servers",
-      "filter hook prerouting priority -106",
-      receiving.flatMap((family) =>
+    ...replaceChain("servers", "filter hook prerouting priority -106", [
+      jumpTo("servers"),
+      ...receiving.flatMap((family) =>
         ["tcp flags & (syn | ack) == syn | ack", `tcp sport ${probePort}`].map(
           (reply) => `${reply} ${learnRule(family)}`,
         ),
       ),
-    ),
+    ]),
     // The input hook is for backends in the node's own network.
-    ...["forward", "input"].flatMap((hook) =>
+    ...(["forward", "input"] as const).flatMap((hook) =>
       replaceChain(`bypass_${hook}`, `filter hook ${hook} priority -5`, [
+        jumpTo(hook),
         ...receiving.map(passWhileDown),
         ...receiving.map(bypassRule),
       ]),
     ),
     // This also ends the hold of charts/host/gatewright-mesh.nft, which declares the same chain.
-    ...replaceChain(
-      "capture",
-      "nat hook prerouting priority -105",
-      receiving.flatMap((family) => {
+    ...replaceChain("capture", "nat hook prerouting priority -105", [
+      jumpTo("capture"),
+      ...receiving.flatMap((family) => {
         const { suffix, ip, address } = family;
         const target = (mark: number) =>
           `ct mark set ct mark | ${mark} dnat ${ip} to ${suffix === "6" ? `[${address}]` : address}:${port}`;
@@ -92,7 +95,7 @@ export function formatTable({ addresses, port, transparentMark }: CapturePoint):
           `${ip} daddr . tcp dport @services${suffix} ${target(marks.captured)}`,
         ];
       }),
-    ),
+    ]),
     ...replaceChain(
       "guard",
       "filter hook input priority -5",
@@ -190,7 +193,7 @@ const captureSets = ["services", "clients", "filtered", "consumed", "closed"].fl
 /** Gives the captures that fail closed a new timeout, or none. `listing` is the output of `nft list table`. */
 export const formatClosedExpiry = (listing: string, timeout?: string): string =>
   lines(
-    ...captureSets.flatMap((set) => {
+    ...[...captureSets, ...closingMtlsSets].flatMap((set) => {
       const closed = listedElements(listing, set)
         .filter((element) => !isOpenTimeout(element.timeout))
         .map(({ key }) => (timeout === undefined ? key : `${key} timeout ${timeout}`));

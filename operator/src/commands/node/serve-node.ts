@@ -1,6 +1,7 @@
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { silentReport } from "../../core/ir/index.ts";
 import { flagsOf } from "./flags.ts";
 import { applyRules, listTable } from "./nft.ts";
 import { type NodePorts, openNodePorts } from "./node-ports.ts";
@@ -32,7 +33,9 @@ export async function serveNode(options: ServeOptions): Promise<string | undefin
   let node: Node | undefined;
 
   const problem = () => (node === undefined ? "Envoy is starting" : node.problem());
-  const openPorts = () => openNodePorts(options, { problem, metrics: async () => (await node?.metrics()) ?? "" });
+  const report = () => node?.report() ?? silentReport("Envoy is starting");
+  const openPorts = () =>
+    openNodePorts(options, { problem, report, metrics: async () => (await node?.metrics()) ?? "" });
 
   /** Undefined if this process is asked to end first. */
   async function waitForPorts(): Promise<NodePorts | undefined> {

@@ -10,6 +10,8 @@ import type { RunProgram } from "./run-program.ts";
 export type StaleConnections = {
   /** Takes the captures that the kernel has now. */
   readonly update: (captures: readonly Capture[]) => void;
+  /** Whether it has ended all connections that are older than those captures. */
+  readonly isSettled: () => boolean;
   readonly close: () => void;
 };
 
@@ -48,7 +50,9 @@ function earlierPathOf(paths: Paths, connection: TrackedConnection): Chain | und
 
 /** When a consumer's routes are deleted, its HTTP connections follow the producer's routes without a reset. */
 const isOutdated = (taken: Chain, due: Chain): boolean =>
-  taken.isHttp !== due.isHttp || (taken.name !== due.name && (!due.isHttp || consumerOf(due.name) !== undefined));
+  taken.isHttp !== due.isHttp ||
+  (due.identifiesPods === true && taken.identifiesPods !== true) ||
+  (taken.name !== due.name && (!due.isHttp || consumerOf(due.name) !== undefined));
 
 type Observed = {
   /** Undefined if it bypasses Envoy. */
@@ -128,6 +132,7 @@ export function createStaleConnections(run: RunProgram, envoyPort: number, logge
       current = paths;
       enqueue();
     },
+    isSettled: () => swept === current && observed.values().every(({ staleSinceMs }) => staleSinceMs === undefined),
     close: () => {
       isClosed = true;
       clearTimeout(timer);

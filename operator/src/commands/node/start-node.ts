@@ -1,16 +1,18 @@
 import { join } from "node:path";
 import { askAdmin, createWatchdog, startEnvoyProcess } from "../../serve/envoy/index.ts";
-import { nodeClusterOf, nodesConfiguration } from "../../core/ir/index.ts";
+import { nodeClusterOf, type NodeReport, nodesConfiguration } from "../../core/ir/index.ts";
 import { buildBootstrap } from "../../xds/index.ts";
 import { type CaptureKeeper, createCaptureKeeper, type KeeperOptions } from "./capture-keeper.ts";
 import type { Capture } from "./captures.ts";
 import { drainConnections, stopAccepting } from "./drain-connections.ts";
+import type { Enforcement } from "./enforcement.ts";
+import { createEnforcer } from "./enforcer.ts";
 import { envoyHeapBytes } from "./envoy-heap.ts";
 import { flagsOf } from "./flags.ts";
 import { type IdentityOptions, prepareIdentity } from "./identity.ts";
 import { createLapses } from "./lapses.ts";
 import { watchListeners } from "./listener-watch.ts";
-import { createPodProbes } from "./pod-probes.ts";
+import { createPodProbes, podsOfCaptures } from "./pod-probes.ts";
 import { createStaleConnections } from "./stale-connections.ts";
 
 export type NodeOptions = KeeperOptions &
@@ -26,6 +28,7 @@ export type Node = {
   readonly problem: () => string | undefined;
   /** Its own statistics, and those of Envoy while that runs, in Prometheus' text format. */
   readonly metrics: () => Promise<string>;
+  readonly report: () => NodeReport;
   /** Starts to write the node's rules. Until then, Envoy shares the connections that another process captures. */
   readonly takeOver: () => void;
   /** Leaves the rules and new connections to another process, calls `onLeft`, and ends Envoy within `drainMs`. */
@@ -42,7 +45,8 @@ export async function startNode(options: NodeOptions): Promise<Node> {
   const { point, folder, logger, run } = options;
   const { identity, own } = await prepareIdentity(options);
   const stale = createStaleConnections(run, point.port, logger);
-  const probes = createPodProbes();
+  const probes = { ofConsumers: createPodProbes(), ofMtls: createPodProbes() };
+  const enforcer = createEnforcer(point, run, probes.ofMtls.update);
   const lapses = createLapses(logger);
   const watchdog = createWatchdog(join(folder, "envoy"));
   let keeper: CaptureKeeper | undefined;
@@ -52,7 +56,8 @@ export async function startNode(options: NodeOptions): Promise<Node> {
   let stopWatching = () => {};
   let isStopping = false;
 
-  function capture(captures: readonly Capture[] | undefined): void {
+  function capture(captures: readonly Capture[] | undefined, enforcement?: Enforcement): void {
+    if (enforcement !== undefined) enforcer.set(enforcement);
     problem = captures === undefined ? "Envoy does not respond" : undefined;
     current = captures;
     void (captures === undefined ? lapse() : keeper?.set(captures));
@@ -104,19 +109,28 @@ export async function startNode(options: NodeOptions): Promise<Node> {
     stopWatching();
     own?.close();
     stale.close();
-    probes.close();
+    for (const each of Object.values(probes)) each.close();
   }
 
   return {
     problem: () => own?.problem() ?? problem ?? keeper?.problem() ?? lapses.problem(),
     metrics: async () =>
       lapses.metrics() + ((await askAdmin(envoy.admin, "GET", "/stats/prometheus?usedonly", 10_000))?.body ?? ""),
+    report: () => {
+      const trouble = own?.problem() ?? problem ?? keeper?.problem();
+      return { ...enforcer.report(), isSettled: stale.isSettled(), ...(trouble !== undefined && { problem: trouble }) };
+    },
     takeOver: () => {
-      keeper = createCaptureKeeper(options, lapses, (captures) => {
-        logger.info({ captures: captures.length }, "capturing connections to Services");
-        stale.update(captures);
-        probes.update(captures);
-      });
+      keeper = createCaptureKeeper(
+        options,
+        lapses,
+        (captures) => {
+          logger.info({ captures: captures.length }, "capturing connections to Services");
+          stale.update(captures);
+          probes.ofConsumers.update(podsOfCaptures(captures));
+        },
+        enforcer,
+      );
       if (current !== undefined) void keeper.set(current);
     },
     handOver: async (drainMs, onLeft) => {

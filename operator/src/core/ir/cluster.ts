@@ -1,3 +1,4 @@
+import type { UpstreamMtls } from "./mtls.ts";
 import type { Origin } from "./origin.ts";
 import type { RequestFilter } from "./request-filter.ts";
 import type { Shedding, TrafficPolicy } from "./traffic-policy.ts";
@@ -14,6 +15,8 @@ export type Cluster = {
     | { readonly kind: "attempts"; readonly clusters: readonly string[] }
     /** A request or connection goes to the first of these that takes it. */
     | { readonly kind: "failover"; readonly members: readonly FailoverMember[] }
+    /** For a receiver: this port of the pod that the caller has dialled, with the caller's version of HTTP. */
+    | { readonly kind: "pod"; readonly port: number }
     /** An external name: resolved by Envoy. */
     | { readonly kind: "dns"; readonly hostname: string; readonly port: number };
   /** From the Service port's `appProtocol`. */
@@ -34,6 +37,8 @@ export type Cluster = {
   readonly followsPicker?: true;
   /** Connections use TLS, and Envoy verifies the backend's certificate. */
   readonly tls?: UpstreamTls;
+  /** It leads to an enrolled port. Never together with `tls` or `proxyProtocol`. A cluster that tries others has that of the first. */
+  readonly mtls?: UpstreamMtls;
   /** Connections begin with a header of this version of the PROXY protocol. */
   readonly proxyProtocol?: "V1" | "V2";
   /** As in `ClientSettings`. */

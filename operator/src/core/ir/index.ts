@@ -141,5 +141,39 @@ export {
   type Tracing,
 } from "./telemetry.ts";
 export { statsNameOf } from "./cluster.ts";
-export { isClosed, isStandIn } from "./route-action.ts";
+export { type BackendReceiver, isClosed, isGuardedLater, isStandIn } from "./route-action.ts";
 export type { FurtherContainer } from "./proxy.ts";
+export {
+  accountId,
+  type AdmittedCallers,
+  callerFilter,
+  type CallerMatch,
+  type Carried,
+  clientHeader,
+  closingChain,
+  type DownstreamMtls,
+  type EnrolledPodPort,
+  enrolledPortKey,
+  type EnrolmentStep,
+  enrolmentSteps,
+  gatewayId,
+  isKeyName,
+  isReceivedTable,
+  isServiceId,
+  keysOfNode,
+  type MeshNode,
+  meshPort,
+  type MeshTrust,
+  nodeId,
+  type NodePod,
+  ownKeyName,
+  type ReceivedPort,
+  receivedRouteTable,
+  receiverKey,
+  receiverName,
+  serverNameOf,
+  serviceId,
+  unreachedHeader,
+  type UpstreamMtls,
+} from "./mtls.ts";
+export { type DialTarget, type NodeReport, parseNodeReport, reportPath, silentReport } from "./node-report.ts";

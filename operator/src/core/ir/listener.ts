@@ -2,6 +2,7 @@ import type { CapturedConnections } from "./capture.ts";
 import type { ClientSettings } from "./client-settings.ts";
 import type { HttpConnectionManager } from "./http-connection-manager.ts";
 import type { ConfigurationKey } from "./configuration.ts";
+import type { DownstreamMtls, MeshTrust } from "./mtls.ts";
 import type { WeightedBackend } from "./route-action.ts";
 import type { AccessLog, Telemetry } from "./telemetry.ts";
 import type { TlsParameters } from "./tls-parameters.ts";
@@ -25,6 +26,8 @@ export type Listener = {
   readonly clients?: ClientSettings;
   /** Nothing is bound: another listener of the same Envoy hands over connections that were on their way to `bind`. */
   readonly captures?: CapturedConnections;
+  /** Likewise, for the connections to `meshPort` of the node's pods. */
+  readonly receives?: Pick<MeshTrust, "trustDomain">;
   /** For all its filter chains, in the order in which they run. Never empty. */
   readonly extensions?: readonly TrafficExtension[];
   /** The code of an extension is being fetched. Other changes wait for it only `briefly`. */
@@ -50,6 +53,10 @@ export type FilterChain = {
   readonly tls?: DownstreamTls;
   /** The connection is TLS and is passed through; never together with `tls`. */
   readonly passthrough?: true;
+  /** For a listener that `receives`; never together with `tls`. */
+  readonly mtls?: DownstreamMtls;
+  /** For a listener that `captures`: its connections call enrolled ports with the identity of their pod. */
+  readonly identifiesPods?: true;
   /** Either this or `tcp` handles the connection. */
   readonly http?: HttpConnectionManager;
   readonly tcp?: TcpProxy;

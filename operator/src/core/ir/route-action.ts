@@ -49,7 +49,20 @@ export type WeightedBackend = {
   readonly responseHeaders?: HeaderChange;
   readonly hostRewrite?: string;
   readonly filters?: BackendFilters;
+  readonly receiver?: BackendReceiver;
 };
+
+/** The node of an enrolled backend's pod, which checks the caller and runs the filters of the Service. */
+export type BackendReceiver = {
+  /** The key of the ServicePolicy. */
+  readonly policy: string;
+  /** By the keys of their HTTPFilters. */
+  readonly filters: readonly { readonly key: string; readonly isGuard: boolean }[];
+};
+
+/** Whether a request meets guards after it has left the proxy. A standby may have more than its primary. */
+export const isGuardedLater = ({ receiver, members }: WeightedBackend): boolean =>
+  receiver !== undefined && (members !== undefined || receiver.filters.some(({ isGuard }) => isGuard));
 
 export type Rewrite = {
   readonly host?: string;

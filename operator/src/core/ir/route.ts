@@ -1,6 +1,7 @@
 import type { ConfigurationKey } from "./configuration.ts";
 import type { CorsPolicy } from "./cors.ts";
 import type { HeaderChange } from "./header-change.ts";
+import type { AdmittedCallers } from "./mtls.ts";
 import type { Origin } from "./origin.ts";
 import type { RequestFilter } from "./request-filter.ts";
 import type { RouteAction, WeightedBackend } from "./route-action.ts";
@@ -36,6 +37,8 @@ export type VirtualHost = {
   readonly modules?: readonly Pick<ModuleOverride, "extension" | "builds">[];
   /** Set if it has a `cache`, and is of a Gateway. */
   readonly cacheLimits?: CacheLimits;
+  /** Set for the host of a receiver. Others get 403. */
+  readonly callers?: AdmittedCallers;
 };
 
 /** For each worker thread of an Envoy: all its entries together, and the body of one. */

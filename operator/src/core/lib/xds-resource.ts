@@ -60,3 +60,6 @@ export type Answer = {
   /** Envoy's error, truncated and without the resource; empty for accepted resources. */
   readonly message: string;
 };
+
+/** Bytes that one Envoy gets after those of a shared resource. Protobuf merges the two messages. */
+export type Amendment = Pick<Resource, "name" | "version" | "body"> & { readonly type: ResourceType };

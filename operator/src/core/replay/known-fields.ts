@@ -18,7 +18,7 @@ const table: Readonly<Record<string, string>> = {
     "name filter_chain_match filters transport_socket transport_socket_connect_timeout metadata",
   "config.listener.v3.FilterChainMatch": "server_names transport_protocol source_prefix_ranges",
   "extensions.filters.network.tcp_proxy.v3.TcpProxy": `stat_prefix cluster weighted_clusters max_connect_attempts backoff_options idle_timeout
-    max_downstream_connection_duration access_log`,
+    max_downstream_connection_duration access_log upstream_connect_mode max_early_data_bytes`,
   "extensions.filters.network.rbac.v3.RBAC": "stat_prefix rules",
   "extensions.filters.udp.udp_proxy.v3.UdpProxyConfig": "stat_prefix matcher upstream_socket_config access_log",
   "extensions.filters.network.http_connection_manager.v3.HttpConnectionManager": `stat_prefix rds route_config http_filters access_log tracing
@@ -26,7 +26,7 @@ const table: Readonly<Record<string, string>> = {
     merge_slashes strip_trailing_host_dot path_with_escaped_slashes_action server_header_transformation upgrade_configs
     request_headers_timeout stream_idle_timeout common_http_protocol_options max_request_headers_kb http_protocol_options
     http2_protocol_options preserve_external_request_id request_id_extension scheme_header_transformation
-    forward_client_cert_details set_current_client_cert_details`,
+    forward_client_cert_details set_current_client_cert_details skip_xff_append local_reply_config`,
   "config.core.v3.HttpProtocolOptions": "idle_timeout max_headers_count headers_with_underscores_action",
   "config.core.v3.Http1ProtocolOptions":
     "accept_http_10 default_host_for_http_10 allow_custom_methods header_key_format ignore_http_11_upgrade",
@@ -39,7 +39,7 @@ const table: Readonly<Record<string, string>> = {
   "config.route.v3.RouteConfiguration": `name virtual_hosts vhds ignore_port_in_host_matching validate_clusters
     response_headers_to_add response_headers_to_remove typed_per_filter_config`,
   "config.route.v3.VirtualHost":
-    "name domains routes response_headers_to_add response_headers_to_remove typed_per_filter_config",
+    "name domains routes request_headers_to_remove response_headers_to_add response_headers_to_remove typed_per_filter_config",
   "config.route.v3.Route": `name match route redirect direct_response request_headers_to_add request_headers_to_remove
     response_headers_to_add response_headers_to_remove typed_per_filter_config request_body_buffer_limit metadata tracing`,
   "config.route.v3.RouteMatch":
@@ -60,7 +60,7 @@ const table: Readonly<Record<string, string>> = {
   "config.cluster.v3.Cluster": `name alt_stat_name type cluster_type eds_cluster_config load_assignment connect_timeout lb_policy
     load_balancing_policy common_lb_config transport_socket per_connection_buffer_limit_bytes circuit_breakers ignore_health_on_host_removal
     typed_extension_protocol_options wait_for_warm_on_init health_checks outlier_detection round_robin_lb_config least_request_lb_config
-    upstream_connection_options connection_pool_per_downstream_connection`,
+    upstream_connection_options connection_pool_per_downstream_connection transport_socket_matches`,
   "config.endpoint.v3.ClusterLoadAssignment": "cluster_name endpoints policy",
   "config.endpoint.v3.ClusterLoadAssignment.Policy": "overprovisioning_factor",
   "config.endpoint.v3.LocalityLbEndpoints": "locality lb_endpoints",

@@ -5,6 +5,7 @@ export {
   isBackend,
   isBackendKind,
   isStoredKind,
+  needsPods,
   podLabelsOf,
   type StoredKind,
   type StoredKinds,

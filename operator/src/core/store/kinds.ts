@@ -41,7 +41,7 @@ export type StoredKinds = {
   readonly ListenerSet: ListenerSet;
   readonly MeshConfig: MeshConfig;
   readonly Namespace: Namespace;
-  /** Only pods with an address are stored, and only the fields that backends need to select them. */
+  /** Only pods with an address are stored, and only the fields that mTLS and the selectors of backends need. */
   readonly Pod: Pod;
   readonly ReferenceGrant: ReferenceGrant;
   readonly Secret: Secret;
@@ -107,11 +107,15 @@ export const isBackendKind = (kind: string): kind is BackendKind => backendKinds
 export const isBackend = (object: StoredKinds[StoredKind] | undefined): object is StoredKinds[BackendKind] =>
   object !== undefined && isBackendKind(object.kind);
 
-/** The labels of the pods that a backend selects in its namespace. Pods are read only while some object has such labels. */
+/** The labels of the pods that a backend selects in its namespace. */
 export function podLabelsOf(object: StoredKinds[StoredKind] | undefined): Readonly<Record<string, string>> | undefined {
   if (object?.kind === "InferencePool") return object.spec.selector.matchLabels;
   return object?.kind === "XBackend" ? object.spec.endpointSelector?.matchLabels : undefined;
 }
+
+/** Pods are read only once an object needs them. */
+export const needsPods = (object: StoredKinds[StoredKind] | undefined): boolean =>
+  object?.kind === "ServicePolicy" ? object.spec.mtls !== undefined : podLabelsOf(object) !== undefined;
 
 export const isStoredKind = (kind: string): kind is StoredKind => Object.hasOwn(storedKinds, kind);
 

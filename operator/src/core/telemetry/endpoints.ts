@@ -16,13 +16,23 @@ const plain = "text/plain; charset=utf-8";
 
 /**
  * Serves `/healthz`, which always succeeds, and `/readyz`, which returns 503 with the reasons unless all `checks` pass.
+ * `documents` are further paths, with JSON.
  */
-export function serveHealth(port: number, checks: readonly HealthCheck[]): Promise<Endpoints> {
+export function serveHealth(
+  port: number,
+  checks: readonly HealthCheck[],
+  documents: Readonly<Record<string, () => object | Promise<object>>> = {},
+): Promise<Endpoints> {
   const ready = (): Answer => {
     const { healthy, text } = healthOf(checks);
     return { status: healthy ? 200 : 503, contentType: plain, body: text };
   };
-  return serve(port, { "/healthz": () => ({ status: 200, contentType: plain, body: "ok\n" }), "/readyz": ready });
+  const further = Object.entries(documents).map(([path, read]): readonly [string, Endpoint] => [
+    path,
+    async () => ({ status: 200, contentType: "application/json", body: JSON.stringify(await read()) }),
+  ]);
+  const alive = () => ({ status: 200, contentType: plain, body: "ok\n" });
+  return serve(port, { ...Object.fromEntries(further), "/healthz": alive, "/readyz": ready });
 }
 
 /** Serves `/metrics` for Prometheus. */

@@ -3,7 +3,7 @@ import { hash } from "node:crypto";
 import type { JsonObject } from "@bufbuild/protobuf";
 import {
   type CacheLimits,
-  filtersOnWay,
+  filtersOnWay, isGuardedLater,
   type RequestFilter,
   type Route,
   type VirtualHost,
@@ -44,7 +44,8 @@ export function cacheContextOf(
 ): CacheContext | undefined {
   const filters = filtersOnWay(host, route, backend);
   const caching = cachingOf(others, filters);
-  if (caching === undefined) return undefined;
+  // A stored response would skip the guards of the receiver.
+  if (caching === undefined || isGuardedLater(backend)) return undefined;
   const { namespace } = route.origin;
   const {
     config: { defaultTtlMs },

@@ -28,8 +28,18 @@ export type BackendView =
       readonly forwarded?: Forwarded;
       /** Some of its standbys take only requests, and this transport is for connections. */
       readonly lacksStandbys?: true;
+      readonly enrolled?: EnrolledBackend;
     }
   | ({ readonly kind: "invalid"; readonly reason: InvalidReason } & Pick<Problem, "subject" | "message">);
+
+/** A port whose ServicePolicy sets `mtls`. */
+export type EnrolledBackend = {
+  readonly policy: string;
+  /** The node of its pods runs its filters. */
+  readonly isFiltered: boolean;
+  /** The cluster that it would have without mTLS. */
+  readonly plain: Cluster;
+};
 
 export type Forwarded = {
   /** With the backend's credentials. */

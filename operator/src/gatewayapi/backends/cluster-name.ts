@@ -83,6 +83,17 @@ const idOf = (parts: readonly string[]): string => hash("sha256", parts.join()).
 export const withCredentials = (cluster: string, headers: readonly string[]): string =>
   withMark(cluster, `credentials-${idOf(headers)}`);
 
+/** The cluster that calls the receivers of an enrolled port. With a name of its own, a route changes cluster and filters at once. */
+export const overMtls = (cluster: string): string => withMark(cluster, "mtls");
+
+const podMark = "pod-";
+
+/** The receiver's cluster for one port of the pods. */
+export const toPod = (cluster: string, port: number): string => withMark(cluster, `${podMark}${port}`);
+
+export const isToPod = (cluster: string): boolean =>
+  cluster.includes(podMark) && parseClusterName(cluster).marks.some((mark) => mark.startsWith(podMark));
+
 const tokensMark = "tokens";
 
 /** The variant through which credentials get their tokens. */

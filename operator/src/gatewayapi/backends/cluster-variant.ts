@@ -30,7 +30,8 @@ export function clusterVariant(own: Cluster, name: string): Cluster | undefined 
 const pickerCheck = { intervalMs: 1_000, timeoutMs: 1_000, unhealthyThreshold: 2, healthyThreshold: 1 };
 
 const asPicker = (own: Cluster, { anyTls, watched }: PickerVariant): Partial<Cluster> => ({
-  ...(anyTls && { tls: { serverName: hostOf(own), authorities: { kind: "unverified" }, subjectAltNames: [] } }),
+  ...(anyTls &&
+    !own.mtls && { tls: { serverName: hostOf(own), authorities: { kind: "unverified" }, subjectAltNames: [] } }),
   ...(watched && { traffic: { healthCheck: pickerCheck, ...own.traffic } }),
 });
 
@@ -40,7 +41,7 @@ const asPicker = (own: Cluster, { anyTls, watched }: PickerVariant): Partial<Clu
  * docs/adr/0042-gaps-in-envoys-protocols.md.
  */
 function forUpgrades(own: Cluster, name: string, certificate: string | undefined, hasSessions: boolean): Cluster {
-  const { origin, connectTimeoutMs, credentials, traffic: { hashBy } = {} } = own;
+  const { origin, connectTimeoutMs, credentials, mtls, traffic: { hashBy } = {} } = own;
   const [, http1, http2] = upgradeClustersOf(own.name, hasSessions);
   const clusters = [http1, http2, http1].map((cluster) => presenting(cluster, certificate));
   const endpoints = { kind: "attempts", clusters } as const;
@@ -52,5 +53,6 @@ function forUpgrades(own: Cluster, name: string, certificate: string | undefined
     endpoints,
     ...(hashBy && { traffic: { hashBy } }),
     ...(credentials && { credentials }),
+    ...(mtls && { mtls }),
   };
 }

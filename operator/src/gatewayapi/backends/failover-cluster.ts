@@ -20,7 +20,7 @@ type Backend = Cluster & Pick<FailoverMember, "host">;
 
 /** `backends` are the primary and its standbys. */
 export function failoverCluster(backends: readonly [Backend, ...Backend[]]): Cluster {
-  const [{ name, origin, protocol, connectTimeoutMs, traffic: { retryBudget } = {} }] = backends;
+  const [{ name, origin, protocol, connectTimeoutMs, mtls, traffic: { retryBudget } = {} }] = backends;
   const members = backends.map(
     (each, index): FailoverMember => ({
       cluster: asMember(each.name, index === backends.length - 1),
@@ -40,6 +40,7 @@ export function failoverCluster(backends: readonly [Backend, ...Backend[]]): Clu
     protocol,
     connectTimeoutMs,
     endpoints: { kind: "failover", members },
+    ...(mtls && { mtls }),
     ...((hashBy ?? retryBudget) && { traffic: { ...(hashBy && { hashBy }), ...(retryBudget && { retryBudget }) } }),
     ...(backends.some(({ isPerClient }) => isPerClient) && { isPerClient: true }),
   };

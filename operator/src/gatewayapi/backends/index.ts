@@ -8,9 +8,11 @@ export {
   forTokens,
   isSameDestination,
   isUnverified,
+  overMtls,
   parseVariant,
   presenting,
   tlsUseOf,
+  toPod,
   unverified,
   weightedClusterName,
   withCredentials,
@@ -42,7 +44,7 @@ export { filterOfUrlBackend, urlBackendKey } from "./backend-id.ts";
 export { hostnameProblem } from "./hostname.ts";
 export { type BackendGuard, createBypasses } from "./bypass.ts";
 export { createPodSelection } from "./pods.ts";
-export type { PodsOf } from "./selectors.ts";
+export { createMatcher, type PodsOf, type Selector, selectorKey } from "./selectors.ts";
 export { withGuards } from "./guards.ts";
 export type { Purpose } from "./purposes.ts";
 export type { BackendReport } from "./kinds/definition.ts";

@@ -76,3 +76,14 @@ export function refusalOf({ purpose, from, backend, guard, isGranted }: GuardedU
   const why = `HTTPFilter ${guard} guards ${describeBackend(formatBackendName(backend))}, and ${rule.traffic} do not pass it`;
   return remedy === undefined ? why : `${why}; ${remedy}`;
 }
+
+const withoutMtls: Partial<Record<Purpose, string>> = {
+  mirror: "a copy of a request would not have the identity of its caller",
+  provider: "the operator, which fetches the keys, has no identity in the mesh",
+};
+
+/** Why an enrolled port cannot be used in this way; undefined: it can. */
+export function mtlsRefusalOf(purpose: Purpose, backend: BackendObject, policy: string): string | undefined {
+  const why = withoutMtls[purpose];
+  return why && `ServicePolicy ${policy} sets mtls for ${describeBackend(formatBackendName(backend))}, and ${why}`;
+}

@@ -25,6 +25,7 @@ type ReaderSources = Pick<KindContext, "policyFor" | "settingsFor"> &
     /** By the name of the backend. */
     readonly guards?: Table<readonly BackendGuard[]>;
     readonly trafficFor?: BackendTrafficPolicies["trafficFor"];
+    readonly withMtls?: (read: BackendReader) => BackendReader;
   };
 
 /** For callers that translate only a part: no CA and no certificate can be used. */
@@ -41,7 +42,7 @@ const withinNamespace: Grants = { permits: (from, to) => from.namespace === to.n
 export function translateBackendKinds(
   graph: Graph,
   store: Store,
-  { trafficFor, guards, ...sources }: ReaderSources,
+  { trafficFor, guards, withMtls = (plain) => plain, ...sources }: ReaderSources,
   clusterDomain?: string,
 ): { readonly read: BackendReader; readonly reports: BackendReports } {
   const { EndpointSlice } = store.objects;
@@ -51,7 +52,7 @@ export function translateBackendKinds(
   );
   const { policyFor, settingsFor } = sources;
   const clusterNames = clusterNamesIn(store, clusterDomain);
-  const guarded = guards === undefined ? read : withGuards(read, store, guards);
+  const guarded = withMtls(guards === undefined ? read : withGuards(read, store, guards));
   const context: KindContext = {
     ...defaults,
     ...sources,

@@ -7,7 +7,7 @@ import { type BackendView, type Picker, missingBackend } from "./backend.ts";
 import { backendKindOf } from "../backend-objects.ts";
 import { type BackendId, type BackendTransport, formatBackendKey, parseBackendKey } from "./backend-id.ts";
 import { definitionOf } from "./kinds/list.ts";
-import { type Purpose, refusalOf } from "./purposes.ts";
+import { mtlsRefusalOf, type Purpose, refusalOf } from "./purposes.ts";
 
 export type Unresolved = Problem & {
   readonly kind: "unresolved";
@@ -53,7 +53,9 @@ export const resolverFor =
     }
     const view = read(formatBackendKey(backend, transport)) ?? missingBackend(backend);
     if (view.kind === "invalid") return { ...view, kind: "unresolved" };
-    const { cluster, session, picker, guard } = view;
+    const { cluster, session, picker, guard, enrolled } = view;
+    const withoutMtls = enrolled && mtlsRefusalOf(purpose, backend, enrolled.policy);
+    if (withoutMtls !== undefined) return { kind: "unresolved", reason: "RefNotPermitted", message: withoutMtls };
     const isGranted = () => (grants.byOwner ?? grants).permits(from, target);
     const message = guard === undefined ? undefined : refusalOf({ purpose, from, backend, guard, isGranted });
     return message === undefined

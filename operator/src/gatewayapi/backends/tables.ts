@@ -1,9 +1,9 @@
-import type { Cluster, Endpoints } from "../../core/ir/index.ts";
+import { type Cluster, type Endpoints, meshPort } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import type { BackendReader, BackendView } from "./backend.ts";
 import { parseBackendKey } from "./backend-id.ts";
-import { backendKeysOfCluster, backendOfCallout, isWeighted } from "./cluster-name.ts";
+import { backendKeysOfCluster, backendOfCallout, isToPod, isWeighted } from "./cluster-name.ts";
 import { clusterVariant } from "./cluster-variant.ts";
 import type { WeightedCluster } from "../views.ts";
 import { rankAddresses, weighAddresses } from "./weighted.ts";
@@ -37,6 +37,7 @@ export function createClusters(
   named: Table<NamedClusters>,
   others: readonly Table<unknown>[] = [],
   podsOf: PodsOf = () => [],
+  toPods?: Table<Cluster>,
 ): { readonly clusters: Table<Cluster>; readonly endpoints: Table<Endpoints> } {
   const { EndpointSlice } = store.objects;
   const names = graph.index("clusterNames", named, ({ clusters }) => clusters);
@@ -72,7 +73,8 @@ export function createClusters(
       selector === undefined
         ? members(slicesOf.get(formatBackendName(parseBackendKey(backend.key))), EndpointSlice)
         : podsOf(selector).flatMap((pod) => podPorts.map((port) => sliceOfPod(pod, port)));
-    return translateEndpoints(slicesOrImported(slices, backend.endpoints), backend.endpoints, hasSessions);
+    const addresses = translateEndpoints(slicesOrImported(slices, backend.endpoints), backend.endpoints, hasSessions);
+    return backend.cluster.mtls ? addresses.map((each) => ({ ...each, port: meshPort })) : addresses;
   }
 
   function weightedOf(name: string): WeightedCluster | undefined {
@@ -88,8 +90,9 @@ export function createClusters(
   }
 
   const clusters = graph.derive<Cluster>("clusters", {
-    keysOf: [names, ...others],
+    keysOf: [names, ...others, ...(toPods ? [toPods] : [])],
     compute: (name) => {
+      if (isToPod(name)) return toPods?.get(name);
       const own = backendOf(name)?.cluster;
       if (own === undefined) return weightedOf(name)?.cluster;
       return own.endpoints.kind === "eds" && withSessions.get(name) ? { ...own, hasSessions: true } : own;

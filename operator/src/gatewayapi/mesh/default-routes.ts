@@ -1,6 +1,8 @@
 import type { ServicePort } from "@gatewright/crd-types/core/v1";
+import type { Carried } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import { keyOf, type Store } from "../../core/store/index.ts";
+import type { EnrolledPort } from "../enrolment.ts";
 import { targetedServices } from "../refs/index.ts";
 import { targetsOf } from "../filters/index.ts";
 import { routeKey, type RouteObject, type RouteObjects } from "../route-objects.ts";
@@ -37,26 +39,35 @@ export function createFilteredPorts(
   });
 }
 
+type RoutedPorts = {
+  readonly filtered: Table<readonly ServicePort[]>;
+  readonly enrolled: Table<readonly EnrolledPort[]>;
+  readonly claims: PortClaims;
+};
+
 /**
- * Adds a route for each port that has filters and no producer route. It forwards all requests to the port itself, so the filters apply
- * as they do for any backend. Its name is `service:port`, which no stored route can have.
+ * Adds a route for each port that has filters or is enrolled, and has no producer route. It forwards everything to the port itself, so
+ * filters and mTLS apply as they do for any backend. Its name is `service:port`, which no stored route can have.
  */
 export function withDefaultRoutes(
   graph: Graph,
+  { objects }: Store,
   stored: RouteObjects,
-  filtered: Table<readonly ServicePort[]>,
-  claims: PortClaims,
+  { filtered, enrolled, claims }: RoutedPorts,
 ): RouteObjects {
+  function routeAt(service: string, servicePort: ServicePort): RouteObject | undefined {
+    const { port } = servicePort;
+    const isFiltered = filtered.get(service)?.some((each) => each.port === port) === true;
+    const carries = isFiltered ? "requests" : enrolled.get(service)?.find((each) => each.port === port)?.carries;
+    if (carries === undefined) return undefined;
+    const claim = claims(service, port, namespaceOf(service));
+    const isRouted = claim !== undefined && (carries === "connections" || !isForConnections(claim.kind));
+    return isRouted ? undefined : defaultRoute(service, servicePort, carries);
+  }
+
   const routes = graph.derive<readonly RouteObject[]>("defaultRoutes", {
-    keysOf: [filtered],
-    compute: (service) =>
-      filtered
-        .get(service)
-        ?.filter(({ port }) => {
-          const claim = claims(service, port, namespaceOf(service));
-          return claim === undefined || isForConnections(claim.kind);
-        })
-        .map((port) => defaultRoute(service, port)),
+    keysOf: [filtered, enrolled],
+    compute: (service) => tcpPortsOf(objects.Service.get(service)).flatMap((port) => routeAt(service, port) ?? []),
     equal: deepEqual,
   });
   const services = graph.index("servicesOfDefaultRoutes", routes, (list) => list.map(keyOfRoute));
@@ -72,7 +83,7 @@ export function withDefaultRoutes(
 
 const keyOfRoute = ({ kind, object }: RouteObject): string => routeKey(kind, keyOf(object));
 
-function defaultRoute(service: string, servicePort: ServicePort): RouteObject {
+function defaultRoute(service: string, servicePort: ServicePort, carries: Carried): RouteObject {
   const [namespace = "", name = ""] = service.split("/");
   const { port } = servicePort;
   const self = { group: "", kind: "Service", name, port };
@@ -81,6 +92,9 @@ function defaultRoute(service: string, servicePort: ServicePort): RouteObject {
     metadata: { namespace, name: `${name}:${port}` },
     spec: { parentRefs: [self], rules: [{ backendRefs: [self] }] },
   };
+  // Unlike a TCPRoute, a TLSRoute passes the bytes on unchanged even if the port has a BackendTLSPolicy.
+  if (carries === "connections")
+    return { kind: "TLSRoute", object: { ...route, kind: "TLSRoute", spec: { ...route.spec, hostnames: [] } } };
   // A GRPCRoute speaks HTTP/2 to a backend that has no appProtocol.
   return isNamedHttp2(servicePort)
     ? { kind: "GRPCRoute", object: { ...route, kind: "GRPCRoute" } }

@@ -3,3 +3,5 @@ export { createNodesGrants } from "./grants.ts";
 export { createMesh, meshSettingsOf, type MeshView, withNodes } from "./mesh.ts";
 export { createMeshRoutes, type FilteredPorts } from "./mesh-routes.ts";
 export { createXMeshes, type XMeshView } from "./xmeshes.ts";
+export { carriesRequests } from "./port-protocol.ts";
+export { isHeadless, tcpPortsOf } from "./service-ports.ts";

@@ -1,5 +1,6 @@
 import type { ServicePort } from "@gatewright/crd-types/core/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
+import type { EnrolledPort } from "../enrolment.ts";
 import type { Inputs } from "../inputs.ts";
 import type { ServiceParents } from "../attach/index.ts";
 import { createRouteObjects, type RouteObjects } from "../route-objects.ts";
@@ -16,13 +17,15 @@ export function createMeshRoutes(
   graph: Graph,
   inputs: Pick<Inputs, "store" | "settings">,
   mesh: Table<MeshView>,
+  /** By Service key. */
+  enrolled: Table<readonly EnrolledPort[]>,
 ): { readonly routeObjects: RouteObjects; readonly services: ServiceParents; readonly filteredPorts: FilteredPorts } {
   const { store } = inputs;
   const claims = createPortClaims(graph, store);
   const filtered = createFilteredPorts(graph, store, mesh);
   return {
     filteredPorts: filtered,
-    routeObjects: withDefaultRoutes(graph, createRouteObjects(graph, store), filtered, claims),
-    services: createServiceParents(inputs, { mesh, claims, filtered }),
+    routeObjects: withDefaultRoutes(graph, store, createRouteObjects(graph, store), { filtered, enrolled, claims }),
+    services: createServiceParents(inputs, { mesh, claims, filtered, enrolled }),
   };
 }

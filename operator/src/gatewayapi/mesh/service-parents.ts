@@ -13,12 +13,13 @@ import type { Inputs } from "../inputs.ts";
 import { whyUnwatched } from "../unwatched.ts";
 import { anyHost, type RouteName, type ServiceParents } from "../attach/index.ts";
 import { isFalse, isTrue } from "../conditions.ts";
+import type { EnrolledPort } from "../enrolment.ts";
 import { describeClass, listed } from "../messages.ts";
 import type { Subject } from "../problem.ts";
 import type { RouteKindName } from "../route-objects.ts";
 import type { AttachedListener, DesiredCondition, ParentView } from "../views.ts";
 import { meshSettingsOf, type MeshView } from "./mesh.ts";
-import { fittingPorts, type PortClaims, selectedPorts, serviceOf, tcpPortsOf } from "./service-ports.ts";
+import { fittingPorts, isHeadless, type PortClaims, selectedPorts, serviceOf, tcpPortsOf } from "./service-ports.ts";
 
 /** Conflicts are a proposal of the GEP; the API has no constant for them yet. */
 const reasonConflicted = "Conflicted";
@@ -28,11 +29,13 @@ type ParentSources = {
   readonly claims: PortClaims;
   /** The ports with HTTPFilters, by Service key. */
   readonly filtered: Table<readonly ServicePort[]>;
+  /** The enrolled ports, likewise. */
+  readonly enrolled: Table<readonly EnrolledPort[]>;
 };
 
 export function createServiceParents(
   inputs: Pick<Inputs, "store" | "settings">,
-  { mesh, claims, filtered }: ParentSources,
+  { mesh, claims, filtered, enrolled }: ParentSources,
 ): ServiceParents {
   /** What keeps a route from a port. A route for connections would take requests past the port's filters. */
   function rivalAt(service: string, { port }: ServicePort, { kind, namespace, name }: RouteName): string | undefined {
@@ -41,7 +44,12 @@ export function createServiceParents(
     if (kind === "HTTPRoute") return claim?.kind === "GRPCRoute" ? "GRPCRoutes take" : undefined;
     if (claim !== undefined && claim.kind !== kind) return `${claim.kind}s take`;
     if (filtered.get(service)?.some((each) => each.port === port)) return "HTTPFilters take";
-    return claim?.name === name ? undefined : `the older ${kind} ${namespace}/${claim?.name} takes`;
+    if (enrolled.get(service)?.some((each) => each.port === port && each.carries === "requests"))
+      return "mTLS for requests takes";
+    // Only a default route has no claim.
+    return claim === undefined || claim.name === name
+      ? undefined
+      : `the older ${kind} ${namespace}/${claim.name} takes`;
   }
 
   return (ref, route) => {
@@ -79,8 +87,7 @@ export function createServiceParents(
         key: service,
         trouble: "missing",
       });
-    // A Service in a file has no address yet, and gets one unless it says otherwise.
-    if (object.spec?.type === "ExternalName" || (object.spec?.clusterIP ?? object.spec?.clusterIPs?.[0]) === "None")
+    if (object.spec?.type === "ExternalName" || isHeadless(object))
       return refuse(
         RouteReasonNoMatchingParent,
         `Service ${service} has no cluster IP, so nodes cannot capture its connections`,

@@ -18,6 +18,9 @@ export const clusterIPsOf = ({ spec = {} }: Service): readonly string[] =>
     ? []
     : (spec.clusterIPs ?? [spec.clusterIP ?? ""]).filter((ip) => ip !== "" && ip !== "None");
 
+/** A Service in a file has no address yet, and gets one unless it says otherwise. */
+export const isHeadless = ({ spec }: Service): boolean => (spec?.clusterIP ?? spec?.clusterIPs?.[0]) === "None";
+
 export const tcpPortsOf = (service: Service | undefined): readonly ServicePort[] =>
   (service?.spec?.ports ?? []).filter(({ protocol = "TCP" }) => protocol === "TCP");
 

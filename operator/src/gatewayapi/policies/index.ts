@@ -18,3 +18,4 @@ export { parseSession } from "./session.ts";
 export { createServicePolicies, type ServicePolicies, type ServicePolicyView } from "./service-policy.ts";
 export { clusterSettings } from "./traffic-policy.ts";
 export type { BackendPolicyKind, PolicyTargets } from "./targets.ts";
+export { callersOf, createMtlsPolicies, everybodyIn } from "./mtls.ts";

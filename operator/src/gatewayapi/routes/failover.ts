@@ -1,6 +1,6 @@
 // Which standbys may take the requests of a backend: docs/adr/0097.
 import type { ServicePolicy } from "@gatewright/crd-types/config/v1";
-import type { Cluster } from "../../core/ir/index.ts";
+import type { Carried, Cluster } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { traitsOf } from "../../filters/index.ts";
@@ -63,6 +63,25 @@ export function createFailover(
     return key === undefined ? undefined : store.objects.ServicePolicy.get(key);
   }
 
+  /** What the calls to a backend carry over mTLS; undefined: they do not use it. */
+  function carriedTo(backend: BackendId, transport: BackendTransport): Carried | undefined {
+    const view = readBackend(formatBackendKey(backend, transport));
+    return view.kind === "service" ? view.cluster.mtls?.carries : undefined;
+  }
+
+  /** Each receiver runs the filters of its own Service, so the standby's must include the guards of the primary. */
+  function receivedMismatch(primary: BackendId, standby: BackendId, title: string): string | undefined {
+    const ofPrimary = describeBackend(formatBackendName(primary));
+    const own = filtersAt(serviceFilters, standby);
+    const skipped = filtersAt(serviceFilters, primary).find(
+      ({ key, isGuard, isCredential }) => isGuard && !isCredential && !own.some((other) => other.key === key),
+    );
+    return (
+      skipped &&
+      `requests for ${ofPrimary} would reach ${title} without HTTPFilter ${skipped.key}; that filter must target both`
+    );
+  }
+
   function resolveAll({ metadata, spec }: ServicePolicy, primary: BackendId, transport: BackendTransport) {
     const from = { group: "config.aether.io", kind: "ServicePolicy", namespace: metadata.namespace ?? "" };
     const resolve = resolverFor(from, grants, readBackend);
@@ -84,10 +103,17 @@ export function createFailover(
       if (cluster.endpoints.kind === "none")
         return [{ reason: "InvalidBackend", field, message: `a policy of ${title} is invalid` }];
       const filters = filtersAt(serviceFilters, backend);
-      const message = mismatch(filtersAt(serviceFilters, primary), filters, primary, title);
+      if (cluster.mtls?.carries !== carriedTo(primary, transport)) {
+        const message = `either both or none of ${describeBackend(formatBackendName(primary))} and ${title} need mtls`;
+        return [{ reason: "IncompatibleFilters", field, message }];
+      }
+      const isReceived = cluster.mtls?.carries === "requests";
+      const message = isReceived
+        ? receivedMismatch(primary, backend, title)
+        : mismatch(filtersAt(serviceFilters, primary), filters, primary, title);
       return [
         message === undefined
-          ? { cluster, filters, ...(ref.host && { host: ref.host }) }
+          ? { cluster, filters: isReceived ? [] : filters, ...(ref.host && { host: ref.host }) }
           : { reason: "IncompatibleFilters", field, message },
       ];
     });

@@ -171,6 +171,7 @@ function translateBackendRef(ref: HTTPBackendRef, field: string, ofRule: Filters
       ...(responseHeaders !== undefined && { responseHeaders }),
       ...(host !== undefined && { hostRewrite: host }),
       ...(own.filters && { filters: own.filters }),
+      ...(target.receiver && { receiver: target.receiver }),
     },
     needs: own.needs,
     ...(path !== undefined && { path }),

@@ -16,7 +16,8 @@ import { type Failover, isOfRequests, type Standby } from "./failover.ts";
 
 const credentialsIn = (filters: readonly ServiceFilter[]) => filters.filter(({ isCredential }) => isCredential);
 
-function carrying(cluster: Cluster, filters: readonly ServiceFilter[]): Cluster {
+/** Gives a cluster the credentials among these filters. */
+export function carrying(cluster: Cluster, filters: readonly ServiceFilter[]): Cluster {
   const credentials = credentialsIn(filters).flatMap(({ extension }) => extension ?? []);
   return credentials.length === 0 ? cluster : { ...cluster, credentials };
 }
@@ -48,7 +49,7 @@ export const withForwarded =
     const standbys = transport === "udp" ? undefined : standbysOf(backend, transport);
     if (!isOfRequests(transport))
       return standbys ? forConnections(view, standbys, standbysOf(backend, "http") ?? []) : view;
-    const own = carrying(view.cluster, filtersAt(serviceFilters, backend));
+    const own = view.enrolled?.isFiltered ? view.cluster : carrying(view.cluster, filtersAt(serviceFilters, backend));
     const cluster = own.credentials ? { ...own, name: withCredentials(own.name, credentialHeadersOf(own)) } : own;
     if (!standbys?.length) return own.credentials ? { ...view, forwarded: { cluster } } : view;
     const others = standbys.map(({ cluster: of, filters, ...host }) => ({ ...carrying(of, filters), ...host }));

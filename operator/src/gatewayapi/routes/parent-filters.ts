@@ -24,9 +24,13 @@ export function parentFiltersOf(routeTable: string, serviceFilters: Table<Servic
  */
 export function withParentFilters(rule: RuleView, owners: readonly ServiceFilter[], kind: HttpRouteKind): RuleView {
   if (owners.length === 0) return rule;
-  const { filters, needs } = translateBackendFilters({ extensions: [], needs: [] }, owners, "spec.parentRefs");
+  const translate = (own: readonly ServiceFilter[]) =>
+    translateBackendFilters({ extensions: [], needs: [] }, own, "spec.parentRefs");
+  const { filters: all, needs } = translate(owners);
 
   function filtered(backend: WeightedBackend): WeightedBackend {
+    const received = backend.receiver?.filters.map(({ key }) => key);
+    const filters = received ? translate(owners.filter(({ key }) => !received.includes(key))).filters : all;
     if (filters === undefined) return backend;
     const { first = [], last = [] } = backend.filters ?? {};
     return { ...backend, filters: { first: union(filters.first, first), last: union(last, filters.last) } };

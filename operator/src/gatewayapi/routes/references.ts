@@ -4,7 +4,7 @@ import type {
   HTTPRouteFilter,
   LocalObjectReference,
 } from "@gatewright/crd-types/gateway/v1";
-import type { Cluster, Origin, RouteExtension, SessionPersistence } from "../../core/ir/index.ts";
+import type { BackendReceiver, Cluster, Origin, RouteExtension, SessionPersistence } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
 import { traitsOf } from "../../filters/index.ts";
@@ -46,6 +46,8 @@ export type FoundBackend = {
   readonly picker?: Picker;
   /** The filters that the Service's owner applies to all requests. */
   readonly filters?: readonly ServiceFilter[];
+  /** Set if the node of its pods runs them instead. */
+  readonly receiver?: BackendReceiver;
   /** The cluster that also tries the backend's standbys. */
   readonly failover?: Cluster;
   /** Takes its place for sessions, if a standby is like the primary. */
@@ -167,10 +169,14 @@ export function createReferences(
       clusters.set(cluster.name, cluster);
       if (picker !== undefined) clusters.set(picker.cluster.name, picker.cluster);
       const view = backends.get(formatBackendKey(backend, transport));
-      const { forwarded, lacksStandbys } = view?.kind === "service" ? view : {};
+      const { forwarded, lacksStandbys, enrolled } = view?.kind === "service" ? view : {};
       if (purpose === "connections")
         return forwarding({ ...found, ...(lacksStandbys && { lacksStandbys }) }, [], forwarded);
-      return purpose === "requests" ? forwarding(found, filtersAt(serviceFilters, backend), forwarded) : found;
+      if (purpose !== "requests") return found;
+      const attached = filtersAt(serviceFilters, backend);
+      if (enrolled?.isFiltered !== true) return forwarding(found, attached, forwarded);
+      const receiver = { policy: enrolled.policy, filters: attached.map(({ key, isGuard }) => ({ key, isGuard })) };
+      return forwarding({ ...found, receiver }, [], forwarded);
     },
 
     filter: ({ group, kind, name }) => {

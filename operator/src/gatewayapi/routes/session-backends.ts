@@ -66,6 +66,9 @@ const isConnected = ({ endpoints }: Cluster): boolean => endpoints.kind !== "non
 function differenceOf(backends: readonly WeightedBackend[], clusters: readonly Cluster[]): string | undefined {
   const named = clusters.find(({ endpoints }) => endpoints.kind === "dns");
   if (named !== undefined) return `${formatOrigin(named.origin)} is an external name`;
+  const [service, ...otherServices] = clusters.map(({ mtls }) => mtls);
+  if (!otherServices.every((other) => deepEqual(other, service)))
+    return "each port with mtls needs its own connections";
   const [changes, ...otherChanges] = backends.map(({ cluster: _cluster, weight: _weight, ...rest }) => rest);
   if (!otherChanges.every((other) => deepEqual(other, changes))) return "their filters differ";
   const [first, ...others] = clusters

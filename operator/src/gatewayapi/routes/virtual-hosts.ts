@@ -2,6 +2,7 @@ import {
   type ConfigurationKey,
   configurationTraits,
   gatewayOf,
+  isReceivedTable,
   parseConfigurationKey,
   parseRouteTableKey,
   parseVirtualHostKey,
@@ -10,7 +11,7 @@ import {
   virtualHostKey,
 } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
-import { compareSpecificity, widerHostnames } from "../attach/index.ts";
+import { anyHost, compareSpecificity, widerHostnames } from "../attach/index.ts";
 import type { ServiceFilters } from "../filters/index.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import type { AttachmentView, GatewaySide, RulesView } from "../views.ts";
@@ -24,6 +25,7 @@ import { presentingRoute } from "./client-certificate.ts";
 import { withOwnPaths } from "./own-paths.ts";
 import { parentFiltersOf, withParentFilters } from "./parent-filters.ts";
 import { type Contender, inOrder, takesAll } from "./precedence.ts";
+import type { ReceivedRule } from "./received-rule.ts";
 import { type ListenerFacts, settleRedirect } from "./redirect.ts";
 import { settleCookie } from "./session-cookie.ts";
 
@@ -42,7 +44,11 @@ export function createVirtualHosts(
     | "listenerGroups"
     | "misdirectedHosts"
     | "reservedHosts"
-  > & { readonly serviceFilters: Table<ServiceFilters> },
+  > & {
+    readonly serviceFilters: Table<ServiceFilters>;
+    /** By the key of a route table. */
+    readonly receivedRules?: Table<ReceivedRule>;
+  },
   live: Table<unknown>,
   rules: Table<RulesView>,
   extend: (host: VirtualHost) => VirtualHost,
@@ -52,6 +58,9 @@ export function createVirtualHosts(
   const forwarders = createCertificateForwarders(graph, gatewaySide.clientSettings);
   const filtersOf = createHostFilters(graph, gatewaySide, forwarders);
   const routesOf = graph.index("routesOfHost", attachments, hostKeysOf);
+  const { receivedRules } = gatewaySide;
+  const receiving =
+    receivedRules && graph.index("receivingHosts", receivedRules, (_, table) => [virtualHostKey(table, anyHost)]);
   // Other client settings must not recompute all hosts.
   const sessionCookies = graph.derive("sessionCookies", {
     keysOf: [gatewaySide.clientSettings],
@@ -79,6 +88,16 @@ export function createVirtualHosts(
     });
   }
 
+  function contendersIn(rule: ReceivedRule, proxy: ConfigurationKey): readonly Contender[] {
+    const filters = classFilters.get(gatewayOf(proxy));
+    const place = { statedHost: anyHost, createdAt: "", key: "" };
+    return rule.routes.map(({ route, rank }) => ({
+      route: routeWhere(filters, rule, route, "HTTPRoute"),
+      rank,
+      ...place,
+    }));
+  }
+
   /** Unmatched requests fall back to the routes of wider hosts, up to the listener's hostname. */
   function contendersAt(routeTable: string, host: string): readonly Contender[] {
     const contenders = new Map<string, readonly Contender[]>();
@@ -94,7 +113,7 @@ export function createVirtualHosts(
   }
 
   return graph.derive<VirtualHost>("virtualHosts", {
-    keysOf: [routesOf, reservedHosts, misdirectedHosts],
+    keysOf: [routesOf, reservedHosts, misdirectedHosts, ...(receiving ? [receiving] : [])],
     compute: (key) => {
       const { routeTable, host } = parseVirtualHostKey(key);
       if (live.get(routeTable) === undefined) return undefined;
@@ -109,9 +128,11 @@ export function createVirtualHosts(
       const settle = (route: Route) =>
         presentingRoute(settleCookie(settleRedirect(route, listener), listener.scheme, cookies), certificate);
       const filters = filtersOf(routeTable, host);
-      const routes = inOrder(withOwnPaths(contendersAt(routeTable, host), filterCreatedAt)).map(settle);
-      const stated = withKnownClaims({ ...place, routes, ...(filters && { filters }) });
-      const served = withGuardedHeaders(stated, forwarders.get(gatewayOf(proxy)) === true);
+      const received = isReceivedTable(routeTable) ? receivedRules?.get(routeTable) : undefined;
+      const contenders = received ? contendersIn(received, proxy) : contendersAt(routeTable, host);
+      const routes = inOrder(withOwnPaths(contenders, filterCreatedAt)).map(settle);
+      const own = { ...place, routes, ...(filters && { filters }), ...(received && { callers: received.callers }) };
+      const served = withGuardedHeaders(withKnownClaims(own), forwarders.get(gatewayOf(proxy)) === true);
       return extend(withCacheLimits(served, classFilters));
     },
     equal: deepEqual,

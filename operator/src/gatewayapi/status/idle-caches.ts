@@ -1,4 +1,10 @@
-import { configurationTraits, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
+import {
+  configurationTraits,
+  isGuardedLater,
+  type RequestFilter,
+  type Route,
+  type VirtualHost,
+} from "../../core/ir/index.ts";
 import { cachingOf, shortNameOf } from "../../filters/index.ts";
 
 /**
@@ -16,6 +22,8 @@ export function whyIdle(
     return ofListener.includes(cache)
       ? undefined
       : ["route", "only the backends of HTTPRoutes have responses to store"];
+  if (action.backends.some(isGuardedLater))
+    return ["mtls", "a stored response would skip the guards that the node of a backend with mtls runs"];
   const { filter, bypass } = cachingOf(filters) ?? {};
   if (filter !== cache || bypass === undefined) return undefined;
   return bypass.reason === "login"

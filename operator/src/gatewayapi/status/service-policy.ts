@@ -18,12 +18,14 @@ type Surroundings = {
   readonly backendLimits: Table<BackendLimits>;
   /** Why entries of `failover` are left out. */
   readonly lostStandbys: readonly Problem[];
+  /** Whether the nodes enforce its `mtls`. */
+  readonly programmed?: DesiredCondition | undefined;
 };
 
 export function servicePolicyStatus(
   { metadata: { namespace = "", name = "", generation = 0 }, spec, status }: ServicePolicy,
   { accepted, isUnverified }: ServicePolicyView,
-  { controllerName, gateways, backendLimits, lostStandbys }: Surroundings,
+  { controllerName, gateways, backendLimits, lostStandbys, programmed }: Surroundings,
 ): Omit<DesiredStatus, "kind" | "key"> {
   const ancestors = gateways.map((gateway) => {
     const limits = isUnverified && accepted.status === "True" ? backendLimits.get(gateway) : undefined;
@@ -36,16 +38,17 @@ export function servicePolicyStatus(
   // A policy that no Gateway applies is not accepted.
   const [overall = accepted] = atGateways.includes(accepted) ? [] : atGateways;
   const resolved = spec.failover === undefined ? [] : [resolvedRefs(lostStandbys)];
+  const ofMtls = programmed === undefined ? [] : [programmed];
   return {
     generation,
     status: {
-      conditions: observedAt(generation, [overall, ...resolved]),
+      conditions: observedAt(generation, [overall, ...resolved, ...ofMtls]),
       ...ancestorsStatus(
         ancestors.map((each) => ({ ...each, conditions: [...each.conditions, ...resolved] })),
         { generation, controllerName, present: status?.ancestors },
       ),
     },
-    problems: problemsIn([...new Set([accepted, ...atGateways, ...resolved])]),
+    problems: problemsIn([...new Set([accepted, ...atGateways, ...resolved, ...ofMtls])]),
   };
 }
 

@@ -13,6 +13,7 @@ import { keyOf, type OptionalField, type StoredKind } from "../../core/store/ind
 import { contentOf, type Inputs } from "../inputs.ts";
 import { type RateLimitService, unusedServiceProblem } from "../filters/index.ts";
 import { meshSettingsOf, type MeshView, type XMeshView } from "../mesh/index.ts";
+import { type EnrolledPods, type Enrolments, peerBundleProblems } from "../mtls/index.ts";
 import type { BackendTrafficPolicies, ServicePolicies } from "../policies/index.ts";
 import { createRemarkableFilters, type Failover, remarksAt, rulesWhere } from "../routes/index.ts";
 import { meshConfigProblem, neglectedPart, overriddenFields } from "../mesh-config.ts";
@@ -46,6 +47,7 @@ import {
   withUnservedRules,
 } from "./route.ts";
 import { withInvalidObjects } from "./invalid-objects.ts";
+import { createMtlsCondition } from "./mtls.ts";
 import { createReach } from "./parent-targets.ts";
 import { createPrimaries, servicePolicyStatus } from "./service-policy.ts";
 import { telemetryPolicyStatus } from "./telemetry-policy.ts";
@@ -76,6 +78,8 @@ export type StatusSources = PolicySources &
     readonly clientSettings?: Table<ClientSettings>;
     readonly servicePolicies: ServicePolicies;
     readonly failover?: Failover;
+    readonly enrolments?: Enrolments;
+    readonly enrolledPods?: EnrolledPods;
     readonly backendTraffic: BackendTrafficPolicies;
     readonly backendReports?: BackendReports;
     readonly rules: Table<RulesView>;
@@ -339,18 +343,25 @@ function createPolicyStatuses(
 
 function createServicePolicyStatuses(
   graph: Graph,
-  { store, settings: { controllerName } }: Inputs,
-  { servicePolicies, backendLimits, failover }: StatusSources,
+  inputs: Inputs,
+  { servicePolicies, backendLimits, failover, enrolments, enrolledPods }: StatusSources,
   { reaching }: Ancestors,
 ): Table<DesiredStatus> {
-  const { ServicePolicy } = store.objects;
+  const { ServicePolicy } = inputs.store.objects;
+  const { controllerName } = inputs.settings;
+  const mtlsOf = enrolments && enrolledPods && createMtlsCondition(graph, inputs, enrolments, enrolledPods);
   return deriveStatuses(graph, "ServicePolicy", {
     keysOf: [ServicePolicy],
     compute: (key) => {
       const policy = ServicePolicy.get(key);
       const view = servicePolicies.views.get(key);
       if (policy === undefined || view === undefined) return undefined;
-      const around = { controllerName, backendLimits, gateways: reaching(view.services) };
+      const around = {
+        controllerName,
+        backendLimits,
+        gateways: reaching(view.services),
+        programmed: policy.spec.mtls && mtlsOf?.(key),
+      };
       return servicePolicyStatus(policy, view, { ...around, lostStandbys: failover?.problemsOf(key) ?? [] });
     },
   });
@@ -450,7 +461,11 @@ function createMeshConfigStatuses(
       if (problem !== undefined)
         return statusOf(object, [isFalse(MeshConfigConditionAccepted, problem), ...ofDatabases]);
       const conditions = [
-        isTrue(MeshConfigConditionAccepted, MeshConfigReasonAccepted, [...overriddenFields(object), ...ofTelemetry]),
+        isTrue(MeshConfigConditionAccepted, MeshConfigReasonAccepted, [
+          ...overriddenFields(object),
+          ...ofTelemetry,
+          ...peerBundleProblems(object, store),
+        ]),
         ...ofDatabases,
       ];
       const inEffect = meshSettingsOf(mesh)?.config;

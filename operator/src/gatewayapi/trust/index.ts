@@ -9,3 +9,4 @@ export {
 } from "./authorities.ts";
 export { readCertificates } from "./certificates.ts";
 export { describeMissingPem, strictPem } from "./pem-forms.ts";
+export { readClusterTrustBundle } from "./sources.ts";

@@ -25,7 +25,7 @@ const readField = (object: Secret | ConfigMap | undefined): CertificatesReading 
 const listsOf = (object: Secret | ConfigMap | undefined): string | undefined => object && entryText(object, listsField);
 
 /** Validates as strictly as the API server, because the bundle may not have passed its validation. */
-function readBundle(objects: Store["objects"], key: string): CertificatesReading | undefined {
+export function readClusterTrustBundle(objects: Store["objects"], key: string): CertificatesReading | undefined {
   const bundle = objects.ClusterTrustBundle.get(key);
   if (bundle === undefined) return undefined;
   const { trustBundle } = bundle.spec;
@@ -46,7 +46,7 @@ const rows = [
     read: (objects, key) => readField(objects.Secret.get(key)),
     readLists: (objects, key) => listsOf(objects.Secret.get(key)),
   },
-  { kind: "ClusterTrustBundle", read: readBundle },
+  { kind: "ClusterTrustBundle", read: readClusterTrustBundle },
 ] as const satisfies readonly Pick<Source, "kind" | "read" | "readLists">[];
 
 /** By `group/kind`, as `formatKind` writes it. */

@@ -2,8 +2,8 @@ import { GroupName, type Listener } from "@gatewright/crd-types/gateway/v1";
 import { type Change, objectKey, type StoredKind } from "../../core/store/index.ts";
 
 /**
- * Placeholders for objects that the files lack, so that the rest can be checked: GatewayClasses, and Gateways that accept
- * everything. Their absence is reported elsewhere, and they get no findings.
+ * Placeholders for objects that the files lack, so that the rest can be checked: GatewayClasses, the mesh, and Gateways that
+ * accept everything. Their absence is reported elsewhere, and they get no findings.
  */
 export type Assumed = {
   readonly changes: readonly Change[];
@@ -36,6 +36,8 @@ export type AssumeOptions = {
   readonly className: string;
   /** Whether an object is in the files, in whatever form. */
   readonly isWritten: (kind: StoredKind, key: string) => boolean;
+  /** The files lack the settings that would enable the mesh. */
+  readonly mayHaveMesh?: boolean;
 };
 
 export function assume(changes: readonly Change[], options: AssumeOptions): Assumed {
@@ -78,11 +80,24 @@ export function assume(changes: readonly Change[], options: AssumeOptions): Assu
     else if (isRoute(change))
       for (const ref of change.object.spec.parentRefs ?? []) assumeParent(ref, namespace, protocols[kind]);
   }
+  const needsMesh = changes.some(({ object }) => object?.kind === "ServicePolicy" && object.spec.mtls !== undefined);
+  if (needsMesh && options.mayHaveMesh && !changes.some(({ kind }) => kind === "XMesh")) add(meshOf(controllerName));
   for (const [name, listeners] of parents) add(parentOf(name, [...listeners.values()], className));
   if ([...made.values()].some(({ kind }) => kind === "ListenerSet"))
     add(parentOf(`Gateway ${holder.namespace}/${holder.name}`, [], className));
   return { changes: [...made.values()], names: new Set(made.keys()) };
 }
+
+const meshOf = (controllerName: string): Change => ({
+  kind: "XMesh",
+  key: "gatewright-assumed",
+  object: {
+    apiVersion: "gateway.networking.x-k8s.io/v1alpha1",
+    kind: "XMesh",
+    metadata: { name: "gatewright-assumed", generation: 1 },
+    spec: { controllerName },
+  },
+});
 
 type RouteChange = {
   readonly kind: StoredKind;

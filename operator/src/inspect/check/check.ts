@@ -73,17 +73,13 @@ function inspect(inputs: readonly Input[], options: CheckOptions) {
     tally.add({ ...nowhere, file, rule: "file", message: tooMuch });
     return { result };
   }
-  const reporter = createReporter({
-    tally,
-    written,
-    isComplete,
-    mayAllowMore: !isComplete && !hasClassSettings(changes, controllerName),
-  });
+  const mayAllowMore = !isComplete && !hasClassSettings(changes, controllerName);
+  const reporter = createReporter({ tally, written, isComplete, mayAllowMore });
   const isWritten = (kind: string, key: string) =>
     written.has(`${kind} ${key}`) || (kind === "GatewayClass" && key === gatewayClass);
   const own = written.has(`GatewayClass ${gatewayClass}`) ? [] : [classOf(gatewayClass, controllerName)];
   const present = [...own, ...changes];
-  const assumed = assume(present, { controllerName, className: gatewayClass, isWritten });
+  const assumed = assume(present, { controllerName, className: gatewayClass, isWritten, mayHaveMesh: mayAllowMore });
   const all = [...present, ...assumed.changes];
   const translate = (some: readonly Change[]) =>
     translateOnce(some, {

@@ -11,6 +11,7 @@ import type { Backend, LocalResponse } from "./explanation.ts";
 import { traceFilters } from "./filter-sources.ts";
 import { labelOf, mismatchOf } from "./lost.ts";
 import { problemsOfRule, problemStep, requireRead } from "./problems.ts";
+import { enrolledPortOf, receive, type Received } from "./receiver.ts";
 import { objectAt } from "../overview/index.ts";
 import {
   type Arrival,
@@ -37,6 +38,8 @@ export type HttpScene = {
   readonly position: Position;
   /** The listener, or the Service in a mesh. */
   readonly holder: Ref;
+  /** The namespace of the client, if it is a pod. */
+  readonly namespace: string | undefined;
   /** The request as the client sends it. */
   readonly original: Request;
 };
@@ -214,9 +217,16 @@ function toResponse(scene: HttpScene, response: LocalResponse, rule: Ref, proble
   };
 }
 
-function toBackend(scene: HttpScene, { cluster = "", request }: Outcome): Told {
+function toBackend(scene: HttpScene, { cluster = "", request: sentOn }: Outcome): Told {
   const { context, sent, draft, original } = scene;
   const { text, isEmpty, data } = describeCluster(context, sent, cluster);
+  const enrolled = isEmpty ? undefined : enrolledPortOf(context, cluster);
+  const { request, response }: Received = enrolled ? receive(scene, enrolled, sentOn) : { request: sentOn };
+  if (response !== undefined)
+    return {
+      ...response,
+      text: `${statusText(scene, response)}, because of the node of a pod of ${clusterTitle(context, cluster)}`,
+    };
   draft.path ??= request.path;
   const { set, removed } = compareHeaders(original.headers, request.headers);
   const credentials = credentialHeadersAt(context, sent, cluster);

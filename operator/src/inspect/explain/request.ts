@@ -11,6 +11,7 @@ import { explainHttp } from "./http.ts";
 import { connectionWinner, findLost } from "./lost.ts";
 import { failedConditions, problemsOfRule, problemStep, requireRead } from "./problems.ts";
 import { type RequestQuestion, sniOf, splitHeader, targetOf } from "./question.ts";
+import { enrolledPortOf, tellCaller } from "./receiver.ts";
 import {
   type Accepted,
   acceptConnection,
@@ -216,7 +217,19 @@ function handle(at: Attempt, entry: Entry, accepted: Accepted): void {
   const arrival = arrive(sent, handler.manager, original);
   position.routeTable = routeTableKeyOf(arrival.table.name);
   position.domain = arrival.host?.domains[0];
-  explainHttp({ context, sent, proxy, draft, position, original, holder: tellEntry(at, entry, accepted) }, arrival);
+  explainHttp(
+    {
+      context,
+      sent,
+      proxy,
+      namespace: question.fromNamespace,
+      draft,
+      position,
+      original,
+      holder: tellEntry(at, entry, accepted),
+    },
+    arrival,
+  );
 }
 
 /** Returns the listener, or else the Gateway or Service. */
@@ -264,24 +277,34 @@ function tellBrokenListeners({ context, draft, position }: Attempt, { listeners 
   }
 }
 
-function tellProxy({ context, draft, position, target }: Attempt, proxy: string, clusters: readonly Weighted[]): void {
+function tellProxy(
+  { context, question, draft, position, target }: Attempt,
+  proxy: string,
+  clusters: readonly Weighted[],
+): void {
   const ending = target.scheme === "udp" ? "Dropped" : "Connection closed";
   const winner = connectionWinner(context, position);
   position.domain = winner?.statedHost;
   position.isRouted = winner !== undefined;
-  if (winner === undefined || !isVisible(context, winner.ref)) {
+  // The mesh adds a route for an enrolled port that has none.
+  const isImplicit = winner === undefined && clusters.some(({ name }) => enrolledPortOf(context, name));
+  const ref = isImplicit ? position.entry?.owner : winner?.ref;
+  if (ref === undefined || !isVisible(context, ref)) {
     draft.summary = winner
       ? "A route of another namespace takes the connection."
       : `${ending}: ${position.listener?.closesHost ? "its listener is not served" : "no route is attached for it"}.`;
     return;
   }
-  const { ref } = winner;
-  Object.assign(draft, { route: ref.key, summary: nameOf(context, ref) }, sourceOf(context, ref));
-  const problems = problemsOfRule(context, ref, proxy);
+  const summary = `${isImplicit ? "The default route of " : ""}${nameOf(context, ref)}`;
+  Object.assign(draft, { route: ref.key, summary }, sourceOf(context, ref));
+  const problems = isImplicit ? [] : problemsOfRule(context, ref, proxy);
   requireRead(context, problems);
   const total = clusters.reduce((sum, { weight }) => sum + weight, 0);
   for (const { name, weight } of clusters) {
-    const { text, isEmpty, data } = describeCluster(context, sentTo(context, proxy), name);
+    const { text, data, ...cluster } = describeCluster(context, sentTo(context, proxy), name);
+    const enrolled = enrolledPortOf(context, name);
+    const caller = { context, draft, proxy, namespace: question.fromNamespace };
+    const isEmpty = cluster.isEmpty || (enrolled !== undefined && !tellCaller(caller, enrolled));
     draft.backends.push({ share: weight / total, ...data, ...(isEmpty && { endpoints: [] }) });
     draft.steps.push({
       label: shareLabel(weight, total),

@@ -56,6 +56,7 @@ const lookedAt = [
   "HTTPFilter",
   "MeshConfig",
   "BackendTLSPolicy",
+  "ServicePolicy",
   "EndpointSlice",
   ...backendKinds,
   "XTelemetryPolicy",
@@ -131,6 +132,10 @@ export function createLooseEnds(
       }
       case "BackendTLSPolicy":
         return policyEnds(key);
+      case "ServicePolicy":
+        return objects.ServicePolicy.get(key)?.spec.mtls === undefined || enablers.some((table) => table.get("mesh"))
+          ? []
+          : [{ field: "spec.mtls", message: "it needs a cluster whose XMesh or MeshConfig enables the mesh" }];
       case "EndpointSlice":
         return sliceEnds(key);
       case "XTelemetryPolicy":

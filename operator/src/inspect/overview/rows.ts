@@ -238,6 +238,7 @@ function urlOf(protocol: string, address: string, port: number): string {
 const echoes = [
   "Pending",
   "OnFirstEnvoy",
+  "Enrolling",
   "Invalid",
   "ListenersNotValid",
   "AddressNotAssigned",

@@ -67,6 +67,6 @@ export function createNodeCount(
   };
 }
 
-const isPod = (object: RawObject): object is RawObject & Pod => "spec" in object;
+export const isPod = (object: RawObject): object is RawObject & Pod => "spec" in object;
 
 const isTesting = ({ state }: NodeState): boolean => state === "testing";

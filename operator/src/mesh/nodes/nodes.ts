@@ -1,3 +1,4 @@
+import type { Pod } from "@gatewright/crd-types/core/v1";
 import type { AdsServer } from "../../serve/ads/index.ts";
 import { nodesConfiguration } from "../../core/ir/index.ts";
 import { createListWatch, type ListWatch, type Namespaces } from "../../cluster/kubernetes/index.ts";
@@ -12,14 +13,16 @@ import {
   type SharedCertificateOptions,
 } from "../node-identity/kubernetes/index.ts";
 import { createPodAddresses } from "./pod-addresses.ts";
-import { createNodeCount, notInstalled } from "./mesh-pods.ts";
+import { createNodeCount, isPod, notInstalled } from "./mesh-pods.ts";
+import { followNodeReports } from "./node-reports.ts";
+import { testersOf } from "./testers.ts";
 
 export type NodesOptions = SharedCertificateOptions & {
   /** Where the DaemonSet runs. Undefined: it is not installed. */
   readonly meshNamespace?: string;
   readonly namespaces: Namespaces;
   readonly nodeAuthorizer: Pick<NodeAuthorizer, "observe">;
-  readonly reconciler: Pick<Reconciler, "onRound" | "needsPods" | "countMeshNodes">;
+  readonly reconciler: Pick<Reconciler, "onRound" | "needsPods" | "countMeshNodes" | "translation" | "reportNodes">;
   readonly ads: Pick<AdsServer, "publish" | "tailor" | "reauthorize">;
 };
 
@@ -60,6 +63,8 @@ export function createNodes(options: NodesOptions): Nodes | undefined {
 function countNodes(options: NodesOptions, namespace: string): Omit<Nodes, "observe"> {
   const { api, logger, reconciler, nodeAuthorizer } = options;
   const count = createNodeCount(namespace, systemClock, reconciler.countMeshNodes);
+  const pods = new Map<string, Pod>();
+  const stopAsking = followNodeReports({ reconciler, testers: () => testersOf(pods.values()), clock: systemClock });
   const listed = Promise.withResolvers<void>();
   const watch = createListWatch({
     api,
@@ -70,6 +75,10 @@ function countNodes(options: NodesOptions, namespace: string): Omit<Nodes, "obse
     onEvents: (events) => {
       nodeAuthorizer.observe(events);
       count(events);
+      for (const event of events) {
+        if (event.kind === "present" && isPod(event.object)) pods.set(event.key, event.object);
+        else pods.delete(event.key);
+      }
     },
     onState: () => {
       if (!watch.state().isListed) return;
@@ -78,7 +87,13 @@ function countNodes(options: NodesOptions, namespace: string): Omit<Nodes, "obse
       listed.resolve();
     },
   });
-  return { synced: () => listed.promise, close: watch.close };
+  return {
+    synced: () => listed.promise,
+    close: () => {
+      stopAsking();
+      watch.close();
+    },
+  };
 }
 
 /** Only consumer routes need pods, so the watch runs only while they are allowed. */

@@ -30,3 +30,4 @@ export {
   createAdsServer,
 } from "./server.ts";
 export type { Protocol } from "./stream.ts";
+export type { OwnSecrets, SecretsClient } from "./own-secrets.ts";

@@ -6,7 +6,7 @@ import type { ResourceType } from "./resource-types.ts";
 import type { Searches } from "./searches.ts";
 import { Snapshot } from "./snapshot.ts";
 import type { Stream } from "./stream.ts";
-import { Tailoring } from "./tailoring.ts";
+import { Amending, Tailoring } from "./tailoring.ts";
 
 /** The configuration served under one key, to all clients that are authorized for it. */
 export class Proxy {
@@ -17,6 +17,7 @@ export class Proxy {
   readonly searches: Searches;
   readonly publications = new Publications();
   readonly tailoring = new Tailoring();
+  readonly amending = new Amending();
   readonly streams = new Set<Stream>();
 
   constructor(key: string, nextSerial: () => number, createSearches: (proxy: Proxy) => Searches) {

@@ -7,6 +7,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { systemClock } from "../../core/lib/index.ts";
+import type { SecretsClient } from "./own-secrets.ts";
 import type { Answer } from "./resource.ts";
 import { traits } from "./resource-types.ts";
 import { type AdsServer, type AdsServerOptions, createAdsServer, type ConnectionEvent } from "./server.ts";
@@ -260,6 +261,58 @@ describe("the ADS server", () => {
       await hasEdition(undefined);
       assert.equal(server.counters.types.listener.responses, responses + 3);
     });
+
+  /** Subscribes to one resource, accepts every response, and collects the bodies. */
+  function watch(type: "listener" | "secret", name: string, id: string): readonly string[] {
+    const bodies: string[] = [];
+    const request = { ...clusterRequest, typeUrl: traits[type].typeUrl };
+    const wire = open((bytes) => {
+      const { resources, removed, nonce } = decodeResponse("delta", bytes);
+      bodies.push(...resources.map(({ body }) => Buffer.from(body).toString()), ...removed.map(() => "removed"));
+      wire.call.write(encodeRequest({ ...request, nonce }, undefined));
+    });
+    wire.call.write(encodeRequest({ ...request, subscribe: [name] }, { ...node, id }));
+    return bodies;
+  }
+
+  it("amends a resource for one node, and keeps the amendment when the resource changes", async () => {
+    await start();
+    server.publish(node.cluster, [set("listener", "l")]);
+    const [own, other] = [watch("listener", "l", "one"), watch("listener", "l", "two")];
+    await until(() => own.length === 1 && other.length === 1);
+    server.amend(node.cluster, "one", [{ type: "listener", name: "l", version: "1", body: Buffer.from("+") }]);
+    await until(() => own.length === 2);
+    server.publish(node.cluster, [set("listener", "l", { edition: 2 })]);
+    await until(() => own.length === 3 && other.length === 2);
+    server.amend(node.cluster, "one", []);
+    await until(() => own.length === 4);
+    assert.deepEqual(own, ["{}", "{}+", '{"edition":2}+', '{"edition":2}']);
+    assert.deepEqual(other, ["{}", '{"edition":2}']);
+  });
+
+  it("sends a client its own secrets by the name that it has proven, renews and withdraws them", async () => {
+    const keys = new Map([["one", makeResource("secret", "key", { edition: 1 })]]);
+    const clients: SecretsClient[] = [];
+    await start({
+      authorize: ({ nodeCluster }) => ({ kind: "proxy", key: nodeCluster, node: clients.length === 0 ? "one" : "two" }),
+      openSecrets: (client) => {
+        clients.push(client);
+        return { get: () => keys.get(client.node ?? "") ?? "gone", close: () => undefined };
+      },
+    });
+    server.publish(node.cluster, world);
+    const own = watch("secret", "key", "one");
+    await until(() => own.length === 1);
+    const other = watch("secret", "key", "one");
+    await until(() => other.length === 1);
+    keys.set("one", makeResource("secret", "key", { edition: 2 }));
+    clients[0]?.onChange("key");
+    await until(() => own.length === 2);
+    keys.clear();
+    clients[0]?.onChange("key");
+    await until(() => own.length === 3);
+    assert.deepEqual([own, other], [['{"edition":1}', '{"edition":2}', "removed"], ["removed"]]);
+  });
 
   it("reports a version once, however many clients accept it", async () => {
     await start();

@@ -1,4 +1,5 @@
 import {
+  type Amendment,
   type EnvoyLocation,
   type Clock,
   type Logger,
@@ -18,6 +19,7 @@ import {
   type TlsCredentials,
 } from "./grpc/index.ts";
 import { Outflow } from "./outflow.ts";
+import type { OwnSecrets, SecretsClient } from "./own-secrets.ts";
 import type { Policy, PolicyStream } from "./policy.ts";
 import { nameAndVersion, Proxy } from "./proxy.ts";
 import type { Rejection } from "./rejections.ts";
@@ -28,7 +30,7 @@ import { Searches } from "./searches.ts";
 import type { ResourceType } from "./resource-types.ts";
 import { methodPaths } from "./service.ts";
 import { type Protocol, Stream } from "./stream.ts";
-import { hasVariants, locatedDraft, type Tailor, tailored } from "./tailoring.ts";
+import { amended, hasVariants, locatedDraft, type Tailor, tailored } from "./tailoring.ts";
 import type { Draft } from "./type-session.ts";
 import { Turns } from "./turns.ts";
 import { removeStaleSocket } from "./unix-socket.ts";
@@ -58,6 +60,8 @@ export type AdsServerOptions = {
   readonly openRelay?: (client: RelayClient) => Relay;
   /** Called for each admitted client. Default: only the steps of a rollout order its resources. */
   readonly openPolicy?: (stream: PolicyStream) => Policy;
+  /** Called for each admitted client. Default: it gets only published secrets. */
+  readonly openSecrets?: (client: SecretsClient) => OwnSecrets;
   readonly clock?: Clock;
   /** How long a step of a rollout waits for a client; clusters may take a while to warm. Default: 10,000. */
   readonly stepTimeoutMs?: number;
@@ -109,6 +113,8 @@ export type AdsServer = {
   readonly publish: (proxy: string, changes: readonly ResourceChange[]) => void;
   /** Sets how the listeners of a published proxy differ for one of its clients; undefined: not at all. */
   readonly tailor: (proxy: string, nodeId: string, tailor: Tailor | undefined) => void;
+  /** Sets what one client of a proxy gets in addition to some of its resources. */
+  readonly amend: (proxy: string, nodeId: string, amendments: readonly Amendment[]) => void;
   /** Sets where a client runs, which decides the endpoints that it prefers. */
   readonly locate: (nodeId: string, location: EnvoyLocation | undefined) => void;
   /** Asks `authorize` again for each client of a proxy, and disconnects those that it refuses now. */
@@ -174,6 +180,9 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
     turns.take([...proxy.streams].flatMap((stream) => connections.get(stream) ?? []));
   }
 
+  const streamsOf = (proxy: Proxy, nodeId: string): readonly Stream[] =>
+    [...proxy.streams].filter((stream) => identities.get(stream)?.nodeId === nodeId);
+
   function proxyOf(key: string): Proxy {
     const known = proxies.get(key);
     if (known !== undefined) return known;
@@ -200,11 +209,21 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
     });
   }
 
-  function openStream(proxy: Proxy, node: Node, connection: Connection, protocol: Protocol, own: Logger): Stream {
+  function openStream(
+    proxy: Proxy,
+    node: Node,
+    connection: Connection,
+    protocol: Protocol,
+    own: Logger,
+    provenNode: string | undefined,
+  ): Stream {
     const tailor = proxy.tailoring.of(node.id, options.tailorOf?.(node.cluster));
     let lastSerial = 0;
     const deliver = (draft: Draft): string => {
-      const located = locatedDraft(tailored(draft, tailor), locations.get(node.id));
+      const located = locatedDraft(
+        amended(tailored(draft, tailor), proxy.amending.of(node.id)),
+        locations.get(node.id),
+      );
       const encoded = proxy.fanout.encode(located, lastSerial);
       lastSerial = encoded.serial;
       const count = counters.types[draft.type];
@@ -215,7 +234,11 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       connection.send(encoded.framed);
       return encoded.nonce;
     };
-    return new Stream({
+    const onChange = (name: string) => {
+      stream.resendOne("secret", name);
+      turns.take([connection]);
+    };
+    const stream: Stream = new Stream({
       protocol,
       snapshot: proxy.snapshot,
       rejections: proxy.rejections,
@@ -228,6 +251,8 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       deliver,
       openPolicy: options.openPolicy,
       hasVariant: (listener) => tailor(listener) !== listener,
+      amended: () => proxy.amending.of(node.id),
+      ownSecrets: options.openSecrets?.({ proxy: proxy.key, node: provenNode, onChange }),
       onAccepted: (type, resources, news) => {
         counters.types[type].acks++;
         // Each version is reported once: a thousand clients accept it, and each report costs as much as a translation.
@@ -260,6 +285,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
         queueMicrotask(() => takeTurns(proxy));
       },
     });
+    return stream;
   }
 
   function accept(call: Call, protocol: Protocol): CallHandlers {
@@ -278,7 +304,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       node = from;
       proxy = proxyOf(authorization.key);
       const own = logger.child({ proxy: proxy.key, node: from.id });
-      const stream = openStream(proxy, from, connection, protocol, own);
+      const stream = openStream(proxy, from, connection, protocol, own, authorization.node);
       proxy.streams.add(stream);
       connections.set(stream, connection);
       identities.set(stream, { nodeId: from.id, address: peer.address });
@@ -347,8 +373,14 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
     },
     tailor: (key, nodeId, tailor) => {
       const proxy = proxyOf(key);
-      const streams = [...proxy.streams].filter((stream) => identities.get(stream)?.nodeId === nodeId);
+      const streams = streamsOf(proxy, nodeId);
       proxy.tailoring.set(nodeId, tailor, streams);
+      takeTurns({ streams: new Set(streams) });
+    },
+    amend: (key, nodeId, amendments) => {
+      const proxy = proxyOf(key);
+      const streams = streamsOf(proxy, nodeId);
+      proxy.amending.set(nodeId, amendments, streams);
       takeTurns({ streams: new Set(streams) });
     },
     locate: (nodeId, location) => {

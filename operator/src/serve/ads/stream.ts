@@ -1,7 +1,8 @@
-import type { Clock, Logger } from "../../core/lib/index.ts";
+import type { Amendment, Clock, Logger } from "../../core/lib/index.ts";
 import { subscribeDelta } from "./delta-subscription.ts";
 import { awaiting, type Have } from "./have.ts";
 import { HostDiscovery } from "./host-discovery.ts";
+import type { OwnSecrets } from "./own-secrets.ts";
 import type { Policy, PolicyStream } from "./policy.ts";
 import type { PublicationReader } from "./publications.ts";
 import type { Rejections } from "./rejections.ts";
@@ -32,6 +33,9 @@ export type StreamOptions = {
   readonly graceMs: number;
   /** Whether `deliver` sends this client a variant of a listener. Default: no. */
   readonly hasVariant?: (listener: Resource) => boolean;
+  /** The resources that `deliver` amends for this client. Default: none. */
+  readonly amended?: () => readonly Pick<Amendment, "type" | "name">[];
+  readonly ownSecrets?: OwnSecrets | undefined;
   readonly openPolicy?: ((stream: PolicyStream) => Policy) | undefined;
   /** Sends a response and returns its nonce. */
   readonly deliver: (draft: Draft) => string;
@@ -146,6 +150,8 @@ export class Stream {
   }
 
   #desired(type: ResourceType, view: View, name: string, have: Have): Desired {
+    const own = type === "secret" ? this.#options.ownSecrets?.get(name) : undefined;
+    if (own !== undefined) return typeof own === "object" && this.#options.rejections.has(type, own) ? "leave" : own;
     const desired = type === "virtualHost" ? this.#parts.hosts.desired(name, have) : view.desired(type, name, have);
     if (typeof desired !== "object" || desired.version === have || !this.#canWait(type)) return desired;
     return this.#policy?.holds(type, desired, typeof have === "string" ? have : undefined) ? "leave" : desired;
@@ -192,7 +198,8 @@ export class Stream {
   }
 
   #resendVariants(type: ResourceType): void {
-    const { hasVariant } = this.#options;
+    const { hasVariant, amended } = this.#options;
+    for (const each of amended?.() ?? []) if (each.type === type) this.resendOne(type, each.name);
     if (type === "listener" && hasVariant) this.resend(type, hasVariant);
     if (type === "endpoint") this.resend(type, ({ variantAt }) => variantAt !== undefined);
   }
@@ -243,6 +250,15 @@ export class Stream {
     }
   }
 
+  /** The same for one resource, which may also be one of `ownSecrets`. */
+  resendOne(type: ResourceType, name: string): void {
+    this.#catchUp();
+    const { view, sessions } = this.#parts;
+    const isOwn = type === "secret" && this.#options.ownSecrets?.get(name) !== undefined;
+    if (sessions[type].wants(name) && (isOwn || typeof view.shown(type, name) === "object"))
+      sessions[type].know(name, awaiting);
+  }
+
   /** Sends what is due. */
   run(): void {
     if (this.#closed) return;
@@ -279,6 +295,7 @@ export class Stream {
     this.#backlog = [];
     this.#parts.rollouts.close();
     this.#policy?.close();
+    this.#options.ownSecrets?.close();
     this.#options.publications.close();
     for (const type of resourceTypes) this.#parts.sessions[type].close();
   }

@@ -1,4 +1,4 @@
-import type { EnvoyLocation } from "../../core/lib/index.ts";
+import type { Amendment, EnvoyLocation, ResourceType } from "../../core/lib/index.ts";
 import type { Resource } from "./resource.ts";
 import type { Stream } from "./stream.ts";
 import type { Draft } from "./type-session.ts";
@@ -42,3 +42,38 @@ export class Tailoring {
 
 export const tailored = (draft: Draft, tailor: Tailor): Draft =>
   draft.type === "listener" ? { ...draft, resources: draft.resources.map(tailor) } : draft;
+
+/** The amendments of single clients of a proxy, by node ID. Like variants of listeners, they apply only when a response is sent. */
+export class Amending {
+  readonly #amendments = new Map<string, readonly Amendment[]>();
+
+  /** Replaces the amendments of a node, whose streams these are. The caller then runs them. */
+  set(nodeId: string, amendments: readonly Amendment[], streams: readonly Stream[]): void {
+    const before = this.#amendments.get(nodeId) ?? [];
+    if (amendments.length === 0) this.#amendments.delete(nodeId);
+    else this.#amendments.set(nodeId, amendments);
+    const changed = [
+      ...amendments.filter(({ type, name, version }) => find(before, type, name)?.version !== version),
+      ...before.filter(({ type, name }) => find(amendments, type, name) === undefined),
+    ];
+    for (const stream of streams) for (const { type, name } of changed) stream.resendOne(type, name);
+  }
+
+  of(nodeId: string): readonly Amendment[] {
+    return this.#amendments.get(nodeId) ?? [];
+  }
+}
+
+const find = (amendments: readonly Amendment[], type: ResourceType, name: string) =>
+  amendments.find((each) => each.type === type && each.name === name);
+
+export function amended(draft: Draft, amendments: readonly Amendment[]): Draft {
+  if (!amendments.some(({ type }) => type === draft.type)) return draft;
+  const resources = draft.resources.map((shared) => {
+    const own = find(amendments, draft.type, shared.name);
+    return own
+      ? { ...shared, version: `${shared.version}-${own.version}`, body: Buffer.concat([shared.body, own.body]) }
+      : shared;
+  });
+  return { ...draft, resources };
+}

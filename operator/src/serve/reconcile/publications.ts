@@ -6,7 +6,7 @@ import {
   parseUseKey,
 } from "../../core/ir/index.ts";
 import type { Graph, ResourceChange, Table } from "../../core/lib/index.ts";
-import { resourceTypes } from "../../xds/index.ts";
+import { buildAmendments, resourceTypes } from "../../xds/index.ts";
 import { createDrainingTables } from "./draining-tables.ts";
 import { createEnvoyLocations } from "./envoy-locations.ts";
 import type { Publisher } from "./publisher.ts";
@@ -46,6 +46,7 @@ export function createPublications(
   const locations = createEnvoyLocations(graph, store);
   const changedLocations = locations.watch();
   const changedMesh = translation.mesh.watch();
+  const changedNodes = translation.meshNodes.watch();
   const removed = new Set<ConfigurationKey>();
   const publishedProxies = new Set<ConfigurationKey>();
   const heldBack = new Map<ConfigurationKey, readonly ResourceChange[]>();
@@ -56,6 +57,10 @@ export function createPublications(
     // Whether a Service gets HTTP/3's ports depends on its load balancer.
     for (const gateway of moved) if (ir.proxies.get(gateway)?.clients?.http3) wanted.add(gateway);
     for (const nodeId of changedLocations.take()) publisher?.locate?.(nodeId, locations.get(nodeId));
+    for (const name of changedNodes.take()) {
+      const node = translation.meshNodes.get(name);
+      publisher?.amend?.(nodesConfiguration, name, node === undefined ? [] : buildAmendments(node));
+    }
     return { wanted, proxies: publishChanges([...wanted, ...moved]) };
   }
 

@@ -1,5 +1,12 @@
 import type { ConfigurationKey } from "../../core/ir/index.ts";
-import type { EnvoyLocation, ResourceChange, ResourceType, TableSubscriptions, Answer } from "../../core/lib/index.ts";
+import type {
+  Amendment,
+  EnvoyLocation,
+  ResourceChange,
+  ResourceType,
+  TableSubscriptions,
+  Answer,
+} from "../../core/lib/index.ts";
 
 /** The interface to the xDS server. `ads` implements it without depending on this folder. */
 export type Publisher = {
@@ -15,6 +22,8 @@ export type Publisher = {
   readonly barrier?: (proxy: ConfigurationKey) => () => boolean;
   /** Sets where the Envoy with this node ID runs. Without it, topology hints have no effect. */
   readonly locate?: (nodeId: string, location: EnvoyLocation | undefined) => void;
+  /** Sets what the Envoy with this node ID gets in addition to some resources. Without it, mTLS reaches no pod. */
+  readonly amend?: (proxy: ConfigurationKey, nodeId: string, amendments: readonly Amendment[]) => void;
   /** Without it, removed route tables are not kept up to date for draining connections. */
   readonly tableSubscriptions?: TableSubscriptions;
 };

@@ -9,7 +9,7 @@ import type {
   Translation,
   Unavailability,
 } from "../../gatewayapi/index.ts";
-import type { ConfigurationKey, GatewayKey, Ir } from "../../core/ir/index.ts";
+import type { ConfigurationKey, GatewayKey, Ir, NodeReport } from "../../core/ir/index.ts";
 import type { Clock, Logger, Sensitive, Table } from "../../core/lib/index.ts";
 import type { DatabaseStore, ModuleStore } from "../../modules/index.ts";
 import type { ProviderStore } from "../../providers/index.ts";
@@ -71,6 +71,10 @@ export type Reconciler = {
   readonly report: (gateway: GatewayKey, state: ProxyState | undefined) => void;
   /** Sets where the mesh runs, which statuses report. Default: it is assumed to run. */
   readonly countMeshNodes: (nodes: MeshNodes) => void;
+  /** Sets the roots of the mesh's own CA, in PEM. */
+  readonly trustMesh: (roots: string | undefined) => void;
+  /** Sets what the nodes with a ready Envoy say about mTLS, by their names. */
+  readonly reportNodes: (reports: ReadonlyMap<string, NodeReport>) => void;
   /** Replaces `sessionKey` of the settings, which ends all sessions. */
   readonly useSessionKey: (key: Sensitive) => void;
   /** Whether the mesh allows consumer routes, which need the addresses of pods. */

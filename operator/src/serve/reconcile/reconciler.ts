@@ -2,6 +2,7 @@ import { createGraph, systemClock } from "../../core/lib/index.ts";
 import { meshSettingsOf, quarantineKeyIn } from "../../gatewayapi/index.ts";
 import { createAnswers } from "./answers.ts";
 import { createDatabaseFeed } from "./database-feed.ts";
+import { createEnrolmentSteps } from "./enrolment-steps.ts";
 import { createInbox } from "./inbox.ts";
 import { createLoop, type Lane } from "./loop.ts";
 import { createModuleFeed } from "./module-feed.ts";
@@ -49,6 +50,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     clock,
     enqueue,
   });
+  const enrolmentSteps = createEnrolmentSteps(sources, translation, { barrier: publisher?.barrier, clock, enqueue });
   const moduleInputs = { states: sources.modules, slow: sources.slowModules };
   const moduleFeed =
     options.modules && createModuleFeed(options.modules, translation.extensionPlans, moduleInputs, clock, enqueue);
@@ -90,6 +92,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
 
   /** Updates the sources that follow from results of translation. */
   async function feedBack(): Promise<void> {
+    if (enrolmentSteps.sync()) await settle();
     if (providerFeed?.sync()) await settle();
     if (databaseFeed?.sync()) await settle();
     const fetched = [...(moduleFeed?.sync() ?? [])];
@@ -114,6 +117,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     await feedBack();
     const { wanted, proxies } = publications.publish();
     transitions.published();
+    enrolmentSteps.published();
     sequence++;
     const round: Round = {
       sequence,
@@ -181,6 +185,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
       providerFeed?.close();
       databaseFeed?.close();
       transitions.close();
+      enrolmentSteps.close();
       answers.close();
       time.close();
       await loop.stop();

@@ -6,12 +6,32 @@ import type { Sources } from "./sources.ts";
 
 type Setters = Pick<
   Reconciler,
-  "invalidate" | "place" | "serve" | "attend" | "useSessionKey" | "countMeshNodes" | "report" | "adopt" | "inherit"
+  | "invalidate"
+  | "place"
+  | "serve"
+  | "attend"
+  | "useSessionKey"
+  | "countMeshNodes"
+  | "trustMesh"
+  | "reportNodes"
+  | "report"
+  | "adopt"
+  | "inherit"
 >;
 
 /** The methods of a reconciler that write a source. Each write waits for the next round, so that a round sees one state. */
 export function createSetters(
-  { invalidObjects, placements, unavailable, sessionKeys, meshNodes, proxyStates, rejections }: Sources,
+  {
+    invalidObjects,
+    placements,
+    unavailable,
+    sessionKeys,
+    meshNodes,
+    meshRoots,
+    nodeReports,
+    proxyStates,
+    rejections,
+  }: Sources,
   publications: Publications,
   enqueue: (action: () => void) => void,
 ): Setters {
@@ -39,6 +59,12 @@ export function createSetters(
       enqueue(() => rejections.attend(proxy, isHere || placements.get(gatewayOf(proxy)) === undefined)),
     useSessionKey: (key) => enqueue(() => sessionKeys.set("current", key)),
     countMeshNodes: (nodes) => enqueue(() => meshNodes.set(nodesConfiguration, nodes)),
+    trustMesh: (roots) => enqueue(() => meshRoots.set(nodesConfiguration, roots)),
+    reportNodes: (reports) =>
+      enqueue(() => {
+        for (const node of new Set([...nodeReports.keys(), ...reports.keys()]))
+          nodeReports.set(node, reports.get(node));
+      }),
     report: (gateway, state) => enqueue(() => proxyStates.set(gateway, state)),
     adopt: (replica, theirs) => enqueue(() => rejections.adopt(replica, theirs)),
     inherit: (replica) => enqueue(() => rejections.inherit(replica)),

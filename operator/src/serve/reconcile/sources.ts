@@ -1,5 +1,6 @@
 import {
   contentOf,
+  type EnrolledPort,
   extensionContent,
   type MeshNodes,
   parseQuarantineKey,
@@ -8,7 +9,7 @@ import {
   type Unavailability,
   type UnservedRule,
 } from "../../gatewayapi/index.ts";
-import type { ProviderState } from "../../core/ir/index.ts";
+import type { NodeReport, ProviderState } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Sensitive } from "../../core/lib/index.ts";
 import type { DatabaseState, ModuleState } from "../../modules/index.ts";
 import { createStore, isStoredKind } from "../../core/store/index.ts";
@@ -45,6 +46,9 @@ export function createSources(graph: Graph) {
     unavailable: graph.source<Unavailability>("unavailable", deepEqual),
     invalidObjects: graph.source<true>("invalidObjects"),
     meshNodes: graph.source<MeshNodes>("meshNodes", deepEqual),
+    meshRoots: graph.source<string>("meshRoots"),
+    enrolmentSteps: graph.source<EnrolledPort>("enrolmentSteps", deepEqual),
+    nodeReports: graph.source<NodeReport>("nodeReports", deepEqual),
     sessionKeys: graph.source<Sensitive>("sessionKeys"),
     unservedRules: graph.source<readonly UnservedRule[]>("unservedRules"),
   };

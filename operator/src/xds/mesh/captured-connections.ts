@@ -70,6 +70,6 @@ function chainNamesOf(listener: Resource): readonly string[] {
   return names;
 }
 
-const toChain = (chain: string, name: string): Init<typeof Matcher_OnMatchSchema> => ({
+export const toChain = (chain: string, name: string): Init<typeof Matcher_OnMatchSchema> => ({
   onMatch: { case: "action", value: { name, typedConfig: packAny(StringValueSchema, { value: chain }) } },
 });

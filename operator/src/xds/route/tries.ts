@@ -3,7 +3,7 @@ import type { RouteActionSchema } from "@gatewright/crd-types/proto/envoy/config
 import type { ForwardAction, RouteAction } from "../../core/ir/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 import { routeBufferBytes } from "../../filters/index.ts";
-import { statedRetryPolicy } from "../retry-policy.ts";
+import { alsoIfUnreached, statedRetryPolicy } from "../retry-policy.ts";
 import type { RouteInit } from "./route-init.ts";
 
 /**
@@ -18,10 +18,12 @@ const unlessUpgrade = (value: number): string => `%CEL("upgrade" in request.head
 /** The rule's retry policy, if it has one. Otherwise the cluster's applies. */
 export function retries({
   retry,
+  backends,
   backendTimeoutMs,
 }: ForwardAction): Pick<Init<typeof RouteActionSchema>, "retryPolicy"> {
+  const stated = retry && retry.attempts > 0 && statedRetryPolicy(retry);
   const retryPolicy = {
-    ...(retry && retry.attempts > 0 && statedRetryPolicy(retry)),
+    ...(stated && (backends.some(({ receiver }) => receiver) ? alsoIfUnreached(stated) : stated)),
     // For a WebSocket, only the handshake is an attempt.
     ...(backendTimeoutMs ? { perTryTimeout: durationFromMs(backendTimeoutMs) } : {}),
   };

@@ -2,6 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { type Route, type VirtualHost, virtualHostName } from "../../core/ir/index.ts";
 import { currentLayout, earlierLayout, type Layout, withoutUnusedSlots } from "../filters/index.ts";
+import { admitting } from "../mesh/index.ts";
 import { cacheOfHost, withCache } from "./cache.ts";
 import { variesByOrigin, varyByOrigin } from "./cors.ts";
 import { type Build, encodeResource, type ProblemDetail, type XdsProblem } from "../resource.ts";
@@ -50,12 +51,14 @@ function withAttributes(built: readonly RouteInit[], { match }: Route, names: re
 function assemble(name: string, host: VirtualHost, ofRules: readonly RouteInit[], layout: Layout) {
   const check = dotSegmentsCheck(host, layout);
   const routes = pinnedFirst([...check.routes, ...methodCaseRoutes(host), ...ofRules]);
+  const { configs: ofCallers, ...ofReceiver } = host.callers ? admitting(host.callers) : { configs: {} };
   const typedPerFilterConfig = {
+    ...ofCallers,
     ...check.configs,
     ...withoutUnusedSlots(entriesOf(routes)),
     ...cacheOfHost(host, layout),
   };
-  const init = { name, domains: [host.host], typedPerFilterConfig };
+  const init = { name, domains: [host.host], typedPerFilterConfig, ...ofReceiver };
   if (host.filters === undefined && host.rerouting !== "early")
     return create(VirtualHostSchema, { ...init, routes: withRoomForPages(host, routes) });
   const filtered = filterHost(host, routes, layout);

@@ -3,6 +3,7 @@ import { UpstreamCodecSchema } from "@gatewright/crd-types/proto/envoy/extension
 import type { Cluster, FailoverMember } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { buildInCluster, buildTokenCheck, type NamedFilter } from "../../filters/index.ts";
+import { clientAddressFilter } from "../mesh/index.ts";
 import { memberFilters } from "./members.ts";
 import { sheddingFilters } from "./shedding.ts";
 
@@ -13,11 +14,18 @@ const filtersOf = ({ shedding, credentials = [] }: Pick<FailoverMember, "sheddin
   ...credentials.flatMap((credential) => buildInCluster(credential) ?? []),
 ];
 
-export function upstreamFilters({ endpoints, traffic: { shedding } = {}, credentials = [], servesTokens }: Cluster) {
-  const filters: readonly NamedFilter[] =
+export function upstreamFilters({
+  endpoints,
+  traffic: { shedding } = {},
+  credentials = [],
+  servesTokens,
+  mtls,
+}: Cluster) {
+  const own: readonly NamedFilter[] =
     endpoints.kind === "failover"
       ? memberFilters(endpoints.members, filtersOf)
       : [...filtersOf({ ...(shedding && { shedding }), credentials }), ...(servesTokens ? [buildTokenCheck()] : [])];
+  const filters = mtls?.carries === "requests" ? [...own, clientAddressFilter] : own;
   return filters.length === 0 ? [] : chainOf(filters);
 }
 

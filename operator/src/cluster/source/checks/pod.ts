@@ -1,29 +1,47 @@
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { fieldOf, type Fields, fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
 
-/** What backends need of a pod. Undefined if it has no address: a finished pod still reports the one that it has released. */
+/** What backends and mTLS need of a pod. Undefined if it has no address: a finished pod still reports the one that it has released. */
 export function readPod({ metadata, spec, status }: Fields): Pod | undefined {
-  const { podIP, phase, conditions } = fieldsOf(status);
+  const { podIP, podIPs, phase, conditions, startTime } = fieldsOf(status);
   if (typeof podIP !== "string" || podIP === "" || phase === "Succeeded" || phase === "Failed") return undefined;
-  const { name, namespace, labels, deletionTimestamp } = fieldsOf(metadata);
+  const { name, namespace, uid, labels, deletionTimestamp } = fieldsOf(metadata);
+  const { nodeName, serviceAccountName, hostNetwork } = fieldsOf(spec);
   const ports = ["initContainers", "containers"]
     .flatMap((list) => listOf(fieldOf(spec, list)))
     .flatMap((container) => listOf(fieldOf(container, "ports")))
     .map((port) => ({ name: textOf(fieldOf(port, "name")), containerPort: Number(fieldOf(port, "containerPort")) }))
     .filter((port) => port.name !== "");
   const ready = listOf(conditions).find((condition) => fieldOf(condition, "type") === "Ready");
+  const addresses = listOf(podIPs).map((each) => ({ ip: textOf(fieldOf(each, "ip")) }));
+  const restartCount = ["initContainerStatuses", "containerStatuses"]
+    .flatMap((list) => listOf(fieldOf(status, list)))
+    .reduce((sum: number, container) => sum + Number(fieldOf(container, "restartCount") ?? 0), 0);
+  const placement = {
+    ...(typeof nodeName === "string" && { nodeName }),
+    ...(typeof serviceAccountName === "string" && { serviceAccountName }),
+    ...(hostNetwork === true && { hostNetwork }),
+  };
+  const containers = ports.length > 0 ? [{ name: "", ports }] : [];
   return {
     apiVersion: "v1",
     kind: "Pod",
     metadata: {
       name: textOf(name),
       namespace: textOf(namespace) || "default",
+      ...(typeof uid === "string" && { uid }),
       labels: Object.fromEntries(Object.entries(fieldsOf(labels)).map(([key, value]) => [key, textOf(value)])),
       ...(typeof deletionTimestamp === "string" && { deletionTimestamp }),
     },
-    ...(ports.length > 0 && { spec: { containers: [{ name: "", ports }] } }),
+    ...(containers.length + Object.keys(placement).length > 0 && { spec: { containers, ...placement } }),
     status: {
       podIP,
+      ...(addresses.length > 1 && { podIPs: addresses }),
+      ...(typeof startTime === "string" && { startTime }),
+      // One entry stands for all containers.
+      ...(restartCount > 0 && {
+        containerStatuses: [{ name: "", image: "", imageID: "", ready: false, restartCount }],
+      }),
       ...(conditions !== undefined && { conditions: [{ type: "Ready", status: textOf(fieldOf(ready, "status")) }] }),
     },
   };

@@ -18,7 +18,7 @@ import {
   type Change,
   isBackendKind,
   isStoredKind,
-  podLabelsOf,
+  needsPods,
   type StoredKind,
   storedKinds,
   unreadFieldsOf,
@@ -77,7 +77,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   const listed = new Set<string>();
   const readings = new Map<StoredKind, Reading>();
   const referenced = createReferencedData({ refsOf: options.dataRefsOf ?? (() => []), reread });
-  /** The backends that select pods. Without one, pods are not watched. */
+  /** The objects that need pods. Without one, pods are not watched. */
   const selecting = new Set<string>();
   let isNearlySynced = false;
   let isSynced = false;
@@ -159,9 +159,10 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   function followPods(changes: readonly Change[]): void {
     const before = selecting.size > 0;
     for (const { kind, key, object } of changes) {
-      if (!isBackendKind(kind)) continue;
-      if (podLabelsOf(object) === undefined) selecting.delete(`${kind} ${key}`);
-      else selecting.add(`${kind} ${key}`);
+      if (!isBackendKind(kind) && kind !== "ServicePolicy") continue;
+      if (needsPods(object)) selecting.add(`${kind} ${key}`);
+      // The ports of a policy leave in steps, which need the pods until they end.
+      else if (kind !== "ServicePolicy") selecting.delete(`${kind} ${key}`);
     }
     if (selecting.size > 0 !== before) follow();
   }

@@ -18,7 +18,14 @@ createServer({ keepAliveTimeout: 60_000, joinDuplicateHeaders: true }, (incoming
   const delayMs = Number(headers["x-delay-ms"] ?? 0);
   if (delayMs === 0) response.end(text);
   else setTimeout(() => response.end(text), delayMs);
-}).listen(8080, "::", () => process.send?.({ kind: "ready" }));
+})
+  .on("upgrade", ({ headers }, socket) => {
+    const caller = String(headers["x-forwarded-client-cert"]);
+    socket.end(
+      `HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: websocket\r\nx-caller: ${caller}\r\n\r\n`,
+    );
+  })
+  .listen(8080, "::", () => process.send?.({ kind: "ready" }));
 
 // Probes would show the connection as busy.
 const kept = new Agent({ keepAlive: true, keepAliveMsecs: 60_000, maxSockets: 1 });
@@ -33,6 +40,10 @@ const send = ({ url, headers, keepAlive, timeoutMs = 4_000 }: PodOrder): Promise
         resolve({ kind: "response", status: response.statusCode ?? 0, headers: response.headers, body }),
       );
       response.on("error", (error) => resolve({ kind: "failed", message: error.message }));
+    });
+    asked.on("upgrade", (response, socket) => {
+      socket.destroy();
+      resolve({ kind: "response", status: response.statusCode ?? 0, headers: response.headers, body: "" });
     });
     asked.on("timeout", () => asked.destroy(new Error("timeout")));
     asked.on("error", (error) => resolve({ kind: "failed", message: error.message }));

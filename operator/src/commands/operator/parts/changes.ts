@@ -18,6 +18,7 @@ export function distributeChanges(
     finalizers.observe(changes);
     reconciler.apply(keepClasses(changes));
     authority.observe(changes);
+    parts.meshAuthority?.observe(changes);
     for (const each of secrets) each.observe(changes);
     nodes?.observe(changes);
     admission.observe(changes);

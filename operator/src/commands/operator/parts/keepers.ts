@@ -2,22 +2,30 @@ import { systemClock } from "../../../core/lib/index.ts";
 import { objectKey } from "../../../core/store/index.ts";
 import { type AuthorityKeeper, createAuthorityKeeper } from "../authority.ts";
 import { createSecretKeeper, type SecretKeeper } from "../kept-secret.ts";
+import type { MeshAuthority } from "../mesh-authority.ts";
 import type { OperatorOptions } from "../options.ts";
 import { sessionKeySecret } from "../session-key.ts";
 import { storePassword } from "../store-password.ts";
+import { createMeshIdentity } from "./mesh-identity.ts";
 import type { Replica } from "./replica.ts";
 import type { Workloads } from "./workloads.ts";
 import type { Writers } from "./writers.ts";
 
-/** The parts that keep the operator's own Secrets: the CA, the session key and the store's password. */
-export type Keepers = { readonly authority: AuthorityKeeper; readonly secrets: readonly SecretKeeper[] };
+/** The parts that keep the operator's own Secrets: the CAs, the session key and the store's password. */
+export type Keepers = {
+  readonly authority: AuthorityKeeper;
+  readonly meshAuthority: MeshAuthority | undefined;
+  readonly secrets: readonly SecretKeeper[];
+};
 
 export function createKeepers(
   options: OperatorOptions,
-  { api, namespace, identity, sessionKey, election, reconciler }: Replica,
-  { events }: Writers,
+  replica: Replica,
+  writers: Writers,
   { proxies }: Workloads,
 ): Keepers {
+  const { api, namespace, identity, sessionKey, election, reconciler } = replica;
+  const { events } = writers;
   const authority = createAuthorityKeeper({
     identity,
     secret: objectKey(namespace, options.identitySecret),
@@ -30,5 +38,5 @@ export function createKeepers(
   const secrets = [{ ...sessionKeySecret, initial: sessionKey, onChange: reconciler.useSessionKey }, storePassword].map(
     (kept) => createSecretKeeper({ api, namespace, events, logger: options.logger, clock: systemClock }, kept),
   );
-  return { authority, secrets };
+  return { authority, meshAuthority: createMeshIdentity(options, replica, writers), secrets };
 }

@@ -1,4 +1,5 @@
 import { findClusterDomain, systemClock } from "../../../core/lib/index.ts";
+import { createIssuedKeys, type IssuedKeys } from "../../../mesh/keys/index.ts";
 import {
   certificateMethods,
   createNodeAuthorizer,
@@ -31,6 +32,7 @@ export type Pipeline = {
   readonly providers: ProviderStore;
   readonly clusterDomain: string | undefined;
   readonly nodeAuthorizer: NodeAuthorizer;
+  readonly meshKeys: IssuedKeys;
   readonly ads: AdsServer;
   readonly logs: LogService;
   readonly reconciler: Reconciler;
@@ -67,9 +69,11 @@ export async function createPipeline(options: OperatorOptions, ground: Ground, l
   const clusterDomain = await findClusterDomain();
   const logs = createLogService();
   const nodeAuthorizer = createNodeAuthorizer();
+  const meshKeys = createIssuedKeys({ logger, clock: systemClock });
   const ads = createAdsServer({
     logger,
     authorize: nodeAuthorizer.authorize,
+    openSecrets: meshKeys.open,
     tailorOf: keepingEarlierSockets,
     ...modules.serving,
     methods: {
@@ -96,5 +100,6 @@ export async function createPipeline(options: OperatorOptions, ground: Ground, l
     modules,
     providers,
   });
-  return { pods, modules, savedKeys, providers, clusterDomain, nodeAuthorizer, ads, logs, reconciler };
+  meshKeys.follow(reconciler);
+  return { pods, modules, savedKeys, providers, clusterDomain, nodeAuthorizer, meshKeys, ads, logs, reconciler };
 }

@@ -13,7 +13,7 @@ export type Serving = {
 /** Opens the ports once the configuration is complete, and then joins the election. */
 export function startServing(
   options: OperatorOptions,
-  { ads, identity, admission, dashboard, applier, nodes, reconciler, modules, election }: Assembly,
+  { ads, identity, admission, dashboard, applier, nodes, meshAuthority, reconciler, modules, election }: Assembly,
   { translated, onServing }: { readonly translated: Promise<void>; readonly onServing: () => void },
   signal: AbortSignal,
 ): Serving {
@@ -27,7 +27,7 @@ export function startServing(
 
   /** Starts to serve only after everything was read: Envoys must not get a partial configuration, and no status may describe one. */
   async function serve(): Promise<void> {
-    await abortable(Promise.all([translated, applier.synced, nodes?.synced()]), signal);
+    await abortable(Promise.all([translated, applier.synced, nodes?.synced(), meshAuthority?.synced()]), signal);
     // The placements of proxies are known now, so apply them.
     await reconciler.settled();
     // Otherwise Envoys that run a module would get its fail strategy while this replica downloads it. Trials need the mirror.

@@ -10,6 +10,7 @@ export async function shutDown(parts: Assembly): Promise<void> {
   const { dashboard, admission, availability, source, endpointEvents } = parts;
   dashboard?.close();
   authority.close();
+  parts.meshAuthority?.close();
   savedKeys.close();
   records.close();
   endpointEvents.close();

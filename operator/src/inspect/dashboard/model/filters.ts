@@ -1,9 +1,16 @@
-import { filtersOfRoute, type Ir, type RequestFilter, type Route } from "../../../core/ir/index.ts";
+import {
+  type BackendReceiver,
+  filtersOfRoute,
+  type Ir,
+  type RequestFilter,
+  type Route,
+} from "../../../core/ir/index.ts";
 import { fieldOf, listOf } from "../../../core/lib/index.ts";
 import { keptHeaders, refusesWith, restrictsAccess, shortNameOf, traitsOf } from "../../../filters/index.ts";
 import { siteOf } from "../../../gatewayapi/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
 import type { FilterUse } from "../items.ts";
+import { nameOf } from "./names.ts";
 
 function describeFilter(filter: RequestFilter): FilterUse {
   const traits = traitsOf(filter);
@@ -50,6 +57,14 @@ export function extensionsBySite(
 export const describeStated = (filters: readonly RequestFilter[]): readonly FilterUse[] =>
   filters.filter(({ filter }) => filter !== keptHeaders.name).map(describeFilter);
 
+const describeReceiver = ({ policy, filters }: BackendReceiver): readonly FilterUse[] => [
+  { name: "mTLS", role: "guard", object: nameOf("ServicePolicy", policy) },
+  ...filters.map(({ key, isGuard }): FilterUse => {
+    const object = nameOf("HTTPFilter", key);
+    return { name: `${object.name} at the pod's node`, role: isGuard ? "guard" : "other", object };
+  }),
+];
+
 /** The filters of a rule and of its backends, each once. */
 export function describeFilters(route: Route): readonly FilterUse[] {
   const forward = route.action.kind === "forward" ? route.action : undefined;
@@ -62,6 +77,7 @@ export function describeFilters(route: Route): readonly FilterUse[] {
   };
   const uses = [
     ...describeStated(filtersOfRoute(route)),
+    ...(forward?.backends ?? []).flatMap(({ receiver }) => (receiver ? describeReceiver(receiver) : [])),
     ...Object.entries(plain).flatMap(([name, stated]): FilterUse[] => (stated ? [{ name, role: "other" }] : [])),
   ];
   return [...new Map(uses.map((use) => [JSON.stringify(use), use])).values()];

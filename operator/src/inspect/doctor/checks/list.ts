@@ -8,6 +8,7 @@ import { checkInstallerRights } from "./installer-rights.ts";
 import { checkKubernetes } from "./kubernetes.ts";
 import { checkLogins } from "./logins.ts";
 import { checkMeshNodes } from "./mesh-nodes.ts";
+import { checkMtls } from "./mtls.ts";
 import { checkNetworkPlugin } from "./network-plugin.ts";
 import { checkNodeIdentity } from "./node-identity.ts";
 import { checkOperatorRights } from "./operator-rights.ts";
@@ -34,4 +35,5 @@ export const checks: Readonly<Record<string, Check>> = {
   "network-plugin": checkNetworkPlugin,
   "mesh-nodes": checkMeshNodes,
   "node-identity": checkNodeIdentity,
+  mtls: checkMtls,
 };

@@ -17,6 +17,7 @@ import { RouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filter
 import { UdpProxyConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/udp/udp_proxy/v3/udp_proxy_pb";
 import { SourceIPInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
 import { DownstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
+import { callerFilter } from "../../../core/ir/index.ts";
 import {
   CannotSay,
   type Event,
@@ -77,7 +78,10 @@ export function acceptConnection(sent: Sent, listener: Listener, connection: Con
   if (tls?.requireClientCertificate)
     events.push({ label: "or", on: "client", text: "the handshake fails, if the client has no valid certificate" });
   const certificates = tls?.commonTlsContext?.tlsCertificateSdsSecretConfigs.map(({ name }) => name) ?? [];
-  const isDenied = chain.filters.slice(0, -1).some((filter) => denies(sent, filter, events));
+  const isDenied = chain.filters
+    .slice(0, -1)
+    .filter(({ name }) => name !== callerFilter)
+    .some((filter) => denies(sent, filter, events));
   return { chain: chain.name, isDenied, handler: handlerOf(chain), certificates, events };
 }
 

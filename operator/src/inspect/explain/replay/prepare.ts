@@ -171,7 +171,8 @@ function setForwarding(manager: HttpConnectionManager, request: Request): void {
   const { headers, peer } = request;
   const isEdge = manager.useRemoteAddress === true;
   // For a client on loopback Envoy writes an address of its own machine.
-  addHeader(headers, "x-forwarded-for", /^(127\.0\.0\.1|::1)$/.test(peer ?? "") ? undefined : peer);
+  if (!manager.skipXffAppend)
+    addHeader(headers, "x-forwarded-for", /^(127\.0\.0\.1|::1)$/.test(peer ?? "") ? undefined : peer);
   if ((isEdge && manager.xffNumTrustedHops === 0) || !headers.has("x-forwarded-proto"))
     headers.set("x-forwarded-proto", [request.scheme]);
   if ((isEdge && !manager.preserveExternalRequestId) || !headers.has("x-request-id"))

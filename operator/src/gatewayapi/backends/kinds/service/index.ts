@@ -13,7 +13,8 @@ export const service: BackendDefinition<Service> = {
   serversOf: undefined,
   statusList: undefined,
   features: [],
-  standIn: ({ all }) => ({ ports: all }),
+  // mTLS needs a selector.
+  standIn: ({ all }) => ({ ports: all, selector: { "gatewright.dev/stand-in": "true" } }),
   translate: ({ store, readPort }) => ({
     read: (backend) => readPort(backend, store.objects.Service.get(backend.key)),
   }),

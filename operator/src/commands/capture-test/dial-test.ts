@@ -1,0 +1,48 @@
+// Tests from a pod whether its node enforces mTLS: docs/adr/0109-a-pod-tests-that-plaintext-is-refused.md
+import { connect } from "node:net";
+import {
+  type DialTarget,
+  meshPort,
+  type NodeReport,
+  parseNodeReport,
+  reportPath,
+  silentReport,
+} from "../../core/ir/index.ts";
+import { getText, messageOf } from "../../core/lib/index.ts";
+
+const timeoutMs = 1_000;
+
+/** Each replica of the operator asks, and so can anybody else. They share a result of this age. */
+const keptMs = 500;
+
+/** Returns a function that gets the report of `gatewright node`, and adds to each of its targets what a connection finds. */
+export function createDialTest(node: string, port: number): () => Promise<NodeReport> {
+  let result: Promise<NodeReport> | undefined;
+
+  async function test(): Promise<NodeReport> {
+    try {
+      const report = parseNodeReport(await getText({ host: node, port, path: reportPath }, 2 * timeoutMs));
+      return { ...report, targets: await Promise.all(report.targets.map(dial)) };
+    } catch (error) {
+      return silentReport(`the testing pod gets no report from port ${port} of its node (${messageOf(error)})`);
+    }
+  }
+
+  return () => (result ??= test().finally(() => setTimeout(() => (result = undefined), keptMs).unref()));
+}
+
+async function dial(target: DialTarget): Promise<DialTarget> {
+  const { address, targetPort, refusesPlaintext } = target;
+  const [isOpen, isReceived] = await Promise.all([
+    refusesPlaintext && connects(address, targetPort),
+    connects(address, meshPort),
+  ]);
+  if (isOpen) return { ...target, failure: "open" };
+  return isReceived ? target : { ...target, failure: "unreachable" };
+}
+
+const connects = (host: string, port: number): Promise<boolean> =>
+  new Promise((resolve) => {
+    const socket = connect({ host, port, timeout: timeoutMs }, () => resolve(true)).on("close", () => resolve(false));
+    for (const event of ["connect", "error", "timeout"]) socket.on(event, () => socket.destroy());
+  });

@@ -1,0 +1,54 @@
+// What the kernel has to do for mTLS, as the node's Envoy has it. So the kernel never lets a pod through that Envoy does not know yet.
+import { callerFilter, closingChain, type MeshNode, receiverName } from "../../core/ir/index.ts";
+import { callerText } from "../../xds/index.ts";
+import { field, hasCallerFilter, list, socketsOf } from "./captures.ts";
+
+export type Enforced = MeshNode & {
+  readonly kind: "enforced";
+  /** The addresses and ports of Services whose connections get the identity of their pod. */
+  readonly identified: readonly { readonly address: string; readonly port: number }[];
+  /** The addresses of the pods whose identity Envoy does not have yet. */
+  readonly pending: readonly string[];
+};
+
+export type Enforcement =
+  | Enforced
+  /** No port is enrolled. */
+  | { readonly kind: "none" }
+  /** Some port is, but Envoy lacks the node's pods. The rules stay as they are. */
+  | { readonly kind: "unknown" };
+
+/** For Envoy's admin interface. With `resource`, it would list only HTTP filters. */
+export const callersPath = `/config_dump?mask=ecds_filters&name_regex=${callerFilter}`;
+
+/** `dump` is as for `readCaptures`. `readCallers` gets the answer for `callersPath`. */
+export async function readEnforcement(dump: unknown, readCallers: () => Promise<string>): Promise<Enforcement> {
+  const listeners = list(dump, "configs").map((entry) => field(entry, "active_state", "listener"));
+  const identified = listeners.filter(identifiesPods).flatMap(socketsOf);
+  const receiver = listeners.find((listener) => field(listener, "name") === receiverName);
+  const text = field(receiver, "filter_chain_matcher", "on_no_match", "action", "name");
+  if (typeof text !== "string" || text === closingChain) {
+    const isInUse = identified.length > 0 || list(dump, "configs").some(isWantedReceiver);
+    return { kind: isInUse ? "unknown" : "none" };
+  }
+  const node: MeshNode = JSON.parse(text);
+  // Envoy gets the listener and the filter separately.
+  const callers = identified.length === 0 ? undefined : await readCallers();
+  const pending = node.pods.filter((pod) => callers?.includes(callerText(pod)) === false);
+  return { kind: "enforced", ...node, identified, pending: pending.map(({ address }) => address) };
+}
+
+/** Envoy also lists a removed listener while it drains. */
+const isWantedReceiver = (entry: unknown): boolean =>
+  field(entry, "name") === receiverName &&
+  ["active_state", "warming_state", "error_state"].some((state) => field(entry, state) !== undefined);
+
+const identifiesPods = (listener: unknown): boolean => list(listener, "filter_chains").some(hasCallerFilter);
+
+/** The pods that may call and take connections, as `address incarnation`. */
+export const releasedPods = (enforced: Enforced | undefined): ReadonlySet<string> =>
+  new Set(
+    enforced?.pods
+      .filter(({ address }) => !enforced.pending.includes(address))
+      .map(({ address, incarnation }) => `${address} ${incarnation}`),
+  );

@@ -1,0 +1,104 @@
+import { networkInterfaces } from "node:os";
+import { type DialTarget, enrolledPortKey, meshPort, type NodeReport, silentReport } from "../../core/ir/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
+import type { CapturePoint } from "../../xds/index.ts";
+import { isIPv6 } from "./captures.ts";
+import { type Enforced, type Enforcement, releasedPods } from "./enforcement.ts";
+import { formatMtls, formatNoMtls } from "./mtls-rules.ts";
+import type { RunProgram } from "./run-program.ts";
+
+/** Adds the rules for mTLS to each transaction of the `CaptureKeeper`. They stay in effect while Envoy is missing. */
+export type Enforcer = {
+  readonly set: (enforcement: Enforcement) => void;
+  /** Resolves to commands for `nft -f`. `onWritten` returns whether they are still current. */
+  readonly prepare: () => Promise<{
+    readonly commands: string;
+    readonly isEnforced: boolean;
+    readonly onWritten: () => boolean;
+  }>;
+  /** Whether the kernel has rules, or may have. */
+  readonly isInUse: () => boolean;
+  readonly report: () => Omit<NodeReport, "isSettled">;
+};
+
+/** `onPods` gets the pods that the kernel has released. */
+export function createEnforcer(
+  point: CapturePoint,
+  run: RunProgram,
+  onPods: (pods: ReadonlySet<string>) => void,
+): Enforcer {
+  let wanted: Enforcement = { kind: "unknown" };
+  let inEffect: Enforcement = wanted;
+  /** What was written last. */
+  let last: Enforced | undefined;
+
+  /** A caller keeps its connection to an address, and Envoy would send its next request to the address's next pod. */
+  async function endConnectionsToFormerPods({ pods }: Enforced): Promise<void> {
+    const uids = new Map(pods.map(({ address, uid }) => [address, uid]));
+    for (const { address, uid, ports } of last?.pods ?? []) {
+      if (ports === undefined || uids.get(address) === uid) continue;
+      const family = isIPv6(address) ? "ipv6" : "ipv4";
+      await run("conntrack", ["-D", "-p", "tcp", "-f", family, "-d", address, "--dport", String(meshPort)]);
+    }
+  }
+
+  async function commandsFor(enforcement: Enforcement): Promise<string> {
+    if (enforcement.kind === "none") return formatNoMtls();
+    const enforced = enforcement.kind === "enforced" ? enforcement : last;
+    if (enforced === undefined) return "";
+    await endConnectionsToFormerPods(enforced);
+    return formatMtls(point, await findUplinks(point, run), enforced, last);
+  }
+
+  return {
+    set: (enforcement) => {
+      wanted = enforcement;
+    },
+    prepare: async () => {
+      const written = wanted;
+      return {
+        commands: await commandsFor(written),
+        isEnforced: written.kind === "enforced",
+        onWritten: () => {
+          inEffect = written;
+          if (written.kind !== "unknown") last = written.kind === "enforced" ? written : undefined;
+          onPods(releasedPods(last));
+          return deepEqual(wanted, written);
+        },
+      };
+    },
+    isInUse: () => inEffect.kind !== "none",
+    report: () => {
+      if (inEffect.kind === "none") return { steps: {}, targets: [] };
+      if (inEffect.kind === "unknown") return silentReport("Envoy has not got the pods of the node");
+      return {
+        steps: inEffect.steps,
+        targets: targetsOf(inEffect),
+        ...(process.getgid?.() === 0 && {
+          problem: "the mesh's pod runs in group 0, so routes can bypass mTLS; apply its current DaemonSet",
+        }),
+      };
+    },
+  };
+}
+
+/** A pod that is not ready may refuse connections by itself, so one that is ready comes first. */
+function targetsOf({ pods }: Enforced): readonly DialTarget[] {
+  const all = pods.flatMap(({ address, ports = [] }) => ports.map((port) => ({ address, ...port })));
+  return [...Map.groupBy(all, enrolledPortKey)].flatMap(([port, own]) => {
+    const { address, targetPort = 0, refusesPlaintext = false } = own.find(({ isReady }) => isReady) ?? own[0] ?? {};
+    return address === undefined ? [] : { port, address, targetPort, refusesPlaintext };
+  });
+}
+
+/** The interfaces with the node's addresses or a default route. In a node that is a container, they are of the same kind as those of pods. */
+async function findUplinks({ addresses }: CapturePoint, run: RunProgram): Promise<readonly string[]> {
+  const names = Object.entries(networkInterfaces()).flatMap(([name, own = []]) =>
+    own.some(({ address }) => addresses.includes(address)) ? [name] : [],
+  );
+  for (const address of addresses) {
+    const { out } = await run("ip", [isIPv6(address) ? "-6" : "-4", "route", "show", "default"]);
+    names.push(...[...out.matchAll(/\bdev (\S+)/g)].map(([, name = ""]) => name));
+  }
+  return [...new Set(names)].filter((name) => /^[\w.@-]+$/.test(name));
+}

@@ -1,0 +1,122 @@
+// The kernel's part of mTLS: docs/adr/0107-the-node-of-a-pod-checks-its-callers.md
+import { meshPort } from "../../core/ir/index.ts";
+import { type CapturePoint, receivedMark } from "../../xds/index.ts";
+import { type Enforced, releasedPods } from "./enforcement.ts";
+import { addressOf, forgetTraits, learnRule, probePort, traitObjects, unknownPodMatches } from "./hold-rules.ts";
+import { mtlsChains } from "./mtls-chains.ts";
+import { addSet, families, type Family, isOf, lines, replaceChain, replaceElements, table } from "./nft.ts";
+import { marks } from "./ruleset.ts";
+
+type Rules = Readonly<Record<keyof typeof mtlsChains, readonly string[]>>;
+
+/** mTLS knows other pods than consumer routes do, so it has its own sets for them. */
+const ownSets = (family: Family): Family => ({ ...family, suffix: `_mtls${family.suffix}` });
+
+export const formatNoMtls = (): string =>
+  lines(...Object.values(mtlsChains).flatMap((chain) => replaceChain(chain, undefined, [])));
+
+/** `uplinks` are the interfaces that lead to other nodes. `before` is what the kernel has now, if that is known. */
+export function formatMtls(
+  point: CapturePoint,
+  uplinks: readonly string[],
+  enforced: Enforced,
+  before: Enforced | undefined,
+): string {
+  const rules = families.map((family) => rulesOf(family, point, uplinks));
+  const chain = (name: keyof Rules) =>
+    replaceChain(
+      mtlsChains[name],
+      undefined,
+      rules.flatMap((own) => own[name]),
+    );
+  return lines(
+    ...families.flatMap((family) => [...objectsOf(family), ...elementsOf(family, enforced, before)]),
+    ...(["capture", "captureOwn", "newcomers", "servers", "forward", "input", "output"] as const).flatMap(chain),
+  );
+}
+
+function objectsOf(family: Family): readonly string[] {
+  const { suffix, type } = family;
+  return [
+    addSet(`mtls_receivers${suffix}`, type),
+    addSet(`mtls_refused${suffix}`, `${type} . inet_service`),
+    addSet(`mtls_identified${suffix}`, `${type} . inet_service`),
+    `add set ${table} mtls_held${suffix} { typeof tcp dport; flags timeout; }`,
+    ...traitObjects(ownSets(family)),
+    // TCP sends a dropped packet again, until the kubelet has reported the pod.
+    ...replaceChain(
+      `mtls_unknown${suffix}`,
+      undefined,
+      unknownPodMatches(ownSets(family)).map((match) => `${match} counter drop`),
+    ),
+  ];
+}
+
+function elementsOf(family: Family, enforced: Enforced, before: Enforced | undefined): readonly string[] {
+  const { suffix } = family;
+  const isOwn = ({ address }: { readonly address: string }) => isOf(family, address);
+  const serving = enforced.pods.filter(isOwn).filter(({ ports }) => ports !== undefined);
+  const released = releasedPods(enforced);
+  const addressesIn = (pods: ReadonlySet<string>) => [...pods].map(addressOf).filter((each) => isOf(family, each));
+  return [
+    ...replaceElements(
+      `mtls_receivers${suffix}`,
+      serving.map(({ address }) => address),
+    ),
+    ...replaceElements(
+      `mtls_refused${suffix}`,
+      serving.flatMap(({ address, ports = [] }) =>
+        ports.flatMap(({ refusesPlaintext, targetPort }) => (refusesPlaintext ? `${address} . ${targetPort}` : [])),
+      ),
+    ),
+    ...replaceElements(
+      `mtls_identified${suffix}`,
+      enforced.identified.filter(isOwn).map(({ address, port }) => `${address} . ${port}`),
+    ),
+    ...replaceElements(`mtls_held${suffix}`, enforced.heldPorts.map(String)),
+    ...replaceElements(`pods${ownSets(family).suffix}`, addressesIn(released)),
+    ...forgetTraits(ownSets(family), addressesIn(released.symmetricDifference(releasedPods(before)))),
+  ];
+}
+
+function rulesOf(family: Family, { addresses, port }: CapturePoint, uplinks: readonly string[]): Rules {
+  const { suffix, ip } = family;
+  const node = addresses.find((address) => isOf(family, address));
+  const receive =
+    node === undefined
+      ? []
+      : [
+          `${ip} daddr @mtls_receivers${suffix} tcp dport ${meshPort} ct mark set ct mark | ${marks.captured} ` +
+            `dnat ${ip} to ${ip === "ip6" ? `[${node}]` : node}:${port}`,
+        ];
+  const refused = `${ip} daddr . tcp dport @mtls_refused${suffix}`;
+  const isSynAck = "tcp flags & (syn | ack) == syn | ack";
+  const notUplink = uplinks.length === 0 ? "" : ` iifname != { ${uplinks.map((name) => `"${name}"`).join(", ")} }`;
+  // A pod that the node does not know may be of an enrolled Service, so it completes no handshake on such a port.
+  const holdNewServers = `${isSynAck} tcp sport @mtls_held${suffix} meta iifkind { "veth", "bridge" }${notUplink} jump mtls_unknown${suffix}`;
+  const learn = learnRule(ownSets(family));
+  return {
+    capture: [...receive, `${ip} daddr . tcp dport @mtls_identified${suffix} jump mtls_unknown${suffix}`],
+    captureOwn: receive,
+    newcomers: [learn],
+    servers: [`${isSynAck} ${learn}`, `tcp sport ${probePort} ${learn}`],
+    forward: [
+      holdNewServers,
+      `${refused} ct direction reply return`,
+      // Whatever is forwarded has passed no receiver, also after kube-proxy has translated it.
+      `${refused} counter reject with tcp reset`,
+    ],
+    input: [`ct mark & ${receivedMark} != 0 ${holdNewServers}`],
+    output: [
+      // The receiver's mark has replaced the one for the return path.
+      `meta mark ${receivedMark} ct mark set ct mark | ${receivedMark + marks.transparent} return`,
+      `tcp dport @mtls_held${suffix} meta skgid != 0 ct mark set ct mark | ${receivedMark}`,
+      `${refused} ct direction reply return`,
+      // The kubelet runs in the group root. Envoy does not, or any route could lead it past the receiver.
+      `${refused} meta skgid 0 return`,
+      `${refused} meta skgid != 0 counter reject with tcp reset`,
+      // IPVS sends packets that have no socket. So does a socket that was closed, whose connection may end properly.
+      `${refused} ct state new counter reject with tcp reset`,
+    ],
+  };
+}

@@ -1,0 +1,52 @@
+// What a node tells the operator about mTLS: docs/adr/0109-a-pod-tests-that-plaintext-is-refused.md
+import { fieldsOf, isFields, listOf, textOf } from "../lib/index.ts";
+import { type EnrolmentStep, enrolmentSteps } from "./mtls.ts";
+
+/** Where `gatewright node` and `gatewright capture-test` serve it, on their health ports. */
+export const reportPath = "/mtls";
+
+export type NodeReport = {
+  /** The steps that the node's kernel has, by `enrolledPortKey`. */
+  readonly steps: Readonly<Record<string, EnrolmentStep>>;
+  /** No open connection is older than its routes. */
+  readonly isSettled: boolean;
+  /** Why the node enforces nothing, or cannot tell. */
+  readonly problem?: string;
+  /** One pod for each enrolled port that has any on the node. */
+  readonly targets: readonly DialTarget[];
+};
+
+export type DialTarget = {
+  /** An `enrolledPortKey`. */
+  readonly port: string;
+  readonly address: string;
+  readonly targetPort: number;
+  readonly refusesPlaintext: boolean;
+  /** What the testing pod has found. `open`: the pod took a direct connection. `unreachable`: the node took none for mTLS. */
+  readonly failure?: "open" | "unreachable";
+};
+
+export const silentReport = (problem: string): NodeReport => ({ steps: {}, isSettled: true, problem, targets: [] });
+
+/** Omits what it cannot read. Throws if the text is not JSON. */
+export function parseNodeReport(text: string): NodeReport {
+  const { steps, isSettled, problem, targets } = fieldsOf(JSON.parse(text));
+  return {
+    steps: Object.fromEntries(
+      Object.entries(fieldsOf(steps)).flatMap(([key, stated]) =>
+        enrolmentSteps.filter((step) => step === stated).map((step) => [key, step]),
+      ),
+    ),
+    isSettled: isSettled === true,
+    ...(typeof problem === "string" && { problem: problem.slice(0, 300) }),
+    targets: listOf(targets)
+      .filter(isFields)
+      .map(({ port, address, targetPort, refusesPlaintext, failure }) => ({
+        port: textOf(port),
+        address: textOf(address),
+        targetPort: Number(targetPort),
+        refusesPlaintext: refusesPlaintext === true,
+        ...((failure === "open" || failure === "unreachable") && { failure }),
+      })),
+  };
+}

@@ -1,0 +1,59 @@
+import {
+  type Cluster,
+  enrolledPortKey,
+  type FilterChain,
+  type Listener,
+  nodesConfiguration,
+  type VirtualHost,
+  virtualHostKey,
+} from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { anyHost } from "../attach/index.ts";
+import { backendOfCluster } from "../backends/index.ts";
+import type { Enrolments } from "./enrolments.ts";
+
+type Sources = { readonly virtualHosts: Table<VirtualHost>; readonly clusters: Table<Cluster> };
+
+/**
+ * Makes the captured filter chains that lead to an enrolled port find out which pod calls. Other chains stay as they are, because a change
+ * drains their connections. An enrolled port itself stays captured without Envoy: its pods would refuse a bypass.
+ */
+export function withCallerIdentity(
+  graph: Graph,
+  captured: Table<Listener>,
+  { ports, trust }: Enrolments,
+  { virtualHosts, clusters }: Sources,
+): Table<Listener> {
+  /** True already in the first step, so that older connections have ended when the routes switch. */
+  function isEnrolled(cluster: string): boolean {
+    if (!cluster.includes("|")) return false;
+    const backend = backendOfCluster(cluster);
+    if (backend === undefined) return clusters.get(cluster)?.mtls !== undefined;
+    return backend.kind === "Service" && ports.get(enrolledPortKey({ ...backend, service: backend.key })) !== undefined;
+  }
+
+  function clustersOf({ http, tcp }: FilterChain): readonly string[] {
+    const routes = (http && virtualHosts.get(virtualHostKey(http.routeTable, anyHost))?.routes) ?? [];
+    const backends =
+      tcp?.backends ?? routes.flatMap(({ action }) => (action.kind === "forward" ? action.backends : []));
+    return backends.flatMap(({ cluster, members = [] }) => [cluster, ...members]);
+  }
+
+  return graph.derive<Listener>("callingListeners", {
+    keysOf: [captured],
+    compute: (key) => {
+      const listener = captured.get(key);
+      if (listener?.captures === undefined || trust.get(nodesConfiguration) === undefined) return listener;
+      const [, port, service = ""] = key.split("|");
+      const isOwn = ports.get(enrolledPortKey({ service, port: Number(port) })) !== undefined;
+      return {
+        ...listener,
+        filterChains: listener.filterChains.map((chain) =>
+          clustersOf(chain).some(isEnrolled) ? { ...chain, identifiesPods: true } : chain,
+        ),
+        ...(isOwn && { captures: { ...listener.captures, failureMode: "closed" } }),
+      };
+    },
+    equal: deepEqual,
+  });
+}

@@ -1,0 +1,102 @@
+import type { Pod } from "@gatewright/crd-types/core/v1";
+import { type EnrolledPodPort, nodesConfiguration, serverNameOf } from "../../core/ir/index.ts";
+import { compareText, deepEqual, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
+import type { Store } from "../../core/store/index.ts";
+import { createMatcher, type Selector, selectorKey } from "../backends/index.ts";
+import type { EnrolledPort } from "../enrolment.ts";
+import { filtersAt, type ServiceFilters } from "../filters/index.ts";
+import type { Enrolments } from "./enrolments.ts";
+
+export type EnrolledPod = {
+  readonly node: string;
+  /** It is in the node's network, where no rule can tell it from the node. */
+  readonly isOnHost: boolean;
+  /** Never empty. `rival` says why the pod is not served under a Service. */
+  readonly ports: readonly (EnrolledPodPort & { readonly rival?: string })[];
+};
+
+/** The pods that enrolled Services select, by their keys. */
+export type EnrolledPods = Table<EnrolledPod>;
+
+type Claim = { readonly enrolled: EnrolledPort; readonly targetPort: number; readonly guards: readonly string[] };
+
+export function createEnrolledPods(
+  graph: Graph,
+  { objects }: Store,
+  { ports, trust }: Enrolments,
+  serviceFilters: Table<ServiceFilters>,
+): EnrolledPods {
+  const match = createMatcher(graph, ports, selectorOf);
+  const bySelector = graph.index("enrolledPortsBySelector", ports, (port) =>
+    [selectorOf(port) ?? []].flat().map(selectorKey),
+  );
+
+  const guardsOf = ({ service, port, carries }: EnrolledPort): readonly string[] =>
+    carries === "requests"
+      ? filtersAt(serviceFilters, { kind: "Service", key: service, port }).flatMap(({ key, isGuard }) =>
+          isGuard ? [key] : [],
+        )
+      : [];
+
+  return graph.derive<EnrolledPod>("enrolledPods", {
+    keysOf: [objects.Pod],
+    compute: (key) => {
+      const pod = objects.Pod.get(key);
+      if (pod === undefined || trust.get(nodesConfiguration) === undefined) return undefined;
+      const claims = match({ namespace: namespaceOf(key), labels: pod.metadata.labels ?? {} })
+        .flatMap((selector) => [...(bySelector.get(selector) ?? [])])
+        .toSorted()
+        .flatMap((port) => ports.get(port) ?? [])
+        .flatMap((enrolled): readonly Claim[] => {
+          const targetPort = numberOf(enrolled.targetPort, pod);
+          return targetPort === undefined ? [] : [{ enrolled, targetPort, guards: guardsOf(enrolled) }];
+        });
+      if (claims.length === 0) return undefined;
+      const isReady = pod.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") ?? true;
+      return {
+        node: pod.spec?.nodeName ?? "",
+        isOnHost: pod.spec?.hostNetwork === true,
+        ports: claims.map((claim) => {
+          const { enrolled, targetPort } = claim;
+          const sharing = claims.filter((other) => other.targetPort === targetPort);
+          const rival = rivalOf(claim, sharing);
+          return {
+            service: enrolled.service,
+            port: enrolled.port,
+            targetPort,
+            refusesPlaintext: enrolled.refusesPlaintext && enrolled.step === "enforced",
+            ...(rival === undefined ? { serverName: serverNameOf(enrolled, enrolled.carries) } : { rival }),
+            ...(isReady && pod.metadata.deletionTimestamp === undefined && { isReady }),
+          };
+        }),
+      };
+    },
+    equal: deepEqual,
+  });
+}
+
+const selectorOf = ({ service, labels }: EnrolledPort): Selector | undefined =>
+  Object.keys(labels).length === 0 ? undefined : { namespace: namespaceOf(service), labels };
+
+const numberOf = (targetPort: number | string, { spec }: Pod): number | undefined =>
+  typeof targetPort === "number"
+    ? targetPort
+    : spec?.containers.flatMap(({ ports = [] }) => ports).find(({ name }) => name === targetPort)?.containerPort;
+
+/** A caller could choose the weaker of two ways to a pod's port. So the oldest policy has the port, and each of its Services needs all guards. */
+function rivalOf({ enrolled, guards }: Claim, sharing: readonly Claim[]): string | undefined {
+  const [oldest = enrolled] = sharing
+    .map((each) => each.enrolled)
+    .toSorted((left, right) => compareText(left.createdAt, right.createdAt) || compareText(left.policy, right.policy));
+  if (oldest.policy !== enrolled.policy)
+    return `the older ServicePolicy ${oldest.policy} enrols the same port of its pods; let that policy target both Services`;
+  for (const { enrolled: other, guards: others } of sharing) {
+    if (other.policy !== enrolled.policy) continue;
+    const missed = others.find((guard) => !guards.includes(guard));
+    if (missed !== undefined)
+      return `requests would bypass HTTPFilter ${missed}, which guards the same port of its pods for Service ${other.service}; let that filter target both`;
+    if (other.carries === "requests" && enrolled.carries === "connections")
+      return `Service ${other.service} declares the same port of its pods as HTTP; set appProtocol here too`;
+  }
+  return undefined;
+}

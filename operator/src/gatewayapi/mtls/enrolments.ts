@@ -1,0 +1,116 @@
+import type { Service, ServicePort } from "@gatewright/crd-types/core/v1";
+import { PolicyReasonInvalid } from "@gatewright/crd-types/gateway/v1";
+import { enrolledPortKey, type MeshTrust, nodesConfiguration } from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { createdAt } from "../created-at.ts";
+import type { EnrolledPort, Enrolment } from "../enrolment.ts";
+import { meshNotRunning } from "../envoys.ts";
+import { targetsOf } from "../filters/index.ts";
+import type { Inputs } from "../inputs.ts";
+import { carriesRequests, isHeadless, type MeshView, tcpPortsOf } from "../mesh/index.ts";
+import { callersOf, createMtlsPolicies } from "../policies/index.ts";
+import type { Problem } from "../problem.ts";
+import { unreadProblem } from "../unread.ts";
+import { createMeshTrust } from "./trust.ts";
+
+export type Enrolments = {
+  /** What the policies ask for. This table and the next are by `enrolledPortKey`. */
+  readonly wanted: Table<Enrolment>;
+  /** What is in effect, including the ports that are still leaving. */
+  readonly ports: Table<EnrolledPort>;
+  /** The same, by Service key. */
+  readonly portsOf: Table<readonly EnrolledPort[]>;
+  /** At `nodesConfiguration`, while the mesh is enabled and has an enrolled port. */
+  readonly trust: Table<MeshTrust>;
+};
+
+export function createEnrolments(graph: Graph, inputs: Inputs, mesh: Table<MeshView>): Enrolments {
+  const { store, enrolmentSteps: steps } = inputs;
+  const { Service, HTTPFilter } = store.objects;
+  const { policies, services, winnerAt } = createMtlsPolicies(graph, store);
+  const meshTrust = createMeshTrust(graph, inputs, mesh);
+  const filteredByName = graph.index("portsNamedByFilters", HTTPFilter, (filter) =>
+    targetsOf(filter).flatMap(({ service, port }) => (port === undefined ? [] : `${service}|${port}`)),
+  );
+
+  function enrolmentOf(service: string, object: Service, servicePort: ServicePort): Enrolment | undefined {
+    const { port, name = "", targetPort } = servicePort;
+    const key = winnerAt(service, name);
+    const policy = key === undefined ? undefined : policies.get(key);
+    if (key === undefined || policy === undefined) return undefined;
+    const trust = meshTrust.get(nodesConfiguration);
+    const problem = unreadProblem(policy, PolicyReasonInvalid) ?? (trust ? unsupported(service, object) : noMesh);
+    const isSaidToBeHttp = policy.spec.protocol !== undefined || filteredByName.get(`${service}|${name}`) !== undefined;
+    return {
+      service,
+      port,
+      policy: key,
+      createdAt: createdAt(policy),
+      carries: (carriesRequests(servicePort) ?? isSaidToBeHttp) ? "requests" : "connections",
+      targetPort: targetPort || port,
+      labels: object.spec?.selector ?? {},
+      callers: trust === undefined || problem !== undefined ? [] : callersOf(policy, trust.trustDomain),
+      refusesPlaintext: problem !== undefined || policy.spec.mtls?.plaintext !== "Allow",
+      ...(problem && { problem }),
+    };
+  }
+
+  const byService = graph.derive<readonly Enrolment[]>("enrolmentsOfService", {
+    keysOf: [services],
+    compute: (service) => {
+      const object = Service.get(service);
+      return object && tcpPortsOf(object).flatMap((port) => enrolmentOf(service, object, port) ?? []);
+    },
+    equal: deepEqual,
+  });
+  const keys = graph.index("enrolmentKeys", byService, (all) => all.map(enrolledPortKey));
+  const wanted = graph.derive<Enrolment>("enrolments", {
+    keysOf: [keys],
+    compute: (key) => byService.get(key.slice(0, key.indexOf("|")))?.find((each) => enrolledPortKey(each) === key),
+    equal: deepEqual,
+  });
+
+  const canLeaveInSteps = ({ service, port, problem }: Enrolment): boolean =>
+    problem === undefined &&
+    meshTrust.get(nodesConfiguration) !== undefined &&
+    tcpPortsOf(Service.get(service)).some((each) => each.port === port);
+
+  const ports = graph.derive<EnrolledPort>("enrolledPorts", {
+    keysOf: steps === undefined ? [wanted] : [wanted, steps],
+    compute: (key) => {
+      const [now, last] = [wanted.get(key), steps?.get(key)];
+      if (now === undefined) return last && canLeaveInSteps(last) ? last : undefined;
+      return { ...now, step: last === undefined || now.problem !== undefined ? "enforced" : last.step };
+    },
+    equal: deepEqual,
+  });
+  const keysOfService = graph.index("enrolledPortsByService", ports, ({ service }) => [service]);
+  const any = graph.index("anyEnrolledPort", ports, () => [nodesConfiguration]);
+  return {
+    wanted,
+    ports,
+    portsOf: graph.derive<readonly EnrolledPort[]>("enrolledPortsOfService", {
+      keysOf: [keysOfService],
+      compute: (service) => [...(keysOfService.get(service) ?? [])].toSorted().flatMap((key) => ports.get(key) ?? []),
+      equal: deepEqual,
+    }),
+    trust: graph.derive<MeshTrust>("trustInUse", { keysOf: [any], compute: (key) => meshTrust.get(key) }),
+  };
+}
+
+const noMesh: Problem = {
+  reason: meshNotRunning,
+  field: "spec.mtls",
+  message: "it needs the mesh, which no MeshConfig or XMesh enables",
+};
+
+/** Nodes find the pods by the selector: an EndpointSlice comes too late to protect a new pod, and its author could claim any pod. */
+function unsupported(service: string, object: Service): Problem | undefined {
+  const hasSelector = object.spec?.type !== "ExternalName" && Object.keys(object.spec?.selector ?? {}).length > 0;
+  if (hasSelector && !isHeadless(object)) return undefined;
+  return {
+    reason: PolicyReasonInvalid,
+    field: "spec.mtls",
+    message: `Service ${service} has no ${hasSelector ? "cluster IP" : "selector"}, which mTLS needs`,
+  };
+}

@@ -1,0 +1,83 @@
+import type { Pod } from "@gatewright/crd-types/core/v1";
+import { accountId, type MeshNode, type NodePod, nodesConfiguration } from "../../core/ir/index.ts";
+import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { keyOf } from "../../core/store/index.ts";
+import type { Inputs } from "../inputs.ts";
+import type { EnrolledPods } from "./enrolled-pods.ts";
+import type { Enrolments } from "./enrolments.ts";
+
+/** What each node needs for mTLS, by its name. Empty while no port is enrolled. */
+export function createMeshNodes(
+  graph: Graph,
+  { store: { objects }, settings }: Inputs,
+  { ports, trust }: Enrolments,
+  enrolledPods: EnrolledPods,
+): Table<MeshNode> {
+  const podsOf = graph.index("podsOfNode", objects.Pod, ({ spec }) => (spec?.nodeName ? [spec.nodeName] : []));
+  const allPorts = graph.index("allEnrolledPorts", ports, () => [nodesConfiguration]);
+  const refusingAt = graph.index("refusedPortNumbers", enrolledPods, (pod) =>
+    pod.ports.flatMap(({ refusesPlaintext, targetPort }) => (refusesPlaintext ? String(targetPort) : [])),
+  );
+  const refusedNumbers = graph.derive("refusedNumbers", { keysOf: [refusingAt], compute: () => true });
+  const allNumbers = graph.index("allRefusedNumbers", refusedNumbers, () => [nodesConfiguration]);
+
+  const ofAll = graph.derive<Omit<MeshNode, "pods">>("enrolmentsOfAllNodes", {
+    keysOf: [trust],
+    compute: (key) => {
+      const all = [...(allPorts.get(key) ?? [])].toSorted().flatMap((each) => {
+        const port = ports.get(each);
+        return port ? [[each, port] as const] : [];
+      });
+      const stated = all.flatMap(([, { step, refusesPlaintext, targetPort }]) =>
+        step === "enforced" && refusesPlaintext && typeof targetPort === "number" ? [targetPort] : [],
+      );
+      const numbers = new Set([...stated, ...[...(allNumbers.get(key) ?? [])].map(Number)]);
+      return {
+        trustDomain: trust.get(key)?.trustDomain ?? "",
+        steps: Object.fromEntries(all.map(([each, { step }]) => [each, step])),
+        // The pods of other namespaces would stay unknown, and so be held for ever.
+        heldPorts: settings.watchesSomeNamespaces ? [] : [...numbers].toSorted((left, right) => left - right),
+      };
+    },
+    equal: deepEqual,
+  });
+
+  function addressesOf(pod: Pod, trustDomain: string): readonly NodePod[] {
+    const {
+      metadata,
+      spec,
+      status: { podIP, podIPs = podIP ? [{ ip: podIP }] : [], containerStatuses = [] } = {},
+    } = pod;
+    const { uid = keyOf(pod), namespace = "" } = metadata;
+    const own = enrolledPods.get(keyOf(pod))?.ports.map(({ rival: _rival, ...port }) => port);
+    const restarts = containerStatuses.reduce((sum, { restartCount }) => sum + restartCount, 0);
+    return podIPs.map(({ ip }) => ({
+      address: ip,
+      uid,
+      incarnation: `${uid}/${restarts}`,
+      account: accountId(trustDomain, namespace, spec?.serviceAccountName ?? "default"),
+      ...(own && { ports: own }),
+    }));
+  }
+
+  return graph.derive<MeshNode>("meshNodeViews", {
+    keysOf: [podsOf],
+    compute: (node) => {
+      const shared = ofAll.get(nodesConfiguration);
+      if (shared === undefined) return undefined;
+      // A pod's object can outlive its address, so an address that several pods report belongs to the one that started last.
+      const claims = [...(podsOf.get(node) ?? [])]
+        .toSorted()
+        .flatMap((key) => objects.Pod.get(key) ?? [])
+        .filter(({ spec }) => spec?.hostNetwork !== true)
+        .toSorted((left, right) => compareText(left.status?.startTime ?? "", right.status?.startTime ?? ""))
+        .flatMap((pod) => addressesOf(pod, shared.trustDomain));
+      const owners = new Map(claims.map((claim) => [claim.address, claim]));
+      return {
+        ...shared,
+        pods: [...owners.values()].toSorted((left, right) => compareText(left.address, right.address)),
+      };
+    },
+    equal: deepEqual,
+  });
+}

@@ -1,0 +1,147 @@
+// What the node of a pod does with mTLS for it. All nodes share this; `mesh-nodes.ts` says which pods each has.
+import {
+  closingChain,
+  type Cluster,
+  enrolledPortKey,
+  type FilterChain,
+  type Listener,
+  meshPort,
+  type MeshTrust,
+  nodesConfiguration,
+  type ReceivedPort,
+  receivedRouteTable,
+  receiverKey,
+  receiverName,
+  serviceId,
+  type Telemetry,
+  withTelemetry,
+} from "../../core/ir/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { type BackendReader, formatBackendKey, toPod } from "../backends/index.ts";
+import type { EnrolledPort } from "../enrolment.ts";
+import { filtersAt, type ServiceFilters } from "../filters/index.ts";
+import { keptSlashes } from "../gateway/index.ts";
+import { meshSettingsOf, type MeshView } from "../mesh/index.ts";
+import { everybodyIn } from "../policies/index.ts";
+import { carrying, type ReceivedRule, receivedRule } from "../routes/index.ts";
+import type { EnrolledPods } from "./enrolled-pods.ts";
+import type { Enrolments } from "./enrolments.ts";
+
+export type Receivers = {
+  /** At `receiverKey`. */
+  readonly listener: Table<Listener>;
+  /** By `receivedRouteTable`, for the ports that carry requests. */
+  readonly rules: Table<ReceivedRule>;
+  /** The clusters that lead to pods, by name. */
+  readonly clusters: Table<Cluster>;
+};
+
+type Sources = {
+  readonly enrolments: Enrolments;
+  readonly enrolledPods: EnrolledPods;
+  readonly mesh: Table<MeshView>;
+  readonly readBackend: BackendReader;
+  readonly serviceFilters: Table<ServiceFilters>;
+  readonly telemetry?: Table<Telemetry>;
+};
+
+type Receiver = { readonly chain: FilterChain; readonly cluster: Cluster; readonly rule?: ReceivedRule };
+
+export function createReceivers(graph: Graph, sources: Sources): Receivers {
+  const { enrolments, enrolledPods, mesh, readBackend, serviceFilters, telemetry } = sources;
+  const { ports, trust } = enrolments;
+  // A numeric target port has its chain before the first pod. A named one gets its numbers from the pods.
+  const stated = graph.index("statedReceivers", ports, ({ service, port, targetPort }) =>
+    typeof targetPort === "number" ? [keyOf({ service, port, targetPort })] : [],
+  );
+  const found = graph.index("foundReceivers", enrolledPods, (pod) => pod.ports.map(keyOf));
+
+  function receiverOf(enrolled: EnrolledPort, targetPort: number, meshTrust: MeshTrust): Receiver | undefined {
+    const { service, port, carries, callers } = enrolled;
+    const backend = { kind: "Service", key: service, port } as const;
+    const view = readBackend(formatBackendKey(backend, carries === "requests" ? "http" : "tcp"));
+    const plain = view.kind === "service" ? view.enrolled?.plain : undefined;
+    if (plain === undefined || plain.endpoints.kind !== "eds") return undefined;
+    const { traffic: _, ...rest } = plain;
+    const name = receivedRouteTable({ service, port, targetPort });
+    const mtls = { ...meshTrust, serviceId: serviceId(meshTrust.trustDomain, service) };
+    const bare: Cluster = {
+      ...rest,
+      name: toPod(plain.name, targetPort),
+      endpoints: { kind: "pod", port: targetPort },
+    };
+    if (carries === "connections") {
+      const tcp = { backends: [{ cluster: bare.name, weight: 1 }], failingWeight: 0 };
+      return { cluster: bare, chain: { name, serverNames: [], mtls: { ...mtls, callers }, tcp } };
+    }
+    const owners = filtersAt(serviceFilters, backend);
+    const cluster = carrying(bare, owners);
+    const { trustDomain } = meshTrust;
+    // The route table checks the caller, so that an edit applies to open connections. A SPIFFE ID may be of another domain.
+    const domains = new Set([trustDomain, ...callers.map(({ value }) => value.split("/")[2] ?? "")]);
+    const http = { routeTable: name, ...keptSlashes(meshSettingsOf(mesh)?.config.spec?.paths) };
+    return {
+      cluster,
+      chain: { name, serverNames: [], mtls: { ...mtls, callers: [...domains].toSorted().map(everybodyIn) }, http },
+      rule: receivedRule(enrolled, cluster.name, owners, { trustDomain, matches: callers }),
+    };
+  }
+
+  const receivers = graph.derive<Receiver>("receivers", {
+    keysOf: [stated, found],
+    compute: (key) => {
+      const [targetPort, port = ""] = key.split(" ");
+      const [enrolled, meshTrust] = [ports.get(port), trust.get(nodesConfiguration)];
+      return enrolled && meshTrust && receiverOf(enrolled, Number(targetPort), meshTrust);
+    },
+    equal: deepEqual,
+  });
+
+  /** A part of each receiver, by a key of its own. */
+  function partsOf<V>(name: string, keyOfPart: (each: Receiver) => string, partOf: (each: Receiver) => V | undefined) {
+    const keys = graph.index(`${name}Keys`, receivers, (each) => [keyOfPart(each)]);
+    return graph.derive<V>(name, {
+      keysOf: [keys],
+      compute: (key) => {
+        const [first = ""] = keys.get(key) ?? [];
+        const receiver = receivers.get(first);
+        return receiver && partOf(receiver);
+      },
+      equal: deepEqual,
+    });
+  }
+
+  const chainName = ({ chain }: Receiver) => chain.name;
+  const chains = partsOf("receivingChains", chainName, ({ chain }) => chain);
+  const allChains = graph.index("allReceivingChains", chains, () => [receiverKey]);
+  // The node learns its pods from this listener, so it exists as soon as any port is enrolled.
+  const needed = graph.index("receiverKey", trust, () => [receiverKey]);
+  return {
+    listener: graph.derive<Listener>("receivingListener", {
+      keysOf: [needed],
+      compute: (key) =>
+        withTelemetry(telemetry?.get(nodesConfiguration), {
+          proxy: nodesConfiguration,
+          name: receiverName,
+          port: meshPort,
+          bind: { address: "0.0.0.0", port: meshPort },
+          filterChains: [
+            closing,
+            ...[...(allChains.get(key) ?? [])].toSorted().flatMap((name) => chains.get(name) ?? []),
+          ],
+          receives: { trustDomain: trust.get(nodesConfiguration)?.trustDomain ?? "" },
+        }),
+      equal: deepEqual,
+    }),
+    rules: partsOf("receivedRules", chainName, ({ rule }) => rule),
+    clusters: partsOf(
+      "receivingClusters",
+      ({ cluster }) => cluster.name,
+      ({ cluster }) => cluster,
+    ),
+  };
+}
+
+const closing: FilterChain = { name: closingChain, serverNames: [], tcp: { backends: [], failingWeight: 0 } };
+
+const keyOf = (received: ReceivedPort): string => `${received.targetPort} ${enrolledPortKey(received)}`;

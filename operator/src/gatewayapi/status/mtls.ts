@@ -1,0 +1,113 @@
+// Whether the nodes enforce the `mtls` of a ServicePolicy: docs/adr/0109-a-pod-tests-that-plaintext-is-refused.md
+import { enrolledPortKey, type NodeReport, nodesConfiguration } from "../../core/ir/index.ts";
+import { deepEqual, type Graph } from "../../core/lib/index.ts";
+import { isFalse, isTrue, repeats, withWarnings } from "../conditions.ts";
+import type { EnrolledPort } from "../enrolment.ts";
+import { programmedOnNodes } from "../envoys.ts";
+import type { Inputs } from "../inputs.ts";
+import { listed } from "../messages.ts";
+import type { EnrolledPods, Enrolments } from "../mtls/index.ts";
+import { joinProblems, type Problem } from "../problem.ts";
+import type { DesiredCondition } from "../views.ts";
+
+const programmed = "Programmed";
+
+/** Where the pods of an enrolled port are, and what is wrong with them. */
+type PortPods = { readonly nodes: readonly string[]; readonly problems: readonly Problem[] };
+
+/** Returns a function that gives the condition `Programmed` of a policy, by its key. Undefined if its `mtls` applies to no port. */
+export function createMtlsCondition(
+  graph: Graph,
+  inputs: Inputs,
+  { wanted, ports }: Enrolments,
+  enrolledPods: EnrolledPods,
+): (policy: string) => DesiredCondition | undefined {
+  const portsOf = graph.index("enrolledPortsOfPolicy", wanted, ({ policy }) => [policy]);
+  const podsOf = graph.index("podsOfEnrolledPort", enrolledPods, (pod) => pod.ports.map(enrolledPortKey));
+  const portPods = graph.derive<PortPods>("podsOfEnrolledPorts", {
+    keysOf: [podsOf],
+    compute: (key) => {
+      const pods = [...(podsOf.get(key) ?? [])].toSorted().flatMap((name) => {
+        const pod = enrolledPods.get(name);
+        const port = pod?.ports.find((each) => enrolledPortKey(each) === key);
+        return pod && port ? [{ name, ...pod, ...port }] : [];
+      });
+      const [onHost, rivalled] = [pods.find(({ isOnHost }) => isOnHost), pods.find(({ rival }) => rival)];
+      const problems = [
+        onHost && problem("NotEnforced", `Pod ${onHost.name} is in its node's network, where mTLS cannot be enforced`),
+        rivalled && problem("Conflicted", `${describePort(rivalled)} is not served: ${rivalled.rival}`),
+      ];
+      return {
+        nodes: [...new Set(pods.map(({ node }) => node))].toSorted(),
+        problems: problems.filter((each) => each !== undefined),
+      };
+    },
+    equal: deepEqual,
+  });
+
+  /** The nodes that do not enforce a port, each with the reason. */
+  function gapsAt(port: EnrolledPort): readonly string[] {
+    return (portPods.get(enrolledPortKey(port))?.nodes ?? []).flatMap((node) => {
+      const gap = gapIn(inputs.nodeReports?.get(node), port);
+      return gap === undefined ? [] : `on ${node}, ${gap}`;
+    });
+  }
+
+  return (policy) => {
+    const own = [...(portsOf.get(policy) ?? [])].toSorted().flatMap((key) => ports.get(key) ?? []);
+    if (own.length === 0) return undefined;
+    const fault = joinProblems([
+      ...own.flatMap(({ problem: of }) => (of ? { ...of, message: `${of.message}; routes to it fail` } : [])),
+      ...own.flatMap((port) => portPods.get(enrolledPortKey(port))?.problems ?? []),
+    ]);
+    if (fault !== undefined) return isFalse(programmed, fault);
+    const nodes = inputs.meshNodes?.get(nodesConfiguration);
+    if (nodes === undefined) return undefined;
+    if (nodes.kind === "none") return programmedOnNodes(inputs);
+    const enrolling = own.filter(({ step }) => step !== "enforced");
+    if (enrolling.length > 0)
+      return repeats(
+        programmed,
+        "Enrolling",
+        `callers are moving to mTLS, and plaintext still reaches ${listed(enrolling.map(describePort))}`,
+      );
+    const gaps = [...new Set(own.flatMap(gapsAt))];
+    if (gaps.length > 0) return repeats(programmed, "NotEnforced", listed(gaps, "; "));
+    return withWarnings(
+      isTrue(programmed, programmed, summaryOf(own)),
+      inputs.settings.watchesSomeNamespaces ? [notHeld] : [],
+    );
+  };
+}
+
+const problem = (reason: string, message: string): Problem => ({ reason, field: "spec.mtls", message });
+
+const notHeld = problem(
+  "NotEnforced",
+  "the operator watches only some namespaces, so a new pod takes plaintext until the kubelet has reported it",
+);
+
+const describePort = ({ service, port }: Pick<EnrolledPort, "service" | "port">) =>
+  `port ${port} of Service ${service}`;
+
+function gapIn(report: NodeReport | undefined, port: EnrolledPort): string | undefined {
+  if (report === undefined) return "no pod of the mesh has reported";
+  if (report.problem !== undefined) return report.problem;
+  const key = enrolledPortKey(port);
+  const target = report.targets.find((each) => each.port === key);
+  if (report.steps[key] !== "enforced" || (port.refusesPlaintext && target?.refusesPlaintext === false))
+    return "the rules are not in effect yet";
+  if (target?.failure === "open")
+    return `a pod can connect directly to ${describePort(port)}; gatewright doctor looks for the cause`;
+  return target?.failure && `a pod cannot connect to ${describePort(port)} with mTLS`;
+}
+
+function summaryOf(ports: readonly EnrolledPort[]): string {
+  const raw = ports.filter(({ carries }) => carries === "connections");
+  return [
+    ports.some(({ refusesPlaintext }) => !refusesPlaintext)
+      ? "the mesh and Gateways use mTLS; plaintext is allowed, and passes neither callers nor filters"
+      : "the nodes of all pods enforce mTLS",
+    ...(raw.length > 0 ? [`not declared as HTTP, so the nodes run no filters: ${listed(raw.map(describePort))}`] : []),
+  ].join("; ");
+}

@@ -1,0 +1,41 @@
+import assert from "node:assert/strict";
+import type { ApiServer } from "../../../cluster/kubernetes/index.ts";
+import { createFakeApiServer } from "../../../cluster/kubernetes/testing/index.ts";
+import { examine } from "../examine.ts";
+
+const policy = (name: string, mtls: object | undefined, status: string, reason: string) => ({
+  metadata: { namespace: "shop", name },
+  spec: { mtls },
+  status: { conditions: [{ type: "Programmed", status, reason, message: "why" }] },
+});
+
+async function diagnose(...items: readonly object[]): Promise<readonly string[]> {
+  const api: ApiServer = {
+    ...createFakeApiServer(),
+    request: async ({ path }) => {
+      if (path.endsWith("/deployments/gatewright")) return { status: 200, body: { spec: { template: {} } } };
+      return { status: path.endsWith("/servicepolicies") ? 200 : 404, body: { items } };
+    },
+  };
+  const options = { namespace: "system", mesh: false, kubernetesVersion: "v1.37.2", controllerName: "ours", nowMs: 0 };
+  const { results } = await examine(api, options);
+  return results.filter(({ check }) => check === "mtls").map(({ verdict, message }) => `${verdict} ${message}`);
+}
+
+describe("the doctor's check of mTLS", () => {
+  it("says nothing without such a policy", async () =>
+    assert.deepEqual(await diagnose(policy("other", undefined, "True", "")), []));
+
+  it("passes if each is enforced", async () =>
+    assert.deepEqual(await diagnose(policy("cart", {}, "True", "Programmed")), [
+      "ok the nodes enforce each ServicePolicy with mtls (1)",
+    ]));
+
+  it("names those that are not, and those that allow plaintext", async () => {
+    const open = policy("tax", { plaintext: "Allow" }, "True", "Programmed");
+    assert.deepEqual(await diagnose(policy("cart", {}, "False", "NotEnforced"), open), [
+      "error ServicePolicy shop/cart is not enforced: why",
+      "warning ServicePolicy shop/tax allows plaintext, which passes neither callers nor filters",
+    ]);
+  });
+});

@@ -1,0 +1,40 @@
+import { kinds } from "@gatewright/crd-types";
+import type { ServicePolicy } from "@gatewright/crd-types/config/v1";
+import { keyOf } from "../../../core/store/index.ts";
+import type { Check } from "../cluster-facts.ts";
+import { pathOf } from "../reader.ts";
+import { error, orOk, type Result, warning } from "../result.ts";
+
+export const checkMtls: Check = async ({ reader, installation }) => {
+  if ((await installation()) === undefined) return [];
+  const policies = (await reader.list<ServicePolicy>(pathOf(kinds.ServicePolicy))).filter(({ spec }) => spec.mtls);
+  return policies.length === 0
+    ? []
+    : orOk(policies.flatMap(resultsOf), `the nodes enforce each ServicePolicy with mtls (${policies.length})`);
+};
+
+const advice: Readonly<Record<string, string>> = {
+  MeshNotRunning: "install with the value mesh=true, and enable the mesh in the MeshConfig",
+  NotEnforced:
+    "on that node, set net.bridge.bridge-nf-call-iptables=1 if pods share a bridge, and see the checks network-plugin and mesh-nodes; " +
+    "NetworkPolicies must let the operator reach port 15020 of the testing pod, and that pod its node",
+};
+
+function resultsOf(policy: ServicePolicy): readonly Result[] {
+  const { metadata, spec, status } = policy;
+  const title = `ServicePolicy ${keyOf(policy)}`;
+  const describe = `kubectl -n ${metadata.namespace} describe servicepolicy ${metadata.name}`;
+  const programmed = status?.conditions?.find(({ type }) => type === "Programmed");
+  if (programmed === undefined) return [warning(`the mtls of ${title} applies to no port`, describe)];
+  const { reason, message } = programmed;
+  if (reason === "Enrolling") return [warning(`${title}: ${message}`, "wait up to three minutes")];
+  if (programmed.status !== "True") return [error(`${title} is not enforced: ${message}`, advice[reason] ?? describe)];
+  return spec.mtls?.plaintext === "Allow"
+    ? [
+        warning(
+          `${title} allows plaintext, which passes neither callers nor filters`,
+          "remove plaintext: Allow once all clients have moved",
+        ),
+      ]
+    : [];
+}

@@ -1,0 +1,106 @@
+// Follows a request to an enrolled port through the node of its pod.
+import {
+  accountId,
+  type CallerMatch,
+  configurationTraits,
+  enrolledPortKey,
+  gatewayId,
+  gatewayOf,
+  nodesConfiguration,
+  receivedRouteTable,
+  receiverName,
+  virtualHostKey,
+} from "../../core/ir/index.ts";
+import { anyHost, backendOfCluster, type EnrolledPort } from "../../gatewayapi/index.ts";
+import { callersFilter, filtersOfRoute } from "../../xds/index.ts";
+import { type Context, isVisible, nameOf, sentTo, sourceOf } from "./context.ts";
+import { addBranch, type Draft } from "./draft.ts";
+import type { LocalResponse } from "./explanation.ts";
+import { traceFilters } from "./filter-sources.ts";
+import { arrive, CannotSay, followRoute, handlerOf, readListener, type Request, selectRoute } from "./replay/index.ts";
+
+export type Caller = {
+  readonly context: Context;
+  readonly draft: Draft;
+  /** The configuration of the Envoy that calls. */
+  readonly proxy: string;
+  /** For a pod. Its ServiceAccount is not known. */
+  readonly namespace: string | undefined;
+};
+
+/** The enrolled port that a cluster calls with mTLS; for a backend with standbys, that of the primary. */
+export function enrolledPortOf({ ir, enrolments }: Context, cluster: string): EnrolledPort | undefined {
+  const backend = ir.clusters.get(cluster)?.mtls && backendOfCluster(cluster);
+  return backend && enrolments.ports.get(enrolledPortKey({ service: backend.key, port: backend.port }));
+}
+
+/** Tells as whom the Envoy calls. Returns false if the receiver is sure to refuse that caller. */
+export function tellCaller({ context, draft, proxy, namespace = "" }: Caller, port: EnrolledPort): boolean {
+  const domain = context.enrolments.trust.get(nodesConfiguration)?.trustDomain ?? "";
+  const isGateway = configurationTraits(proxy).parentKind === "Gateway";
+  const id = isGateway ? gatewayId(domain, gatewayOf(proxy)) : accountId(domain, namespace, "");
+  const policy = { kind: "ServicePolicy", key: port.policy, field: "spec.mtls" };
+  const calls = `calls with mTLS as ${isGateway ? id : `${id}NAME`}`;
+  const tell = (verdict: string, isProblem = false) =>
+    draft.steps.push({
+      label: "mtls",
+      text: `${calls}${verdict}`,
+      ...sourceOf(context, policy),
+      ...(isProblem && { isProblem }),
+    });
+  const refusal = port.carries === "requests" ? { text: "403", status: 403 } : { text: "no connection" };
+  const dependsOn = (text: string) => addBranch(draft, { ...refusal, on: "client", text: `${refusal.text}, ${text}` });
+  const admits = ({ kind, value }: CallerMatch) => (kind === "exact" ? value === id : id.startsWith(value));
+  if (!isVisible(context, policy)) {
+    tell("");
+    dependsOn("unless the ServicePolicy admits that caller");
+    return true;
+  }
+  const title = nameOf(context, policy);
+  const accounts = isGateway
+    ? []
+    : port.callers.flatMap(({ value }) => (value.startsWith(id) ? value.slice(id.length) : []));
+  if (port.callers.some(admits)) tell(`, which ${title} admits`);
+  else if (accounts.length === 0) tell(`, which ${title} does not admit`, true);
+  else {
+    tell("");
+    dependsOn(`unless the pod's ServiceAccount is ${accounts.join(" or ")}, which ${title} admits`);
+  }
+  return port.callers.some(admits) || accounts.length > 0;
+}
+
+export type Received = { readonly request: Request; readonly response?: LocalResponse };
+
+/** Runs what the receiver does with a request: it checks the caller, and then runs the filters of the Service. */
+export function receive(caller: Caller, port: EnrolledPort, sentOn: Request): Received {
+  const { context, draft } = caller;
+  const hasRequests = port.carries === "requests";
+  if (!tellCaller(caller, port)) {
+    const response = hasRequests
+      ? { status: 403, details: "rbac_access_denied_matched_policy" }
+      : { status: 503, details: "upstream_reset_before_response_started" };
+    return { request: sentOn, response };
+  }
+  if (!hasRequests) return { request: sentOn };
+  const sent = sentTo(context, nodesConfiguration);
+  // The chains for the numbers of a named target port differ only in their cluster.
+  const suffix = receivedRouteTable({ ...port, targetPort: 0 }).replace("|0:", "|");
+  const chain = readListener(sent, receiverName)?.filterChains.find(
+    ({ name }) => name.replace(/\|\d+:/, "|") === suffix,
+  );
+  const handler = chain && handlerOf(chain);
+  if (chain === undefined || handler?.kind !== "http") throw new CannotSay("a named targetPort that no known pod has");
+  const { routes = [] } = context.ir.virtualHosts.get(virtualHostKey(chain.name, anyHost)) ?? {};
+  const filters = traceFilters(context, routes.flatMap(filtersOfRoute), { kind: "Service", key: port.service });
+  // The caller is checked above, and the client's address is known without the header that carries it.
+  const manager = {
+    ...handler.manager,
+    httpFilters: handler.manager.httpFilters.filter(({ name }) => name !== callersFilter),
+    originalIpDetectionExtensions: [],
+  };
+  const routing = selectRoute(arrive(sent, manager, { ...sentOn, peer: sentOn.client }), filters.isSecret);
+  const [outcome = routing] = routing.route ? followRoute(routing, routing.route, filters.isSecret) : [];
+  for (const event of outcome.events)
+    if (event.filter !== undefined || event.on !== undefined) filters.tell(draft, event);
+  return { request: outcome.request, ...(outcome.response && { response: outcome.response }) };
+}

@@ -1,0 +1,139 @@
+// The keys with which Envoys prove identities in the mesh. Each replica issues them in memory, for the Envoys that are connected to it.
+import { issueCertificate, type KeyPair, lifetimeFrom } from "../../cluster/identity/index.ts";
+import {
+  gatewayId,
+  gatewayOf,
+  isKeyName,
+  isServiceId,
+  keysOfNode,
+  nodeId,
+  nodesConfiguration,
+  ownKeyName,
+} from "../../core/ir/index.ts";
+import { type Clock, type Logger, messageOf, type Resource } from "../../core/lib/index.ts";
+import type { OwnSecrets, SecretsClient } from "../../serve/ads/index.ts";
+import type { Reconciler } from "../../serve/reconcile/index.ts";
+import { buildSecret } from "../../xds/index.ts";
+
+export type IssuedKeys = {
+  /** For the xDS server. */
+  readonly open: (client: SecretsClient) => OwnSecrets;
+  /** From now on, each round of the reconciler decides who gets which keys. */
+  readonly follow: (reconciler: Pick<Reconciler, "onRound" | "translation">) => void;
+  /** Sets the CA that signs. A new one replaces all keys. */
+  readonly signWith: (authority: KeyPair | undefined) => void;
+  /** Resolves when the keys that are due now have been issued. */
+  readonly issued: () => Promise<void>;
+};
+
+type Options = { readonly logger: Logger; readonly clock: Clock; readonly now?: () => number };
+
+export const lifetimeMs = 24 * 3_600_000;
+export const renewalMs = 8 * 3_600_000;
+const retryMs = 10_000;
+
+/** `resource` is undefined until the first key is issued. */
+type Key = { readonly id: string; resource?: Resource; cancel?: () => void };
+
+type Holder = SecretsClient & { readonly keys: Map<string, Key> };
+
+export function createIssuedKeys({ logger, clock, now = Date.now }: Options): IssuedKeys {
+  const holders = new Set<Holder>();
+  /** The SPIFFE IDs of each node's pods and their Services. */
+  const ofNodes = new Map<string, readonly string[]>();
+  let trustDomain: string | undefined;
+  let authority: KeyPair | undefined;
+  /** One key at a time, so that a thousand nodes that connect at once do not starve the loop. */
+  let work = Promise.resolve();
+
+  /** SPIFFE IDs by the name of their secret. Only the client's certificate counts, never the name that it claims. */
+  function grantsOf({ proxy, node }: SecretsClient): ReadonlyMap<string, string> {
+    if (trustDomain === undefined) return new Map();
+    const own = ownKeyName(trustDomain);
+    if (proxy !== nodesConfiguration) return new Map([[own, gatewayId(trustDomain, gatewayOf(proxy))]]);
+    if (node === undefined) return new Map();
+    return new Map([[own, nodeId(trustDomain, node)], ...(ofNodes.get(node) ?? []).map((id) => [id, id] as const)]);
+  }
+
+  function issue(holder: Holder, name: string, key: Key): void {
+    const isWanted = () => holder.keys.get(name) === key;
+    const again = (delayMs: number) => {
+      key.cancel?.();
+      if (isWanted()) key.cancel = clock.after(delayMs, () => issue(holder, name, key));
+    };
+    async function sign(): Promise<void> {
+      if (authority === undefined || !isWanted()) return;
+      const subject = {
+        commonName: "gatewright",
+        uris: [key.id],
+        use: isServiceId(key.id) ? "server" : "client",
+      } as const;
+      const { certificate, privateKey } = await issueCertificate(authority, subject, lifetimeFrom(now(), lifetimeMs));
+      const { encoded } = buildSecret({ name, certificateChain: certificate, privateKey });
+      if (encoded === undefined || !isWanted()) return;
+      key.resource = { name, ...encoded };
+      again(renewalMs);
+      holder.onChange(name);
+    }
+    work = work.then(sign).catch((error: unknown) => {
+      logger.error({ identity: key.id, err: messageOf(error) }, "a key of the mesh cannot be issued; trying again");
+      again(retryMs);
+    });
+  }
+
+  function grant(holder: Holder, grants = grantsOf(holder)): void {
+    for (const [name, key] of holder.keys) {
+      if (grants.get(name) === key.id) continue;
+      key.cancel?.();
+      holder.keys.delete(name);
+      holder.onChange(name);
+    }
+    for (const [name, id] of grants) {
+      if (holder.keys.has(name)) continue;
+      const key = { id };
+      holder.keys.set(name, key);
+      issue(holder, name, key);
+    }
+  }
+
+  return {
+    open: (client) => {
+      const holder: Holder = { ...client, keys: new Map() };
+      holders.add(holder);
+      grant(holder);
+      return {
+        get: (name) => {
+          if (!isKeyName(name)) return undefined;
+          const key = holder.keys.get(name);
+          return key === undefined ? "gone" : (key.resource ?? "leave");
+        },
+        close: () => {
+          holders.delete(holder);
+          for (const { cancel } of holder.keys.values()) cancel?.();
+          holder.keys.clear();
+        },
+      };
+    },
+    follow: ({ onRound, translation: { meshNodes, enrolments } }) => {
+      const changedNodes = meshNodes.watch();
+      onRound(() => {
+        const changed = changedNodes.take();
+        for (const name of changed) {
+          const node = meshNodes.get(name);
+          if (node === undefined) ofNodes.delete(name);
+          else ofNodes.set(name, keysOfNode(node));
+        }
+        const before = trustDomain;
+        trustDomain = enrolments.trust.get(nodesConfiguration)?.trustDomain;
+        if (before === trustDomain && changed.size === 0) return;
+        for (const holder of holders) if (before !== trustDomain || changed.has(holder.node ?? "")) grant(holder);
+      });
+    },
+    issued: () => work,
+    signWith: (next) => {
+      if (next?.certificate === authority?.certificate) return;
+      authority = next;
+      for (const holder of holders) for (const [name, key] of holder.keys) issue(holder, name, key);
+    },
+  };
+}

@@ -1,0 +1,91 @@
+// Each replica asks the testing pod of each node what the node enforces: docs/adr/0109-a-pod-tests-that-plaintext-is-refused.md
+import { type NodeReport, parseNodeReport, reportPath, silentReport } from "../../core/ir/index.ts";
+import { type Clock, deepEqual, getText, messageOf } from "../../core/lib/index.ts";
+import type { Reconciler } from "../../serve/reconcile/index.ts";
+
+/** A node with a ready Envoy, and where its testing pod listens. */
+export type Tester = {
+  readonly node: string;
+  readonly at: { readonly host: string; readonly port: number } | undefined;
+};
+
+type Options = {
+  readonly reconciler: Pick<Reconciler, "onRound" | "translation" | "reportNodes">;
+  readonly testers: () => readonly Tester[];
+  readonly clock: Clock;
+};
+
+const tickMs = 1_000;
+/** While no port is between two steps, a node that passes is asked only at each of so many ticks. */
+const quietTicks = 10;
+const timeoutMs = 4_000;
+/** A node keeps a good report through fewer bad ones in a row, since a pod may end while it is tested. */
+const maxFailures = 3;
+
+const untested = silentReport("the test has not run yet");
+
+const isGood = ({ problem, targets }: NodeReport): boolean =>
+  problem === undefined && targets.every(({ failure }) => failure !== "unreachable");
+
+/** Asks only while a port is enrolled. Returns a function that stops it. */
+export function followNodeReports({ reconciler, testers, clock }: Options): () => void {
+  const { ports } = reconciler.translation.enrolments;
+  const changedPorts = ports.watch();
+  const known = new Map<string, { readonly report: NodeReport; readonly failures: number }>();
+  const asking = new Set<string>();
+  let told: ReadonlyMap<string, NodeReport> = new Map();
+  let ticks = 0;
+  /** Until this tick, all nodes are asked at each one. */
+  let busyUntil = 0;
+  let cancel: (() => void) | undefined;
+
+  async function ask({ node, at }: Tester): Promise<void> {
+    asking.add(node);
+    const report = await reportAt(at);
+    asking.delete(node);
+    const before = known.get(node);
+    const failures = isGood(report) ? 0 : (before?.failures ?? 0) + 1;
+    const isKept = before !== undefined && failures > 0 && failures < maxFailures && isGood(before.report);
+    const isSame = isKept || (before !== undefined && deepEqual(before.report, report));
+    known.set(node, { report: isSame ? before.report : report, failures });
+  }
+
+  function tell(all: readonly Tester[]): void {
+    const reports = new Map(all.map(({ node }) => [node, known.get(node)?.report ?? untested]));
+    if (reports.size === told.size && reports.entries().every(([node, report]) => told.get(node) === report)) return;
+    reconciler.reportNodes((told = reports));
+  }
+
+  function tick(): void {
+    const all = ports.size() === 0 ? [] : testers();
+    const nodes = new Set(all.map(({ node }) => node));
+    for (const node of known.keys()) if (!nodes.has(node)) known.delete(node);
+    tell(all);
+    cancel = ports.size() === 0 ? undefined : clock.after(tickMs, tick);
+    const isMoving = [...ports.keys()].some((key) => ports.get(key)?.step !== "enforced");
+    const isDue = isMoving || ticks < busyUntil || ticks % quietTicks === 0;
+    ticks++;
+    for (const each of all)
+      if (!asking.has(each.node) && (isDue || known.get(each.node)?.failures !== 0)) void ask(each);
+  }
+
+  const unsubscribe = reconciler.onRound(() => {
+    if (changedPorts.take().size === 0) return;
+    busyUntil = ticks + quietTicks;
+    if (cancel === undefined) tick();
+  });
+  return () => {
+    unsubscribe();
+    cancel?.();
+    cancel = undefined;
+  };
+}
+
+async function reportAt(at: Tester["at"]): Promise<NodeReport> {
+  if (at === undefined) return silentReport("no pod of the DaemonSet gatewright-capture-test runs");
+  try {
+    return parseNodeReport(await getText({ ...at, path: reportPath }, timeoutMs));
+  } catch (error) {
+    return silentReport(`the operator gets no report from the testing pod (${messageOf(error)})`);
+  }
+}

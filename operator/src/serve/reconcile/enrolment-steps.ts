@@ -1,0 +1,121 @@
+// Envoys and kernels apply an edit at different times. So a port enrols and leaves in steps, each of which works beside the one before it:
+// docs/adr/0108-ports-enrol-in-steps.md
+import {
+  type ConfigurationKey,
+  configurationOf,
+  type EnrolmentStep,
+  enrolmentSteps,
+  type NodeReport,
+  nodesConfiguration,
+} from "../../core/ir/index.ts";
+import type { Clock } from "../../core/lib/index.ts";
+import { backendsOfSlice, type Enrolment, type Translation } from "../../gatewayapi/index.ts";
+import type { Sources } from "./sources.ts";
+
+export type EnrolmentSteps = {
+  /** Call it when the graph has settled. Returns whether it must settle again. */
+  readonly sync: () => boolean;
+  /** Call it after each publication. */
+  readonly published: () => void;
+  readonly close: () => void;
+};
+
+type Options = {
+  readonly barrier: ((proxy: ConfigurationKey) => () => boolean) | undefined;
+  readonly clock: Clock;
+  readonly enqueue: (action: () => void) => void;
+};
+
+/** A port that waits at a step. `isApplied` is undefined until the step is published. */
+type Wait = { readonly step: EnrolmentStep; readonly isLeaving: boolean; isApplied?: () => boolean; waitedMs: number };
+
+const checkMs = 250;
+/** For the Envoys of other replicas, and for requests that are on their way. */
+export const minStepMs = 4_000;
+/** A node that does not answer holds up the others no longer than this. It needs a minute to end a busy connection. */
+export const maxStepMs = 90_000;
+
+const rankOf = (step: EnrolmentStep | undefined): number => (step === undefined ? -1 : enrolmentSteps.indexOf(step));
+
+export function createEnrolmentSteps(
+  { store, enrolmentSteps: steps, nodeReports, meshNodes }: Sources,
+  { enrolments: { wanted, ports }, ir }: Translation,
+  { barrier, clock, enqueue }: Options,
+): EnrolmentSteps {
+  if (barrier === undefined) return { sync: () => false, published: () => {}, close: () => {} };
+  const changed = [wanted.watch(), ports.watch()];
+  const waits = new Map<string, Wait>();
+  const due = new Set<string>();
+  let isStarting = true;
+  let cancelCheck: (() => void) | undefined;
+
+  /** A replica that starts cannot tell how far a port has come, and must not open one that is enforced. */
+  function firstStepOf({ service, problem }: Enrolment, served: () => ReadonlySet<string>): EnrolmentStep {
+    const canWait = !isStarting && problem === undefined && meshNodes.get(nodesConfiguration)?.kind === "some";
+    return canWait && served().has(service) ? "receiving" : "enforced";
+  }
+
+  /** Only these can have requests that must not fail. */
+  function servicesWithEndpoints(): ReadonlySet<string> {
+    const { EndpointSlice } = store.objects;
+    const slices = [...EndpointSlice.keys()].flatMap((key) => EndpointSlice.get(key) ?? []);
+    return new Set(slices.flatMap((slice) => (slice.endpoints?.length ? backendsOfSlice(slice) : [])));
+  }
+
+  function update(key: string, served: () => ReadonlySet<string>): void {
+    const [now, last] = [wanted.get(key), steps.get(key) && ports.get(key)];
+    const [settings, isLeaving] = [now ?? last, now === undefined];
+    const reached = last?.step ?? (now && firstStepOf(now, served));
+    const wait = waits.get(key);
+    // Nothing has to be awaited before plain text is let in again.
+    const moves = (due.has(key) && wait?.isLeaving === isLeaving) || (isLeaving && reached === "enforced");
+    const step = moves ? enrolmentSteps[rankOf(reached) + (isLeaving ? -1 : 1)] : reached;
+    steps.set(key, settings && step && { ...settings, step });
+    if (step === undefined || step === "enforced") waits.delete(key);
+    else if (wait?.step !== step || wait.isLeaving !== isLeaving) waits.set(key, { step, isLeaving, waitedMs: 0 });
+  }
+
+  function hasReached(report: NodeReport | undefined, key: string, { step, isLeaving }: Wait): boolean {
+    const rank = rankOf(report?.steps[key]);
+    if (report === undefined || report.problem !== undefined) return false;
+    return isLeaving ? rank <= rankOf(step) : rank > rankOf(step) || (rank === rankOf(step) && report.isSettled);
+  }
+
+  function isOver(key: string, wait: Wait): boolean {
+    if (wait.waitedMs < minStepMs) return false;
+    if (wait.waitedMs >= maxStepMs) return true;
+    const reports = [...nodeReports.keys()].map((node) => nodeReports.get(node));
+    return wait.isApplied?.() === true && reports.length > 0 && reports.every((each) => hasReached(each, key, wait));
+  }
+
+  function poll(): void {
+    if (waits.size === 0) return;
+    cancelCheck ??= clock.after(checkMs, () => {
+      cancelCheck = undefined;
+      for (const [key, wait] of waits) {
+        wait.waitedMs += checkMs;
+        if (isOver(key, wait)) enqueue(() => waits.get(key) === wait && due.add(key));
+      }
+      poll();
+    });
+  }
+
+  return {
+    sync: () => {
+      const keys = new Set([...changed.flatMap((each) => [...each.take()]), ...due]);
+      let served: ReadonlySet<string> | undefined;
+      for (const key of keys) update(key, () => (served ??= servicesWithEndpoints()));
+      due.clear();
+      isStarting = false;
+      return keys.size > 0;
+    },
+    published: () => {
+      const fresh = [...waits.values()].filter(({ isApplied }) => isApplied === undefined);
+      if (fresh.length === 0) return;
+      const barriers = [nodesConfiguration, ...[...ir.proxies.keys()].map(configurationOf)].map(barrier);
+      for (const wait of fresh) wait.isApplied = () => barriers.every((isPassed) => isPassed());
+      poll();
+    },
+    close: () => cancelCheck?.(),
+  };
+}

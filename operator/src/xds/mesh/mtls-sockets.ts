@@ -1,0 +1,91 @@
+// Both ends get their key by SDS when a handshake needs it, so clusters and filter chains are the same for all Envoys.
+import type { Any } from "@bufbuild/protobuf/wkt";
+import { ConfigSchema as ByFilterStateSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/cert_mappers/filter_state_override/v3/config_pb";
+import { StaticNameSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/cert_mappers/static_name/v3/config_pb";
+import { ConfigSchema as OnDemandSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/cert_selectors/on_demand_secret/v3/config_pb";
+import {
+  SubjectAltNameMatcher_SanType,
+  TlsParameters_TlsProtocol as TlsProtocol,
+} from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
+import {
+  DownstreamTlsContextSchema,
+  UpstreamTlsContextSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
+import { type CallerMatch, type DownstreamMtls, ownKeyName, type UpstreamMtls } from "../../core/ir/index.ts";
+import { adsConfigSource, packAny } from "../../core/proto/index.ts";
+import { validatedBy } from "../trust-bundle.ts";
+
+const tlsParams = { tlsMinimumProtocolVersion: TlsProtocol.TLSv1_3, tlsMaximumProtocolVersion: TlsProtocol.TLSv1_3 };
+
+const socketOf = (value: Any) =>
+  ({ name: "envoy.transport_sockets.tls", configType: { case: "typedConfig", value } }) as const;
+
+export const onDemandSelector = "envoy.tls.certificate_selectors.on_demand_secret";
+
+const onDemand = (mapper: Any, prefetched: readonly string[] = []) => ({
+  name: onDemandSelector,
+  typedConfig: packAny(OnDemandSchema, {
+    configSource: adsConfigSource(),
+    certificateMapper: { name: "identity", typedConfig: mapper },
+    prefetchSecretNames: [...prefetched],
+  }),
+});
+
+/** The key of the calling pod, which `caller-identity.ts` names. Where no pod calls, it is the Envoy's own. */
+const keyOfCaller = (trustDomain: string, further: readonly string[] = []) =>
+  onDemand(packAny(ByFilterStateSchema, { defaultValue: ownKeyName(trustDomain) }), [
+    ownKeyName(trustDomain),
+    ...further,
+  ]);
+
+export const stringMatcherOf = ({ kind, value }: CallerMatch) => ({ matchPattern: { case: kind, value } });
+
+/** Without any matcher, Envoy would accept every certificate. */
+const nobody: CallerMatch = { kind: "exact", value: "nobody" };
+
+/** Without roots it names a secret that does not exist, so Envoy opens no connection. */
+const peerAmong = (matches: readonly CallerMatch[], roots = "") =>
+  validatedBy(roots, {
+    matchTypedSubjectAltNames: (matches.length > 0 ? matches : [nobody]).map((match) => ({
+      sanType: SubjectAltNameMatcher_SanType.URI,
+      matcher: stringMatcherOf(match),
+    })),
+  });
+
+export const callerSocket = ({ trustDomain, roots, serverName, serviceId }: UpstreamMtls) =>
+  socketOf(
+    packAny(UpstreamTlsContextSchema, {
+      sni: serverName,
+      // A resumed session would have the identity of another caller.
+      maxSessionKeys: 0,
+      commonTlsContext: {
+        tlsParams,
+        customTlsCertificateSelector: keyOfCaller(trustDomain),
+        validationContextType: peerAmong([{ kind: "exact", value: serviceId }], roots),
+      },
+    }),
+  );
+
+/** For a cluster that nothing uses. It keeps these keys loaded, so that a first call also works while the operator is down. */
+export const prefetchingSocket = (trustDomain: string, keys: readonly string[]) =>
+  socketOf(
+    packAny(UpstreamTlsContextSchema, {
+      maxSessionKeys: 0,
+      commonTlsContext: { tlsParams, customTlsCertificateSelector: keyOfCaller(trustDomain, keys) },
+    }),
+  );
+
+export const receiverSocket = ({ roots, serviceId, callers }: DownstreamMtls) =>
+  socketOf(
+    packAny(DownstreamTlsContextSchema, {
+      requireClientCertificate: true,
+      // Envoy accepts the selector only without resumption.
+      sessionTicketKeysType: { case: "disableStatelessSessionResumption", value: true },
+      disableStatefulSessionResumption: true,
+      commonTlsContext: {
+        tlsParams,
+        customTlsCertificateSelector: onDemand(packAny(StaticNameSchema, { name: serviceId })),
+        validationContextType: peerAmong(callers, roots),
+      },
+    }),
+  );

@@ -1,0 +1,104 @@
+// Three resources differ from node to node. All nodes share a blank form of each, and each node gets an amendment, which Envoy merges with it.
+import { create, type DescMessage, type MessageInitShape } from "@bufbuild/protobuf";
+import { durationFromMs } from "@bufbuild/protobuf/wkt";
+import { ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
+import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
+import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
+import {
+  DestinationIPInputSchema,
+  ServerNameInputSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
+import type { Matcher_OnMatchSchema, MatcherSchema } from "@gatewright/crd-types/proto/xds/type/matcher/v3/matcher_pb";
+import {
+  callerFilter,
+  closingChain,
+  keysOfNode,
+  type Listener,
+  type MeshNode,
+  type NodePod,
+  receivedRouteTable,
+  receiverKey,
+  receiverName,
+  useKey,
+} from "../../core/ir/index.ts";
+import type { Amendment, Graph, Table } from "../../core/lib/index.ts";
+import { type Init, packAny } from "../../core/proto/index.ts";
+import { type Encoded, encodeResource } from "../resource.ts";
+import { buildCallerIdentity } from "./caller-identity.ts";
+import { toChain } from "./captured-connections.ts";
+import { prefetchingSocket } from "./mtls-sockets.ts";
+
+const keysCluster = "gatewright-keys";
+
+const encoded = <Desc extends DescMessage>(schema: Desc, init: MessageInitShape<Desc>): Encoded =>
+  encodeResource(schema, create(schema, init));
+
+/** The blank cluster and filter, by `useKey`. They exist while the receiver's listener does. */
+export function createBlankResources(graph: Graph, listeners: Table<Listener>) {
+  function blank(name: string, build: (trustDomain: string) => Encoded): Table<Encoded> {
+    const uses = graph.index(`xds uses of ${name}`, listeners, ({ proxy, receives }) =>
+      receives ? [useKey(proxy, name)] : [],
+    );
+    return graph.derive(`xds ${name}`, {
+      keysOf: [uses],
+      compute: () => build(listeners.get(receiverKey)?.receives?.trustDomain ?? ""),
+    });
+  }
+  return {
+    cluster: blank(keysCluster, (trustDomain) =>
+      encoded(ClusterSchema, {
+        name: keysCluster,
+        connectTimeout: durationFromMs(1_000),
+        transportSocket: prefetchingSocket(trustDomain, []),
+      }),
+    ),
+    extension: blank(callerFilter, () =>
+      encoded(TypedExtensionConfigSchema, { name: callerFilter, typedConfig: buildCallerIdentity([]) }),
+    ),
+  };
+}
+
+export const buildAmendments = (node: MeshNode): readonly Amendment[] => [
+  {
+    type: "cluster",
+    name: keysCluster,
+    ...encoded(ClusterSchema, { transportSocket: prefetchingSocket(node.trustDomain, keysOfNode(node)) }),
+  },
+  {
+    type: "extension",
+    name: callerFilter,
+    ...encoded(TypedExtensionConfigSchema, { typedConfig: buildCallerIdentity(node.pods) }),
+  },
+  { type: "listener", name: receiverName, ...encoded(ListenerSchema, { filterChainMatcher: receiverMatcher(node) }) },
+];
+
+type OnMatch = Init<typeof Matcher_OnMatchSchema>;
+
+const tree = (input: DescMessage, entries: readonly (readonly [string, OnMatch])[]): Init<typeof MatcherSchema> => ({
+  matcherType: {
+    case: "matcherTree",
+    value: {
+      input: { name: input.name, typedConfig: packAny(input, {}) },
+      treeType: { case: "exactMatchMap", value: { map: Object.fromEntries(entries) } },
+    },
+  },
+});
+
+/** By the pod's address first: by the server name alone, the chain of one Service could reach the pod of another. */
+function receiverMatcher(node: MeshNode): Init<typeof MatcherSchema> {
+  const served = node.pods.flatMap((pod) => {
+    const chains = chainsOf(pod);
+    const onMatch = { case: "matcher", value: tree(ServerNameInputSchema, chains) } as const;
+    return chains.length === 0 ? [] : [[pod.address, { onMatch }] as const];
+  });
+  return {
+    ...(served.length > 0 && tree(DestinationIPInputSchema, served)),
+    // `gatewright node` reads this name. Envoy updates a matcher in place, but drains a listener whose metadata change.
+    onNoMatch: toChain(closingChain, JSON.stringify(node)),
+  };
+}
+
+const chainsOf = ({ ports = [] }: NodePod): readonly (readonly [string, OnMatch])[] =>
+  ports.flatMap(({ serverName, ...port }) =>
+    serverName === undefined ? [] : [[serverName, toChain(receivedRouteTable(port), serverName)] as const],
+  );

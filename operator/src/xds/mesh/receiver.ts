@@ -1,0 +1,122 @@
+// The receiver's side of mTLS. The node redirects `meshPort` of its pods to the capture port, whose listener hands the connection over.
+import type { ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
+import { Cluster_DiscoveryType } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
+import type { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
+import type { PrincipalSchema } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
+import {
+  RBACPerRouteSchema,
+  RBACSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
+import {
+  HttpConnectionManager_ForwardClientCertDetails as Forwarding,
+  type HttpConnectionManagerSchema,
+  type HttpFilterSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
+import { CustomHeaderConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/original_ip_detection/custom_header/v3/custom_header_pb";
+import {
+  type AdmittedCallers,
+  clientHeader,
+  closingChain,
+  type Listener,
+  meshPort,
+  nodeId,
+  unreachedHeader,
+} from "../../core/ir/index.ts";
+import { type Init, packAny } from "../../core/proto/index.ts";
+import { boundAddress } from "../bound-address.ts";
+import { withoutForgedCertificates } from "../forwarding.ts";
+import { toChain } from "./captured-connections.ts";
+import { stringMatcherOf } from "./mtls-sockets.ts";
+
+/** The fields of the listener that all nodes share. It closes every connection until `node-amendments.ts` has added the node's pods. */
+export const receiving = ({ receives }: Listener): Init<typeof ListenerSchema> =>
+  receives === undefined
+    ? {}
+    : {
+        bindToPort: false,
+        additionalAddresses: [{ address: boundAddress({ address: "::", port: meshPort }) }],
+        filterChainMatcher: { onNoMatch: toChain(closingChain, closingChain) },
+      };
+
+/** The firewall mark of connections that have passed the receiver's checks. The node lets no others reach an enrolled port. */
+export const receivedMark = 0x08;
+
+/** The fields of a cluster that leads to one port of the pod that the caller has dialled. */
+export const toPod = (port: number): Init<typeof ClusterSchema> => ({
+  clusterDiscoveryType: { case: "type", value: Cluster_DiscoveryType.ORIGINAL_DST },
+  lbConfig: { case: "originalDstLbConfig", value: { upstreamPortOverride: port } },
+  upstreamBindConfig: {
+    socketOptions: [
+      { description: "SO_MARK", level: 1n, name: 36n, value: { case: "intValue", value: BigInt(receivedMark) } },
+    ],
+  },
+});
+
+/** Only our Envoys have keys, and they overwrite the header with the client's address. */
+export const receiverSettings: Init<typeof HttpConnectionManagerSchema> = {
+  ...withoutForgedCertificates,
+  originalIpDetectionExtensions: [
+    {
+      name: "envoy.http.original_ip_detection.custom_header",
+      typedConfig: packAny(CustomHeaderConfigSchema, { headerName: clientHeader }),
+    },
+  ],
+  // The caller's Envoy has done that.
+  skipXffAppend: true,
+  forwardClientCertDetails: Forwarding.SANITIZE_SET,
+  setCurrentClientCertDetails: { uri: true },
+  localReplyConfig: {
+    mappers: [
+      {
+        filter: { filterSpecifier: { case: "responseFlagFilter", value: { flags: ["UF"] } } },
+        headersToAdd: [{ header: { key: unreachedHeader, value: "true" } }],
+      },
+    ],
+  },
+};
+
+export const callersFilter = "gatewright.callers";
+
+/** The first filter of a receiver. It admits nobody unless the virtual host says otherwise. */
+export const callersEntry: Init<typeof HttpFilterSchema> = {
+  name: callersFilter,
+  configType: { case: "typedConfig", value: packAny(RBACSchema, { rules: {} }) },
+};
+
+type Principal = Init<typeof PrincipalSchema>;
+
+const provenAs = (match: AdmittedCallers["matches"][number]): Principal => ({
+  identifier: { case: "authenticated", value: { principalName: stringMatcherOf(match) } },
+});
+
+/** The fields of a receiver's virtual host. */
+export function admitting({ trustDomain, matches }: AdmittedCallers) {
+  const hasClient: Principal = {
+    identifier: {
+      case: "header",
+      value: {
+        name: clientHeader,
+        headerMatchSpecifier: {
+          case: "stringMatch",
+          value: { matchPattern: { case: "safeRegex", value: { regex: ".*[.:].*" } } },
+        },
+      },
+    },
+  };
+  // A connection that is older than its chain's `callerEntry` has no identity, so its node would lend its own.
+  const isBorrowed = all(provenAs({ kind: "prefix", value: nodeId(trustDomain, "") }), hasClient);
+  const isListed: Principal = { identifier: { case: "orIds", value: { ids: matches.map(provenAs) } } };
+  const callers = {
+    permissions: [{ rule: { case: "any", value: true } as const }],
+    principals: [all(isListed, { identifier: { case: "notId", value: isBorrowed } })],
+  };
+  const rules = { policies: matches.length === 0 ? {} : { callers } };
+  return {
+    configs: { [callersFilter]: packAny(RBACPerRouteSchema, { rbac: { rules } }) },
+    requestHeadersToRemove: [clientHeader],
+    // A pod could pass this on from a call of its own. The receiver's own responses get it afterwards.
+    responseHeadersToRemove: [unreachedHeader],
+  };
+}
+
+const all = (...ids: Principal[]): Principal => ({ identifier: { case: "andIds", value: { ids } } });

@@ -1,0 +1,16 @@
+// A static configuration has no operator that issues keys, so nothing in it reaches an enrolled port.
+import type { Cluster } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
+import type { Listener } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
+import { receiverName } from "../../core/ir/index.ts";
+import { onDemandSelector } from "./mtls-sockets.ts";
+
+/** Keeps the filters of receivers, so that Envoy can validate them. Without a node's pods, no connection selects their chains. */
+export function closeMtls(listeners: readonly Listener[], clusters: readonly Cluster[]): void {
+  for (const { filterChains } of listeners.filter(({ name }) => name === receiverName))
+    for (const chain of filterChains) delete chain.transportSocket;
+  for (const cluster of clusters) {
+    if (!Buffer.from(cluster.transportSocket?.configType.value?.value ?? []).includes(onDemandSelector)) continue;
+    delete cluster.transportSocket;
+    delete cluster.loadAssignment;
+  }
+}

@@ -1,0 +1,245 @@
+// mTLS as the charts install it, in a lab with two nodes. Clients run on the second node; the backend and the Gateway on the first.
+import assert from "node:assert/strict";
+import { installGatewright } from "../conformance/installation.ts";
+import { httpFilter, stamp } from "../e2e/support/filters.ts";
+import { mustRun } from "../lab/index.ts";
+import { describeInLab } from "../lab/testing/lab-mode.ts";
+import { podOf, shellImage } from "../lab/testing/pod.ts";
+import { until } from "../lab/testing/until.ts";
+import { systemNamespace } from "./support/manifests.ts";
+import { ownLab } from "./support/own-lab.ts";
+
+describeInLab("mTLS in a cluster", function () {
+  this.timeout(10 * 60_000);
+  describeMtls();
+});
+
+const client = (name: string) => `
+{ apiVersion: v1, kind: ServiceAccount, metadata: { name: ${name} } }
+---
+${podOf({ name, script: "sleep infinity", spec: { nodeName: "node-2", serviceAccountName: name, terminationGracePeriodSeconds: 1 } })}
+`;
+
+const backend = (name: string, nodeName: string) =>
+  podOf({
+    name,
+    image: "gateway-api/conformance/echo-advanced",
+    container: {
+      args: ["--port=8080", "--grpc=7070"],
+      ports: [{ name: "web", containerPort: 8080 }],
+      readinessProbe: { httpGet: { port: 8080 }, periodSeconds: 1, timeoutSeconds: 5 },
+    },
+    spec: { nodeName },
+  }).replace(`"app":"${name}"`, '"app":"cart"');
+
+const cart = `
+${backend("cart", "node")}
+---
+apiVersion: v1
+kind: Service
+metadata: { name: cart }
+spec:
+  type: NodePort
+  selector: { app: cart }
+  ports: [{ name: http, port: 80, targetPort: web, nodePort: 30080 }, { name: grpc, port: 7070 }]
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: { name: edge }
+spec: { gatewayClassName: gatewright, listeners: [{ name: http, port: 80, protocol: HTTP }] }
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: { name: edge }
+spec: { parentRefs: [{ name: edge }], rules: [{ backendRefs: [{ name: cart, port: 80 }] }] }
+`;
+
+const policy = (callers: string, more = "") => `
+apiVersion: config.aether.io/v1
+kind: ServicePolicy
+metadata: { name: cart }
+spec: { targetRefs: [{ name: cart }], mtls: { callers: [${callers}] }${more} }
+`;
+
+const account = (name: string) => `{ type: ServiceAccount, serviceAccount: { name: ${name} } }`;
+const edge = "{ type: Gateway, gateway: { name: edge } }";
+const listed = [account("web"), account("default"), edge].join();
+
+const matches = (read: () => Promise<string>, pattern: RegExp, timeoutMs?: number) =>
+  until(
+    String(pattern),
+    async () => {
+      const text = await read();
+      assert.match(text, pattern);
+      return text;
+    },
+    timeoutMs,
+  );
+
+function describeMtls(): void {
+  const { lab, folder, startLab, removeLab } = ownLab("mtls");
+  const kubectl = (...args: readonly string[]) => lab.kubectl(["--namespace=shop", ...args]);
+  const apply = (text: string) => lab.kubectl(["--namespace=shop", "apply", "--filename=-"], `---\n${text}`);
+  const field = (object: string, at: string) => () => kubectl("get", object, `--output=jsonpath={${at}}`);
+  const shell = (pod: string, script: string) => kubectl("exec", pod, "--", "bash", "-c", script);
+  const curl =
+    (pod: string, url = "http://cart/", options = "") =>
+    () =>
+      shell(pod, `curl -sSi --max-time 5 ${options} ${url} 2>&1; true`);
+  const programmed = (pattern: RegExp) =>
+    matches(field("servicepolicy/cart", ".status.conditions[?(@.type=='Programmed')]"), pattern, 240_000);
+  const enforced = /the nodes of all pods enforce mTLS/;
+  const onFirstNode = (...command: readonly string[]) =>
+    mustRun(["ip", "netns", "exec", `gatewright-${lab.name}`, ...command]);
+  let gateway = "";
+  let direct = "";
+
+  /** The distinct statuses of the requests that a pod sends through the mesh and the Gateway during some work. */
+  async function statusesDuring(work: () => Promise<unknown>): Promise<readonly string[]> {
+    const send = `curl -s -o /dev/null -o /dev/null -m 20 -w '%{http_code} %header{x-mark}\\n' http://cart/ ${gateway}`;
+    const load = shell("web", `until [ -e /tmp/end ]; do ${send}; done; rm /tmp/end`);
+    try {
+      await work();
+    } finally {
+      await shell("web", "touch /tmp/end");
+    }
+    return [...new Set((await load).trim().split(/ *\n/))].toSorted();
+  }
+
+  before(async () => {
+    await startLab({ secondNode: true });
+    await lab.addImage(shellImage);
+    await lab.kubectl(["cordon", "node-2"]);
+    await installGatewright(lab, { folder, replicas: 2, version: "v0", mesh: true });
+    await lab.kubectl(["create", "namespace", "shop"]);
+    await until("the default account", () => apply([cart, client("web"), client("batch")].join("---")));
+    await apply(httpFilter("mark", stamp("x-mark", "cart"), { targets: ["cart"] }).replace("team-a", "shop"));
+    gateway = `http://${await matches(field("gateway/edge", ".status.addresses[0].value"), /\d/)}/`;
+    direct = `http://${await matches(field("pod/cart", ".status.podIP"), /\d/)}:8080/`;
+    for (const url of ["http://cart/", gateway])
+      await matches(curl("web", url), /^HTTP\/1.1 200.*x-mark: cart/s, 180_000);
+  });
+
+  after(removeLab);
+
+  it("enrols a Service without failing a request or skipping its filter", async () => {
+    assert.match(await curl("batch", direct)(), /^HTTP\/1.1 200/);
+    const statuses = await statusesDuring(async () => {
+      await apply(policy(listed));
+      await programmed(enforced);
+    });
+    assert.deepEqual(statuses, ["200 cart"]);
+  });
+
+  it("tells the backend who calls, whatever the client claims", async () => {
+    const forged = "-H 'x-forwarded-client-cert: URI=spiffe://cluster.local/ns/shop/sa/admin'";
+    const ofPod = await curl("web", "http://cart/", forged)();
+    assert.match(ofPod, /Client-Cert:.*URI=spiffe:\/\/cluster.local\/ns\/shop\/sa\/web$/im);
+    assert.equal(/^IP=(.*)$/m.exec(ofPod)?.[1], await field("pod/web", ".status.podIP")());
+    const ofGateway = await curl("batch", gateway, forged)();
+    assert.match(ofGateway, /Client-Cert:.*URI=spiffe:\/\/cluster.local\/ns\/shop\/gateway\/edge$/im);
+    assert.doesNotMatch(ofPod + ofGateway, /admin/);
+    assert.match(await kubectl("exec", "cart", "--", "client", "grpc://cart.shop:7070"), /URI=spiffe:.*\/sa\/default/);
+  });
+
+  it("sends only TLS between the nodes", async () => {
+    const from = `ip saddr ${await field("pod/web", ".status.podIP")()}`;
+    // The first bytes after a TCP header with timestamps: a TLS record with application data, or anything else.
+    await onFirstNode(
+      "nft",
+      `table ip wire { chain seen { type filter hook prerouting priority -300; iif != lo ${from} tcp flags & psh != 0 jump data; };
+        chain data { tcp dport 15002 @th,256,24 0x170303 counter accept; tcp dport != 15002 tcp sport != 15002 counter; }; }`,
+    );
+    assert.match(await curl("web")(), /^HTTP\/1.1 200/);
+    const listing = await onFirstNode("nft", "list table ip wire");
+    await onFirstNode("nft", "delete table ip wire");
+    const [tls, others] = [...listing.matchAll(/packets (\d+)/g)].map(([, count]) => Number(count));
+    assert.ok((tls ?? 0) > 0 && others === 0, listing);
+  });
+
+  it("refuses an unlisted caller, a direct connection and the node port, while probes pass", async () => {
+    assert.match(await curl("batch")(), /^HTTP\/1.1 403/);
+    const nodePort = `http://${await field("pod/cart", ".status.hostIP")()}:30080/`;
+    for (const url of [direct, nodePort]) assert.match(await curl("web", url)(), /^curl: \(7\)/);
+    assert.equal(await field("pod/cart", ".status.containerStatuses[0].ready")(), "true");
+  });
+
+  it("checks the health of an enrolled port as the Gateway, and refuses a Gateway that is not listed", async () => {
+    await apply(
+      policy(
+        `${listed}, { type: SPIFFE, spiffe: "spiffe://cluster.local/node/node-2" }`,
+        ", healthCheck: { http: { path: / }, interval: 1s }",
+      ),
+    );
+    await matches(() => kubectl("logs", "cart", "--tail=200"), /Envoy\/HC/);
+    for (const url of ["http://cart/", gateway]) await matches(curl("web", url), /^HTTP\/1.1 200/);
+    await apply(policy(account("web")));
+    await matches(curl("web", gateway), /^HTTP\/1.1 403/);
+    await apply(policy(listed));
+    await matches(curl("web", gateway), /^HTTP\/1.1 200/);
+  });
+
+  it("serves the first call of a new pod, with an account that is new on its node", async () => {
+    const script = "curl -sSi --max-time 60 http://cart/; echo ended; sleep infinity";
+    await apply(podOf({ name: "new", script, spec: { nodeName: "node", serviceAccountName: "web" } }));
+    assert.match(await matches(() => kubectl("logs", "new"), /ended/), /^HTTP\/1.1 200.*\/sa\/web$/ms);
+  });
+
+  it("adds a pod on another node to the Service without failing a request", async () => {
+    const statuses = await statusesDuring(async () => {
+      await apply(backend("second", "node-2"));
+      for (const url of ["http://cart/", gateway]) await matches(curl("web", url), /^Hostname=second$/m, 120_000);
+      await programmed(enforced);
+    });
+    assert.deepEqual(statuses, ["200 cart"]);
+    assert.match(await curl("web", `http://${await field("pod/second", ".status.podIP")()}:8080/`)(), /^curl: \(7\)/);
+    await kubectl("delete", "pod/second");
+  });
+
+  it("publishes its roots", async () => {
+    await matches(field("clustertrustbundle/gatewright.dev:mesh:roots", ".spec.trustBundle"), /BEGIN CERTIFICATE/);
+  });
+
+  it("names a node whose firewall drops mTLS", async () => {
+    const to = new URL(direct).hostname;
+    await onFirstNode(
+      "nft",
+      `table inet firewall { chain around { type filter hook prerouting priority -300; ip daddr ${to} tcp dport 15002 drop; }; }`,
+    );
+    try {
+      await programmed(/on node, a pod cannot connect to port 7070 of Service shop\/cart with mTLS/);
+    } finally {
+      await onFirstNode("nft", "delete table inet firewall");
+    }
+    await programmed(enforced);
+  });
+
+  it("stays enforced while the operator and the nodes' pods are replaced", async () => {
+    const tries = shell(
+      "batch",
+      `until [ -e /tmp/end ]; do curl -s -o /dev/null -m 1 -w '%{http_code}\\n' ${direct}; sleep 0.1; done`,
+    );
+    const statuses = await statusesDuring(async () => {
+      for (const [namespace, object] of [
+        [systemNamespace, "deployment/gatewright"],
+        [`${systemNamespace}-mesh`, "daemonset/gatewright-node"],
+      ] as const) {
+        await lab.kubectl([`--namespace=${namespace}`, "rollout", "restart", object]);
+        await lab.kubectl([`--namespace=${namespace}`, "rollout", "status", object, "--timeout=240s"]);
+      }
+      await programmed(enforced);
+    }).finally(() => shell("batch", "touch /tmp/end"));
+    assert.deepEqual(statuses, ["200 cart"]);
+    assert.deepEqual([...new Set((await tries).trim().split("\n"))], ["000"]);
+  });
+
+  it("lets the Service leave without failing a request or skipping its filter", async () => {
+    const statuses = await statusesDuring(async () => {
+      await kubectl("delete", "servicepolicy/cart");
+      await matches(curl("batch", direct), /^HTTP\/1.1 200/);
+      await matches(curl("batch"), /^HTTP\/1.1 200(?!.*spiffe)/s, 180_000);
+      await matches(() => onFirstNode("nft", "list chain inet gatewright mtls_capture"), /{\s*}/, 180_000);
+    });
+    assert.deepEqual(statuses, ["200 cart"]);
+  });
+}

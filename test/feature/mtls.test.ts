@@ -1,0 +1,414 @@
+// ServicePolicies with `mtls`, from objects to Envoy's resources, statuses, keys and steps. test/e2e/mesh-mtls.test.ts sends the requests.
+import assert from "node:assert/strict";
+import { X509Certificate } from "node:crypto";
+import { fromBinary } from "@bufbuild/protobuf";
+import { SecretSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/secret_pb";
+import { createAuthority, lifetimeFrom } from "../../operator/src/cluster/identity/index.ts";
+import { type EnrolmentStep, filtersOfRoute, type NodeReport } from "../../operator/src/core/ir/index.ts";
+import { silentLogger } from "../../operator/src/core/lib/index.ts";
+import { createIssuedKeys } from "../../operator/src/mesh/keys/index.ts";
+import type { OwnSecrets } from "../../operator/src/serve/ads/index.ts";
+import { createReconciler, type Reconciler } from "../../operator/src/serve/reconcile/index.ts";
+import { checkExtension, resourceTypes, staticConfig } from "../../operator/src/xds/index.ts";
+import { brokenRules } from "../support/envoy-rules.ts";
+import { refusedByEnvoy } from "../support/envoy-validate.ts";
+import { edge, enrol, guard, mesh, pod, policy, route, service, slice, toCart } from "../support/mtls-objects.ts";
+import { conditionsIn } from "../support/translation-dump.ts";
+import { changeOf, controllerName, parseManifests, placed, rootNamespace, toChange } from "../support/translation.ts";
+
+describe("a ServicePolicy with mtls", () => {
+  let reconciler: Reconciler;
+  let nowMs = 0;
+  let isApplied = true;
+  const timers = new Set<{ readonly dueMs: number; readonly action: () => void }>();
+  const clock = {
+    after: (delayMs: number, action: () => void) => {
+      const timer = { dueMs: nowMs + delayMs, action };
+      timers.add(timer);
+      return () => void timers.delete(timer);
+    },
+  };
+
+  async function pass(durationMs: number, stepMs = 250): Promise<void> {
+    for (const end = nowMs + durationMs; nowMs < end; ) {
+      nowMs += stepMs;
+      for (const timer of [...timers].filter(({ dueMs }) => dueMs <= nowMs)) if (timers.delete(timer)) timer.action();
+      await reconciler.settled();
+    }
+  }
+
+  async function apply(...objects: readonly string[]): Promise<void> {
+    reconciler.apply(objects.flatMap(parseManifests).map(toChange));
+    await reconciler.settled();
+  }
+
+  async function remove(kind: string, key: string): Promise<void> {
+    reconciler.apply([changeOf(kind, key, undefined)]);
+    await reconciler.settled();
+  }
+
+  function conditionsOf(key: string): string {
+    const status = reconciler.statuses.get(key);
+    const lines = [...(status === undefined ? [] : conditionsIn(status))];
+    return lines.map(([, each]) => `${each.type}=${each.status} ${each.reason}: ${each.message}`).join("\n");
+  }
+
+  /** Each backend of a host's routes: its cluster, and the HTTPFilters on the way to it. */
+  const waysOf = (host: string) =>
+    (reconciler.ir.virtualHosts.get(`${host}/*`)?.routes ?? []).flatMap((each) =>
+      each.action.kind === "forward"
+        ? each.action.backends.map((backend) =>
+            [
+              backend.cluster,
+              ...filtersOfRoute({ ...each, action: { kind: "forward", backends: [backend], mirrors: [] } }).map(
+                ({ origin }) => origin?.name,
+              ),
+            ].join(" "),
+          )
+        : [each.action.kind],
+    );
+
+  const portsOn = (node: string) =>
+    reconciler.translation.meshNodes
+      .get(node)
+      ?.pods.flatMap(({ ports = [] }) => ports)
+      .map(
+        ({ targetPort, serverName = "unserved", refusesPlaintext }) =>
+          `${targetPort} ${serverName} ${refusesPlaintext ? "refused" : "open"}`,
+      );
+
+  const isInVirtualHosts = (text: string) =>
+    [...reconciler.xds.virtualHost.keys()].some((key) =>
+      Buffer.from(reconciler.xds.virtualHost.get(key)?.body ?? []).includes(text),
+    );
+
+  const versions = () =>
+    resourceTypes.flatMap((type) =>
+      [...reconciler.xds[type].keys()]
+        .toSorted()
+        .map((key) => `${type} ${key} ${reconciler.xds[type].get(key)?.version}`),
+    );
+
+  async function report(step: EnrolmentStep | undefined, more: Partial<NodeReport> = {}): Promise<void> {
+    const steps = step === undefined ? {} : { "shop/cart|80": step, "shop/cart|5432": step };
+    reconciler.reportNodes(new Map([["one", { steps, isSettled: true, targets: [], ...more }]]));
+    await reconciler.settled();
+  }
+
+  async function start(...objects: readonly string[]): Promise<void> {
+    timers.clear();
+    isApplied = true;
+    const nothing = () => undefined;
+    reconciler = createReconciler({
+      logger: { ...silentLogger, error: (fields) => assert.fail(JSON.stringify(fields)) },
+      settings: { controllerName, rootNamespace },
+      checkExtension,
+      publisher: {
+        publish: nothing,
+        remove: nothing,
+        retry: nothing,
+        onVerdict: () => nothing,
+        barrier: () => () => isApplied,
+      },
+      maxDelayMs: 0,
+      clock,
+    });
+    reconciler.place("shop/edge", placed("192.0.2.1"));
+    reconciler.countMeshNodes({ kind: "some", ready: 1, total: 1 });
+    const all = [
+      mesh(),
+      edge,
+      service("cart"),
+      guard("cart"),
+      route(toCart),
+      pod("cart", "one", "10.1.0.1"),
+      pod("web", "two", "10.1.0.2"),
+    ];
+    reconciler.apply([...all, ...objects].flatMap(parseManifests).map(toChange));
+    reconciler.synced();
+    await reconciler.settled();
+  }
+
+  afterEach(() => reconciler.close());
+
+  describe("once it is enforced", () => {
+    beforeEach(() => start());
+
+    it("moves the Service's filters from the callers to the receiver", async () => {
+      assert.deepEqual(waysOf("shop/edge|80"), ["shop/cart|80 guard"]);
+      await apply(enrol("cart"));
+      for (const host of ["shop/edge|80", "nodes|80|shop/cart"]) assert.deepEqual(waysOf(host), ["shop/cart|80|mtls"]);
+      assert.deepEqual(waysOf("nodes|80|8080:shop/cart"), ["shop/cart|80|pod-8080 guard"]);
+      assert.deepEqual(portsOn("one"), ["5432 t5432.cart.shop.mesh refused", "8080 h80.cart.shop.mesh refused"]);
+      assert.deepEqual(portsOn("two"), []);
+    });
+
+    it("gives resources that keep Envoy's rules, and a static configuration that Envoy accepts", async () => {
+      await apply(enrol("cart", "{ callers: [] }"));
+      assert.deepEqual([...reconciler.xds.problems.keys(), ...brokenRules(reconciler.xds)], []);
+      const configs = new Map(["nodes", "shop/edge"].map((proxy) => [proxy, staticConfig(reconciler.xds, proxy)]));
+      assert.deepEqual(Object.fromEntries(await refusedByEnvoy(configs)), {});
+    }).timeout(60_000);
+
+    it("keeps the Service's filters at the caller for the other backends of its route", async () => {
+      const split = "{ backendRefs: [{ name: cart, port: 80 }, { name: canary, port: 80 }] }";
+      await apply(enrol("cart"), service("canary"), route(split, '{ group: "", kind: Service, name: cart, port: 80 }'));
+      assert.deepEqual(waysOf("nodes|80|shop/cart"), ["shop/cart|80|mtls", "shop/canary|80 guard"]);
+    });
+
+    it("is not cancelled by a policy that takes precedence", async () => {
+      const others = [
+        policy("older", "targetRefs: [{ name: cart }]", 2010),
+        policy("port", "targetRefs: [{ name: cart, sectionName: http }]"),
+      ];
+      await apply(enrol("cart"), ...others);
+      assert.deepEqual(waysOf("shop/edge|80"), ["shop/cart|80|mtls"]);
+    });
+
+    for (const [what, objects, pattern] of [
+      ["the Service is headless", [service("cart", "clusterIP: None, selector: { app: cart }")], /has no cluster IP/],
+      ["the Service has no selector", [service("cart", "clusterIP: 10.96.0.4")], /has no selector/],
+      ["the mesh is disabled", [mesh("{ enabled: false }")], /needs the mesh/],
+    ] as const)
+      it(`closes the port if ${what}`, async () => {
+        await apply(enrol("cart", "{ plaintext: Allow }"), ...objects);
+        assert.deepEqual(waysOf("shop/edge|80"), ["respond"]);
+        assert.ok(portsOn("one")?.every((each) => each.endsWith("refused")) ?? true);
+        assert.match(conditionsOf("ServicePolicy shop/cart"), new RegExp(`Programmed=False.*${pattern.source}`));
+        assert.match(conditionsOf("HTTPRoute shop/app"), new RegExp(`ResolvedRefs=False.*${pattern.source}`));
+      });
+
+    it("serves a second Service for the same pods only with the same policy and guards", async () => {
+      const served = () => portsOn("one")?.filter((each) => each.startsWith("8080"));
+      const twin = service("twin", "clusterIP: 10.96.0.9, selector: { app: cart }");
+      await apply(enrol("cart"), twin, policy("twin", "targetRefs: [{ name: twin }], mtls: {}", 2021));
+      assert.deepEqual(served(), ["8080 h80.cart.shop.mesh refused", "8080 unserved refused"]);
+      assert.match(
+        conditionsOf("ServicePolicy shop/twin"),
+        /Programmed=False Conflicted.*older ServicePolicy shop\/cart/,
+      );
+      await apply(policy("cart", "targetRefs: [{ name: cart }, { name: twin }], mtls: {}"));
+      assert.deepEqual(served(), ["8080 h80.cart.shop.mesh refused", "8080 unserved refused"]);
+      assert.match(conditionsOf("ServicePolicy shop/cart"), /would bypass HTTPFilter shop\/guard/);
+      await apply(guard("cart", "twin"));
+      assert.deepEqual(served(), ["8080 h80.cart.shop.mesh refused", "8080 h80.twin.shop.mesh refused"]);
+    });
+
+    it("lets no cache answer in place of the receiver's guard", async () => {
+      const cache =
+        "{ apiVersion: config.aether.io/v1, kind: HTTPFilter, metadata: { namespace: shop, name: store }, spec: { cache: {} } }";
+      const ref = "{ type: ExtensionRef, extensionRef: { group: config.aether.io, kind: HTTPFilter, name: store } }";
+      const isCached = () => isInVirtualHosts("shop/store");
+      await apply(cache, route(`{ filters: [${ref}], backendRefs: [{ name: cart, port: 80 }] }`));
+      assert.ok(isCached());
+      await apply(enrol("cart"));
+      assert.ok(!isCached());
+      assert.match(conditionsOf("HTTPFilter shop/store"), /would skip the guards/);
+      await remove("HTTPFilter", "shop/guard");
+      assert.ok(isCached());
+    });
+
+    it("lets a rule's own retries pass a pod that its receiver does not reach", async () => {
+      await apply(enrol("cart"), route("{ retry: { attempts: 2 }, backendRefs: [{ name: cart, port: 80 }] }"));
+      assert.ok(isInVirtualHosts("unavailable,retriable-headers"));
+    });
+
+    it("refuses mirrors, and connections to a port for HTTP", async () => {
+      const mirror = "{ type: RequestMirror, requestMirror: { backendRef: { name: tax, port: 80 } } }";
+      await apply(
+        service("tax"),
+        enrol("tax"),
+        route(`{ filters: [${mirror}], backendRefs: [{ name: cart, port: 80 }] }`),
+      );
+      assert.match(conditionsOf("HTTPRoute shop/app"), /ResolvedRefs=False RefNotPermitted.*identity of its caller/);
+      await apply(route("{ backendRefs: [{ name: tax, port: 80 }] }", "{ name: edge }", "TCPRoute"));
+      assert.match(conditionsOf("TCPRoute shop/app"), /ResolvedRefs=False.*takes only requests/);
+    });
+
+    it("leaves out a standby that would skip the guard", async () => {
+      const failover = "targetRefs: [{ name: cart }], mtls: {}, failover: [{ name: tax, port: 80 }]";
+      await apply(service("tax"), policy("cart", failover.replace("cart }", "cart, sectionName: http }")));
+      assert.match(conditionsOf("ServicePolicy shop/cart"), /ResolvedRefs=False.*both or none/);
+      await apply(enrol("tax"));
+      assert.match(conditionsOf("ServicePolicy shop/cart"), /ResolvedRefs=False.*without HTTPFilter shop\/guard/);
+      await apply(guard("cart", "tax"));
+      assert.match(waysOf("shop/edge|80").join(), /^shop\/cart\|80\|failover-\w+$/);
+    });
+
+    it("gives connections only a standby with mTLS, and the identity of their pod", async () => {
+      const spec =
+        "targetRefs: [{ name: cart, sectionName: postgres }], mtls: {}, failover: [{ name: tax, port: 5432 }]";
+      const chain = () =>
+        reconciler.ir.listeners.get("nodes|5432|shop/cart")?.filterChains.find(({ tcp }) => tcp?.backends[0]?.members);
+      await apply(service("tax"), policy("cart", spec));
+      assert.match(conditionsOf("ServicePolicy shop/cart"), /ResolvedRefs=False.*both or none/);
+      assert.equal(chain(), undefined);
+      await apply(enrol("tax"));
+      assert.equal(chain()?.identifiesPods, true);
+      assert.deepEqual(
+        chain()?.tcp?.backends[0]?.members?.map((name) => name.includes("+mtls")),
+        [true, true],
+      );
+    });
+
+    it("is programmed only while each node of its pods passes the test", async () => {
+      const programmed = () => conditionsOf("ServicePolicy shop/cart").match(/Programmed=.*/)?.[0] ?? "";
+      await apply(enrol("cart"));
+      assert.match(programmed(), /False NotEnforced: on one, no pod of the mesh has reported/);
+      await report("calling");
+      assert.match(programmed(), /False NotEnforced: on one, the rules are not in effect yet/);
+      const target = { port: "shop/cart|80", address: "10.1.0.1", targetPort: 8080, refusesPlaintext: true };
+      await report("enforced", { targets: [{ ...target, failure: "open" }] });
+      assert.match(
+        programmed(),
+        /False NotEnforced: on one, a pod can connect directly to port 80 of Service shop\/cart/,
+      );
+      await report("enforced", { targets: [target] });
+      assert.match(programmed(), /True Programmed/);
+      await apply(pod("cart", "one", "10.0.0.1", ", hostNetwork: true"));
+      assert.match(programmed(), /False NotEnforced.*Pod shop\/cart is in its node's network/);
+    });
+
+    it("changes no shared resource when a pod starts", async () => {
+      await apply(enrol("cart"));
+      const [before, other] = [versions(), reconciler.translation.meshNodes.get("one")];
+      await apply(pod("batch", "two", "10.1.0.3"));
+      assert.deepEqual(versions(), before);
+      assert.equal(reconciler.translation.meshNodes.get("one"), other);
+    });
+
+    it("trusts the roots of peerBundles, and names a missing one", async () => {
+      const [own, peer] = await Promise.all([1, 2].map(() => createAuthority(lifetimeFrom(Date.now(), 86_400_000))));
+      const bundle = {
+        apiVersion: "certificates.k8s.io/v1",
+        kind: "ClusterTrustBundle",
+        metadata: { name: "west" },
+        spec: { trustBundle: peer?.certificate },
+      };
+      reconciler.trustMesh(own?.certificate);
+      await apply(
+        enrol("cart"),
+        mesh("{ enabled: true, identity: { trustDomain: example.org, peerBundles: [west, east] } }"),
+        JSON.stringify(bundle),
+      );
+      const { roots, serviceId } = reconciler.ir.clusters.get("shop/cart|80|mtls")?.mtls ?? {};
+      assert.deepEqual(
+        [roots, serviceId],
+        [`${own?.certificate}${peer?.certificate}`, "spiffe://example.org/ns/shop/svc/cart"],
+      );
+      assert.match(
+        conditionsOf(`MeshConfig ${rootNamespace}/ours`),
+        /peerBundles\[1\]: ClusterTrustBundle east does not exist/,
+      );
+    });
+  });
+
+  describe("for a Service with endpoints", () => {
+    const step = () => reconciler.translation.enrolments.ports.get("shop/cart|80")?.step;
+
+    it("takes each step when nodes and Gateways have the one before, and leaves no trace", async () => {
+      await start(slice("cart"));
+      const before = versions();
+      await apply(enrol("cart"));
+      await report(undefined);
+      await pass(10_000);
+      assert.deepEqual([step(), waysOf("shop/edge|80")], ["receiving", ["shop/cart|80 guard"]]);
+      assert.match(conditionsOf("ServicePolicy shop/cart"), /Programmed=False Enrolling/);
+      await report("receiving", { isSettled: false });
+      await pass(1_000);
+      assert.equal(step(), "receiving");
+      await report("receiving");
+      await pass(500);
+      isApplied = false;
+      await report("calling");
+      await pass(10_000);
+      assert.deepEqual(
+        [step(), waysOf("shop/edge|80"), portsOn("one")?.[1]],
+        ["calling", ["shop/cart|80|mtls"], "8080 h80.cart.shop.mesh open"],
+      );
+      isApplied = true;
+      await pass(500);
+      assert.deepEqual([step(), portsOn("one")?.[1]], ["enforced", "8080 h80.cart.shop.mesh refused"]);
+
+      await report("enforced");
+      await remove("ServicePolicy", "shop/cart");
+      for (const expected of ["calling", "receiving"] as const) {
+        await pass(5_000);
+        assert.equal(step(), expected);
+        await report(expected);
+      }
+      await pass(5_000);
+      assert.deepEqual([step(), portsOn("one"), versions()], [undefined, undefined, before]);
+    });
+
+    it("goes on without a node that does not answer", async () => {
+      await start(slice("cart"));
+      await apply(enrol("cart"));
+      await pass(181_000);
+      assert.equal(step(), "enforced");
+    });
+
+    it("is enforced at once by a replica that starts", async () => {
+      await start(slice("cart"), enrol("cart"));
+      assert.equal(step(), "enforced");
+    });
+  });
+
+  describe("and its keys", () => {
+    const [own, cart, web, ofService] = ["", "/ns/shop/sa/cart", "/ns/shop/sa/web", "/ns/shop/svc/cart"].map(
+      (path) => `spiffe://cluster.local${path}`,
+    );
+    let keys: ReturnType<typeof createIssuedKeys>;
+    const open = (proxy: string, node?: string) => keys.open({ proxy, node, onChange: () => undefined });
+
+    function certificateOf(secrets: OwnSecrets, name = ""): X509Certificate | undefined {
+      const resource = secrets.get(name);
+      assert.notEqual(resource, "leave");
+      if (typeof resource !== "object") return undefined;
+      const { type } = fromBinary(SecretSchema, resource.body);
+      return new X509Certificate(
+        String(type.case === "tlsCertificate" && type.value.certificateChain?.specifier.value),
+      );
+    }
+
+    async function namesOf(secrets: OwnSecrets): Promise<readonly (string | undefined)[]> {
+      await keys.issued();
+      return [own, cart, web, ofService].flatMap(
+        (name) => certificateOf(secrets, name)?.subjectAltName?.slice(4) ?? [],
+      );
+    }
+
+    beforeEach(async () => {
+      await start();
+      keys = createIssuedKeys({ logger: silentLogger, clock });
+      keys.follow(reconciler);
+      keys.signWith(await createAuthority(lifetimeFrom(Date.now(), 7 * 86_400_000)));
+      await apply(enrol("cart"));
+    });
+
+    it("go only to the node that has proven its name and has such a pod, and leave with the pod", async () => {
+      const two = open("nodes", "two");
+      assert.deepEqual(await namesOf(open("nodes", "one")), [`${own}/node/one`, cart, ofService]);
+      assert.deepEqual(await namesOf(two), [`${own}/node/two`, web]);
+      assert.deepEqual(await namesOf(open("nodes")), []);
+      assert.deepEqual(await namesOf(open("shop/edge", "one")), [`${own}/ns/shop/gateway/edge`]);
+      await remove("Pod", "shop/web");
+      assert.deepEqual(await namesOf(two), [`${own}/node/two`]);
+    });
+
+    it("last 24 hours, and are renewed after 8", async () => {
+      const secrets = open("nodes", "two");
+      const hourMs = 3_600_000;
+      const after = async (hours: number) => {
+        await keys.issued();
+        await pass(hours * hourMs, hourMs);
+        await keys.issued();
+        return certificateOf(secrets, web);
+      };
+      const first = await after(0);
+      assert.equal(Math.round(((first?.validToDate.getTime() ?? 0) - Date.now()) / hourMs), 24);
+      assert.equal((await after(7))?.serialNumber, first?.serialNumber);
+      assert.notEqual((await after(1))?.serialNumber, first?.serialNumber);
+    });
+  });
+});
