@@ -263,7 +263,7 @@ describe("the ADS server", () => {
     });
 
   /** Subscribes to one resource, accepts every response, and collects the bodies. */
-  function watch(type: "listener" | "secret", name: string, id: string): readonly string[] {
+  function watch(type: "listener" | "extension" | "secret", name: string, id: string): readonly string[] {
     const bodies: string[] = [];
     const request = { ...clusterRequest, typeUrl: traits[type].typeUrl };
     const wire = open((bytes) => {
@@ -288,6 +288,20 @@ describe("the ADS server", () => {
     await until(() => own.length === 4);
     assert.deepEqual(own, ["{}", "{}+", '{"edition":2}+', '{"edition":2}']);
     assert.deepEqual(other, ["{}", '{"edition":2}']);
+  });
+
+  it("amends a resource that returns, although the node still has its shared form", async () => {
+    await start();
+    const amendments = [{ type: "extension", name: "e", version: "1", body: Buffer.from("+") }] as const;
+    server.publish(node.cluster, [set("extension", "e")]);
+    const own = watch("extension", "e", "one");
+    await until(() => own.length === 1 && server.clients().every(({ isCurrent }) => isCurrent));
+    server.publish(node.cluster, [drop("extension", "e")]);
+    await until(() => server.clients().every(({ isCurrent }) => isCurrent));
+    server.amend(node.cluster, "one", amendments);
+    server.publish(node.cluster, [set("extension", "e")]);
+    await until(() => own.length === 2);
+    assert.deepEqual(own, ["{}", "{}+"]);
   });
 
   it("sends a client its own secrets by the name that it has proven, renews and withdraws them", async () => {

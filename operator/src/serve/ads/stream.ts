@@ -225,6 +225,10 @@ export class Stream {
       if (traits[change.type].step !== "make") this.#hideUntilRollout(change);
       else if (change.type !== "cluster") this.#applyNow(change);
     }
+    // A client can keep a removed resource. If that returns with the same shared version, it would lack the amendment.
+    for (const { type, name } of this.#options.amended?.() ?? [])
+      if (changes.some((each) => each.type === type && each.name === name && each.before === undefined))
+        this.#sendAgain(type, name);
   }
 
   /**
@@ -253,9 +257,14 @@ export class Stream {
   /** The same for one resource, which may also be one of `ownSecrets`. */
   resendOne(type: ResourceType, name: string): void {
     this.#catchUp();
+    this.#sendAgain(type, name);
+  }
+
+  #sendAgain(type: ResourceType, name: string): void {
     const { view, sessions } = this.#parts;
+    const shown = view.shown(type, name);
     const isOwn = type === "secret" && this.#options.ownSecrets?.get(name) !== undefined;
-    if (sessions[type].wants(name) && (isOwn || typeof view.shown(type, name) === "object"))
+    if (sessions[type].wants(name) && (isOwn || typeof shown === "object" || shown === "later"))
       sessions[type].know(name, awaiting);
   }
 
