@@ -539,7 +539,7 @@ DaemonSet web-edge:
                 name: identity
                 readOnly: true
         securityContext:
-          runAsGroup: 0
+          runAsGroup: 65532
           runAsNonRoot: false
           runAsUser: 0
           seccompProfile:

@@ -30,6 +30,8 @@ export function securityOf(proxy: Proxy, providesUser: boolean): Security {
     pod: {
       runAsNonRoot: !isRoot,
       ...(user !== undefined && { runAsUser: user, runAsGroup: user }),
+      // In the host's network, the group root may reach pods past mTLS: docs/adr/0107-the-node-of-a-pod-checks-its-callers.md
+      ...(networkOf(proxy) === "Host" && { runAsGroup: imageUser }),
       seccompProfile: { type: "RuntimeDefault" },
       // Lets Envoy bind ports below 1024 without privileges. Every pod with a network of its own may set this sysctl.
       ...(networkOf(proxy) !== "Host" && { sysctls: [{ name: "net.ipv4.ip_unprivileged_port_start", value: "0" }] }),
