@@ -4,6 +4,7 @@ import { headersOf, restrictsAccess, traitsOf, vouchesForHeaders } from "../../f
 import { backendsOf, byOwner, foreignTo } from "./additions.ts";
 import { certificateHeader, reachesOthers } from "./certificate-header.ts";
 import { foreignClaimsOf } from "./claims.ts";
+import { forwardingHeaders, reachesGuardsOfOthers } from "./forwarding-headers.ts";
 import { loginHeadersOf, withOwnedHeaders } from "./owned-headers.ts";
 import { blinded, lateReadsOf } from "./service-privacy.ts";
 import { unavailableTo } from "./unavailable.ts";
@@ -40,8 +41,11 @@ export const conflictsOf = (ofSet: readonly RequestFilter[], route: Route): read
 export function withGuardedHeaders(host: VirtualHost, forwardsCertificates: boolean): VirtualHost {
   const { filters, proxy } = host;
   const ofLogins = loginHeadersOf(filters);
-  const ownedOn = (route: Route) =>
-    forwardsCertificates && reachesOthers(route) ? [...ofLogins, certificateHeader] : ofLogins;
+  const ownedOn = (route: Route) => [
+    ...ofLogins,
+    ...(forwardsCertificates && reachesOthers(route) ? [certificateHeader] : []),
+    ...(reachesGuardsOfOthers(route, route.origin.namespace) ? forwardingHeaders : []),
+  ];
   const ofSet = tenantFilters(filters ?? [], gatewayOf(proxy));
   const routes = host.routes.map((route) =>
     ofSet.length > 0 && conflictsOf(ofSet, route).length > 0

@@ -22,6 +22,7 @@ import {
   namesIn,
 } from "./additions.ts";
 import { certificateHeader } from "./certificate-header.ts";
+import { forwardingHeaders } from "./forwarding-headers.ts";
 
 /** `ofListener` are the names of the headers that the listener's logins set. */
 export function withOwnedHeaders(stated: Route, ofListener: readonly string[]): Route {
@@ -39,7 +40,7 @@ export function withOwnedHeaders(stated: Route, ofListener: readonly string[]): 
  * The headers in which Envoy says who the client is. A Service's script or processor may decide by these, and it runs
  * after the route's filters.
  */
-const clientHeaders = ["x-envoy-external-address", "x-forwarded-for", "x-forwarded-proto", certificateHeader];
+const clientHeaders = [...forwardingHeaders, certificateHeader];
 
 /** Notes the headers before the filters of the route's author, and restores them before the Service's last ones. */
 function enclosing(route: Route, backend: WeightedBackend, ofListener: readonly string[]): WeightedBackend {

@@ -17,6 +17,7 @@ import {
   writerOf,
   writesOf,
 } from "./additions.ts";
+import { futileForwarding } from "./forwarding-headers.ts";
 import type { References } from "./references.ts";
 import type { RuleReport } from "./report.ts";
 
@@ -27,6 +28,7 @@ type Context = { readonly namespace: string; readonly references: References; re
 export function withPrivateServices<T extends Treatment>(rule: T, context: Context): T {
   const { namespace, report } = context;
   const { action } = rule;
+  for (const message of futileForwarding(rule, namespace)) report.remark("", message);
   if (action.kind !== "forward" || action.backends.every((backend) => filtersOfService(backend).length === 0))
     return rule;
   const refusals = action.backends.flatMap((backend) => refusalOf(rule, backend, namespace) ?? []);
