@@ -118,8 +118,8 @@ export type NodePod = {
   readonly uid: string;
   /** As in `PodAddress`. */
   readonly incarnation: string;
-  /** The SPIFFE ID with which it calls. */
-  readonly account: string;
+  /** The SPIFFE ID with which it calls. Undefined: it has no identity. */
+  readonly account?: string;
   /** Its ports that belong to enrolled Services. Never empty. */
   readonly ports?: readonly EnrolledPodPort[];
 };
@@ -137,7 +137,7 @@ export const keysOfNode = ({ trustDomain, pods }: MeshNode): readonly string[] =
   [
     ...new Set(
       pods.flatMap(({ account, ports = [] }) => [
-        account,
+        ...(account === undefined ? [] : [account]),
         ...ports.flatMap(({ service, serverName }) =>
           serverName === undefined ? [] : serviceId(trustDomain, service),
         ),

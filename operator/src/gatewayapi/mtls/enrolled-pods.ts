@@ -59,7 +59,8 @@ export function createEnrolledPods(
         ports: claims.map((claim) => {
           const { enrolled, targetPort } = claim;
           const sharing = claims.filter((other) => other.targetPort === targetPort);
-          const rival = rivalOf(claim, sharing);
+          const rival =
+            accountOf(pod) === undefined ? `Pod ${key} is static, so it has no identity` : rivalOf(claim, sharing);
           return {
             service: enrolled.service,
             port: enrolled.port,
@@ -74,6 +75,12 @@ export function createEnrolledPods(
     equal: deepEqual,
   });
 }
+
+/**
+ * Only a static pod has no ServiceAccount. A kubelet may create such a pod in any namespace and with any labels, so it brings its node no
+ * key. https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers/#noderestriction
+ */
+export const accountOf = ({ spec }: Pod): string | undefined => spec?.serviceAccountName || undefined;
 
 const selectorOf = ({ service, labels }: EnrolledPort): Selector | undefined =>
   Object.keys(labels).length === 0 ? undefined : { namespace: namespaceOf(service), labels };

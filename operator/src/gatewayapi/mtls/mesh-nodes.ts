@@ -3,7 +3,7 @@ import { accountId, type MeshNode, type NodePod, nodesConfiguration } from "../.
 import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { keyOf } from "../../core/store/index.ts";
 import type { Inputs } from "../inputs.ts";
-import type { EnrolledPods } from "./enrolled-pods.ts";
+import { accountOf, type EnrolledPods } from "./enrolled-pods.ts";
 import type { Enrolments } from "./enrolments.ts";
 
 /** What each node needs for mTLS, by its name. Empty while no port is enrolled. */
@@ -43,19 +43,16 @@ export function createMeshNodes(
   });
 
   function addressesOf(pod: Pod, trustDomain: string): readonly NodePod[] {
-    const {
-      metadata,
-      spec,
-      status: { podIP, podIPs = podIP ? [{ ip: podIP }] : [], containerStatuses = [] } = {},
-    } = pod;
+    const { metadata, status: { podIP, podIPs = podIP ? [{ ip: podIP }] : [], containerStatuses = [] } = {} } = pod;
     const { uid = keyOf(pod), namespace = "" } = metadata;
     const own = enrolledPods.get(keyOf(pod))?.ports.map(({ rival: _rival, ...port }) => port);
+    const account = accountOf(pod);
     const restarts = containerStatuses.reduce((sum, { restartCount }) => sum + restartCount, 0);
     return podIPs.map(({ ip }) => ({
       address: ip,
       uid,
       incarnation: `${uid}/${restarts}`,
-      account: accountId(trustDomain, namespace, spec?.serviceAccountName ?? "default"),
+      ...(account !== undefined && { account: accountId(trustDomain, namespace, account) }),
       ...(own && { ports: own }),
     }));
   }

@@ -23,8 +23,11 @@ export const callerEntry: Init<typeof FilterSchema> = {
   },
 };
 
+/** The name of no secret. */
+const noKey = "-";
+
 /** How the filter's configuration spells a pod. */
-export const callerText = ({ address, account }: NodePod): string => `'${address}':'${account}'`;
+export const callerText = ({ address, account = noKey }: NodePod): string => `'${address}':'${account}'`;
 
 const source = "gatewright.source";
 const peerAddress = "%DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%";
@@ -40,7 +43,7 @@ const formatted = (
   },
 });
 
-/** Names the secret with the key of each connection's pod. An unknown address gives `-`, which is the name of no secret. */
+/** Names the secret with the key of each connection's pod. For an unknown address, Envoy writes `noKey`. */
 export function buildCallerIdentity(pods: readonly NodePod[]): Any {
   const lookUp = `%CEL({${pods.map(callerText).join()}}[string(filter_state['${source}'])])%`;
   const typedConfig = packAny(CelSchema, { celConfig: { enableStringConversion: true } });
@@ -52,7 +55,7 @@ export function buildCallerIdentity(pods: readonly NodePod[]): Any {
         // Only a hashable value gives each identity its own connections.
         factoryKey: "envoy.hashable_string",
         sharedWithUpstream: Sharing.ONCE,
-        value: pods.length === 0 ? formatted("-") : formatted(lookUp, [{ name: "envoy.formatter.cel", typedConfig }]),
+        value: pods.length === 0 ? formatted(noKey) : formatted(lookUp, [{ name: "envoy.formatter.cel", typedConfig }]),
       },
     ],
   });
