@@ -23,6 +23,18 @@ describe("constructs for edge settings", () => {
     assert.throws(() => policy("1m"), /must be at most 5s/);
   });
 
+  it("writes mtls for a Service and a ServiceImport, and rejects callers for an import alone", () => {
+    const imported = { group: "multicluster.x-k8s.io", kind: "ServiceImport", name: "app" };
+    const mtls = { callers: [{ type: "ServiceAccount" as const, serviceAccount: { name: "web" } }] };
+    const policy = (...own: gw.ServicePolicyOptions["targets"]) =>
+      specOf((chart) => new gw.ServicePolicy(chart, "p", { metadata: { name: "p" }, targets: own, mtls }));
+    assert.deepEqual(policy(...targets, imported), {
+      targetRefs: [{ group: "", kind: "Service", name: "app" }, imported],
+      mtls,
+    });
+    assert.throws(() => policy(imported), /need a Service as a target/);
+  });
+
   it("writes standbys and a backend's credential, and rejects wrong ones at synth", () => {
     const policy = (failover: { name: string; port?: number }[]) =>
       specOf((chart) => new gw.ServicePolicy(chart, "p", { metadata: { name: "p" }, targets, failover }));

@@ -1,6 +1,18 @@
 import assert from "node:assert/strict";
 import { check } from "../../operator/src/inspect/check/check.ts";
-import { edge, enrol, guard, mesh, route, service, slice, toCart } from "../support/mtls-objects.ts";
+import {
+  edge,
+  enrol,
+  enrolImport,
+  guard,
+  imported,
+  mesh,
+  route,
+  service,
+  slice,
+  toCart,
+  toImport,
+} from "../support/mtls-objects.ts";
 import { controllerName, rootNamespace } from "../support/translation.ts";
 import { run, runJson } from "./support/command.ts";
 
@@ -32,7 +44,10 @@ describe("explain, for an enrolled port", () => {
 
   it("runs the Service's guard after the route's rewrite", async () => {
     const rewrite = "{ type: URLRewrite, urlRewrite: { path: { type: ReplaceFullPath, replaceFullPath: /admin } } }";
-    const rewriting = `${shop(gateway).replace(route(toCart), route(`{ filters: [${rewrite}], backendRefs: [{ name: cart, port: 80 }] }`))}`;
+    const rewriting = shop(gateway).replace(
+      route(toCart),
+      route(`{ filters: [${rewrite}], backendRefs: [{ name: cart, port: 80 }] }`),
+    );
     assert.equal((await runJson(["http://a.io/", "-"], rewriting)).backends[0]?.status, 403);
     assert.match((await run(["http://a.io/", "-"], rewriting)).text, /HTTPFilter shop\/guard/);
   });
@@ -42,6 +57,13 @@ describe("explain, for an enrolled port", () => {
     assert.match(some.branches.map(({ text }) => text).join(), /403, unless the pod's ServiceAccount is web/);
     assert.equal((await runJson(fromPod("http://cart/"), shop(account("*")))).certainty, "certain");
     assert.equal((await runJson(fromPod("http://cart.shop/", "blog"), shop(account("*")))).backends[0]?.status, 403);
+  });
+
+  it("leaves the answer to the cluster that exports a ServiceImport", async () => {
+    const objects = [mesh(), edge, imported, enrolImport, route(`{ backendRefs: [${toImport}] }`)].join("---");
+    const { text } = await run(["http://a.io/", "-"], objects);
+    assert.match(text, /calls with mTLS as spiffe:\S+\/gateway\/edge.*10\.2\.0\.1:15002/s);
+    assert.match(text, /403, or whatever the filters of the exporting cluster answer/);
   });
 
   it("does so for connections too", async () => {
@@ -74,6 +96,12 @@ describe("check, for a ServicePolicy with mtls", () => {
       findings([mesh(), headless, enrol("cart")]).join("\n"),
       /error cart: Service shop\/cart has no cluster IP/,
     );
+  });
+
+  it("accepts a ServiceImport as the target, but no callers for it alone", () => {
+    assert.deepEqual(findings([mesh(), imported, enrolImport], true), []);
+    const listing = enrolImport.replace("mtls: {}", "mtls: { callers: [] }");
+    assert.match(findings([mesh(), imported, listing]).join(), /error import: .*need a Service as a target/);
   });
 
   it("does not take a Service that the files lack for one without a selector", () =>

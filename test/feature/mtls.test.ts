@@ -12,7 +12,21 @@ import { createReconciler, type Reconciler } from "../../operator/src/serve/reco
 import { checkExtension, resourceTypes, staticConfig } from "../../operator/src/xds/index.ts";
 import { brokenRules } from "../support/envoy-rules.ts";
 import { refusedByEnvoy } from "../support/envoy-validate.ts";
-import { edge, enrol, guard, mesh, pod, policy, route, service, slice, toCart } from "../support/mtls-objects.ts";
+import {
+  edge,
+  enrol,
+  enrolImport,
+  guard,
+  imported,
+  mesh,
+  pod,
+  policy,
+  route,
+  service,
+  slice,
+  toCart,
+  toImport,
+} from "../support/mtls-objects.ts";
 import { conditionsIn } from "../support/translation-dump.ts";
 import { changeOf, controllerName, parseManifests, placed, rootNamespace, toChange } from "../support/translation.ts";
 
@@ -168,12 +182,17 @@ describe("a ServicePolicy with mtls", () => {
     for (const [what, objects, pattern] of [
       ["the Service is headless", [service("cart", "clusterIP: None, selector: { app: cart }")], /has no cluster IP/],
       ["the Service has no selector", [service("cart", "clusterIP: 10.96.0.4")], /has no selector/],
+      ["it leads to the port of mTLS", [service("cart").replace("8080", "15002")], /leads to port 15002 of its pods/],
       ["the mesh is disabled", [mesh("{ enabled: false }")], /needs the mesh/],
     ] as const)
       it(`closes the port if ${what}`, async () => {
         await apply(enrol("cart", "{ plaintext: Allow }"), ...objects);
         assert.deepEqual(waysOf("shop/edge|80"), ["respond"]);
-        assert.ok(portsOn("one")?.every((each) => each.endsWith("refused")) ?? true);
+        assert.ok(
+          portsOn("one")
+            ?.find((each) => each.includes(" h80."))
+            ?.endsWith("refused") ?? true,
+        );
         assert.match(conditionsOf("ServicePolicy shop/cart"), new RegExp(`Programmed=False.*${pattern.source}`));
         assert.match(conditionsOf("HTTPRoute shop/app"), new RegExp(`ResolvedRefs=False.*${pattern.source}`));
       });
@@ -258,12 +277,15 @@ describe("a ServicePolicy with mtls", () => {
       await report("calling");
       assert.match(programmed(), /False NotEnforced: on one, the rules are not in effect yet/);
       const target = { port: "shop/cart|80", address: "10.1.0.1", targetPort: 8080, refusesPlaintext: true };
-      await report("enforced", { targets: [{ ...target, failure: "open" }] });
+      const other = { ...target, port: "shop/cart|5432", targetPort: 5432 };
+      await report("enforced", { targets: [other] });
+      assert.match(programmed(), /False NotEnforced: on one, the test has not reached port 80 of Service shop\/cart/);
+      await report("enforced", { targets: [{ ...target, failure: "open" }, other] });
       assert.match(
         programmed(),
         /False NotEnforced: on one, a pod can connect directly to port 80 of Service shop\/cart/,
       );
-      await report("enforced", { targets: [target] });
+      await report("enforced", { targets: [target, other] });
       assert.match(programmed(), /True Programmed/);
       await apply(pod("cart", "one", "10.0.0.1", ", hostNetwork: true"));
       assert.match(programmed(), /False NotEnforced.*Pod shop\/cart is in its node's network/);
@@ -299,6 +321,75 @@ describe("a ServicePolicy with mtls", () => {
       assert.match(
         conditionsOf(`MeshConfig ${rootNamespace}/ours`),
         /peerBundles\[1\]: ClusterTrustBundle east does not exist/,
+      );
+    });
+  });
+
+  describe("for a ServiceImport", () => {
+    const viaImport = route(`{ backendRefs: [${toImport}] }`);
+    const cluster = "ServiceImport:shop/cart|80|mtls";
+    const local = (spec: string) =>
+      `{ apiVersion: config.aether.io/v1, kind: HTTPFilter, metadata: { namespace: shop, name: local }, spec: { ${spec} } }`;
+    const onImport = local(`targetRefs: [${toImport.replace(", port: 80", "")}], localRateLimit: { requests: 1 }`);
+
+    it("calls the Service of the exporting clusters, and gives this cluster's nodes no receiver for it", async () => {
+      await start(imported, viaImport, enrolImport);
+      const { serverName, serviceId } = reconciler.ir.clusters.get(cluster)?.mtls ?? {};
+      assert.deepEqual([serverName, serviceId], ["h80.cart.shop.mesh", "spiffe://cluster.local/ns/shop/svc/cart"]);
+      const endpoints = reconciler.ir.endpoints.get(cluster)?.addresses;
+      assert.deepEqual(
+        endpoints?.map(({ address, port }) => `${address}:${port}`),
+        ["10.2.0.1:15002"],
+      );
+      assert.deepEqual([portsOn("one"), reconciler.translation.meshNodes.get("one")?.heldPorts], [[], []]);
+      assert.deepEqual(
+        [...reconciler.ir.clusters.keys()].filter((name) => name.includes("pod-")),
+        [],
+      );
+      assert.match(
+        conditionsOf("ServicePolicy shop/import"),
+        /Programmed=True Programmed: calls to ServiceImport shop\/cart use mTLS/,
+      );
+    });
+
+    it("needs no copy of the Service's guard, and keeps the import's own filters at the caller", async () => {
+      await start(imported, viaImport, enrol("cart"));
+      assert.deepEqual(waysOf("shop/edge|80"), ["respond"]);
+      await apply(enrolImport);
+      assert.deepEqual(waysOf("shop/edge|80"), ["respond"]);
+      await pass(91_000);
+      assert.deepEqual(waysOf("shop/edge|80"), [cluster]);
+      await apply(onImport);
+      assert.deepEqual(waysOf("shop/edge|80"), [`${cluster} local`]);
+    });
+
+    it("lets no cache answer in place of guards that this cluster cannot see", async () => {
+      const ref = "{ type: ExtensionRef, extensionRef: { group: config.aether.io, kind: HTTPFilter, name: local } }";
+      await start(
+        imported,
+        enrolImport,
+        local("cache: {}"),
+        route(`{ filters: [${ref}], backendRefs: [${toImport}] }`),
+      );
+      assert.ok(!isInVirtualHosts("shop/local"));
+      assert.match(conditionsOf("HTTPFilter shop/local"), /would skip the guards/);
+    });
+
+    it("is a standby of its Service, unless that would skip a filter of the import", async () => {
+      const spec = `targetRefs: [{ name: cart, sectionName: http }], mtls: {}, failover: [${toImport}]`;
+      await start(imported, enrolImport, policy("cart", spec));
+      assert.match(waysOf("shop/edge|80").join(), /^shop\/cart\|80\|failover-\w+$/);
+      await apply(onImport);
+      assert.deepEqual(waysOf("shop/edge|80"), ["shop/cart|80|mtls"]);
+      assert.match(conditionsOf("ServicePolicy shop/cart"), /ResolvedRefs=False.*without its HTTPFilter shop\/local/);
+    });
+
+    it("warns if only the Service is enrolled", async () => {
+      await start(imported, enrol("cart"));
+      await remove("Pod", "shop/cart");
+      assert.match(
+        conditionsOf("ServicePolicy shop/cart"),
+        /Programmed=True.*port 80 of ServiceImport shop\/cart has no mtls/,
       );
     });
   });
@@ -394,6 +485,18 @@ describe("a ServicePolicy with mtls", () => {
       assert.deepEqual(await namesOf(open("shop/edge", "one")), [`${own}/ns/shop/gateway/edge`]);
       await remove("Pod", "shop/web");
       assert.deepEqual(await namesOf(two), [`${own}/node/two`]);
+    });
+
+    it("do not go to a node for a static pod, which its kubelet may create in any namespace", async () => {
+      await apply(pod("cart", "two", "10.1.0.3").replace("serviceAccountName: cart, ", ""));
+      const { pods = [] } = reconciler.translation.meshNodes.get("two") ?? {};
+      assert.deepEqual(
+        pods.map(({ account }) => account),
+        [web, undefined],
+      );
+      assert.deepEqual(await namesOf(open("nodes", "two")), [`${own}/node/two`, web]);
+      assert.deepEqual(portsOn("two"), ["5432 unserved refused", "8080 unserved refused"]);
+      assert.match(conditionsOf("ServicePolicy shop/cart"), /Programmed=False.*Pod shop\/cart is static/);
     });
 
     it("last 24 hours, and are renewed after 8", async () => {

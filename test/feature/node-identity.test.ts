@@ -6,11 +6,19 @@ import { once } from "node:events";
 import { mkdir, mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { authorizeProxy, createIdentity, type Identity } from "../../operator/src/cluster/identity/index.ts";
+import { credentials } from "@grpc/grpc-js";
+import {
+  authorizeProxy,
+  createAuthority,
+  createIdentity,
+  type Identity,
+  lifetimeFrom,
+} from "../../operator/src/cluster/identity/index.ts";
 import type { ObjectEvent } from "../../operator/src/cluster/kubernetes/index.ts";
 import { createFakeApiServer, type FakeApiServer } from "../../operator/src/cluster/kubernetes/testing/index.ts";
 import { nodeClusterOf, nodesConfiguration } from "../../operator/src/core/ir/index.ts";
 import { fieldOf, Sensitive, silentLogger, textOf } from "../../operator/src/core/lib/index.ts";
+import { createIssuedKeys, type IssuedKeys } from "../../operator/src/mesh/keys/index.ts";
 import { askOperator } from "../../operator/src/mesh/node-identity/ask-operator.ts";
 import { keepNodeIdentity, type NodeIdentity } from "../../operator/src/mesh/node-identity/index.ts";
 import {
@@ -19,10 +27,16 @@ import {
   type NodeAuthorizer,
 } from "../../operator/src/mesh/node-identity/kubernetes/index.ts";
 import { type AdsServer, createAdsServer } from "../../operator/src/serve/ads/index.ts";
-import { adsIdentityFiles, buildBootstrap } from "../../operator/src/xds/index.ts";
+import { traits } from "../../operator/src/serve/ads/resource-types.ts";
+import { createManualClock } from "../../operator/src/serve/ads/testing/index.ts";
+import { decodeResponse, encodeRequest, Wire } from "../../operator/src/serve/ads/testing/wire.ts";
+import { createReconciler } from "../../operator/src/serve/reconcile/index.ts";
+import { adsIdentityFiles, buildBootstrap, checkExtension } from "../../operator/src/xds/index.ts";
 import { until } from "../lab/testing/until.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { freePort } from "../support/free-port.ts";
+import { enrol, mesh, pod as shopPod, service } from "../support/mtls-objects.ts";
+import { controllerName, parseManifests, rootNamespace, toChange } from "../support/translation.ts";
 
 const serverName = "gatewright.gatewright-system.svc";
 const namespace = "gatewright-system-mesh";
@@ -49,6 +63,7 @@ describe("a node's identity", function () {
   let api: FakeApiServer;
   let identity: Identity;
   let authorizer: NodeAuthorizer;
+  let keys: IssuedKeys;
   let ads: AdsServer | undefined;
   let node: NodeIdentity | undefined;
   let envoy: ChildProcess | undefined;
@@ -76,7 +91,7 @@ describe("a node's identity", function () {
 
   async function startOperator(release: "current" | "earlier" = "current"): Promise<void> {
     await ads?.close(0);
-    const common = { logger: silentLogger };
+    const common = { logger: silentLogger, openSecrets: keys.open };
     ads = createAdsServer(
       release === "earlier"
         ? { ...common, authorize: authorizeProxy }
@@ -161,6 +176,7 @@ describe("a node's identity", function () {
         : { status: 201, body: { status } };
     });
     identity = await newAuthority("ca");
+    keys = createIssuedKeys({ logger: silentLogger, clock: createManualClock() });
     authorizer = createNodeAuthorizer(now);
     authorizer.observe([present("a", "current"), present("b", "current")]);
     await mkdir(join(folder, "secret"));
@@ -184,6 +200,65 @@ describe("a node's identity", function () {
     await startEnvoy("b");
     await connectsAs(name);
     assert.deepEqual(connected(), [name]);
+  });
+
+  /** Asks for secrets with the node's certificate, in the name of another. Returns those that it gets. */
+  async function secretsGiven(claimedName: string, names: readonly string[]): Promise<readonly string[]> {
+    const [authorities, pair] = [
+      await readFile(join(folder, "secret", "ca.crt")),
+      await readFile(node?.pairFile ?? ""),
+    ];
+    const security = credentials.createSsl(authorities, pair, pair, { checkServerIdentity: () => undefined });
+    const [given, denied]: [string[], string[]] = [[], []];
+    const request = {
+      typeUrl: traits.secret.typeUrl,
+      subscribe: [],
+      unsubscribe: [],
+      initialVersions: new Map(),
+      nonce: "",
+      error: undefined,
+    };
+    const onData = (bytes: Buffer) => {
+      const { resources, removed, nonce } = decodeResponse("delta", bytes);
+      given.push(...resources.map(({ name }) => name));
+      denied.push(...removed);
+      wire.call.write(encodeRequest({ ...request, nonce }, undefined));
+    };
+    const wire = new Wire(`localhost:${port}`, "delta", onData, security);
+    wire.call.write(
+      encodeRequest({ ...request, subscribe: names }, { id: claimedName, cluster: nodeClusterOf(nodesConfiguration) }),
+    );
+    await until("all answers", async () => given.length + denied.length >= names.length || undefined).finally(() =>
+      wire.close(),
+    );
+    return given.toSorted();
+  }
+
+  it("brings the keys of its own pods, and none of the node whose name it claims", async () => {
+    const reconciler = createReconciler({
+      logger: silentLogger,
+      settings: { controllerName, rootNamespace },
+      checkExtension,
+    });
+    keys.follow(reconciler);
+    keys.signWith(await createAuthority(lifetimeFrom(Date.now(), 7 * 24 * hourMs)));
+    const objects = [
+      mesh(),
+      service("cart"),
+      enrol("cart"),
+      shopPod("web", "a", "10.1.0.1"),
+      shopPod("cart", "b", "10.1.0.2"),
+    ];
+    reconciler.apply(objects.flatMap(parseManifests).map(toChange));
+    reconciler.synced();
+    await reconciler.settled();
+    await reconciler.close();
+    const names = ["sa/cart", "sa/web", "svc/cart"].map((path) => `spiffe://cluster.local/ns/shop/${path}`);
+    await startNode(tokenOf(podOn("a", [])));
+    assert.deepEqual(await secretsGiven("b", names), [names[1]]);
+    await rm(node?.pairFile ?? "");
+    await startNode(tokenOf(podOn("b", [])));
+    assert.deepEqual(await secretsGiven("b", names), [names[0], names[2]]);
   });
 
   it("is not given for another token, key or client, and the refusal says why", async () => {

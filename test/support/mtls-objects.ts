@@ -77,3 +77,24 @@ export const route = (rule: string, parent = "{ name: edge }", kind = "HTTPRoute
   inShop(gatewayApi, kind, "app", `spec: { parentRefs: [${parent}], rules: [${rule}] }`);
 
 export const toCart = "{ backendRefs: [{ name: cart, port: 80 }] }";
+
+export const toImport = "{ group: multicluster.x-k8s.io, kind: ServiceImport, name: cart, port: 80 }";
+
+/** The import of `cart`, with an endpoint in another cluster. */
+export const imported = [
+  inShop(
+    "multicluster.x-k8s.io/v1beta1",
+    "ServiceImport",
+    "cart",
+    "spec: { type: ClusterSetIP, ports: [{ name: http, port: 80 }] }",
+  ),
+  inShop(
+    "discovery.k8s.io/v1",
+    "EndpointSlice",
+    "imported",
+    "addressType: IPv4, ports: [{ name: http, port: 8080 }], endpoints: [{ addresses: [10.2.0.1] }]",
+    ", labels: { multicluster.kubernetes.io/service-name: cart }",
+  ),
+].join("---");
+
+export const enrolImport = policy("import", `targetRefs: [${toImport.replace(", port: 80", "")}], mtls: {}`);

@@ -175,8 +175,9 @@ export function createRouteFixture() {
   }
 
   serve(webTable);
+  const { enrolledPods: _pods, receivers: _receivers, ...tables } = side;
   return {
-    ...side,
+    ...tables,
     graph,
     store,
     classes,

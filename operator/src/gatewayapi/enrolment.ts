@@ -1,8 +1,11 @@
 import type { CallerMatch, CapturedPort, Carried, EnrolmentStep } from "../core/ir/index.ts";
 import type { Problem } from "./problem.ts";
 
-/** A port of a Service whose ServicePolicy sets `mtls`. */
+/** A port of a Service or ServiceImport whose ServicePolicy sets `mtls`. `service` is the name of that backend. */
 export type Enrolment = CapturedPort & {
+  readonly portName: string;
+  /** For a ServiceImport: this cluster only calls it, and the clusters that export it have the receivers. */
+  readonly isImported?: true;
   /** The key of that policy. */
   readonly policy: string;
   readonly createdAt: string;
@@ -18,6 +21,6 @@ export type Enrolment = CapturedPort & {
 
 export type EnrolledPort = Enrolment & { readonly step: EnrolmentStep };
 
-/** Whether the receiver runs the filters of the Service, so that callers do not. */
+/** Whether calls pass a receiver that runs the filters of its Service. */
 export const isFilteredByReceiver = ({ step, carries }: EnrolledPort): boolean =>
   step !== "receiving" && carries === "requests";

@@ -92,7 +92,14 @@ import {
   type MeshView,
   withNodes,
 } from "./mesh/index.ts";
-import { createEnrolments, createMeshNodes, type Enrolments, withCallerIdentity, withMtls } from "./mtls/index.ts";
+import {
+  createEnrolments,
+  createMeshNodes,
+  type Enrolments,
+  withCallerIdentity,
+  withMtls,
+  withReceivedImports,
+} from "./mtls/index.ts";
 import { createTelemetry, withRouteAttributes } from "./observability/index.ts";
 import { createGrants, type Grants } from "./refs/index.ts";
 import { createStatuses } from "./status/index.ts";
@@ -153,6 +160,9 @@ export type Translation = {
   /** The times at which statuses change without an edit, in milliseconds. */
   readonly deadlines: Table<number>;
 };
+
+/** What `check` and `explain` read. Programs of earlier releases build it without the tables for mTLS. */
+export type Inspected = Omit<Translation, "enrolments" | "meshNodes"> & Partial<Pick<Translation, "enrolments">>;
 
 /**
  * Translates Gateway API objects to the IR and desired statuses. Work happens when the graph settles, and only for entries whose inputs
@@ -410,7 +420,7 @@ function createBackendSide(
       guards,
       certificateOf: (namespace, ref) =>
         clientCertificateOf({ kind: "XBackend", namespace }, ref, grants, certificates),
-      bypasses: createBypasses(graph, store, guards, podsOf),
+      bypasses: withReceivedImports(createBypasses(graph, store, guards, podsOf), enrolments),
       withMtls: (plain) => withMtls(plain, enrolments),
       isFromFiles: settings.isOnlyController === true,
     },

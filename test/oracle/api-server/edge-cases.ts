@@ -16,6 +16,10 @@ export const edgeCases: readonly Case[] = [
     { targetRefs: [{ kind: "Gateway", name: "a" }] },
     { mtls: { callers: [{ type: "Gateway", gateway: { name: "a" } }] } },
     { mtls: { callers: [{ type: "Gateway", serviceAccount: { name: "*" } }] } },
+    ...[{}, { callers: [] }, { plaintext: "Allow" }].map((mtls) => ({
+      targetRefs: [{ group: "multicluster.x-k8s.io", kind: "ServiceImport", name: "a" }],
+      mtls,
+    })),
     { loadBalancing: { algorithm: "RingHash" } },
     {
       loadBalancing: {

@@ -51,7 +51,8 @@ type ServicePolicyList struct {
 // ServicePolicySpec is the settings and their Services.
 //
 // +kubebuilder:validation:XValidation:message="protocol and unverifiedTLS cannot be set for an XBackend, which has its own protocol and tls",rule="!(has(self.protocol) || has(self.unverifiedTLS)) || self.targetRefs.all(ref, ref.kind != 'XBackend')"
-// +kubebuilder:validation:XValidation:message="mtls can be set only for Services",rule="!has(self.mtls) || self.targetRefs.all(ref, ref.kind == 'Service')"
+// +kubebuilder:validation:XValidation:message="mtls can be set only for Services and ServiceImports",rule="!has(self.mtls) || self.targetRefs.all(ref, ref.kind != 'XBackend')"
+// +kubebuilder:validation:XValidation:message="mtls.callers and plaintext: Allow need a Service as a target; for a ServiceImport, set them in the cluster that exports it",rule="!has(self.mtls) || !(has(self.mtls.callers) || (has(self.mtls.plaintext) && self.mtls.plaintext == 'Allow')) || self.targetRefs.exists(ref, ref.kind == 'Service')"
 type ServicePolicySpec struct {
 	// TargetRefs are the Services, ServiceImports and XBackends, in the same namespace.
 	//
@@ -133,7 +134,8 @@ type ServicePolicySpec struct {
 	UnverifiedTLS *UnverifiedTLS `json:"unverifiedTLS,omitempty"`
 
 	// MTLS makes pods and Gateways reach the Services with mutual TLS, and limits who may call. It also applies where
-	// another policy without `mtls` takes precedence. It needs the mesh, and is experimental.
+	// another policy without `mtls` takes precedence. For a ServiceImport, the cluster that exports it checks the callers. It
+	// needs the mesh, and is experimental.
 	//
 	// +optional
 	MTLS *MTLS `json:"mtls,omitempty"`

@@ -56,13 +56,13 @@ export type WeightedBackend = {
 export type BackendReceiver = {
   /** The key of the ServicePolicy. */
   readonly policy: string;
-  /** By the keys of their HTTPFilters. */
-  readonly filters: readonly { readonly key: string; readonly isGuard: boolean }[];
+  /** By the keys of their HTTPFilters. Undefined for a ServiceImport: only the clusters that export it know them. */
+  readonly filters?: readonly { readonly key: string; readonly isGuard: boolean }[];
 };
 
-/** Whether a request meets guards after it has left the proxy. A standby may have more than its primary. */
+/** Whether a request may meet guards after it has left the proxy. A standby may have more than its primary. */
 export const isGuardedLater = ({ receiver, members }: WeightedBackend): boolean =>
-  receiver !== undefined && (members !== undefined || receiver.filters.some(({ isGuard }) => isGuard));
+  receiver !== undefined && (members !== undefined || (receiver.filters?.some(({ isGuard }) => isGuard) ?? true));
 
 export type Rewrite = {
   readonly host?: string;

@@ -3,7 +3,8 @@ import { hash } from "node:crypto";
 import type { JsonObject } from "@bufbuild/protobuf";
 import {
   type CacheLimits,
-  filtersOnWay, isGuardedLater,
+  filtersOnWay,
+  isGuardedLater,
   type RequestFilter,
   type Route,
   type VirtualHost,

@@ -35,8 +35,8 @@ export type BackendView =
 /** A port whose ServicePolicy sets `mtls`. */
 export type EnrolledBackend = {
   readonly policy: string;
-  /** The node of its pods runs its filters. */
-  readonly isFiltered: boolean;
+  /** Set if requests pass a receiver. Its `own` runs the backend's filters. That of an `exporter` runs those of its cluster's Service. */
+  readonly receiver?: "own" | "exporter";
   /** The cluster that it would have without mTLS. */
   readonly plain: Cluster;
 };

@@ -42,7 +42,7 @@ export { backendsOfSlice } from "./slices.ts";
 export { indexTlsRefs } from "./tls-refs.ts";
 export { filterOfUrlBackend, urlBackendKey } from "./backend-id.ts";
 export { hostnameProblem } from "./hostname.ts";
-export { type BackendGuard, createBypasses } from "./bypass.ts";
+export { type BackendGuard, type Bypasses, createBypasses } from "./bypass.ts";
 export { createPodSelection } from "./pods.ts";
 export { createMatcher, type PodsOf, type Selector, selectorKey } from "./selectors.ts";
 export { withGuards } from "./guards.ts";

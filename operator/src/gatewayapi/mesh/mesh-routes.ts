@@ -18,7 +18,7 @@ export function createMeshRoutes(
   inputs: Pick<Inputs, "store" | "settings">,
   mesh: Table<MeshView>,
   /** By Service key. */
-  enrolled: Table<readonly EnrolledPort[]>,
+  enrolled: Table<readonly EnrolledPort[]> = graph.source("noEnrolledPorts"),
 ): { readonly routeObjects: RouteObjects; readonly services: ServiceParents; readonly filteredPorts: FilteredPorts } {
   const { store } = inputs;
   const claims = createPortClaims(graph, store);

@@ -9,6 +9,7 @@ import {
 } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { anyHost } from "../attach/index.ts";
+import { formatBackendName } from "../backend-objects.ts";
 import { backendOfCluster } from "../backends/index.ts";
 import type { Enrolments } from "./enrolments.ts";
 
@@ -29,7 +30,7 @@ export function withCallerIdentity(
     if (!cluster.includes("|")) return false;
     const backend = backendOfCluster(cluster);
     if (backend === undefined) return clusters.get(cluster)?.mtls !== undefined;
-    return backend.kind === "Service" && ports.get(enrolledPortKey({ ...backend, service: backend.key })) !== undefined;
+    return ports.get(enrolledPortKey({ ...backend, service: formatBackendName(backend) })) !== undefined;
   }
 
   function clustersOf({ http, tcp }: FilterChain): readonly string[] {

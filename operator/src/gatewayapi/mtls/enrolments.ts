@@ -1,7 +1,10 @@
+import type { ServicePolicy } from "@gatewright/crd-types/config/v1";
 import type { Service, ServicePort } from "@gatewright/crd-types/core/v1";
 import { PolicyReasonInvalid } from "@gatewright/crd-types/gateway/v1";
-import { enrolledPortKey, type MeshTrust, nodesConfiguration } from "../../core/ir/index.ts";
+import { enrolledPortKey, meshPort, type MeshTrust, nodesConfiguration } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { describeBackend, parseBackendName } from "../backend-objects.ts";
+import { asService } from "../backends/index.ts";
 import { createdAt } from "../created-at.ts";
 import type { EnrolledPort, Enrolment } from "../enrolment.ts";
 import { meshNotRunning } from "../envoys.ts";
@@ -18,7 +21,7 @@ export type Enrolments = {
   readonly wanted: Table<Enrolment>;
   /** What is in effect, including the ports that are still leaving. */
   readonly ports: Table<EnrolledPort>;
-  /** The same, by Service key. */
+  /** The same, by the name of their backend. */
   readonly portsOf: Table<readonly EnrolledPort[]>;
   /** At `nodesConfiguration`, while the mesh is enabled and has an enrolled port. */
   readonly trust: Table<MeshTrust>;
@@ -26,7 +29,7 @@ export type Enrolments = {
 
 export function createEnrolments(graph: Graph, inputs: Inputs, mesh: Table<MeshView>): Enrolments {
   const { store, enrolmentSteps: steps } = inputs;
-  const { Service, HTTPFilter } = store.objects;
+  const { HTTPFilter } = store.objects;
   const { policies, services, winnerAt } = createMtlsPolicies(graph, store);
   const meshTrust = createMeshTrust(graph, inputs, mesh);
   const filteredByName = graph.index("portsNamedByFilters", HTTPFilter, (filter) =>
@@ -39,18 +42,20 @@ export function createEnrolments(graph: Graph, inputs: Inputs, mesh: Table<MeshV
     const policy = key === undefined ? undefined : policies.get(key);
     if (key === undefined || policy === undefined) return undefined;
     const trust = meshTrust.get(nodesConfiguration);
-    const problem = unreadProblem(policy, PolicyReasonInvalid) ?? (trust ? unsupported(service, object) : noMesh);
+    const isImported = parseBackendName(service).kind === "ServiceImport";
+    const ofTarget = isImported ? undefined : unsupported(service, object, servicePort);
+    const problem = unreadProblem(policy, PolicyReasonInvalid) ?? (trust ? ofTarget : noMesh);
     const isSaidToBeHttp = policy.spec.protocol !== undefined || filteredByName.get(`${service}|${name}`) !== undefined;
     return {
       service,
       port,
+      portName: name,
       policy: key,
       createdAt: createdAt(policy),
       carries: (carriesRequests(servicePort) ?? isSaidToBeHttp) ? "requests" : "connections",
       targetPort: targetPort || port,
       labels: object.spec?.selector ?? {},
-      callers: trust === undefined || problem !== undefined ? [] : callersOf(policy, trust.trustDomain),
-      refusesPlaintext: problem !== undefined || policy.spec.mtls?.plaintext !== "Allow",
+      ...(isImported ? { isImported, callers: [], refusesPlaintext: false } : admission(policy, trust, problem)),
       ...(problem && { problem }),
     };
   }
@@ -58,7 +63,7 @@ export function createEnrolments(graph: Graph, inputs: Inputs, mesh: Table<MeshV
   const byService = graph.derive<readonly Enrolment[]>("enrolmentsOfService", {
     keysOf: [services],
     compute: (service) => {
-      const object = Service.get(service);
+      const object = asService(store, service);
       return object && tcpPortsOf(object).flatMap((port) => enrolmentOf(service, object, port) ?? []);
     },
     equal: deepEqual,
@@ -73,7 +78,7 @@ export function createEnrolments(graph: Graph, inputs: Inputs, mesh: Table<MeshV
   const canLeaveInSteps = ({ service, port, problem }: Enrolment): boolean =>
     problem === undefined &&
     meshTrust.get(nodesConfiguration) !== undefined &&
-    tcpPortsOf(Service.get(service)).some((each) => each.port === port);
+    tcpPortsOf(asService(store, service)).some((each) => each.port === port);
 
   const ports = graph.derive<EnrolledPort>("enrolledPorts", {
     keysOf: steps === undefined ? [wanted] : [wanted, steps],
@@ -98,6 +103,11 @@ export function createEnrolments(graph: Graph, inputs: Inputs, mesh: Table<MeshV
   };
 }
 
+const admission = (policy: ServicePolicy, trust: MeshTrust | undefined, problem: Problem | undefined) =>
+  trust === undefined || problem !== undefined
+    ? { callers: [], refusesPlaintext: true }
+    : { callers: callersOf(policy, trust.trustDomain), refusesPlaintext: policy.spec.mtls?.plaintext !== "Allow" };
+
 const noMesh: Problem = {
   reason: meshNotRunning,
   field: "spec.mtls",
@@ -105,12 +115,16 @@ const noMesh: Problem = {
 };
 
 /** Nodes find the pods by the selector: an EndpointSlice comes too late to protect a new pod, and its author could claim any pod. */
-function unsupported(service: string, object: Service): Problem | undefined {
-  const hasSelector = object.spec?.type !== "ExternalName" && Object.keys(object.spec?.selector ?? {}).length > 0;
-  if (hasSelector && !isHeadless(object)) return undefined;
-  return {
+function unsupported(service: string, object: Service, { port, targetPort }: ServicePort): Problem | undefined {
+  const invalid = (why: string) => ({
     reason: PolicyReasonInvalid,
     field: "spec.mtls",
-    message: `Service ${service} has no ${hasSelector ? "cluster IP" : "selector"}, which mTLS needs`,
-  };
+    message: `${describeBackend(service)} ${why}`,
+  });
+  if (object.spec?.type === "ExternalName" || Object.keys(object.spec?.selector ?? {}).length === 0)
+    return invalid("has no selector, which mTLS needs");
+  if (isHeadless(object)) return invalid("has no cluster IP, which mTLS needs");
+  return (targetPort || port) === meshPort
+    ? invalid(`leads to port ${meshPort} of its pods, where nodes take mTLS; give that port a Service without mtls`)
+    : undefined;
 }

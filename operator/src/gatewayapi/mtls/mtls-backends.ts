@@ -7,7 +7,8 @@ import {
   serverNameOf,
   serviceId,
 } from "../../core/ir/index.ts";
-import { type BackendReader, type BackendView, overMtls, parseBackendKey } from "../backends/index.ts";
+import { describeBackend, formatBackendName, parseBackendName } from "../backend-objects.ts";
+import { type BackendReader, type BackendView, type Bypasses, overMtls, parseBackendKey } from "../backends/index.ts";
 import { type EnrolledPort, isFilteredByReceiver } from "../enrolment.ts";
 import type { Enrolments } from "./enrolments.ts";
 
@@ -16,9 +17,9 @@ export const withMtls =
   (read: BackendReader, { ports, trust }: Enrolments): BackendReader =>
   (key) => {
     const view = read(key);
-    const { kind, key: service, port, transport } = parseBackendKey(key);
-    if (view.kind === "invalid" || kind !== "Service" || transport === "udp") return view;
-    const enrolled = ports.get(enrolledPortKey({ service, port }));
+    const backend = parseBackendKey(key);
+    if (view.kind === "invalid" || backend.transport === "udp") return view;
+    const enrolled = ports.get(enrolledPortKey({ service: formatBackendName(backend), port: backend.port }));
     if (enrolled === undefined) return view;
     const meshTrust = trust.get(nodesConfiguration);
     const refusal = refusalOf(enrolled, view.cluster);
@@ -26,9 +27,23 @@ export const withMtls =
     return {
       ...view,
       ...(enrolled.step !== "receiving" && { cluster: calling(view.cluster, enrolled, meshTrust) }),
-      enrolled: { policy: enrolled.policy, isFiltered: isFilteredByReceiver(enrolled), plain: view.cluster },
+      enrolled: {
+        policy: enrolled.policy,
+        plain: view.cluster,
+        ...(isFilteredByReceiver(enrolled) && { receiver: enrolled.isImported ? "exporter" : "own" }),
+      },
     };
   };
+
+/** An import that is called with mTLS is no way past the guards of the Service with its name, because the receiver runs them. */
+export const withReceivedImports = (bypasses: Bypasses, { portsOf }: Enrolments): Bypasses => ({
+  ...bypasses,
+  ofImport: (key, portName) => {
+    const enrolled = portsOf.get(formatBackendName({ kind: "ServiceImport", key }));
+    const isReceived = enrolled?.some((each) => each.portName === portName && isFilteredByReceiver(each));
+    return isReceived ? undefined : bypasses.ofImport(key, portName);
+  },
+});
 
 function refusalOf({ problem, carries }: EnrolledPort, { protocol, tls, endpoints }: Cluster): string | undefined {
   if (problem !== undefined) return problem.message;
@@ -42,19 +57,21 @@ function refusalOf({ problem, carries }: EnrolledPort, { protocol, tls, endpoint
 const refused = ({ service, port, policy }: EnrolledPort, why = ""): BackendView => ({
   kind: "invalid",
   reason: "InvalidBackend",
-  message: `port ${port} of Service ${service} cannot be used with the mtls of ServicePolicy ${policy}: ${why}`,
+  message: `port ${port} of ${describeBackend(service)} cannot be used with the mtls of ServicePolicy ${policy}: ${why}`,
 });
 
 /** TLS and the PROXY protocol are for the pod, so the receiver adds them. */
 function calling(plain: Cluster, enrolled: EnrolledPort, trust: MeshTrust): Cluster {
   const { tls: _tls, proxyProtocol: _proxyProtocol, ...rest } = plain;
-  const { service, carries } = enrolled;
+  const { port, carries } = enrolled;
+  // A ServiceImport stands for the Services with its name.
+  const { key: service } = parseBackendName(enrolled.service);
   return {
     ...rest,
     name: overMtls(plain.name),
     mtls: {
       ...trust,
-      serverName: serverNameOf(enrolled, carries),
+      serverName: serverNameOf({ service, port }, carries),
       serviceId: serviceId(trust.trustDomain, service),
       carries,
     },

@@ -51,8 +51,8 @@ export function createReceivers(graph: Graph, sources: Sources): Receivers {
   const { enrolments, enrolledPods, mesh, readBackend, serviceFilters, telemetry } = sources;
   const { ports, trust } = enrolments;
   // A numeric target port has its chain before the first pod. A named one gets its numbers from the pods.
-  const stated = graph.index("statedReceivers", ports, ({ service, port, targetPort }) =>
-    typeof targetPort === "number" ? [keyOf({ service, port, targetPort })] : [],
+  const stated = graph.index("statedReceivers", ports, ({ service, port, targetPort, isImported }) =>
+    typeof targetPort === "number" && !isImported ? [keyOf({ service, port, targetPort })] : [],
   );
   const found = graph.index("foundReceivers", enrolledPods, (pod) => pod.ports.map(keyOf));
 

@@ -69,8 +69,19 @@ export function createFailover(
     return view.kind === "service" ? view.cluster.mtls?.carries : undefined;
   }
 
-  /** Each receiver runs the filters of its own Service, so the standby's must include the guards of the primary. */
+  /** The filters of a backend that its callers run. */
+  function filtersAtCaller(backend: BackendId, transport: BackendTransport): readonly ServiceFilter[] {
+    const isReceived = backend.kind === "Service" && carriedTo(backend, transport) === "requests";
+    return isReceived ? [] : filtersAt(serviceFilters, backend);
+  }
+
+  /**
+   * Each receiver runs the filters of its own Service, so the standby's must include the guards of the primary. A Service's own import
+   * leads to the same Service in other clusters, where its owner guards it.
+   */
   function receivedMismatch(primary: BackendId, standby: BackendId, title: string): string | undefined {
+    if (primary.kind !== "Service" || (standby.kind === "ServiceImport" && standby.key === primary.key))
+      return undefined;
     const ofPrimary = describeBackend(formatBackendName(primary));
     const own = filtersAt(serviceFilters, standby);
     const skipped = filtersAt(serviceFilters, primary).find(
@@ -102,18 +113,17 @@ export function createFailover(
       taken.push(backend);
       if (cluster.endpoints.kind === "none")
         return [{ reason: "InvalidBackend", field, message: `a policy of ${title} is invalid` }];
-      const filters = filtersAt(serviceFilters, backend);
+      const filters = filtersAtCaller(backend, transport);
       if (cluster.mtls?.carries !== carriedTo(primary, transport)) {
         const message = `either both or none of ${describeBackend(formatBackendName(primary))} and ${title} need mtls`;
         return [{ reason: "IncompatibleFilters", field, message }];
       }
-      const isReceived = cluster.mtls?.carries === "requests";
-      const message = isReceived
-        ? receivedMismatch(primary, backend, title)
-        : mismatch(filtersAt(serviceFilters, primary), filters, primary, title);
+      const message =
+        (cluster.mtls?.carries === "requests" ? receivedMismatch(primary, backend, title) : undefined) ??
+        mismatch(filtersAtCaller(primary, transport), filters, primary, title);
       return [
         message === undefined
-          ? { cluster, filters: isReceived ? [] : filters, ...(ref.host && { host: ref.host }) }
+          ? { cluster, filters, ...(ref.host && { host: ref.host }) }
           : { reason: "IncompatibleFilters", field, message },
       ];
     });

@@ -49,7 +49,8 @@ export const withForwarded =
     const standbys = transport === "udp" ? undefined : standbysOf(backend, transport);
     if (!isOfRequests(transport))
       return standbys ? forConnections(view, standbys, standbysOf(backend, "http") ?? []) : view;
-    const own = view.enrolled?.isFiltered ? view.cluster : carrying(view.cluster, filtersAt(serviceFilters, backend));
+    const own =
+      view.enrolled?.receiver === "own" ? view.cluster : carrying(view.cluster, filtersAt(serviceFilters, backend));
     const cluster = own.credentials ? { ...own, name: withCredentials(own.name, credentialHeadersOf(own)) } : own;
     if (!standbys?.length) return own.credentials ? { ...view, forwarded: { cluster } } : view;
     const others = standbys.map(({ cluster: of, filters, ...host }) => ({ ...carrying(of, filters), ...host }));

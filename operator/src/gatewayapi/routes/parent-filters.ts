@@ -29,7 +29,7 @@ export function withParentFilters(rule: RuleView, owners: readonly ServiceFilter
   const { filters: all, needs } = translate(owners);
 
   function filtered(backend: WeightedBackend): WeightedBackend {
-    const received = backend.receiver?.filters.map(({ key }) => key);
+    const received = backend.receiver?.filters?.map(({ key }) => key);
     const filters = received ? translate(owners.filter(({ key }) => !received.includes(key))).filters : all;
     if (filters === undefined) return backend;
     const { first = [], last = [] } = backend.filters ?? {};

@@ -46,7 +46,7 @@ export type FoundBackend = {
   readonly picker?: Picker;
   /** The filters that the Service's owner applies to all requests. */
   readonly filters?: readonly ServiceFilter[];
-  /** Set if the node of its pods runs them instead. */
+  /** Set if the node of its pods runs filters. `filters` lacks those. */
   readonly receiver?: BackendReceiver;
   /** The cluster that also tries the backend's standbys. */
   readonly failover?: Cluster;
@@ -174,8 +174,10 @@ export function createReferences(
         return forwarding({ ...found, ...(lacksStandbys && { lacksStandbys }) }, [], forwarded);
       if (purpose !== "requests") return found;
       const attached = filtersAt(serviceFilters, backend);
-      if (enrolled?.isFiltered !== true) return forwarding(found, attached, forwarded);
-      const receiver = { policy: enrolled.policy, filters: attached.map(({ key, isGuard }) => ({ key, isGuard })) };
+      if (enrolled?.receiver === undefined) return forwarding(found, attached, forwarded);
+      const { policy } = enrolled;
+      if (enrolled.receiver === "exporter") return forwarding({ ...found, receiver: { policy } }, attached, forwarded);
+      const receiver = { policy, filters: attached.map(({ key, isGuard }) => ({ key, isGuard })) };
       return forwarding({ ...found, receiver }, [], forwarded);
     },
 

@@ -1,6 +1,7 @@
 // Whether the nodes enforce the `mtls` of a ServicePolicy: docs/adr/0109-a-pod-tests-that-plaintext-is-refused.md
 import { enrolledPortKey, type NodeReport, nodesConfiguration } from "../../core/ir/index.ts";
 import { deepEqual, type Graph } from "../../core/lib/index.ts";
+import { describeBackend, formatBackendName } from "../backend-objects.ts";
 import { isFalse, isTrue, repeats, withWarnings } from "../conditions.ts";
 import type { EnrolledPort } from "../enrolment.ts";
 import { programmedOnNodes } from "../envoys.ts";
@@ -53,6 +54,15 @@ export function createMtlsCondition(
     });
   }
 
+  /** A ServiceImport includes the endpoints of the Service with its name. */
+  function refusedImport({ service, port, refusesPlaintext }: EnrolledPort): readonly Problem[] {
+    const imported = { service: formatBackendName({ kind: "ServiceImport", key: service }), port };
+    const exists = inputs.store.objects.ServiceImport.get(service)?.spec?.ports.some((each) => each.port === port);
+    return refusesPlaintext && exists && wanted.get(enrolledPortKey(imported)) === undefined
+      ? [problem("NotEnforced", `${describePort(imported)} has no mtls, so the pods refuse calls through it`)]
+      : [];
+  }
+
   return (policy) => {
     const own = [...(portsOf.get(policy) ?? [])].toSorted().flatMap((key) => ports.get(key) ?? []);
     if (own.length === 0) return undefined;
@@ -73,10 +83,11 @@ export function createMtlsCondition(
       );
     const gaps = [...new Set(own.flatMap(gapsAt))];
     if (gaps.length > 0) return repeats(programmed, "NotEnforced", listed(gaps, "; "));
-    return withWarnings(
-      isTrue(programmed, programmed, summaryOf(own)),
-      inputs.settings.watchesSomeNamespaces ? [notHeld] : [],
-    );
+    const isReceiving = own.some(({ isImported }) => !isImported);
+    return withWarnings(isTrue(programmed, programmed, summaryOf(own)), [
+      ...(inputs.settings.watchesSomeNamespaces && isReceiving ? [notHeld] : []),
+      ...own.flatMap(refusedImport),
+    ]);
   };
 }
 
@@ -88,7 +99,7 @@ const notHeld = problem(
 );
 
 const describePort = ({ service, port }: Pick<EnrolledPort, "service" | "port">) =>
-  `port ${port} of Service ${service}`;
+  `port ${port} of ${describeBackend(service)}`;
 
 function gapIn(report: NodeReport | undefined, port: EnrolledPort): string | undefined {
   if (report === undefined) return "no pod of the mesh has reported";
@@ -97,17 +108,22 @@ function gapIn(report: NodeReport | undefined, port: EnrolledPort): string | und
   const target = report.targets.find((each) => each.port === key);
   if (report.steps[key] !== "enforced" || (port.refusesPlaintext && target?.refusesPlaintext === false))
     return "the rules are not in effect yet";
-  if (target?.failure === "open")
+  if (target === undefined) return `the test has not reached ${describePort(port)} yet`;
+  if (target.failure === "open")
     return `a pod can connect directly to ${describePort(port)}; gatewright doctor looks for the cause`;
-  return target?.failure && `a pod cannot connect to ${describePort(port)} with mTLS`;
+  return target.failure && `a pod cannot connect to ${describePort(port)} with mTLS`;
 }
 
 function summaryOf(ports: readonly EnrolledPort[]): string {
+  const { own = [], imported = [] } = Object.groupBy(ports, ({ isImported }) => (isImported ? "imported" : "own"));
   const raw = ports.filter(({ carries }) => carries === "connections");
+  const enforcement = own.some(({ refusesPlaintext }) => !refusesPlaintext)
+    ? "the mesh and Gateways use mTLS; plaintext is allowed, and passes neither callers nor filters"
+    : "the nodes of all pods enforce mTLS";
+  const imports = listed([...new Set(imported.map(({ service }) => describeBackend(service)))]);
   return [
-    ports.some(({ refusesPlaintext }) => !refusesPlaintext)
-      ? "the mesh and Gateways use mTLS; plaintext is allowed, and passes neither callers nor filters"
-      : "the nodes of all pods enforce mTLS",
+    ...(own.length > 0 ? [enforcement] : []),
+    ...(imported.length > 0 ? [`calls to ${imports} use mTLS, and the exporting clusters check them`] : []),
     ...(raw.length > 0 ? [`not declared as HTTP, so the nodes run no filters: ${listed(raw.map(describePort))}`] : []),
   ].join("; ");
 }

@@ -5,14 +5,14 @@ import {
   type ProxyState,
   type Rejection,
   type Settings,
-  type Translation,
+  type Inspected,
   type Unavailability,
 } from "../../gatewayapi/index.ts";
 import { createGraph } from "../../core/lib/index.ts";
 import { type Change, createStore, type Store, type StoredKind } from "../../core/store/index.ts";
 import { checkExtension, createXdsTables, type XdsTables } from "../../xds/index.ts";
 
-export type Translated = Translation & { readonly store: Store; readonly settings?: Settings; readonly xds: XdsTables };
+export type Translated = Inspected & { readonly store: Store; readonly settings?: Settings; readonly xds: XdsTables };
 
 /** A translation to which more objects can be added. */
 export type Extendable = Translated & { readonly add: (changes: readonly Change[]) => void };

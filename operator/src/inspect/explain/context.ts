@@ -1,4 +1,4 @@
-import type { Translation } from "../../gatewayapi/index.ts";
+import type { Inspected } from "../../gatewayapi/index.ts";
 import { type Origin, useKey } from "../../core/ir/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import type { XdsTables } from "../../xds/index.ts";
@@ -6,7 +6,7 @@ import { namespaceOf, type Ref } from "../overview/index.ts";
 import type { Source } from "./explanation.ts";
 import type { Sent } from "./replay/index.ts";
 
-export type Tables = Translation & { readonly store: Store; readonly xds: XdsTables };
+export type Tables = Inspected & { readonly store: Store; readonly xds: XdsTables };
 
 export type ExplainOptions = {
   /** `file:line` of an object or one of its fields. */

@@ -11,7 +11,7 @@ import {
   receiverName,
   virtualHostKey,
 } from "../../core/ir/index.ts";
-import { anyHost, backendOfCluster, type EnrolledPort } from "../../gatewayapi/index.ts";
+import { anyHost, backendOfCluster, type EnrolledPort, formatBackendName } from "../../gatewayapi/index.ts";
 import { callersFilter, filtersOfRoute } from "../../xds/index.ts";
 import { type Context, isVisible, nameOf, sentTo, sourceOf } from "./context.ts";
 import { addBranch, type Draft } from "./draft.ts";
@@ -31,12 +31,12 @@ export type Caller = {
 /** The enrolled port that a cluster calls with mTLS; for a backend with standbys, that of the primary. */
 export function enrolledPortOf({ ir, enrolments }: Context, cluster: string): EnrolledPort | undefined {
   const backend = ir.clusters.get(cluster)?.mtls && backendOfCluster(cluster);
-  return backend && enrolments.ports.get(enrolledPortKey({ service: backend.key, port: backend.port }));
+  return backend && enrolments?.ports.get(enrolledPortKey({ service: formatBackendName(backend), port: backend.port }));
 }
 
 /** Tells as whom the Envoy calls. Returns false if the receiver is sure to refuse that caller. */
-export function tellCaller({ context, draft, proxy, namespace = "" }: Caller, port: EnrolledPort): boolean {
-  const domain = context.enrolments.trust.get(nodesConfiguration)?.trustDomain ?? "";
+function tellCaller({ context, draft, proxy, namespace = "" }: Caller, port: EnrolledPort): boolean {
+  const domain = context.enrolments?.trust.get(nodesConfiguration)?.trustDomain ?? "";
   const isGateway = configurationTraits(proxy).parentKind === "Gateway";
   const id = isGateway ? gatewayId(domain, gatewayOf(proxy)) : accountId(domain, namespace, "");
   const policy = { kind: "ServicePolicy", key: port.policy, field: "spec.mtls" };
@@ -51,9 +51,13 @@ export function tellCaller({ context, draft, proxy, namespace = "" }: Caller, po
   const refusal = port.carries === "requests" ? { text: "403", status: 403 } : { text: "no connection" };
   const dependsOn = (text: string) => addBranch(draft, { ...refusal, on: "client", text: `${refusal.text}, ${text}` });
   const admits = ({ kind, value }: CallerMatch) => (kind === "exact" ? value === id : id.startsWith(value));
-  if (!isVisible(context, policy)) {
+  if (port.isImported || !isVisible(context, policy)) {
     tell("");
-    dependsOn("unless the ServicePolicy admits that caller");
+    dependsOn(
+      port.isImported
+        ? "or whatever the filters of the exporting cluster answer, unless that cluster admits the request"
+        : "unless the ServicePolicy admits that caller",
+    );
     return true;
   }
   const title = nameOf(context, policy);
@@ -69,6 +73,12 @@ export function tellCaller({ context, draft, proxy, namespace = "" }: Caller, po
   return port.callers.some(admits) || accounts.length > 0;
 }
 
+/** The same for a connection to any cluster. */
+export function mayConnect(caller: Caller, cluster: string): boolean {
+  const port = enrolledPortOf(caller.context, cluster);
+  return port === undefined || tellCaller(caller, port);
+}
+
 export type Received = { readonly request: Request; readonly response?: LocalResponse };
 
 /** Runs what the receiver does with a request: it checks the caller, and then runs the filters of the Service. */
@@ -81,7 +91,7 @@ export function receive(caller: Caller, port: EnrolledPort, sentOn: Request): Re
       : { status: 503, details: "upstream_reset_before_response_started" };
     return { request: sentOn, response };
   }
-  if (!hasRequests) return { request: sentOn };
+  if (!hasRequests || port.isImported) return { request: sentOn };
   const sent = sentTo(context, nodesConfiguration);
   // The chains for the numbers of a named target port differ only in their cluster.
   const suffix = receivedRouteTable({ ...port, targetPort: 0 }).replace("|0:", "|");

@@ -11,7 +11,7 @@ import { explainHttp } from "./http.ts";
 import { connectionWinner, findLost } from "./lost.ts";
 import { failedConditions, problemsOfRule, problemStep, requireRead } from "./problems.ts";
 import { type RequestQuestion, sniOf, splitHeader, targetOf } from "./question.ts";
-import { enrolledPortOf, tellCaller } from "./receiver.ts";
+import { enrolledPortOf, mayConnect } from "./receiver.ts";
 import {
   type Accepted,
   acceptConnection,
@@ -302,9 +302,7 @@ function tellProxy(
   const total = clusters.reduce((sum, { weight }) => sum + weight, 0);
   for (const { name, weight } of clusters) {
     const { text, data, ...cluster } = describeCluster(context, sentTo(context, proxy), name);
-    const enrolled = enrolledPortOf(context, name);
-    const caller = { context, draft, proxy, namespace: question.fromNamespace };
-    const isEmpty = cluster.isEmpty || (enrolled !== undefined && !tellCaller(caller, enrolled));
+    const isEmpty = cluster.isEmpty || !mayConnect({ context, draft, proxy, namespace: question.fromNamespace }, name);
     draft.backends.push({ share: weight / total, ...data, ...(isEmpty && { endpoints: [] }) });
     draft.steps.push({
       label: shareLabel(weight, total),

@@ -1,5 +1,5 @@
 // Each replica asks the testing pod of each node what the node enforces: docs/adr/0109-a-pod-tests-that-plaintext-is-refused.md
-import { type NodeReport, parseNodeReport, reportPath, silentReport } from "../../core/ir/index.ts";
+import { enrolledPortKey, type NodeReport, parseNodeReport, reportPath, silentReport } from "../../core/ir/index.ts";
 import { type Clock, deepEqual, getText, messageOf } from "../../core/lib/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 
@@ -29,7 +29,10 @@ const isGood = ({ problem, targets }: NodeReport): boolean =>
 
 /** Asks only while a port is enrolled. Returns a function that stops it. */
 export function followNodeReports({ reconciler, testers, clock }: Options): () => void {
-  const { ports } = reconciler.translation.enrolments;
+  const {
+    meshNodes,
+    enrolments: { ports },
+  } = reconciler.translation;
   const changedPorts = ports.watch();
   const known = new Map<string, { readonly report: NodeReport; readonly failures: number }>();
   const asking = new Set<string>();
@@ -56,6 +59,14 @@ export function followNodeReports({ reconciler, testers, clock }: Options): () =
     reconciler.reportNodes((told = reports));
   }
 
+  /** Also false while the node has a pod of a port that its report lacks. */
+  function passes(node: string): boolean {
+    const { report, failures } = known.get(node) ?? {};
+    const tested = new Set(report?.targets.map(({ port }) => port));
+    const own = meshNodes.get(node)?.pods.flatMap((pod) => pod.ports ?? []) ?? [];
+    return failures === 0 && own.every((port) => tested.has(enrolledPortKey(port)));
+  }
+
   function tick(): void {
     const all = ports.size() === 0 ? [] : testers();
     const nodes = new Set(all.map(({ node }) => node));
@@ -65,8 +76,7 @@ export function followNodeReports({ reconciler, testers, clock }: Options): () =
     const isMoving = [...ports.keys()].some((key) => ports.get(key)?.step !== "enforced");
     const isDue = isMoving || ticks < busyUntil || ticks % quietTicks === 0;
     ticks++;
-    for (const each of all)
-      if (!asking.has(each.node) && (isDue || known.get(each.node)?.failures !== 0)) void ask(each);
+    for (const each of all) if (!asking.has(each.node) && (isDue || !passes(each.node))) void ask(each);
   }
 
   const unsubscribe = reconciler.onRound(() => {

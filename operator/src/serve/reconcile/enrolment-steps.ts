@@ -50,9 +50,9 @@ export function createEnrolmentSteps(
   let cancelCheck: (() => void) | undefined;
 
   /** A replica that starts cannot tell how far a port has come, and must not open one that is enforced. */
-  function firstStepOf({ service, problem }: Enrolment, served: () => ReadonlySet<string>): EnrolmentStep {
+  function firstStepOf({ service, isImported, problem }: Enrolment, served: () => ReadonlySet<string>): EnrolmentStep {
     const canWait = !isStarting && problem === undefined && meshNodes.get(nodesConfiguration)?.kind === "some";
-    return canWait && served().has(service) ? "receiving" : "enforced";
+    return canWait && (isImported || served().has(service)) ? "receiving" : "enforced";
   }
 
   /** Only these can have requests that must not fail. */

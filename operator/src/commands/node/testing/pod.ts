@@ -15,6 +15,7 @@ createServer({ keepAliveTimeout: 60_000, joinDuplicateHeaders: true }, (incoming
     client: socket.remoteAddress,
     clientPort: socket.remotePort,
   });
+  response.setHeader("x-caller", headers["x-forwarded-client-cert"] ?? "");
   const delayMs = Number(headers["x-delay-ms"] ?? 0);
   if (delayMs === 0) response.end(text);
   else setTimeout(() => response.end(text), delayMs);

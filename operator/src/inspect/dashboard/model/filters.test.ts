@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { extensionsBySite } from "./filters.ts";
+import { describeFilters, extensionsBySite } from "./filters.ts";
 
 describe("extensionsBySite()", () => {
   it("marks an extension whose new build runs on one Envoy first", () => {
@@ -14,6 +14,19 @@ describe("extensionsBySite()", () => {
     assert.deepEqual(
       uses?.map(({ name }) => name),
       ["extension old", "extension new (new on one Envoy)"],
+    );
+  });
+});
+
+describe("describeFilters()", () => {
+  it("shows mTLS, and the filters that the node of the backend's pod runs", () => {
+    const receiver = { policy: "shop/cart", filters: [{ key: "shop/admins", isGuard: true }] };
+    const action = { kind: "forward", backends: [{ cluster: "c", weight: 1, receiver }], mirrors: [] };
+    assert.deepEqual(
+      describeFilters({ action, extensions: [] } as never).map(
+        ({ name, role, object }) => `${name}: ${role} ${object?.kind}`,
+      ),
+      ["mTLS: guard ServicePolicy", "admins at the pod's node: guard HTTPFilter"],
     );
   });
 });

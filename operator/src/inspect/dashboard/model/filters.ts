@@ -57,7 +57,7 @@ export function extensionsBySite(
 export const describeStated = (filters: readonly RequestFilter[]): readonly FilterUse[] =>
   filters.filter(({ filter }) => filter !== keptHeaders.name).map(describeFilter);
 
-const describeReceiver = ({ policy, filters }: BackendReceiver): readonly FilterUse[] => [
+const describeReceiver = ({ policy, filters = [] }: BackendReceiver): readonly FilterUse[] => [
   { name: "mTLS", role: "guard", object: nameOf("ServicePolicy", policy) },
   ...filters.map(({ key, isGuard }): FilterUse => {
     const object = nameOf("HTTPFilter", key);

@@ -23,9 +23,14 @@ export class Wire {
   readonly call: ClientDuplexStream<Buffer, Buffer>;
   readonly ended: Promise<StatusObject>;
 
-  constructor(address: string, protocol: Protocol, onData: (bytes: Buffer) => void) {
+  constructor(
+    address: string,
+    protocol: Protocol,
+    onData: (bytes: Buffer) => void,
+    security = credentials.createInsecure(),
+  ) {
     // Envoy accepts messages of any size.
-    this.#client = new Client(address, credentials.createInsecure(), { "grpc.max_receive_message_length": -1 });
+    this.#client = new Client(address, security, { "grpc.max_receive_message_length": -1 });
     this.call = this.#client.makeBidiStreamRequest(methodPaths[protocol], asIs, asIs);
     this.call.on("data", onData);
     this.call.on("error", () => undefined);
