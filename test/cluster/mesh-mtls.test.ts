@@ -3,34 +3,21 @@ import assert from "node:assert/strict";
 import { installGatewright } from "../conformance/installation.ts";
 import { httpFilter, stamp } from "../e2e/support/filters.ts";
 import { mustRun } from "../lab/index.ts";
-import { describeInLab } from "../lab/testing/lab-mode.ts";
+import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { podOf, shellImage } from "../lab/testing/pod.ts";
 import { until } from "../lab/testing/until.ts";
 import { systemNamespace } from "./support/manifests.ts";
+import { describeMeshUpgrade } from "./support/mesh-upgrade.ts";
+import { account, backend, client, edge, matches, shopOf } from "./support/mtls-shop.ts";
 import { ownLab } from "./support/own-lab.ts";
+import { describeTwoClusters } from "./support/two-clusters.ts";
 
 describeInLab("mTLS in a cluster", function () {
-  this.timeout(10 * 60_000);
-  describeMtls();
+  this.timeout(30 * 60_000);
+  describe("with two nodes", describeMtls);
+  slow.describe("and callers in another", describeTwoClusters);
+  slow.describe("that is upgraded from the last release with one certificate for all nodes", describeMeshUpgrade);
 });
-
-const client = (name: string) => `
-{ apiVersion: v1, kind: ServiceAccount, metadata: { name: ${name} } }
----
-${podOf({ name, script: "sleep infinity", spec: { nodeName: "node-2", serviceAccountName: name, terminationGracePeriodSeconds: 1 } })}
-`;
-
-const backend = (name: string, nodeName: string) =>
-  podOf({
-    name,
-    image: "gateway-api/conformance/echo-advanced",
-    container: {
-      args: ["--port=8080", "--grpc=7070"],
-      ports: [{ name: "web", containerPort: 8080 }],
-      readinessProbe: { httpGet: { port: 8080 }, periodSeconds: 1, timeoutSeconds: 5 },
-    },
-    spec: { nodeName },
-  }).replace(`"app":"${name}"`, '"app":"cart"');
 
 const cart = `
 ${backend("cart", "node")}
@@ -61,33 +48,11 @@ metadata: { name: cart }
 spec: { targetRefs: [{ name: cart }], mtls: { callers: [${callers}] }${more} }
 `;
 
-const account = (name: string) => `{ type: ServiceAccount, serviceAccount: { name: ${name} } }`;
-const edge = "{ type: Gateway, gateway: { name: edge } }";
 const listed = [account("web"), account("default"), edge].join();
-
-const matches = (read: () => Promise<string>, pattern: RegExp, timeoutMs?: number) =>
-  until(
-    String(pattern),
-    async () => {
-      const text = await read();
-      assert.match(text, pattern);
-      return text;
-    },
-    timeoutMs,
-  );
 
 function describeMtls(): void {
   const { lab, folder, startLab, removeLab } = ownLab("mtls");
-  const kubectl = (...args: readonly string[]) => lab.kubectl(["--namespace=shop", ...args]);
-  const apply = (text: string) => lab.kubectl(["--namespace=shop", "apply", "--filename=-"], `---\n${text}`);
-  const field = (object: string, at: string) => () => kubectl("get", object, `--output=jsonpath={${at}}`);
-  const shell = (pod: string, script: string) => kubectl("exec", pod, "--", "bash", "-c", script);
-  const curl =
-    (pod: string, url = "http://cart/", options = "") =>
-    () =>
-      shell(pod, `curl -sSi --max-time 5 ${options} ${url} 2>&1; true`);
-  const programmed = (pattern: RegExp) =>
-    matches(field("servicepolicy/cart", ".status.conditions[?(@.type=='Programmed')]"), pattern, 240_000);
+  const { kubectl, apply, field, shell, curl, programmed } = shopOf(lab);
   const enforced = /the nodes of all pods enforce mTLS/;
   const onFirstNode = (...command: readonly string[]) =>
     mustRun(["ip", "netns", "exec", `gatewright-${lab.name}`, ...command]);
@@ -112,7 +77,9 @@ function describeMtls(): void {
     await lab.kubectl(["cordon", "node-2"]);
     await installGatewright(lab, { folder, replicas: 2, version: "v0", mesh: true });
     await lab.kubectl(["create", "namespace", "shop"]);
-    await until("the default account", () => apply([cart, client("web"), client("batch")].join("---")));
+    await until("the default account", () =>
+      apply([cart, client("web", "node-2"), client("batch", "node-2")].join("---")),
+    );
     await apply(httpFilter("mark", stamp("x-mark", "cart"), { targets: ["cart"] }).replace("team-a", "shop"));
     gateway = `http://${await matches(field("gateway/edge", ".status.addresses[0].value"), /\d/)}/`;
     direct = `http://${await matches(field("pod/cart", ".status.podIP"), /\d/)}:8080/`;
@@ -185,7 +152,7 @@ function describeMtls(): void {
     assert.match(await matches(() => kubectl("logs", "new"), /ended/), /^HTTP\/1.1 200.*\/sa\/web$/ms);
   });
 
-  it("adds a pod on another node to the Service without failing a request", async () => {
+  slow.it("adds a pod on another node to the Service without failing a request", async () => {
     const statuses = await statusesDuring(async () => {
       await apply(backend("second", "node-2"));
       for (const url of ["http://cart/", gateway]) await matches(curl("web", url), /^Hostname=second$/m, 120_000);
@@ -200,7 +167,7 @@ function describeMtls(): void {
     await matches(field("clustertrustbundle/gatewright.dev:mesh:roots", ".spec.trustBundle"), /BEGIN CERTIFICATE/);
   });
 
-  it("names a node whose firewall drops mTLS", async () => {
+  slow.it("names a node whose firewall drops mTLS", async () => {
     const to = new URL(direct).hostname;
     await onFirstNode(
       "nft",
@@ -214,7 +181,7 @@ function describeMtls(): void {
     await programmed(enforced);
   });
 
-  it("stays enforced while the operator and the nodes' pods are replaced", async () => {
+  slow.it("stays enforced while the operator and the nodes' pods are replaced", async () => {
     const tries = shell(
       "batch",
       `until [ -e /tmp/end ]; do curl -s -o /dev/null -m 1 -w '%{http_code}\\n' ${direct}; sleep 0.1; done`,
@@ -233,7 +200,7 @@ function describeMtls(): void {
     assert.deepEqual([...new Set((await tries).trim().split("\n"))], ["000"]);
   });
 
-  it("lets the Service leave without failing a request or skipping its filter", async () => {
+  slow.it("lets the Service leave without failing a request or skipping its filter", async () => {
     const statuses = await statusesDuring(async () => {
       await kubectl("delete", "servicepolicy/cart");
       await matches(curl("batch", direct), /^HTTP\/1.1 200/);

@@ -65,6 +65,8 @@ for (const [isBridged, source] of [
     this.timeout(180_000);
     let node: MtlsNode;
     let root: Root;
+    /** For what depends neither on the bridge nor on the source address. */
+    const once = (title: string, body: () => Promise<void>) => isBridged || it(title, body);
     const send = (pod: PodName, order: Parameters<ReturnType<MtlsNode["network"]["pod"]>["send"]>[0] = url) =>
       node.network.pod(pod).send(order);
     const direct = (pod: PodName) => `http://${node.network.pod(pod).address}:8080/`;
@@ -147,7 +149,11 @@ endpoints: [${pods.map((pod) => `{ addresses: [${node.network.pod(pod).address}]
         assert.equal(statusOf(await send("web", target)), refused, target);
       // On a bridge, the kernel does not translate the address of a reset back, so the client ignores it.
       for (const target of ["http://10.0.0.1:30080/", `http://${clusterIPs.cart}:9090/`])
-        assert.equal(statusOf(await send("web", target)), isBridged ? "timeout" : refused, target);
+        assert.equal(
+          statusOf(await send("web", { url: target, timeoutMs: isBridged ? 1_500 : 60_000 })),
+          isBridged ? "timeout" : refused,
+          target,
+        );
       assert.equal((await send("web", direct("cart").replace("8080", "15002"))).kind, "failed");
     });
 
@@ -183,6 +189,54 @@ endpoints: [{ addresses: [${node.network.pod("cart").address}] }]
       node.remove("HTTPRoute shop/tax");
     });
 
+    once("lets no route of another namespace choose the address by which the Service's guards decide", async () => {
+      const set =
+        "{ name: x-forwarded-for, value: 192.0.2.1 }, { name: x-envoy-external-address, value: 192.0.2.1 }, { name: x-gatewright-client, value: 192.0.2.1 }, { name: x-own, value: kept }";
+      node.apply(`
+apiVersion: v1
+kind: Service
+metadata: { name: front, namespace: blog }
+spec: { clusterIP: ${clusterIPs.loop}, ports: [{ name: http, port: 80 }] }
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: ReferenceGrant
+metadata: { name: blog, namespace: shop }
+spec: { from: [{ group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: blog }], to: [{ group: "", kind: Service }] }
+---${routeTo(
+        "front",
+        `{ filters: [{ type: RequestHeaderModifier, requestHeaderModifier: { set: [${set}] } }],
+           backendRefs: [{ name: cart, namespace: shop, port: 80 }] }`,
+      ).replace("namespace: shop", "namespace: blog")}`);
+      const headers = headersOf(await eventually(() => send("web", `http://${clusterIPs.loop}/`), has(200)));
+      const { address } = node.network.pod("web");
+      assert.deepEqual([headers["x-own"], headers["x-seen"], headers["x-forwarded-for"]], ["kept", address, address]);
+      assert.doesNotMatch(JSON.stringify(headers), /192\.0\.2\.1/);
+      assert.match(
+        JSON.stringify(node.reconciler.statuses.get("HTTPRoute blog/front")),
+        /its change of x-forwarded-for has no effect/,
+      );
+      node.remove("HTTPRoute blog/front");
+    });
+
+    once("makes the calls of a filter as the node, which the callers must list", async () => {
+      const asking =
+        "{ type: ExternalAuth, externalAuth: { protocol: HTTP, backendRef: { name: cart, port: 80 }, http: { allowedResponseHeaders: [x-caller] } } }";
+      node.apply(routeTo("tax", `{ filters: [${asking}], backendRefs: [{ name: tax, port: 80 }] }`));
+      const tax = () => send("web", `http://${clusterIPs.tax}/`);
+      await eventually(tax, has(403));
+      node.apply(
+        policy(
+          "cart",
+          `{ callers: [${account("web")}, { type: SPIFFE, spiffe: "spiffe://cluster.local/node/node-1" }] }`,
+        ),
+      );
+      assert.match(
+        headersOf(await eventually(tax, has(200)))["x-caller"] ?? "",
+        /URI=spiffe:\/\/cluster.local\/node\/node-1$/,
+      );
+      node.remove("HTTPRoute shop/tax");
+    });
+
     it("carries WebSockets", async () => {
       const answer = await send("web", { url, headers: { connection: "upgrade", upgrade: "websocket" } });
       assert.equal(statusOf(answer), 101);
@@ -214,10 +268,9 @@ endpoints: [{ addresses: [${node.network.pod("cart").address}] }]
       assert.equal(callerOf(await eventually(() => send("blog"), has(200))), "ns/blog/sa/blog");
     });
 
-    if (!isBridged)
-      it("takes calls over IPv6", async () => {
-        assert.equal(callerOf(await send("web", `http://[${clusterIPv6}]/`)), "ns/shop/sa/web");
-      });
+    once("takes calls over IPv6", async () => {
+      assert.equal(callerOf(await send("web", `http://[${clusterIPv6}]/`)), "ns/shop/sa/web");
+    });
 
     it("holds a pod in both directions until it is reported", async () => {
       assert.equal(statusOf(await send("late", { url, timeoutMs: 1_500 })), "timeout");
@@ -283,7 +336,16 @@ endpoints: [{ addresses: [${node.network.pod("cart").address}] }]
       node.apply(policy("tax", `{ callers: [${account("web")}] }`, target));
       assert.match((await node.untilProgrammed("tax")).message, /not declared as HTTP.*port 9090 of Service shop\/tax/);
       assert.equal(statusOf(await send("web", tax)), 200);
+      inPod(
+        "tax",
+        "nft",
+        "table ip seen { chain input { type filter hook input priority 0; tcp dport 8080 tcp flags syn counter; }; }",
+      );
+      const connections = () => /packets (\d+)/.exec(inPod("tax", "nft", "list table ip seen"))?.[1];
       assert.equal((await send("batch", tax)).kind, "failed");
+      assert.equal(connections(), "0");
+      assert.equal(statusOf(await send("web", tax)), 200);
+      assert.notEqual(connections(), "0");
       node.apply(policy("tax", "{ callers: [] }", target));
       await eventually(
         () => send("web", tax),
@@ -291,10 +353,25 @@ endpoints: [{ addresses: [${node.network.pod("cart").address}] }]
       );
     });
 
-    it("replaces the root without failing a request", async () => {
+    const hashOf = async () => headersOf(await send("web"))["x-forwarded-client-cert"];
+
+    once("renews the keys without failing a request", async () => {
+      const load = startLoad(() => send("web"));
+      const before = await hashOf();
+      node.ageKeys(8 * 3_600_000);
+      await node.untilApplied();
+      // More requests at once than there are connections make Envoy open new ones.
+      const slowly = () => send("web", { url, headers: { "x-delay-ms": "500" }, timeoutMs: 60_000 });
+      await until("a new certificate", async () => {
+        const answers = await Promise.all(Array.from({ length: 32 }, slowly));
+        return answers.some((answer) => headersOf(answer)["x-forwarded-client-cert"] !== before) || undefined;
+      });
+      assert.deepEqual((await load.stop()).failures, []);
+    });
+
+    once("replaces the root without failing a request", async () => {
       const next = await createRoot();
       const load = startLoad(() => send("web"));
-      const hashOf = async () => headersOf(await send("web"))["x-forwarded-client-cert"];
       const before = await hashOf();
       for (const roots of [[root, next], [next, root], [next]]) {
         node.useRoots(...roots);
@@ -321,12 +398,17 @@ endpoints: [{ addresses: [${node.network.pod("cart").address}] }]
       await eventually(() => send("web", direct("cart")), has(refused));
     });
 
-    it("lets a port leave without failing a request", async () => {
+    const untilLeft = (port: string) =>
+      until(
+        "the last step",
+        async () => (node.reconciler.translation.enrolments.ports.get(port) ? undefined : true),
+        150_000,
+      );
+
+    once("lets a port leave without failing a request", async () => {
       const load = startLoad(() => send("web"));
       node.remove("ServicePolicy shop/cart");
-      await until("the last step", async () =>
-        node.reconciler.translation.enrolments.ports.get("shop/cart|80") ? undefined : true,
-      );
+      await untilLeft("shop/cart|80");
       await node.untilApplied();
       assert.deepEqual((await load.stop()).failures, []);
       assert.equal(callerOf(await send("web")), undefined);
@@ -334,8 +416,9 @@ endpoints: [{ addresses: [${node.network.pod("cart").address}] }]
       assert.equal(statusOf(await send("web", direct("cart"))), 200);
     });
 
-    it("removes its rules after the last port, while the receiver still drains", async () => {
+    once("removes its rules after the last port, while the receiver still drains", async () => {
       node.remove("ServicePolicy shop/tax");
+      await untilLeft("shop/tax|9090");
       await node.untilRules((rules) => /chain mtls_capture {\s*}/.test(rules));
     });
 
@@ -350,6 +433,10 @@ endpoints: [{ addresses: [${node.network.pod("cart").address}] }]
       assert.equal(statusOf(await send("batch", { url: tax, timeoutMs: 60_000 })), 200);
       await node.killAgent();
       assert.equal(statusOf(await send("web", direct("tax"))), refused);
-      assert.equal(statusOf(await send("web", tax)), refused);
+      // The socket of a killed Envoy may take a connection for a moment.
+      await eventually(
+        () => send("web", tax),
+        (answer) => (answer.kind === "failed" ? has(refused)(answer) : assert.fail("a response without Envoy")),
+      );
     });
   });

@@ -10,6 +10,7 @@ export const scenarios = {
   "oom-killed-envoy": "the kernel kills an Envoy at its memory limit",
   modules: "a module arrives by the mirror, and by the agent",
   mesh: "the capture test, a guard between pods, a stall, a handover and a kill",
+  mtls: "a Service enrols, on a bridge and with probes; a handover and a kill",
   "operator-memory": "the operator serves many routes with the limit that the docs give",
   ipv6: "a request and the mesh in a cluster with IPv6 only",
 } as const;

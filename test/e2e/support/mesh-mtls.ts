@@ -113,11 +113,15 @@ status: { podIP: ${address}, podIPs: [{ ip: ${address} }, { ip: "${address6}" }]
     programmed,
     untilProgrammed: async (name, reason = "Programmed") => {
       await reconciler.settled();
-      return await until(`the reason ${reason}`, async () => {
-        const condition = programmed(name);
-        if (condition?.reason !== reason) throw new Error(JSON.stringify(condition));
-        return condition;
-      });
+      return await until(
+        `the reason ${reason}`,
+        async () => {
+          const condition = programmed(name);
+          if (condition?.reason !== reason) throw new Error(JSON.stringify(condition));
+          return condition;
+        },
+        150_000,
+      );
     },
     close: async () => {
       clearInterval(asking);

@@ -5,9 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type AdsServer, createAdsServer } from "../../../operator/src/serve/ads/index.ts";
+import { createManualClock } from "../../../operator/src/serve/ads/testing/index.ts";
 import { createDelivery } from "../../../operator/src/serve/delivery/index.ts";
 import { nodesConfiguration } from "../../../operator/src/core/ir/index.ts";
-import { silentLogger, systemClock } from "../../../operator/src/core/lib/index.ts";
+import { silentLogger } from "../../../operator/src/core/lib/index.ts";
 import {
   createNodeNetwork,
   type NodeNetwork,
@@ -30,6 +31,8 @@ export type MeshNode = {
   readonly network: NodeNetwork;
   readonly reconciler: Reconciler;
   readonly keys: IssuedKeys;
+  /** Lets time pass for the renewal of keys. */
+  readonly ageKeys: (durationMs: number) => void;
   /** Waits until Envoy has accepted all that follows from the calls so far. */
   readonly untilApplied: () => Promise<unknown>;
   /** Puts the objects of a YAML text in place of those with the same names. */
@@ -50,8 +53,8 @@ export type MeshNode = {
   readonly endAgent: (agent?: ChildProcess) => Promise<void>;
   /** Kills it and its Envoy, as the kernel does with the processes of a container. */
   readonly killAgent: () => Promise<void>;
-  /** Process IDs of the agent's Envoy. */
-  readonly envoys: () => readonly number[];
+  /** Process IDs of the agent's Envoy, or of the program that runs in its place. */
+  readonly envoys: (program?: string) => readonly number[];
   /** Ends the operator's part. */
   readonly stopOperator: () => Promise<void>;
   readonly close: () => Promise<void>;
@@ -62,7 +65,8 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
   const adsPath = join(folder, "ads.sock");
   const network = await createNodeNetwork(pods, isBridged);
   const modules = createDelivery({ logger: silentLogger, cacheFolder: join(folder, "modules") });
-  const keys = createIssuedKeys({ logger: silentLogger, clock: systemClock });
+  const keyClock = createManualClock();
+  const keys = createIssuedKeys({ logger: silentLogger, clock: keyClock });
   const ads: AdsServer = createAdsServer({
     logger: silentLogger,
     ...modules.serving,
@@ -92,7 +96,8 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
     await ads.close(0);
   };
   const envoy = await envoyBinary();
-  const envoys = () => childrenOf(agents.at(-1)?.pid).filter((pid) => programOf(pid) === "envoy");
+  const envoys = (program = "envoy") =>
+    childrenOf(agents.at(-1)?.pid).filter((pid) => programOf(pid)?.startsWith(program));
   async function end(signal: "SIGTERM" | "SIGKILL", child = agents.at(-1)): Promise<void> {
     if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
     const ended = new Promise((resolve) => child.once("exit", resolve));
@@ -103,6 +108,7 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
     network,
     reconciler,
     keys,
+    ageKeys: keyClock.advance,
     untilApplied: async () => {
       await reconciler.settled();
       await keys.issued();

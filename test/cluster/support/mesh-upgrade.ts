@@ -1,19 +1,13 @@
 // The mesh through an upgrade from the last release and back, under load. Operator and nodes change one after the
 // other, so that each meets the other's other release.
 import assert from "node:assert/strict";
-import { charts, imageName, loadImage, meshSettings } from "../conformance/installation.ts";
-import { route } from "../e2e/support/mesh-shop.ts";
-import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
-import { podOf, shellImage } from "../lab/testing/pod.ts";
-import { until } from "../lab/testing/until.ts";
-import { systemNamespace } from "./support/manifests.ts";
-import { ownLab } from "./support/own-lab.ts";
-import { buildReleasedVersion, releases } from "./support/released-version.ts";
-
-describeInLab("an upgrade of the mesh", function () {
-  this.timeout(30 * 60_000);
-  slow.describe("from the last release with one certificate for all nodes", describeUpgrade);
-});
+import { charts, imageName, loadImage, meshSettings } from "../../conformance/installation.ts";
+import { route } from "../../e2e/support/mesh-shop.ts";
+import { podOf, shellImage } from "../../lab/testing/pod.ts";
+import { until } from "../../lab/testing/until.ts";
+import { systemNamespace } from "./manifests.ts";
+import { ownLab } from "./own-lab.ts";
+import { buildReleasedVersion, releases } from "./released-version.ts";
 
 const patienceMs = 360_000;
 const nodes = `${systemNamespace}-mesh`;
@@ -23,7 +17,7 @@ const ofOperator = "app.kubernetes.io/component notin (node,capture-test)";
 const send = "curl -s -o /dev/null -m 30 -w '%{http_code} %header{x-route}\\n' http://cart.shop/";
 const client = (name: string) => podOf({ name, script: "sleep infinity", spec: { terminationGracePeriodSeconds: 1 } });
 
-function describeUpgrade(): void {
+export function describeMeshUpgrade(): void {
   const { lab, startLab, removeLab } = ownLab("mesh-upgrade");
   let [earlier, current, clients] = ["", "", 0];
   const kubectl = (namespace: string, ...args: readonly string[]) => lab.kubectl([`--namespace=${namespace}`, ...args]);
