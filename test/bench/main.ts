@@ -15,6 +15,7 @@ import { listenerSets } from "./listener-sets.ts";
 import { benchLogin } from "./login.ts";
 import { benchModules } from "./modules.ts";
 import { benchMesh } from "./mesh.ts";
+import { benchMtls } from "./mtls.ts";
 import { runProperty } from "./property.ts";
 import { scale } from "./scale.ts";
 import { benchStandalone, type StandaloneResult } from "./standalone.ts";
@@ -40,6 +41,7 @@ if (verb === "unused") process.exit(await benchUnused(verbArgs[0]));
 if (verb === "dashboard") process.exit(await benchDashboard(...verbArgs.map(Number)));
 if (verb === "modules") process.exit(await benchModules(verbArgs.map(Number)));
 if (verb === "mesh") process.exit(await benchMesh());
+if (verb === "mtls") process.exit(await benchMtls(verbArgs));
 if (verb === "property") process.exit(await runProperty(verbArgs));
 
 const usage = `Usage: npm run bench -- [options]
@@ -56,6 +58,7 @@ beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,
 \`npm run bench -- dashboard [routes]\`: how soon the dashboard opens, searches, explains and shows an edit.
 \`npm run bench -- modules [proxies [MiB]]\`: how soon a changed dynamic module serves, and what that costs.
 \`npm run bench -- mesh\`: latency, CPU and memory of the mesh on one node (needs root).
+\`npm run bench -- mtls [--instructions]\`: what mTLS adds to a request there.
 
   --n LIST        numbers of routes (default 10,1000,10000)
   --layout LIST   files (a route a file), one-file (all in one) (default files,one-file)
