@@ -216,21 +216,32 @@ describe("telemetry", function () {
     await apply({ tracing: traced() });
     const valid = parentOf("01");
     const invalid = ["garbage", "", valid.toUpperCase(), `${valid}-more`, `ff${valid.slice(2)}`, `${valid},${valid}`];
-    for (const traceparent of [
+    const all = [
       ...invalid,
       parentOf("01", "0".repeat(32)),
       valid.replace("00f067aa0ba902b7", "0".repeat(16)),
-    ]) {
-      const { echo } = await send(target, "/", { headers: { traceparent, tracestate: "a=1" } });
+      valid.replace("00f067aa0ba902b7", "00f067aa0ba902b"),
+      valid.replace("00f067aa0ba902b7", "00f067aa0ba902bg"),
+      valid.replace("00f067aa0ba902b7", "00f067a-0ba902b7"),
+      valid.slice(0, -1),
+      `${valid}1`,
+      `cc${valid.slice(2)}1`,
+      `cc${valid.slice(2)}-more,${valid}`,
+    ];
+    const startsAnew = async (traceparent: string) => {
+      const headers = { traceparent, tracestate: "a=1", "x-gatewright-trace": "01" };
+      const { echo } = await send(target, "/", { headers });
       const [, traceId = ""] =
         /^00-(\w{32})-\w{16}-01$/.exec(String(echo?.headers["traceparent"])) ?? assert.fail(traceparent);
       assert.ok(!traceparent.toLowerCase().includes(traceId) && !echo?.headers["tracestate"], traceparent);
       assert.ok(!(await spanOf(traceId)).parentSpanId);
-    }
-    assert.equal(
-      (await parentAtBackend({ traceparent: `cc${valid.slice(2)}-more` }))?.slice(0, 35),
-      valid.slice(0, 35),
-    );
+    };
+    await Promise.all(all.map(startsAnew));
+    for (const version of ["01", "10", "cc", "ef", "fe"])
+      for (const more of ["", "-more"]) {
+        const seen = await parentAtBackend({ traceparent: version + valid.slice(2) + more });
+        assert.equal(seen?.slice(0, 35), valid.slice(0, 35), version + more);
+      }
   });
 
   it("forwards tracestate and the request's ID, and samples its share whatever that is", async () => {
@@ -241,7 +252,8 @@ describe("telemetry", function () {
         let sampled = 0;
         for (let count = 0; count < 200; count++) {
           const seen = (await send(target, "/", { headers })).echo?.headers ?? {};
-          assert.deepEqual([seen["x-request-id"], seen["x-gatewright-trace"]], [id, undefined]);
+          const own = Object.keys(seen).filter((name) => name.startsWith("x-gatewright-"));
+          assert.deepEqual([seen["x-request-id"], own], [id, []]);
           if ("tracestate" in parent) assert.equal(seen["tracestate"], parent.tracestate);
           if (String(seen["traceparent"]).endsWith("-01")) sampled++;
         }
@@ -254,7 +266,8 @@ describe("telemetry", function () {
   const forcing = {
     "x-request-id": "00000000-0000-9000-8000-000000000000",
     "x-client-trace-id": "1",
-    "x-gatewright-trace": "0",
+    "x-gatewright-chance": "0",
+    "x-gatewright-trace": "01",
     "x-envoy-force-trace": "true",
   };
   const parents = { absent: undefined, sampled: "01", unsampled: "00" };

@@ -29,22 +29,26 @@ const sampler = (name: string, type: string, config: JsonObject): JsonObject => 
 /** The name of the early header mutation. */
 export const parentDecision = "gatewright.traceparent";
 
-/** Holds a random UUID, and then the new `traceparent`. */
+/** Holds a random UUID. */
+const chance = "x-gatewright-chance";
+
+/** Exists only for a valid parent. It holds the new flags, and then the new `traceparent`. */
 const spare = "x-gatewright-trace";
 
 const parent = 'request.headers["traceparent"]';
 
+const notZero = "0*[1-9a-f][0-9a-f]*";
+const fields = `-${notZero}-${notZero}-[0-9a-f]{2}`;
+const laterVersion = "(?:0[1-9a-f]|[1-9a-e][0-9a-f]|f[0-9a-e])";
+
 /**
- * Later versions may have more fields. One expression for digits and lengths would exceed Envoy's limit of size.
- * https://www.w3.org/TR/trace-context/#versioning-of-traceparent
+ * Later versions may have more fields. Each reading of the header costs more than a match, but one expression for digits
+ * and lengths would exceed Envoy's limit of size. https://www.w3.org/TR/trace-context/#versioning-of-traceparent
  */
 const isValid = [
   '"traceparent" in request.headers',
-  `${parent}.matches("^(?:[0-9a-f]+-){3}[0-9a-f]{2}(?:-[^,]*)?$")`,
+  `${parent}.matches("^(?:00${fields}|${laterVersion}${fields}(?:-[^,]*)?)$")`,
   `${parent}.matches("^[0-f]{2}-[0-f]{32}-[0-f]{16}-")`,
-  `(size(${parent}) == 55 || !${parent}.startsWith("00"))`,
-  `!${parent}.startsWith("ff")`,
-  ...[32, 16].map((digits) => `!${parent}.contains("-${"0".repeat(digits)}-")`),
 ].join(" && ");
 
 const isSampled = String.raw`${parent}.matches(r"^\C{54}[13579bdf]")`;
@@ -53,31 +57,33 @@ const isSampled = String.raw`${parent}.matches(r"^\C{54}[13579bdf]")`;
 function forShare(rate: number): string {
   if (rate <= 0 || rate >= 1) return String(rate >= 1);
   const bound = Math.floor(rate * 16 ** 8).toString(16);
-  return `request.headers["${spare}"] < "${bound.padStart(8, "0")}"`;
+  return `request.headers["${chance}"] < "${bound.padStart(8, "0")}"`;
 }
 
 type Mutation = Init<typeof MutationSchema>;
 
 const remove = (value: string): Mutation => ({ action: { case: "remove", value } });
 
-const set = (key: string, value: string, keepEmptyValue = false): Mutation => ({
-  action: {
-    case: "append",
-    value: { header: { key, value }, appendAction: Append.OVERWRITE_IF_EXISTS_OR_ADD, keepEmptyValue },
-  },
+/** An empty value changes nothing. */
+const set = (key: string, value: string, appendAction: Append = Append.OVERWRITE_IF_EXISTS_OR_ADD): Mutation => ({
+  action: { case: "append", value: { header: { key, value }, appendAction } },
 });
 
 /** Runs before the tracer. It writes the decision into a valid `traceparent`, and removes any other, for which Envoy would start no trace. */
 export function decideForParents({ rate, parentRate }: Tracing) {
   const share = parentRate ?? rate;
   const isTraced = parentRate === undefined ? forShare(share) : `${isSampled} && ${forShare(share)}`;
-  const decided = `%CEL(${isValid} ? ${parent} : ""):53%%CEL(${isValid} ? (${isTraced} ? "01" : "00") : "")%`;
+  const needsChance = share > 0 && share < 1;
+  // Even the shortest expression costs 4 % of a request, so there is only one.
   const mutations = [
-    ...(share > 0 && share < 1 ? [set(spare, "%UNIQUE_ID%")] : []),
-    set(spare, decided, true),
+    ...(needsChance ? [set(chance, "%UNIQUE_ID%")] : []),
+    remove(spare),
+    set(spare, `%CEL(${isValid} ? (${isTraced} ? "01" : "00") : "")%`),
+    set(spare, `%REQ(traceparent):53%%REQ(${spare})%`, Append.OVERWRITE_IF_EXISTS),
     remove("traceparent"),
     set("traceparent", `%REQ(${spare})%`),
     remove(spare),
+    ...(needsChance ? [remove(chance)] : []),
   ];
   return { name: parentDecision, typedConfig: packAny(HeaderMutationSchema, { mutations }) };
 }
