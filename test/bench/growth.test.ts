@@ -19,6 +19,8 @@ import {
   service,
   services,
 } from "./cluster/objects.ts";
+import { assertWithin, type Budget } from "./counts/budget.ts";
+import { changeBudgets } from "./counts/budgets.ts";
 import { listenerSet, routeOf, secretOf, sharedGateway, tenantOf } from "./tenants.ts";
 
 const proxy = `${namespace}/${gatewayName}`;
@@ -91,7 +93,7 @@ type Edit = {
   readonly name: string;
   readonly changes: readonly Change[];
   readonly resources: number;
-  readonly maxBytes: number;
+  readonly budgets: Readonly<Record<"computations" | "bytes", Budget>>;
   readonly statuses: readonly string[];
 };
 
@@ -104,50 +106,56 @@ const edits: readonly Edit[] = [
     name: "a new route",
     changes: [put(route("new"))],
     resources: 1,
-    maxBytes: 215,
+    budgets: changeBudgets.newRoute,
     statuses: [ofGateway, ofRoute("new")],
   },
   {
     name: "a route for all hosts, whose own rules take every request",
     changes: [put(route("all", { host: "*.example.com" }))],
     resources: 2,
-    maxBytes: 438,
+    budgets: changeBudgets.wildcardRoute,
     statuses: [ofGateway, ofRoute("all")],
   },
   {
     name: "another header of a route",
     changes: [put(route("r7", { version: "1" }), 2)],
     resources: 1,
-    maxBytes: 212,
+    budgets: changeBudgets.changedRoute,
     statuses: [ofRoute("r7")],
   },
   {
     name: "a route that goes to another Service, known but not yet used",
     changes: [put(route("r8", { backend: "app-b" }), 2)],
     resources: 3,
-    maxBytes: 738,
+    budgets: changeBudgets.newBackend,
     statuses: [ofRoute("r8")],
   },
   {
     name: "another port of the backends of all routes",
     changes: [put(endpointSlice("app-a", port + 1))],
     resources: 1,
-    maxBytes: 41,
+    budgets: changeBudgets.changedEndpoint,
     statuses: [],
   },
   {
     name: "an annotation, from which nothing follows",
     changes: [put({ ...route("r9"), metadata: { ...route("r9").metadata, labels: { a: "b" } } })],
     resources: 0,
-    maxBytes: 0,
+    budgets: changeBudgets.changedLabel,
     statuses: [],
   },
-  { name: "what is there already", changes: [put(route("r10"))], resources: 0, maxBytes: 0, statuses: [] },
+  {
+    name: "what is there already",
+    changes: [put(route("r10"))],
+    resources: 0,
+    budgets: changeBudgets.sameRoute,
+    statuses: [],
+  },
   {
     name: "a route that goes",
     changes: [gone(route("new"))],
     resources: 1,
-    maxBytes: 0,
+    budgets: changeBudgets.removedRoute,
     statuses: [ofGateway, ofRoute("new")],
   },
 ];
@@ -177,14 +185,14 @@ describe("cost follows the change", () => {
     }
   });
 
-  for (const { name, resources, maxBytes, statuses } of edits)
+  for (const { name, resources, budgets, statuses } of edits)
     it(`of ${name}: as much among 1,000 routes as among 100`, () => {
       const few = costs.get(name)?.get(100);
       const many = costs.get(name)?.get(1_000);
       assert.ok(few && many);
       assert.deepEqual(many, few);
-      assert.ok(many.computations <= 40, `${many.computations} computations`);
-      assert.ok(many.bytes <= maxBytes, `${many.bytes} bytes`);
+      assertWithin("computations", many.computations, budgets.computations);
+      assertWithin("bytes", many.bytes, budgets.bytes);
       assert.equal(many.resources, resources);
       assert.deepEqual(many.statuses, statuses.toSorted());
     });

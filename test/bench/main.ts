@@ -7,12 +7,13 @@ import { benchChain } from "./chain.ts";
 import { benchChecks } from "./check.ts";
 import { benchCluster } from "./cluster/main.ts";
 import { runComparison } from "./comparison.ts";
+import { countRequests } from "./counts/requests.ts";
+import { benchUnused } from "./counts/unused.ts";
 import { benchDashboard } from "./dashboard.ts";
 import { benchEndpoints } from "./endpoints.ts";
 import { failover } from "./failover/index.ts";
 import { benchImport } from "./import.ts";
 import { listenerSets } from "./listener-sets.ts";
-import { benchLogin } from "./login.ts";
 import { benchModules } from "./modules.ts";
 import { benchMesh } from "./mesh.ts";
 import { benchMtls } from "./mtls.ts";
@@ -20,7 +21,6 @@ import { runProperty } from "./property.ts";
 import { scale } from "./scale.ts";
 import { benchStandalone, type StandaloneResult } from "./standalone.ts";
 import { traffic } from "./traffic/index.ts";
-import { benchUnused } from "./unused.ts";
 
 if (process.argv[2] === "check") process.exit(await benchChecks(process.argv[3]));
 if (process.argv[2] === "explain")
@@ -36,7 +36,10 @@ if (verb === "endpoints") {
 }
 if (verb === "import") process.exit(await benchImport());
 if (verb === "chain") process.exit(await benchChain(verbArgs));
-if (verb === "login") process.exit(await benchLogin(verbArgs[0]));
+if (verb === "requests") {
+  console.table(await countRequests(verbArgs[0]));
+  process.exit(0);
+}
 if (verb === "unused") process.exit(await benchUnused(verbArgs[0]));
 if (verb === "dashboard") process.exit(await benchDashboard(...verbArgs.map(Number)));
 if (verb === "modules") process.exit(await benchModules(verbArgs.map(Number)));
@@ -50,7 +53,7 @@ Measures standalone mode with a real Envoy: start-up, and edits of one route amo
 beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,10000]\`: \`gatewright check\` of so many routes. Likewise \`explain\`.
 \`npm run bench -- endpoints [routes [created a second [changes]]]\`: how soon a changed endpoint is served while routes are created.
 \`npm run bench -- chain [--instructions]\`: what each part of our configuration costs Envoy for a request.
-\`npm run bench -- login [commit]\`: the instructions of a logged-in request, with these sources or those of a commit.
+\`npm run bench -- requests [commit]\`: the instructions of a plain, guarded, logged-in and traced request, with these sources or those of a commit.
 \`npm run bench -- unused [commit]\`: those of a request without filters, also while other rules have a cache, transform and directResponse.
 \`npm run bench -- import\`: \`gatewright import\` of 5,000 Ingresses, and a replay of 10,000 log lines.
 \`npm run bench -- traffic --help\`: requests, also while things change. \`npm run bench -- listener-sets --help\`: 2,500 ListenerSets.

@@ -35,6 +35,12 @@ export async function startBareEnvoy(
   return { pid: program.pid, ports, [Symbol.asyncDispose]: stop };
 }
 
+/** A listener like its first, for an Envoy that also serves a Gateway. */
+export const bareResources = (port: number, backendPort: number) => ({
+  listeners: [listener(port, allTo("bare"))],
+  clusters: [cluster("bare", "127.0.0.1", backendPort)],
+});
+
 const bareRoute = (backend: string, version = "0") => ({
   match: { prefix: "/" },
   route: { cluster: backend },
@@ -77,9 +83,9 @@ function tls() {
   return { transport_socket: { name: "tls", typed_config: context } };
 }
 
-const cluster = (name: string) => ({
+const cluster = (name: string, address = hostAddress, port = podPort) => ({
   name,
-  load_assignment: { cluster_name: name, endpoints: [{ lb_endpoints: [{ endpoint: socket(hostAddress, podPort) }] }] },
+  load_assignment: { cluster_name: name, endpoints: [{ lb_endpoints: [{ endpoint: socket(address, port) }] }] },
 });
 
 const http2 = {

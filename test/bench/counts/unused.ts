@@ -1,8 +1,8 @@
 // The instructions of a request whose rule has no filters, before and after other rules get some.
-import { allowingClass, atPath, filterRef, httpFilter, rules, typedFilter } from "../e2e/support/filters.ts";
-import { httpGateway, httpRoute, joinDocuments, service } from "../e2e/support/manifests.ts";
-import { eventually } from "../support/http-client.ts";
-import { startCountedGateway } from "./counted-gateway.ts";
+import { allowingClass, atPath, filterRef, httpFilter, rules, typedFilter } from "../../e2e/support/filters.ts";
+import { httpGateway, httpRoute, joinDocuments, service } from "../../e2e/support/manifests.ts";
+import { eventually } from "../../support/http-client.ts";
+import { patience, startCountedGateway } from "./counted-gateway.ts";
 
 const backendRefs = [{ name: "app", port: 80 }];
 const names = ["cache", "transform", "answer"];
@@ -37,15 +37,15 @@ export async function benchUnused(commit?: string): Promise<number> {
     "routes.yaml": routes(false),
   });
   const { port, gateway, count } = await startCountedGateway(started, filesFor, commit);
-  const [target, patience] = [{ port, host: "b.test" }, { withinMs: 600_000 }];
+  const target = { port, host: "b.test" };
   await eventually(target, "/", ({ status }) => status === 200, patience);
-  await count("no rule has filters", "a.test");
-  await count("the same (noise)", "b.test");
+  console.log(`no rule has filters: ${await count("a.test")} instructions`);
+  console.log(`the same (noise): ${await count("b.test")} instructions`);
   if (commit !== undefined) return 0;
   await gateway.write("routes.yaml", routes(true));
   await eventually(target, "/answer", ({ body }) => body === "answer", patience);
-  await count("rules of another host have them", "a.test");
-  await count("other rules of its host have them", "b.test");
-  await count("a hit of the cache", "b.test", { path: "/cache" });
+  console.log(`rules of another host have them: ${await count("a.test")} instructions`);
+  console.log(`other rules of its host have them: ${await count("b.test")} instructions`);
+  console.log(`a hit of the cache: ${await count("b.test", { path: "/cache" })} instructions`);
   return 0;
 }

@@ -1,0 +1,49 @@
+// The costs that the gate holds the product to: docs/adr/0114-the-gate-counts-costs.md
+import type { Budget } from "./budget.ts";
+import type { RequestKind } from "./requests.ts";
+
+/**
+ * Envoy's instructions beyond those of a request to a bare listener in the same process. The margins of the first two are
+ * half of what the cheapest filter costs. Those of the others allow for the C library, since their requests copy more bytes.
+ */
+export const requestBudgets: Readonly<Record<Exclude<RequestKind, "bare">, Budget>> = {
+  plain: { figure: 2_700, margin: 1_400, why: "the protections of every request, and the empty entries of the chain" },
+  guarded: { figure: 12_600, margin: 1_400, why: "rbac in a list, and the checks of path and method that guards need" },
+  withToken: { figure: 80_300, margin: 3_000, why: "jwt_authn with a cached token, between two scripts" },
+  loggedIn: { figure: 222_200, margin: 5_000, why: "oauth2, jwt_authn with a cached token, and two scripts" },
+  traced: { figure: 36_600, margin: 2_000, why: "a span that is not sampled, a UUID and one CEL expression" },
+  tracedWithParent: { figure: 62_600, margin: 3_000, why: "the same, and two matches of traceparent" },
+};
+
+const code = (modules: number, kilobytes: number, why: string) => ({
+  modules: { figure: modules, margin: Math.round(modules / 20), why },
+  kilobytes: { figure: kilobytes, margin: Math.round(kilobytes / 20), why },
+});
+
+/** The code that these files below operator/src load, with a margin of 5 %. */
+export const startBudgets = {
+  "commands/cli/index.ts": code(102, 194, "the options of all commands"),
+  "commands/operator/index.ts": code(
+    1_541,
+    3_082,
+    "translation, Envoy's messages, the xDS server and the API's client",
+  ),
+  "commands/cli/run-check.ts": code(1_218, 2_823, "translation, Envoy's messages, YAML, and the schemas of the CRDs"),
+};
+
+const change = (computations: number, bytes: number, why: string) => ({
+  computations: { figure: computations, margin: 2, why },
+  bytes: { figure: bytes, margin: 0, why },
+});
+
+/** Keys that the tables compute again, and bytes of the resources that Envoy gets. */
+export const changeBudgets = {
+  newRoute: change(15, 215, "one virtual host, and two statuses"),
+  wildcardRoute: change(17, 438, "two virtual hosts, and two statuses"),
+  changedRoute: change(10, 212, "one virtual host, and one status"),
+  newBackend: change(20, 738, "a virtual host, a cluster and its endpoints"),
+  changedEndpoint: change(3, 41, "the endpoints of one cluster"),
+  changedLabel: change(4, 0, "the tables that read the route"),
+  sameRoute: change(0, 0, "the store drops an equal object"),
+  removedRoute: change(4, 0, "the removal of a virtual host, and two statuses"),
+};

@@ -1,0 +1,65 @@
+// Counts the instructions of a request in an Envoy under Valgrind, which shows it the same processor on every x86-64 machine with AVX2.
+import assert from "node:assert/strict";
+import { createReadStream } from "node:fs";
+import { readFile, stat } from "node:fs/promises";
+import { Agent } from "node:http";
+import { text } from "node:stream/consumers";
+import { mustRun } from "../../lab/run-command.ts";
+import { send, type Target } from "../../support/http-client.ts";
+
+/**
+ * The start of a shell command that runs Envoy, and writes into the folder. A thread appends its count to a file whenever
+ * it writes to a socket, so the file is complete when a response arrives.
+ */
+export const underValgrind = (folder: string): string =>
+  [
+    `echo $$ > '${folder}/pid'; exec valgrind --quiet --tool=callgrind --instr-atstart=no --separate-threads=yes`,
+    "--dump-before=send --dump-before=writev --combine-dumps=yes --dump-line=no",
+    `'--callgrind-out-file=${folder}/counts' '--vgdb-prefix=${folder}/vgdb'`,
+  ].join(" ");
+
+/** Parts of a bootstrap. The watchdog's timer wakes the worker, which on a busy machine would happen during every request. */
+export const slowTimers = {
+  stats_flush_interval: "299s",
+  watchdogs: Object.fromEntries(
+    ["main_thread_watchdog", "worker_watchdog"].map((name) => [
+      name,
+      { miss_timeout: "3600s", megamiss_timeout: "3600s", kill_timeout: "3600s" },
+    ]),
+  ),
+};
+
+export type CountedRequest = Target & { readonly path?: string; readonly headers?: Readonly<Record<string, string>> };
+
+const requests = 30;
+
+/**
+ * Sends requests one at a time, and returns the count of the cheapest. A timer, a new connection or a garbage collection
+ * only ever adds to a request.
+ */
+export async function countInstructions(folder: string, request: CountedRequest): Promise<number> {
+  const { host, path = "/", headers = {} } = request;
+  const pid = (await readFile(`${folder}/pid`, "utf8")).trim();
+  await mustRun(["vgdb", `--vgdb-prefix=${folder}/vgdb`, `--pid=${pid}`, "instrumentation", "on"]);
+  const file = `${folder}/counts`;
+  const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+  const ends: number[] = [];
+  try {
+    while (ends.length <= requests) {
+      const { status, body } = await send(request, path, { agent, headers, timeoutMs: 300_000 });
+      // A refused request would be cheap.
+      assert.equal(status, 200, `${host}${path}: ${body}`);
+      ends.push((await stat(file)).size);
+    }
+  } finally {
+    agent.destroy();
+  }
+  const counts: number[] = [];
+  for (const [at, start] of ends.slice(0, -1).entries()) {
+    const end = ends[at + 1] ?? start;
+    assert.ok(end > start, "Valgrind has not seen Envoy write a response");
+    const parts = (await text(createReadStream(file, { start, end: end - 1 }))).matchAll(/^totals: (\d+)$/gm);
+    counts.push([...parts].reduce((sum, [, count]) => sum + Number(count), 0));
+  }
+  return Math.min(...counts);
+}

@@ -1,0 +1,109 @@
+// The instructions that each kind of request takes in Envoy.
+import { once } from "node:events";
+import { createServer } from "node:http2";
+import type { AddressInfo } from "node:net";
+import { allowingClass, filterRef, rules, typedFilter } from "../../e2e/support/filters.ts";
+import { httpGateway, httpRoute, joinDocuments, service } from "../../e2e/support/manifests.ts";
+import { type Answer, eventually } from "../../support/http-client.ts";
+import { startHttpServer } from "../../support/http-server.ts";
+import { makeSigningKey } from "../../support/key-provider.ts";
+import { patience, startCountedGateway } from "./counted-gateway.ts";
+
+export type RequestKind = "bare" | "plain" | "guarded" | "withToken" | "loggedIn" | "traced" | "tracedWithParent";
+
+const cookiesOf = ({ headers }: Answer) =>
+  [headers["set-cookie"] ?? []]
+    .flat()
+    .map((line) => line.replace(/;.*/, ""))
+    .filter((cookie) => !/^[^=]*=(deleted)?$/.test(cookie))
+    .join("; ");
+
+function manifests(port: number, backendPort: number, issuer: string): string {
+  const filters = {
+    guard: { rbac: { action: "DENY", policies: [{ name: "range", principals: [{ cidr: "192.0.2.0/24" }] }] } },
+    token: { jwt: { providers: [{ name: "main", issuer, audiences: ["app"] }] } },
+    login: { oidc: { issuer, clientID: "app", clientSecretFrom: { name: "sso" } } },
+  };
+  const route = (name: string, ...refs: readonly object[]) =>
+    httpRoute(name, `${name}.test`, rules({ filters: refs, backendRefs: [{ name: "app", port: 80 }] }));
+  const metadata = { name: "sso", namespace: "team-a" };
+  return joinDocuments(
+    httpGateway(port),
+    service("app", [{ port: backendPort }]),
+    JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata, stringData: { "client-secret": "secret" } }),
+    route("plain"),
+    ...Object.entries(filters).flatMap(([name, spec]) => [typedFilter(name, spec), route(name, filterRef(name))]),
+  );
+}
+
+/** What each request pays so that some can be sampled. The span of one that is would be sent at any later time. */
+function tracingClass(collectorPort: number): string {
+  const provider = { backendRef: { name: "collector", port: 80 } };
+  const tracing = { mode: "Enabled", provider, samplingRate: { numerator: 1, denominator: 1_000_000 } };
+  return joinDocuments(
+    allowingClass([], { telemetry: { tracing } }),
+    service("collector", [{ port: collectorPort }], "gatewright-system"),
+  );
+}
+
+/** One document serves for discovery, keys and tokens. */
+async function startProvider() {
+  const key = makeSigningKey("one", "RS256");
+  const server = await startHttpServer((_, response) => response.end(JSON.stringify(document)));
+  const issuer = `http://127.0.0.1:${server.port}`;
+  const token = key.tokenOf({ iss: issuer, aud: "app", sub: "ann", exp: Math.round(Date.now() / 1_000) + 86_400 });
+  const endpoints = ["jwks_uri", "authorization_endpoint", "token_endpoint", "end_session_endpoint"];
+  const document = {
+    ...Object.fromEntries(["issuer", ...endpoints].map((name) => [name, issuer])),
+    keys: [key.jwk],
+    access_token: token,
+    id_token: token,
+    refresh_token: "refresh",
+    expires_in: 86_400,
+  };
+  return { issuer, token, close: server.close };
+}
+
+/** Takes spans, and drops them. */
+async function startCollector(started: AsyncDisposableStack): Promise<number> {
+  const server = createServer(({ stream }) => {
+    const status = { "content-type": "application/grpc", "grpc-status": "0" };
+    stream.resume().on("end", () => stream.destroyed || stream.respond(status, { endStream: true }));
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  started.defer(() => void server.close());
+  return (server.address() as AddressInfo).port;
+}
+
+/** Measures the sources of `commit`, or else these. */
+export async function countRequests(commit?: string): Promise<Readonly<Record<RequestKind, number>>> {
+  await using started = new AsyncDisposableStack();
+  const provider = await startProvider();
+  started.defer(provider.close);
+  const collectorPort = await startCollector(started);
+  const filesFor = (port: number, backendPort: number) => ({
+    "class.yaml": allowingClass([]),
+    "all.yaml": manifests(port, backendPort, provider.issuer),
+  });
+  const { port, gateway, count, countBare } = await startCountedGateway(started, filesFor, commit);
+  const answer = (host: string, path: string, status: number, headers: Record<string, string>) =>
+    eventually({ port, host }, path, (got) => got.status === status, { headers, ...patience });
+
+  const start = await answer("login.test", "/", 302, { accept: "text/html" });
+  const state = /state=([^&]+)/.exec(String(start.headers["location"]))?.[1];
+  const callback = `/oauth2/login/callback?code=1&state=${state}`;
+  const session = { cookie: cookiesOf(await answer("login.test", callback, 302, { cookie: cookiesOf(start) })) };
+  const bearer = { authorization: `Bearer ${provider.token}` };
+  await answer("token.test", "/", 200, bearer);
+  const counts = {
+    bare: await countBare(),
+    plain: await count("plain.test"),
+    guarded: await count("guard.test"),
+    withToken: await count("token.test", { headers: bearer }),
+    loggedIn: await count("login.test", { headers: session }),
+  };
+  await gateway.write("class.yaml", tracingClass(collectorPort));
+  await eventually({ port, host: "plain.test" }, "/headers", ({ body }) => body.includes("traceparent"), patience);
+  const headers = { traceparent: `00-${"a".repeat(32)}-${"b".repeat(16)}-01` };
+  return { ...counts, traced: await count("plain.test"), tracedWithParent: await count("plain.test", { headers }) };
+}
