@@ -17,6 +17,8 @@ export type Comparison = {
   readonly labels: Readonly<Record<SideName, string>>;
   /** A smoke run has a hundredth of them. */
   readonly routes: number;
+  /** A smaller number of routes with which each turn is repeated, to show how costs grow. */
+  readonly fewerRoutes?: number;
   /** About how long a turn takes. */
   readonly seconds: (side: SideName) => number;
   /** Builds what the turns need while there is a network, and returns the function that measures one. */
@@ -76,14 +78,14 @@ export async function runComparison(comparison: Comparison, args: readonly strin
     return 0;
   }
   if (options.report) return await writePage(comparison, options.out);
-  const { name, routes, seconds } = comparison;
+  const { name, seconds } = comparison;
   const measureTurn = await comparison.prepare(options.smoke);
   return await runBenchmark(
     {
       sides: options.sides,
       rounds: options.rounds,
       out: options.out,
-      counts: [options.smoke ? routes / 100 : routes],
+      counts: countsOf(comparison).map((routes) => (options.smoke ? routes / 100 : routes)),
       isSmoke: options.smoke,
       isFresh: options.fresh,
       ofSources: options.sources,
@@ -98,10 +100,14 @@ export async function runComparison(comparison: Comparison, args: readonly strin
   );
 }
 
-async function writePage({ name, routes, labels, parts }: Comparison, out: string): Promise<number> {
+const countsOf = ({ routes, fewerRoutes }: Comparison): readonly number[] =>
+  fewerRoutes === undefined ? [routes] : [fewerRoutes, routes];
+
+async function writePage(comparison: Comparison, out: string): Promise<number> {
+  const { name, labels, parts } = comparison;
   const results = await readResults([out]);
   const cells = results.flatMap((one) => one.cells);
-  if (cells.some((cell) => cell.routes !== routes)) {
+  if (cells.some((cell) => !countsOf(comparison).includes(cell.routes))) {
     console.error(`${out} has results of a smoke run, which do not belong on the page`);
     return 1;
   }

@@ -18,6 +18,7 @@ import { benchModules } from "./modules.ts";
 import { benchMesh } from "./mesh.ts";
 import { benchMtls } from "./mtls.ts";
 import { runProperty } from "./property.ts";
+import { publicBenchmark } from "./public/index.ts";
 import { scale } from "./scale.ts";
 import { benchStandalone, type StandaloneResult } from "./standalone.ts";
 import { traffic } from "./traffic/index.ts";
@@ -27,7 +28,7 @@ if (process.argv[2] === "explain")
   process.exit(await benchChecks(process.argv[3], ["explain", "http://r0.example.com/"]));
 const [verb, ...verbArgs] = process.argv.slice(2);
 if (verb === "cluster") process.exit(await benchCluster(verbArgs));
-const comparison = [traffic, listenerSets, scale, failover].find(({ name }) => name === verb);
+const comparison = [traffic, listenerSets, scale, failover, publicBenchmark].find(({ name }) => name === verb);
 if (comparison !== undefined) process.exit(await runComparison(comparison, verbArgs));
 if (verb === "endpoints") {
   const [routes = 1000, perSecond = 50, changes = 60] = verbArgs.map(Number);
@@ -58,6 +59,7 @@ beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,
 \`npm run bench -- import\`: \`gatewright import\` of 5,000 Ingresses, and a replay of 10,000 log lines.
 \`npm run bench -- traffic --help\`: requests, also while things change. \`npm run bench -- listener-sets --help\`: 2,500 ListenerSets.
 \`npm run bench -- scale --help\`: 100,000 routes and 50,000 endpoints. \`npm run bench -- failover --help\`: a primary dies and returns.
+\`npm run bench -- public --help\`: the tests of gateway-api-bench, beside Envoy Gateway and Traefik.
 \`npm run bench -- dashboard [routes]\`: how soon the dashboard opens, searches, explains and shows an edit.
 \`npm run bench -- modules [proxies [MiB]]\`: how soon a changed dynamic module serves, and what that costs.
 \`npm run bench -- mesh\`: latency, CPU and memory of the mesh on one node (needs root).

@@ -1,6 +1,6 @@
 // One Gateway with 100,000 routes and 50,000 endpoints: its cold start, memory and edits.
 import { askUntil, isOk } from "./cluster/asking.ts";
-import type { CellOptions, Outcome } from "./cluster/cell.ts";
+import type { Cell, CellOptions, Outcome } from "./cluster/cell.ts";
 import { inParallel } from "./cluster/cluster-writer.ts";
 import { loadRoutes, statusOf } from "./cluster/load.ts";
 import {
@@ -13,7 +13,9 @@ import {
   versionHeader,
 } from "./cluster/objects.ts";
 import { pause, until } from "./cluster/program.ts";
-import { labels } from "./cluster/report-rows.ts";
+import { spreadOf } from "./cluster/report-figures.ts";
+import { labels, mebibytes, ms } from "./cluster/report-rows.ts";
+import { table } from "./cluster/report-tables.ts";
 import { seedObjects, untilCached } from "./cluster/seed.ts";
 import { openSession, type Session } from "./cluster/session.ts";
 import { formatSteps, measureMean } from "./cluster/steps.ts";
@@ -24,6 +26,11 @@ const endpointsPerService = 100;
 const edits = 10;
 const patience = { withinMs: 900_000, everyMs: 10 };
 const anything = () => true;
+const [fewerRoutes, mostRoutes] = [10_000, 100_000];
+const maxGrowth = 12;
+
+/** The rule of docs/performance/scale.md. */
+const limitMiB = (routes: number): number => 256 + (15 * routes) / 1024;
 
 /** Nothing listens at these addresses, and no request is sent to their routes. */
 const sliceOf = (at: number): KubernetesObject => ({
@@ -44,7 +51,7 @@ async function populate(session: Session, routes: number): Promise<void> {
   await session.stopSide();
   await session.stopEnvoy();
   session.watch.close();
-  const services = Array.from({ length: routes / routesPerService }, (_, at) => at);
+  const services = Array.from({ length: Math.ceil(routes / routesPerService) }, (_, at) => at);
   await inParallel(services, 8, async (at) => {
     await writer.create(service(`app-${at}`));
     await writer.create(sliceOf(at));
@@ -66,7 +73,7 @@ async function isIdle(session: Session): Promise<boolean> {
 
 async function measureTurn({ side, routes, workFolder, report }: CellOptions, outcomes: Outcome[]): Promise<void> {
   await using started = new AsyncDisposableStack();
-  const session = await openSession(side, { folder: workFolder, report });
+  const session = await openSession(side.limitedTo?.(limitMiB(routes)) ?? side, { folder: workFolder, report });
   started.defer(session.close);
   const { writer, backends } = session;
   const step = async (workload: keyof typeof steps, count: number, work: () => Promise<unknown>) => {
@@ -97,13 +104,38 @@ async function measureTurn({ side, routes, workFolder, report }: CellOptions, ou
 
 const steps = { start: "cold start", route: "a changed route", endpoint: "a changed endpoint" };
 
+const growing = [
+  ["cold start", "ms", ms],
+  ["control plane peak memory", "sideMiB", mebibytes],
+  ["Envoy peak memory", "envoyMiB", mebibytes],
+] as const;
+
+function formatGrowth(cells: readonly Cell[]): string {
+  const lines = growing.map(([title, figure, format]) => {
+    const [few = Number.NaN, many = Number.NaN] = [fewerRoutes, mostRoutes].map((routes) => {
+      const outcomes = cells.flatMap((cell) => (cell.routes === routes ? cell.outcomes : []));
+      const values = outcomes.flatMap(({ workload, figures }) => (workload === "start" ? (figures[figure] ?? []) : []));
+      return spreadOf(values)?.median;
+    });
+    return [title, format(few), format(many), (many / few).toFixed(1), many <= maxGrowth * few ? "yes" : "**no**"];
+  });
+  return table(["", "10,000 routes", "100,000 routes", "factor", `at most ${maxGrowth}`], lines);
+}
+
 export const scale: Comparison = {
   name: "scale",
   summary: "Measures one Gateway with 100,000 routes and 50,000 endpoints: cold start, memory and edits.",
   sides: ["ours"],
   labels,
-  routes: 100_000,
+  routes: mostRoutes,
+  fewerRoutes,
   seconds: () => 200,
   prepare: () => Promise.resolve(measureTurn),
-  parts: (cells) => ({ figures: formatSteps(steps, cells) }),
+  parts: (cells) => ({
+    figures: formatSteps(
+      steps,
+      cells.filter(({ routes }) => routes === mostRoutes),
+    ),
+    growth: formatGrowth(cells),
+  }),
 };

@@ -1,40 +1,20 @@
 // The programs of a release, and an npm registry on loopback. They are installed once, in the user's cache.
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
-import { withLock } from "../../codegen/src/run/lock.ts";
-import { userCacheFolder } from "../../operator/src/core/lib/index.ts";
-import { mustRun } from "../lab/run-command.ts";
 import { until } from "../lab/testing/until.ts";
 import { freePort } from "./free-port.ts";
+import { fromCondaForge, installOnce } from "./install-once.ts";
 
 export const releaseTools = ["actionlint=1.7.12", "cosign=3.0.4", "kubernetes-helm=4.2.0"];
 const verdaccio = "verdaccio@6.10.4";
-
-async function installOnce(name: string, commandFor: (folder: string) => readonly string[]): Promise<string> {
-  const folder = path.join(userCacheFolder(process.env), "tools", name.replaceAll(/[^\w.]+/g, "-"));
-  const done = path.join(folder, "installed");
-  await withLock(
-    `${folder}.lock`,
-    () => undefined,
-    async () => {
-      if (existsSync(done)) return;
-      await mustRun(commandFor(folder));
-      await writeFile(done, "");
-    },
-  );
-  return folder;
-}
 
 /** Returns a PATH with actionlint, cosign and Helm, or undefined on a machine that has neither them nor micromamba. */
 export async function pathWithReleaseTools(): Promise<string | undefined> {
   const has = (program: string) => spawnSync(program, ["--help"]).error === undefined;
   if (!has("micromamba")) return ["actionlint", "cosign", "helm"].every(has) ? process.env["PATH"] : undefined;
-  const create = ["micromamba", "create", "--yes", "--quiet", "--channel=conda-forge", ...releaseTools];
-  const folder = await installOnce(releaseTools.join(), (prefix) => [...create, `--prefix=${prefix}`]);
-  return `${path.join(folder, "bin")}${path.delimiter}${process.env["PATH"]}`;
+  return `${await fromCondaForge(releaseTools)}${path.delimiter}${process.env["PATH"]}`;
 }
 
 export type NpmRegistry = { readonly url: string; readonly npmrc: string; readonly stop: () => Promise<unknown> };

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { isSideName, type SideName, sideNames } from "./sides/side.ts";
+import { envoySides, isEnvoySide, type SideName } from "./sides/side.ts";
 import { workloads as known } from "./workload-list.ts";
 
 const workloadNames = ["W1", ...known.map(({ name }) => name), "W11"];
@@ -14,7 +14,7 @@ Compares implementations of the Gateway API: a Kubernetes API server without a c
 Needs Linux, and root or unprivileged user namespaces. Programs are built once, from their sources. An interrupted run resumes
 if it is started again with the same options.
 
-  --impl LIST       any of ${sideNames.join(", ")} (default all)
+  --impl LIST       any of ${envoySides.join(", ")} (default all)
   --n LIST          numbers of routes (default 1,100,1000,5000,10000)
   --rounds N        how often each implementation has its turn (default 3)
   --workloads LIST  replaces the default workloads at each number of routes
@@ -64,7 +64,7 @@ const smoke = {
 } as const;
 
 const texts = {
-  impl: sideNames.join(","),
+  impl: envoySides.join(","),
   n: "1,100,1000,5000,10000",
   rounds: "3",
   probes: "50",
@@ -105,8 +105,8 @@ export function parseArguments(args: readonly string[]): Arguments {
     const workloads = list(given.workloads);
     const unknown = workloads.find((name) => !workloadNames.includes(name));
     if (unknown !== undefined) return wrong(`there is no workload ${unknown}`);
-    const sides = list(given.impl).filter(isSideName);
-    const stranger = list(given.impl).find((name) => !isSideName(name));
+    const sides = list(given.impl).filter(isEnvoySide);
+    const stranger = list(given.impl).find((name) => !isEnvoySide(name));
     if (stranger !== undefined) return wrong(`there is no implementation ${stranger}`);
     const counts = list(given.n).map(wholeNumber);
     const [rounds, mostChanges, repeats] = [given.rounds, given.probes, given.repeat].map(wholeNumber);

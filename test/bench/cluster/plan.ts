@@ -43,7 +43,7 @@ function usual(side: SideName, routes: number, round: number): readonly string[]
   if (side === "envoy-gateway-qps-500") return routes >= allAt && isCreated(side, routes) && round === 1 ? ["W1"] : [];
   const always = round === 1 && isCreated(side, routes) ? ["W1", "W2", "W4"] : ["W2", "W4"];
   if (routes === allAt && round > 1) return side === "null" ? [] : ["W10"];
-  if (side === "null") return always;
+  if (side === "null") return routes > mostCreated ? [...always, "W10"] : always;
   if (routes === allAt) return [...always, "W3", "W5", "W6", "W7", "W8-checked", "W12", "W10", "W11"];
   return routes === 1 || routes > mostCreated ? [...always, "W12", "W10"] : always;
 }
@@ -60,6 +60,7 @@ function secondsOf(side: SideName, routes: number, round: number): number {
     null: 0.002,
     "envoy-gateway": 0.013,
     "envoy-gateway-qps-500": 0.01,
+    traefik: 0.013,
   };
   return 30 + routes * perRoute[side] + (routes === allAt && round === 1 ? 90 : 0);
 }

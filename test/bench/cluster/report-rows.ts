@@ -166,6 +166,7 @@ export const labels: Readonly<Record<SideName, string>> = {
   "envoy-gateway": "Envoy Gateway",
   "envoy-gateway-qps-500": "Envoy Gateway, qps 500",
   null: "floor",
+  traefik: "Traefik",
 };
 
 export const colors: Readonly<Record<SideName, string>> = {
@@ -173,4 +174,5 @@ export const colors: Readonly<Record<SideName, string>> = {
   "envoy-gateway": "#d9720a",
   "envoy-gateway-qps-500": "#b88217",
   null: "#7d8590",
+  traefik: "#24a1c1",
 };

@@ -77,12 +77,11 @@ export function formatBetter(source: FigureSource, peer: SideName = "envoy-gatew
 type Limit = { readonly of?: SideName; readonly times?: number; readonly plus?: number };
 
 const targets: readonly (readonly [Shown, Limit])[] = [
-  [startAt(many), { of: "envoy-gateway", times: 1.25 }],
-  [startAt(few), { of: "envoy-gateway", times: 1.25 }],
+  [startAt(many), { of: "null", times: 1.15 }],
+  [["peak memory of a cold start", "W10", "coldPeakMiB", mebibytes, many], { plus: 250 }],
   [newRouteCpu, { of: "null", times: 3 }],
   [newRoute, { of: "null", plus: 20 }],
   [endpoint, { plus: 15 }],
-  [memory, { plus: 250 }],
   [errors, { plus: 0 }],
 ];
 

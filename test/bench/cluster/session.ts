@@ -182,7 +182,7 @@ async function openInto(
       program = undefined;
     },
     startEnvoy: async (workers) => {
-      envoy = await startEnvoy(await side.envoyOptions(bed), workers);
+      if (side.envoyOptions !== undefined) envoy = await startEnvoy(await side.envoyOptions(bed), workers);
     },
     stopEnvoy: async () => {
       await envoy?.stop();

@@ -4,7 +4,7 @@ import type { Cell } from "../cluster/cell.ts";
 import { fillParts } from "../cluster/report.ts";
 import type { Figures } from "../cluster/workload.ts";
 import { trafficParts } from "./report.ts";
-import { churnTitles, protectedName, steadyTitles } from "./scenarios.ts";
+import { churnTitles, protectedName } from "./scenarios.ts";
 
 const cell = (side: Cell["side"], scenarios: Readonly<Record<string, Figures>>): Cell => ({
   side,
@@ -36,17 +36,16 @@ describe("the report of the traffic benchmark", () => {
     assert.match(targets(cell("ours", { crash: { errors: 5, interrupted: 3 } })), /crashed pod \| 0 \| 2 \| \*\*no/);
   });
 
-  it("compares a guard with the peer's default configuration", () => {
-    const peer = cell("envoy-gateway", { guard: { cpuRatio: 1.13 }, [protectedName("guard")]: { cpuRatio: 1.3 } });
-    assert.match(targets(peer, cell("ours", { guard: { cpuRatio: 1.18 } })), /0.05 \| 1.18 \| 1.18 \| yes/);
-    assert.match(targets(peer, cell("ours", { guard: { cpuRatio: 1.19 } })), /0.05 \| 1.18 \| 1.19 \| \*\*no/);
+  it("compares tracing with the peer's default configuration", () => {
+    const peer = cell("envoy-gateway", { tracing: { cpuRatio: 1.18 }, [protectedName("tracing")]: { cpuRatio: 1.3 } });
+    assert.match(targets(peer, cell("ours", { tracing: { cpuRatio: 1.18 } })), /Gateway \| 1.18 \| 1.18 \| yes/);
+    assert.match(targets(peer, cell("ours", { tracing: { cpuRatio: 1.19 } })), /Gateway \| 1.18 \| 1.19 \| \*\*no/);
   });
 
-  it("takes a draw with the protected peer for no lead", () => {
-    const rows = Object.keys(steadyTitles);
-    const peer = cell("envoy-gateway", each(rows.map(protectedName), { cpuRatio: 1.2 }));
-    const own = cell("ours", { ...each(rows, { cpuRatio: 1.1 }), tls: { cpuRatio: 1.2 } });
-    assert.match(targets(own, peer), /same protections \| 0 \| 1 \| \*\*no/);
+  it("compares 10,000 routes with the peer that has the same protections", () => {
+    const figures = { manyRoutes: { cpuRatio: 1.09 }, [protectedName("manyRoutes")]: { cpuRatio: 1.15 } };
+    const own = cell("ours", { manyRoutes: { cpuRatio: 1.12 } });
+    assert.match(targets(own, cell("envoy-gateway", figures)), /same protections \| 1.15 \| 1.12 \| yes/);
   });
 
   it("meets no target that was not measured, or only in part", () => {

@@ -92,19 +92,19 @@ const sumOf = (parts: readonly (number | undefined)[]) =>
 const faultless: readonly ChurnName[] = ["edits", "roll", "flap", "rotation", "crashRetried"];
 
 function targetsOf(cells: readonly Cell[]): readonly Target[] {
-  const cpuOf = (scenario: string, column = ours) => spreadIn(cells, column, scenario, cpuRatio);
+  const cpuOf = (scenario: string, column = ours) => spreadIn(cells, column, scenario, cpuRatio)?.median;
   // An error in any round counts.
   const worst = (scenario: ChurnName, figure: Figure) => spreadIn(cells, ours, scenario, figure)?.high;
-  const notAhead = Object.keys(steadyTitles).map((scenario) => {
-    const [own, other] = [cpuOf(scenario), cpuOf(scenario, protectedPeer)];
-    return own && other && Number(!isLess(own, other, cpuRatio));
-  });
-  const peerGuard = cpuOf("guard", peer)?.median;
   return [
-    ["CPU ÷ bare Envoy, one route", ratio, 1.07, cpuOf("http1")?.median],
-    ["… 10,000 routes", ratio, 1.1, cpuOf("manyRoutes")?.median],
-    ["… a guard: Envoy Gateway + 0.05", ratio, peerGuard && peerGuard + 0.05, cpuOf("guard")?.median],
-    ["rows of CPU without a lead over Envoy Gateway with the same protections", String, 0, sumOf(notAhead)],
+    ["CPU ÷ bare Envoy, one route", ratio, 1.07, cpuOf("http1")],
+    [
+      "… 10,000 routes: Envoy Gateway with the same protections",
+      ratio,
+      cpuOf("manyRoutes", protectedPeer),
+      cpuOf("manyRoutes"),
+    ],
+    ["… logged in", ratio, 1.55, cpuOf("oidc")],
+    ["… 1 % tracing: Envoy Gateway", ratio, cpuOf("tracing", peer), cpuOf("tracing")],
     [
       "errors while things change, or a pod crashes with `retry`",
       String,

@@ -3,6 +3,7 @@ import { createEnvoyGateway } from "./envoy-gateway.ts";
 import { createNull } from "./null.ts";
 import { createOurs } from "./ours.ts";
 import type { Side, SideName } from "./side.ts";
+import { createTraefik } from "./traefik.ts";
 
 export type SideOptions = {
   /** Default: the sources of this checkout. */
@@ -23,5 +24,7 @@ export async function createSide(name: SideName, { product, nodeFlags, report }:
       return await createEnvoyGateway(report, 500);
     case "null":
       return createNull(product);
+    case "traefik":
+      return await createTraefik();
   }
 }

@@ -25,9 +25,18 @@ export type OursOptions = {
   readonly nodeFlags?: readonly string[];
   /** The product as it is published. Default: the sources. */
   readonly product?: Product;
+  /** The memory limit of its container. Default: none. */
+  readonly limitMiB?: number;
 };
 
-export function createOurs({ nodeFlags = [], product }: OursOptions = {}): Side {
+/** The image states the heap as a share of the container's limit, which Node would take from a cgroup. */
+const nodeOptionsFor = (limitMiB: number | undefined): string | undefined =>
+  environment["NODE_OPTIONS"]?.replace(/--max-old-space-size-percentage=(\d+)/, (flag, percent) =>
+    limitMiB === undefined ? flag : `--max-old-space-size=${Math.floor((limitMiB * Number(percent)) / 100)}`,
+  );
+
+export function createOurs(options: OursOptions = {}): Side {
+  const { nodeFlags = [], product, limitMiB } = options;
   const main = product
     ? [path.join(product.folder, "operator/dist/main.js")]
     : ["--conditions=source", path.join(root, "operator/src/main.ts")];
@@ -47,7 +56,7 @@ export function createOurs({ nodeFlags = [], product }: OursOptions = {}): Side 
         logFile: path.join(bed.folder, "gatewright.log"),
         // As in a pod of the image.
         env: {
-          NODE_OPTIONS: environment["NODE_OPTIONS"],
+          NODE_OPTIONS: nodeOptionsFor(limitMiB),
           KUBERNETES_SERVICE_HOST: hostAddress,
           KUBERNETES_SERVICE_PORT: "6443",
         },
@@ -69,6 +78,7 @@ export function createOurs({ nodeFlags = [], product }: OursOptions = {}): Side 
       return program;
     },
     envoyOptions,
+    limitedTo: (mebibytes) => createOurs({ ...options, limitMiB: mebibytes }),
     ownCounters,
     heapMiB: ({ pid }) => heapAfterCollection(pid),
     headerFilter,

@@ -3,9 +3,11 @@ import type { EnvoyOptions } from "../envoy.ts";
 import type { ExtensionRef, KubernetesObject } from "../objects.ts";
 import type { Program } from "../program.ts";
 
-export const sideNames = ["ours", "envoy-gateway", "envoy-gateway-qps-500", "null"] as const;
+/** The implementations that configure an Envoy. */
+export const envoySides = ["ours", "envoy-gateway", "envoy-gateway-qps-500", "null"] as const;
+export const sideNames = [...envoySides, "traefik"] as const;
 export type SideName = (typeof sideNames)[number];
-export const isSideName = (text: string): text is SideName => sideNames.some((name) => name === text);
+export const isEnvoySide = (text: string): text is SideName => envoySides.some((name) => name === text);
 
 /** Internal counters, available only for Gatewright. */
 export type OwnCounters = { readonly computations: number; readonly resources: number; readonly pushedBytes: number };
@@ -24,8 +26,12 @@ export type Side = {
   readonly equip?: (bed: ApiBed) => Promise<void>;
   /** `settings` are added to its configuration file, if it has one. */
   readonly start: (bed: ApiBed, settings?: object) => Promise<Program>;
-  /** Resolves to Envoy's options once the implementation provides them. */
-  readonly envoyOptions: (bed: ApiBed) => Promise<EnvoyOptions>;
+  /** Resolves to Envoy's options once the implementation provides them. Absent if its own process is the proxy. */
+  readonly envoyOptions?: (bed: ApiBed) => Promise<EnvoyOptions>;
+  /** Where Prometheus scrapes a proxy that is no Envoy. */
+  readonly metricsUrl?: string;
+  /** The same implementation with the heap that it has in a container of this memory limit. */
+  readonly limitedTo?: (mebibytes: number) => Side;
   readonly ownCounters?: () => Promise<OwnCounters>;
   /** The live heap in MiB after a garbage collection, which costs the implementation CPU time. */
   readonly heapMiB?: (program: Program) => Promise<number>;

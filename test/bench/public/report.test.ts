@@ -1,0 +1,33 @@
+import assert from "node:assert/strict";
+import type { Cell } from "../cluster/cell.ts";
+import { formatPublic } from "./report.ts";
+
+const cell = (side: Cell["side"], p50Ms: number, perSecond: number): Cell => ({
+  side,
+  version: "1",
+  round: 1,
+  routes: 5_000,
+  date: "",
+  seconds: 1,
+  loadAtBegin: 0,
+  foreignShare: 0,
+  left: {},
+  outcomes: [
+    { workload: "probe", figures: { p50Ms } },
+    { workload: "traffic 16", figures: { perSecond } },
+  ],
+});
+
+describe("the report of the public benchmark", () => {
+  it("marks a peer that takes less time or answers more requests, and leaves out what was not measured", () => {
+    const lines = formatPublic([cell("ours", 20, 500), cell("envoy-gateway", 19, 600), cell("traefik", 10, 400)]).split(
+      "\n",
+    );
+    for (const line of [
+      "| a new route answers after | 20 ms | 19 ms | **10 ms** |",
+      "| requests per second, 16 at a time | 500 | **600** | 400 |",
+      "| errors while a route changes |  |  |  |",
+    ])
+      assert.ok(lines.includes(line), `${line}\nis not in\n${lines.join("\n")}`);
+  });
+});
