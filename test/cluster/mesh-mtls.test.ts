@@ -1,5 +1,6 @@
 // mTLS as the charts install it, in a lab with two nodes. Clients run on the second node; the backend and the Gateway on the first.
 import assert from "node:assert/strict";
+import { createTrust, formatTrust, type Trust } from "../../operator/src/cluster/identity/trust.ts";
 import { installGatewright } from "../conformance/installation.ts";
 import { httpFilter, stamp } from "../e2e/support/filters.ts";
 import { mustRun } from "../lab/index.ts";
@@ -165,6 +166,37 @@ function describeMtls(): void {
 
   it("publishes its roots", async () => {
     await matches(field("clustertrustbundle/gatewright.dev:mesh:roots", ".spec.trustBundle"), /BEGIN CERTIFICATE/);
+  });
+
+  slow.it("replaces the root, and with it every key, without failing a request", async () => {
+    const inSystem = (...args: readonly string[]) => lab.kubectl([`--namespace=${systemNamespace}`, ...args]);
+    const published = field("clustertrustbundle/gatewright.dev:mesh:roots", ".spec.trustBundle");
+    const hashes = () =>
+      Promise.all(["http://cart/", gateway].map(async (url) => /Hash=\w+/.exec(await curl("web", url)())?.[0]));
+    let steps = 0;
+    async function store(data: object, roots: number): Promise<void> {
+      await inSystem("patch", "secret/gatewright-mesh-ca", `--patch=${JSON.stringify({ data })}`);
+      steps++;
+      await until("both replicas have the CA", async () => {
+        const log = await inSystem("logs", "--selector=app.kubernetes.io/component=operator", "--tail=-1");
+        return log.split("the CA for the mesh has changed").length - 1 === 2 * steps || undefined;
+      });
+      await until("the roots", async () => (await published()).split("BEGIN").length - 1 === roots || undefined);
+      await hashes();
+    }
+    const [before, old, next] = [await hashes(), await published(), await createTrust(Date.now())];
+    const both: Trust = { ...next, bundle: old + next.bundle };
+    const statuses = await statusesDuring(async () => {
+      await store({ "ca.crt": formatTrust(both)["ca.crt"] }, 2);
+      await store(formatTrust(both), 2);
+      await store(formatTrust(next), 1);
+      await until(
+        "new keys",
+        async () => (await hashes()).every((hash) => hash && !before.includes(hash)) || undefined,
+      );
+    });
+    assert.deepEqual(statuses, ["200 cart"]);
+    assert.equal((await published()).trim(), next.bundle.trim());
   });
 
   slow.it("names a node whose firewall drops mTLS", async () => {
