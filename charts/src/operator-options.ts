@@ -31,7 +31,7 @@ export type OperatorOptions = {
   readonly nodeSelector?: Readonly<Record<string, string>>;
   readonly tolerations?: readonly Toleration[];
   readonly affinity?: Affinity;
-  /** For the operator's pods. They replace the chart's own annotations of the same name. */
+  /** Annotations for the operator's pods. They replace the chart's own annotations of the same name. */
   readonly podAnnotations?: Readonly<Record<string, string>>;
   readonly priorityClassName?: string;
   /** Undefined: `info`. */
@@ -76,7 +76,7 @@ export const selectorLabels = { "app.kubernetes.io/name": name, "app.kubernetes.
 
 /** Omits `app.kubernetes.io/managed-by`, by which the operator finds the objects that it has created. */
 /**
- * Cluster Autoscaler removes no node whose pods have an `emptyDir`, unless they name it here:
+ * The annotation that lets Cluster Autoscaler discard a pod's `emptyDir`. Without it, the pod's node is never removed:
  * https://github.com/kubernetes/autoscaler/blob/master/cluster-autoscaler/FAQ.md#what-types-of-pods-can-prevent-ca-from-removing-a-node
  */
 export const discardable = (volume: string) => ({

@@ -16,7 +16,10 @@ const [service, grpcPort] = ["ratelimit", 8081];
 const [store, storePort] = ["ratelimit-store", 6379];
 const healthPort = 8080;
 
-/** The operator generates it when it sees the store's Service: docs/adr/0071-the-operator-keeps-generated-secrets.md. */
+/**
+ * The operator generates this password when it sees the store's Service:
+ * docs/adr/0071-the-operator-keeps-generated-secrets.md.
+ */
 const password = { secretKeyRef: { name: `${product}-${store}`, key: "password" } };
 
 /** Limits come with each call. The service only needs their domain: it allows all requests of an unknown one. */
@@ -49,7 +52,7 @@ const selectorOf = (component: string) => ({
 type Part = {
   readonly replicas: number;
   readonly minReadySeconds?: number;
-  /** Further labels of its pods, which its Service asks for. */
+  /** Further labels of the pods, which the Service also selects by. */
   readonly marks?: Readonly<Record<string, string>>;
   readonly port: { readonly name: string; readonly port: number };
   readonly container: Omit<Container, "name">;
@@ -84,7 +87,8 @@ export class RateLimitService extends Chart {
       replicas: 1,
       // The old Valkey keeps serving its open connections while new pods of the rate limit service start.
       minReadySeconds: 20,
-      // The store of an earlier release has no password, and fails connections that send one.
+      // The Service must not select the store of an earlier release, which has no password and fails connections that
+      // send one.
       marks: { "gatewright.dev/password": "required" },
       port: { name: "valkey", port: storePort },
       container: {

@@ -5,7 +5,10 @@ import { Capability, Probe, type Workload } from "cdk8s-plus-28";
 import type { Construct } from "constructs";
 import type { OperatorOptions } from "./operator-options.ts";
 
-/** A restart would not speed up a slow start, so a container has an hour. Its other probes begin after that. */
+/**
+ * The timing of a startup probe. It allows an hour, because a restart would not speed up a slow start. The container's
+ * other probes begin once it has passed.
+ */
 export const startupTiming = (periodSeconds: number) => ({
   periodSeconds: Duration.seconds(periodSeconds),
   timeoutSeconds: Duration.seconds(30),

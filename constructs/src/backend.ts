@@ -48,7 +48,10 @@ export const Backend = {
     options: BackendOptions<Own> & { readonly port: number },
   ): Reference<Own> => ({ ...kindOf(imported), name: imported.name, ...namespaceOf(imported), ...options }),
 
-  /** It must be in the namespace of what refers to it. Synthesis writes its port only where the API requires it. */
+  /**
+   * Refers to an XBackend, which must be in the namespace of the referring object. Synthesis writes its port only where
+   * the API requires it.
+   */
   fromXBackend: <Own extends Filters = never>(
     backend: NamedObject & { readonly port: number },
     options: Omit<BackendOptions<Own>, "port"> = {},
@@ -60,7 +63,10 @@ export const Backend = {
     ...options,
   }),
 
-  /** Only for the rules of an HTTPRoute. The pool's picker chooses the pod and the port. */
+  /**
+   * Refers to an InferencePool, which only the rules of an HTTPRoute may do. The pool's picker chooses the pod and the
+   * port.
+   */
   fromInferencePool: <Own extends Filters = never>(
     pool: NamedObject,
     options: Omit<BackendOptions<Own>, "port"> = {},

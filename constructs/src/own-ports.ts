@@ -13,7 +13,7 @@ export function ownPortOf({ name, port }: { readonly name: string; readonly port
   return port;
 }
 
-/** The fields of Gatewright's kinds that have references of the Gateway API. */
+/** The fields of Gatewright's kinds whose references follow the Gateway API's rules, and so must have no port. */
 const borrowed = ["jwt", "oidc", "telemetry"];
 
 export function dropOwnPorts({ apiVersion, spec = {} }: { apiVersion: string; spec?: Record<string, unknown> }): void {

@@ -11,7 +11,10 @@ const besides: Readonly<Partial<Record<(typeof ownPackages)[number], readonly st
   "crd-types": ["src/generated/crds", "src/generated/proto/descriptors.binpb"],
 };
 
-/** Returns a hash of their sources. Constructs are compiled against `check`, which the operator does not load. */
+/**
+ * Builds our packages for the image, and returns a hash of their sources. `check` is built only because the constructs
+ * are compiled against it.
+ */
 export const buildOwnPackages = (): Promise<string> => buildPackages(["crd-types", "check", "constructs", "operator"]);
 
 export async function ownEntries(): Promise<readonly Entry[]> {

@@ -33,7 +33,7 @@ function noticeOf(home: string, bundled: readonly string[]): string {
   return [`${name} ${version} (${license})`, ...texts].join("\n\n");
 }
 
-/** Some packages state their licence only at the top of each file. */
+/** The copyright notices at the top of these files. Some packages state their licence only there. */
 const headersOf = (files: readonly string[]): string[] => [
   ...new Set(
     files.flatMap((file) => {

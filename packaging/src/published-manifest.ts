@@ -5,7 +5,10 @@ export type Manifest = {
 };
 
 const ofDevelopment = new Set(["//", "devDependencies", "scripts"]);
-/** `operator/bundle.ts` has put them into the package. Their manifests ask for a newer Node than ours, which would fail strict installations. */
+/**
+ * Whether `operator/bundle.ts` has put a dependency into the package. Sigstore's manifests ask for a newer Node than
+ * ours, which would fail strict installations.
+ */
 const isBundled = (dependency: string): boolean => dependency.startsWith("@sigstore/");
 
 /**

@@ -179,7 +179,8 @@ const valuesSchema = (image: string) => ({
   },
 });
 
-// The example is not indented, because a shell would then not find `EOF`, and kubectl would not find `---`.
+// The text that Helm prints after an installation. The example is not indented, because a shell would then not find
+// `EOF`, and kubectl would not find `---`.
 const notes = `{{- $example := first (.Values.watchNamespaces | default (list "default")) -}}
 Gatewright serves Gateways of the class {{ .Values.gatewayClass | default "that you create" }}.
 

@@ -139,7 +139,10 @@ function onlyIfSwitchedOn(line: string): string {
   return condition === undefined ? line : `{{- if ${condition} }}\n${line}\n{{- end }}`;
 }
 
-/** A mapping cannot have a key twice, so the annotations beside the mark yield to those of the value. */
+/**
+ * Omits a line with one of the chart's own annotations if the user's `podAnnotations` has the same key, since a mapping
+ * cannot have a key twice.
+ */
 function unlessAnnotated(line: string, index: number, lines: readonly string[]): string {
   const at = lines.findIndex((each) => each.includes(mark("podAnnotations")));
   const depthOf = (each: string) => each.search(/\S/);

@@ -2,12 +2,12 @@ import { byRule, errorShare, ofBackends, requestRate } from "./queries.ts";
 
 export type Panel = Graph | Table;
 
-/** The current series of a query, one in a row. */
+/** A panel that shows the current series of a query as a table, with a row for each. */
 export type Table = {
   readonly kind: "table";
   readonly title: string;
   readonly query: string;
-  /** Labels, in their order. */
+  /** The labels to show as columns, in this order. */
   readonly columns: readonly string[];
 };
 
@@ -41,7 +41,7 @@ const panel = (title: string, unit: Graph["unit"], legend: string, query: string
 });
 
 const duration = "envoy_gatewright_request_duration_milliseconds";
-/** The ten rules with the highest values. Requests that match no rule have none of its labels. */
+/** A graph of the ten rules with the highest values. Requests that match no rule lack the labels that name one. */
 function topRules(title: string, unit: Graph["unit"], query: string): Graph {
   const joined = `label_join(topk(10, ${query}), "name", "/", "route_namespace", "route_name", "rule")`;
   const named = `label_replace(${joined}, "name", "$1 rule $2", "name", "(.+/.+)/(.*)")`;

@@ -52,7 +52,9 @@ export function createResolver(...sources: Parameters<typeof resolverFor>): Back
 
 type ReaderSources = Parameters<typeof createReader>[2] & { readonly xbackends?: Table<XBackendView> };
 
-/** `xbackends` is deprecated: the reader translates XBackends itself. */
+/**
+ * Keeps the released signature. Its source `xbackends` is deprecated, since the reader now translates XBackends itself.
+ */
 export function createBackendReader(
   graph: Graph,
   store: Store,

@@ -6,7 +6,7 @@ import type { Authorities } from "../gatewayapi/trust/index.ts";
 
 export * from "../gatewayapi/policies/index.ts";
 
-// The product passes in what policies know of backends.
+// Keeps the released signatures, which lack the argument that tells policies about backends.
 
 export const createBackendTls = (
   graph: Graph,

@@ -44,7 +44,10 @@ export type Inputs = {
   readonly meshNodes?: Table<MeshNodes>;
   /** The roots of the mesh's own CA in PEM, at `nodesConfiguration`. Without them no connection with mTLS succeeds. */
   readonly meshRoots?: Table<string>;
-  /** The step that each port has reached, with its last settings, by `enrolledPortKey`. A port without an entry is enforced. */
+  /**
+   * How far each port has come in its switch to mTLS, with its last settings, by `enrolledPortKey`. For a port without
+   * an entry, mTLS is fully enforced.
+   */
   readonly enrolmentSteps?: Table<EnrolledPort>;
   /** What each node of the mesh says about mTLS, by its name. Only statuses read it. */
   readonly nodeReports?: Table<NodeReport>;
@@ -56,7 +59,9 @@ export type Inputs = {
   readonly providers?: Table<ProviderState>;
   /** The databases of classes, by `databaseKey`. None: nothing is fetched. */
   readonly databases?: Table<DatabaseState>;
-  /** At key `current`, what has replaced `sessionKey` of the settings. */
+  /**
+   * The session key, if it has changed since the start. Its entry `current` then replaces `sessionKey` of the settings.
+   */
   readonly sessionKeys?: Table<Sensitive>;
   /** Keys of TrafficExtensions whose download takes longer than other changes wait. */
   readonly slowModules?: Table<true>;
@@ -132,7 +137,7 @@ export type Placement = {
   readonly publicUdp?: Readonly<Record<number, PublicUdp>>;
   /** The running Envoys can bind no other ports than these. Undefined: any. */
   readonly onlyPorts?: readonly number[];
-  /** Where each of its Envoys has a volume. Undefined: it has no pods. */
+  /** The paths at which every Envoy of the Gateway has a volume. Undefined: the Gateway has no pods. */
   readonly mountPaths?: readonly string[];
 };
 
@@ -182,7 +187,10 @@ export function ownerOf(configuration: ConfigurationKey): string {
   return quarantineKey(kind, namespace, name);
 }
 
-/** A TrafficExtension is left out only where Envoys reject it: the owner of a Gateway may choose its image, and must not remove a guard for others. */
+/**
+ * The quarantine's key for an object in one configuration. A TrafficExtension is left out only where Envoys reject it:
+ * the owner of a Gateway may choose its image, and must not remove a guard for others.
+ */
 export const quarantineKeyIn = (object: string, proxy: ConfigurationKey): string => `${object} in ${proxy}`;
 
 export function parseQuarantineKey(text: string): {

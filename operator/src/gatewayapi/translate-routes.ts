@@ -71,7 +71,7 @@ export type RouteSide = RouteTables & {
 /** Tables that routes share with listeners. */
 export type RouteSources = {
   readonly proxies: Table<Proxy, GatewayKey>;
-  /** Read it with `meshSettingsOf`. */
+  /** The mesh's settings. Read them with `meshSettingsOf`. */
   readonly mesh: Table<MeshView>;
   readonly enrolments?: Enrolments;
   readonly routeObjects: RouteObjects;

@@ -146,11 +146,14 @@ export type Translation = {
   readonly filters: Table<FilterView>;
   /** By Gateway key. */
   readonly classFilters: Table<ClassFilters>;
-  /** By Gateway key, unless all have their defaults. Programs of earlier releases build a translation without it. */
+  /**
+   * The client settings of each Gateway, by its key, unless all settings have their defaults. It is optional because
+   * programs of earlier releases build a translation without it.
+   */
   readonly clientSettings?: Table<ClientSettings>;
   /** By BackendTLSPolicy key. */
   readonly tlsPolicies: Table<BackendTlsView>;
-  /** Read it with `meshSettingsOf`. */
+  /** The mesh's settings. Read them with `meshSettingsOf`. */
   readonly mesh: Table<MeshView>;
   readonly enrolments: Enrolments;
   /** What each node needs for mTLS, by its name. */
@@ -236,7 +239,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
   };
 }
 
-/** The tables have no key in common. */
+/** Merges tables of deadlines, which must have no key in common. */
 const allDeadlines = (graph: Graph, tables: readonly Table<number>[]): Table<number> =>
   graph.derive<number>("deadlines", {
     keysOf: tables,

@@ -20,7 +20,7 @@ export type RunningModuleStore = ModuleStore & {
   readonly hashesInUse: () => ReadonlySet<string>;
   /** The path of a ready module. Undefined if its file was changed or deleted; the store then fetches it again. */
   readonly fileOf: (sha256: string) => string | undefined;
-  /** Whether the key's signature policy, if it has one, is the one that this module has passed. */
+  /** Whether a module has passed the current signature policy of this key. True if the key has no policy. */
   readonly trusts: (key: string, module: Pick<ReadyModule, "verifiedUnder">) => boolean;
 };
 

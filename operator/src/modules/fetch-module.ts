@@ -41,7 +41,7 @@ export type Fetching = {
   readonly isKnown: (digests: readonly string[]) => Promise<boolean>;
 };
 
-/** `signer` is undefined if the policy asks for no signature. */
+/** The result of a fetch. `signer` is undefined if the policy asks for no signature. */
 export type Fetched = { readonly signer: Signer | undefined } & (
   | {
       readonly kind: "file";
@@ -52,7 +52,7 @@ export type Fetched = { readonly signer: Signer | undefined } & (
       /** Its metadata from outside the file. */
       readonly claim: VersionClaim | undefined;
     }
-  /** The image with these digests is known. */
+  /** The caller already has the module of the image with these digests, so nothing was downloaded. */
   | { readonly kind: "known"; readonly digests: readonly string[] }
 );
 
@@ -74,7 +74,10 @@ export async function fetchModule(request: FileRequest, policy: ModulePolicy, fe
   return { ...choose(collector, { request, name, digests: [] }), claim: claimOf([], collector.manifest()), signer };
 }
 
-/** The signature is beside the file, and covers it as it is stored, also if it is an archive. */
+/**
+ * Verifies the signature of a module that is not in an image. The signature is beside the file, and covers it as it is
+ * stored, also if it is an archive.
+ */
 async function signerOfFile(
   source: Exclude<SourceUrl, { kind: "image" }>,
   path: string,
@@ -93,7 +96,7 @@ async function signerOfFile(
     const url = new URL(source.url);
     url.pathname += suffix;
     return retried(async () => {
-      // A signature proves itself, so it needs no TLS.
+      // A signature cannot be forged on the way, so its download needs no TLS.
       const response = await fetching.client.get(url, { signal: fetching.signal, isPinned: true });
       if (response.status === 404) return void response.body.destroy();
       return readBody(await expectOk(response, name + suffix), maxSignatureBytes, name + suffix);
@@ -111,7 +114,7 @@ async function fetchFile(
 ): Promise<string> {
   const what = `${url.origin}${url.pathname}`;
   const path = join(folder, "download");
-  // A hash protects the content, but not the credentials.
+  // Plain HTTP is safe only without credentials, because a hash protects the content but not them.
   const isPinned = sha256 !== undefined && authorization === undefined;
   await retried(
     async () =>

@@ -36,7 +36,10 @@ export type Fetcher = {
   readonly counters: ModuleCounters;
 };
 
-/** The limit is for each host and namespace, so that downloads that hang do not delay the modules of others. */
+/**
+ * How many downloads may run at once for each host and namespace, so that downloads that hang do not delay the modules
+ * of others.
+ */
 const maxDownloads = 4;
 
 export const ownArchitecture: string = process.arch === "x64" ? "amd64" : process.arch;

@@ -74,7 +74,10 @@ export class Job {
     }
   }
 
-  /** Only a server has this time limit: a local file is at most slow. While a replica copies from another one, that one serves the Envoys. */
+  /**
+   * Starts the time after which a download is reported as slow. A local file has no such limit, since it cannot hang as
+   * a server can. While a replica copies from another one, that one serves the Envoys.
+   */
   #awaitSource(earlier: ObtainedModule | undefined): void {
     if (/^file:/i.test(this.#options.wanted.request.url)) return;
     const message = `the download has not finished after ${patienceMs / 1000} s and continues`;

@@ -26,7 +26,10 @@ export type Obtaining = {
 
 export type ObtainedModule = CachedModule & CheckedModule;
 
-/** Classes with other policies share a record. */
+/**
+ * The most signers that a record of the cache keeps. There can be several, because classes with different policies
+ * share a record.
+ */
 const maxSigners = 8;
 
 /** Gets a module from the cache if possible, else from its source. Throws a `ModuleFault`. */
@@ -100,9 +103,10 @@ const isSigned = ({ signers = [] }: CachedModule, { signatures }: ModulePolicy):
   signatures === undefined || signers.some((signer) => accepts(signatures, signer));
 
 /**
- * The URL is part of the key because two images can state different Envoy versions for one file. Without a hash the
- * credentials are part of it too: knowing the name of a private image must not be enough to get it from the cache.
- * A class that needs no signature must not replace the last signed build of one that does.
+ * The key of a module in the cache. It includes the URL, because two images can state different Envoy versions for one
+ * file. Without a hash it includes the credentials too: knowing the name of a private image must not be enough to get
+ * it from the cache. It also keeps a class that needs no signature from replacing the last signed build of one that
+ * does.
  */
 function keyOf({ kind, url, sha256, pullSecret }: FileRequest, policy: ModulePolicy, architecture: string): string {
   const parts = [kind, expandUrl(url, policy.envoyVersion), architecture, sha256 ?? pullSecret?.reveal()];
@@ -110,7 +114,10 @@ function keyOf({ kind, url, sha256, pullSecret }: FileRequest, policy: ModulePol
   return createHash("sha256").update(JSON.stringify(parts)).digest("hex");
 }
 
-/** An image can have several files. The kind, the hash and the repository's name choose one, so the digests alone do not name a module. */
+/**
+ * The cache key of a module in an image with known digests. These alone are not enough, because an image can have
+ * several files, among which the kind, the hash and the repository's name choose.
+ */
 function imageKeyOf(request: FileRequest, policy: ModulePolicy, digests: readonly string[]): string {
   const source = parseSourceUrl(request, policy);
   const { registry, repository } = source.kind === "image" ? source.reference : {};

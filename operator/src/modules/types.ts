@@ -96,14 +96,14 @@ export type ModulePolicy = {
 
 /** A module needs a signature by one of these signers. */
 export type SignaturePolicy = {
-  /** PEM. */
+  /** Public keys, in PEM. */
   readonly publicKeys?: readonly string[];
   readonly identities?: readonly {
     readonly issuer: string;
     readonly subject?: string;
     readonly subjectRegex?: string;
   }[];
-  /** The JSON that vouches for `identities`. Default: that of Sigstore's public instance. */
+  /** Sigstore's trust root as JSON, which vouches for `identities`. Default: that of Sigstore's public instance. */
   readonly trustRoot?: string;
 };
 
@@ -172,11 +172,17 @@ export type ReadyModule = {
   readonly warning?: string;
   /** Why it serves without a trial. */
   readonly untried?: string;
-  /** An Envoy of this configuration has crashed with it. That withdraws nothing, because a webhook or a person has changed its pod. */
+  /**
+   * A configuration in which an Envoy has crashed with this module. The module is not withdrawn for that, because a
+   * webhook or a person had changed that pod.
+   */
   readonly ignoredCrashAt?: string;
-  /** Gateways get the new image or environment of their class after it has passed a trial there. */
+  /**
+   * Set while the module is tried in a new image or environment of its class. Gateways get these only after it has
+   * passed.
+   */
   readonly isOnRetrial?: true;
-  /** Only these Envoys have it so far, and for this long. */
+  /** Set while only some Envoys run this revision: which ones, and for how long they do so before the others follow. */
   readonly first?: { readonly envoys: readonly string[]; readonly durationMs: number };
 };
 

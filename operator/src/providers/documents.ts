@@ -7,10 +7,10 @@ type Invalid = { readonly kind: "invalid"; readonly message: string };
 
 const invalid = (message: string): Invalid => ({ kind: "invalid", message });
 
-/** The size is limited because each route with the filter carries a copy of the keys. */
+/** The most bytes of keys that a provider may have, because each route with the filter carries a copy of them. */
 const maxKeysBytes = 64 * 1024;
 
-/** Reading a key can take a millisecond, in which the operator does nothing else. */
+/** The most keys that a set may list. Reading a key can take a millisecond, in which the operator does nothing else. */
 const maxKeys = 256;
 
 /** The algorithms that Envoy verifies, by the type and curve of the key. */

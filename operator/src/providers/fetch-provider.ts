@@ -7,7 +7,10 @@ export type Rules = { readonly policies: readonly FetchPolicy[]; readonly allows
 
 const maxDocumentBytes = 1024 * 1024;
 
-/** One attempt to get the discovery document and the keys. Throws an error for the filter's author. It parses a document after `nextTurn`. */
+/**
+ * Makes one attempt to get the discovery document and the keys. Its errors are worded for the filter's author. Before
+ * it parses a document it waits for `nextTurn`, so that other work can run.
+ */
 export async function fetchProvider(
   order: ProviderOrder,
   client: HttpClient,

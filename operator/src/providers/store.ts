@@ -37,8 +37,8 @@ export type ProviderStore = {
   readonly isWanted: (id: string) => boolean;
   readonly state: (order: ProviderOrder) => ProviderState;
   /**
-   * The keys of an order, for a token whose key is unknown. It fetches them first, unless it did so a moment ago. They
-   * are empty if that fetch has failed, and undefined for an unknown order.
+   * Returns a provider's keys when Envoy has met a token with an unknown key. It fetches them first, unless it did so a
+   * moment ago. The result is empty if that fetch has failed, and undefined if no provider has this id.
    */
   readonly fetchKeys: (id: string) => Promise<string | undefined>;
   /** Calls `listener` when a state may have changed. Returns a function that unsubscribes. */
@@ -188,13 +188,13 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
     const job = jobs.get(id);
     if (job === undefined) return undefined;
     const pauseMs = Math.max(demandPauseMs, job.order.minPauseMs ?? 0);
-    // A provider that fails is tried again anyway, as often as it allows.
+    // A provider that fails needs no extra fetch, since it is already retried as often as it allows.
     if (job.outcome?.failure === undefined && Math.abs(nowMs() - (job.demand?.atMs ?? -Infinity)) >= pauseMs) {
       job.demand = { atMs: nowMs(), done: Promise.withResolvers() };
       job.wake.abort();
     }
     await job.demand?.done.promise;
-    // Envoy has the old keys, for as long as each filter allows them.
+    // After a failure, no keys are returned: Envoy already has the old ones, for as long as each filter allows them.
     return job.outcome?.failure === undefined ? job.fetched?.provider.keys : "";
   }
 

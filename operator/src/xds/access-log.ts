@@ -25,7 +25,10 @@ const loginRefusals = Object.entries({
  */
 export const safeDetails = `%CEL(${details} < 'A' || ${details} >= 'a' ? ${details} : ${loginRefusals.join("")}'oauth.refused')%`;
 
-/** Envoy's default format, plus the route name and the cluster, which identify the objects behind a line. A query may hold credentials. */
+/**
+ * Envoy's default format, plus the route name and the cluster, which identify the objects behind a line. The query is
+ * left out, because it may hold credentials.
+ */
 const defaultFormat = [
   "[%START_TIME%]",
   '"%REQ(:METHOD)% %PATH(NQ:ORIG_OR_PATH)% %PROTOCOL%"',
@@ -76,7 +79,7 @@ function loggerOf(
 
 const stringValue = (value: string) => ({ value: { case: "stringValue", value } }) as const;
 
-/** The timeout limits how much can pile up while a collector is slow. */
+/** The gRPC service of a collector. Its timeout limits how much can pile up while the collector is slow. */
 export const collectorService = ({ cluster, authority, headers }: Collector): Init<typeof GrpcServiceSchema> => ({
   targetSpecifier: { case: "envoyGrpc", value: { clusterName: cluster, authority } },
   timeout: durationFromMs(10_000),

@@ -19,7 +19,10 @@ import { readableMessage } from "./readable.ts";
 export type AdsIdentity = {
   /** Where `tls.crt`, `tls.key` and `ca.crt` are: a mounted Secret, which may change while Envoy runs. */
   readonly secretFolder: string;
-  /** A certificate and its key in one file, instead of those in `secretFolder`. Another may be moved to its place. */
+  /**
+   * A file with a certificate and its key, to use instead of those in `secretFolder`. It can be renewed by moving
+   * another file to its place.
+   */
   readonly pairFile?: string;
   /** Where the files of `adsIdentityFiles` are. */
   readonly configFolder: string;

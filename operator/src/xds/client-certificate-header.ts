@@ -6,8 +6,9 @@ import type { ClientSettings, ClientValidation } from "../core/ir/index.ts";
 import type { Init } from "../core/proto/index.ts";
 
 /**
- * Envoy describes any certificate that a client presents, so a chain that accepts invalid ones sets no header. Either way it removes the
- * client's. https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_conn_man/headers#x-forwarded-client-cert
+ * The settings for `x-forwarded-client-cert`. Envoy would describe any certificate that a client presents, so a chain
+ * that accepts invalid ones sets no header. Either way, Envoy removes the header that the client has sent.
+ * https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_conn_man/headers#x-forwarded-client-cert
  */
 export function clientCertificateHeader(
   { certificateDetails: details }: ClientSettings,

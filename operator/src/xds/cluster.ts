@@ -66,7 +66,8 @@ function discovery(cluster: Cluster): ClusterInit {
   const { name, endpoints, ruleRetries } = cluster;
   if (endpoints.kind === "eds") return { clusterDiscoveryType: { case: "type", value: Cluster_DiscoveryType.EDS } };
   if (endpoints.kind === "attempts") return composite(endpoints.clusters);
-  // Envoy's TCP proxy counts no attempts, which a composite cluster needs.
+  // A composite cluster goes by the number of the attempt, which Envoy's TCP proxy does not count. So TCP gets an
+  // aggregate cluster.
   if (endpoints.kind === "failover" && cluster.protocol === "tcp") return aggregate(membersOf(cluster));
   if (endpoints.kind === "failover") return composite(attemptsOf(endpoints.members, ruleRetries !== undefined));
   if (endpoints.kind === "pod") return toPod(endpoints.port);
@@ -186,7 +187,10 @@ function idleTimeoutOf({ mtls, isPerClient }: Cluster): number {
   return mtls?.carries === "requests" ? mtlsIdleTimeoutMs : defaultIdleTimeoutMs;
 }
 
-/** A handshake costs as much as ten requests, and the receiver closes no idle connection earlier. */
+/**
+ * Idle connections with mTLS are kept this long, because a handshake costs as much as ten requests. The receiver does
+ * not close them earlier.
+ */
 const mtlsIdleTimeoutMs = 60_000;
 
 /**
@@ -201,8 +205,8 @@ const perClientIdleTimeoutMs = 30_000;
 const http2 = {
   // Envoy's default lets each stream of a slow client buffer megabytes.
   initialStreamWindowSize: 512 * 1024,
-  // Clients share the connection, and each client that does not read uses up one stream's window of the connection's
-  // window.
+  // The window is large because clients share the connection, and each one that stops reading blocks a stream's worth
+  // of it.
   initialConnectionWindowSize: 64 * 1024 * 1024,
   // A larger header closes the connection, with the requests of other clients.
   maxHeaderFieldSizeKb: maxHeaders.kibibytes,

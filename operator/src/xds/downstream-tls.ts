@@ -76,7 +76,10 @@ const clientRules = ({ accept }: ClientValidation): ContextInit =>
         disableStatefulSessionResumption: true,
       };
 
-/** Envoy applies the revocation lists that it finds among the CAs. */
+/**
+ * The settings for verifying clients. Revocation lists need no field, since Envoy applies those that it finds among the
+ * CAs.
+ */
 const clientTrust = ({ authorities, accept, revocation }: ClientValidation) =>
   validatedBy(authorities, {
     trustChainVerification: accept === "any" ? Verification.ACCEPT_UNTRUSTED : Verification.VERIFY_TRUST_CHAIN,

@@ -30,7 +30,8 @@ export function buildEndpoints({ cluster, addresses }: Endpoints, settings: Sett
 }
 
 /**
- * Reads hints as kube-proxy does: those for nodes before those for zones, and each kind only if all ready endpoints have it. The other endpoints
+ * Builds a cluster's endpoints with a variant for each location that topology hints name. It reads hints as kube-proxy
+ * does: those for nodes before those for zones, and each kind only if all ready endpoints have it. The other endpoints
  * stay at a lower priority, for sessions and for when health checks fail. https://kep.k8s.io/3015
  */
 function withHints(cluster: string, addresses: readonly EndpointAddress[], settings: Settings): Encoded {

@@ -1,17 +1,20 @@
-// Envoy's composite cluster sends attempt N to entry N of its list, or to the next entry that has a healthy endpoint:
-// docs/adr/0097. Connections and sessions go by priorities.
+// Builds the failover of requests. Envoy's composite cluster sends attempt N to entry N of its list, or to the next
+// entry that has a healthy endpoint: docs/adr/0097. Connections and sessions use priorities instead.
 import { PreviousPrioritiesConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/retry/priority/previous_priorities/v3/previous_priorities_config_pb";
 import { type Cluster, type FailoverMember, membersOf } from "../core/ir/index.ts";
 import { packAny } from "../core/proto/index.ts";
 import { defaultRetryPolicy } from "./retry-policy.ts";
 
-/** One endpoint that refuses connections does not make a backend fail. */
+/**
+ * Attempts for each member before the next gets the request, so that a single endpoint that refuses connections causes
+ * no failover.
+ */
 const triesOfMember = 3;
 
-/** An attempt beyond the list finds no endpoint. */
+/** How many attempts the list covers for a rule with its own retries. A later attempt finds no endpoint. */
 const maxAttemptsOfRule = 32;
 
-/** A rule's own retries may be few, so each goes to the next member. */
+/** Lists the member for each attempt. A rule's own retries may be few, so each of them goes to the next member. */
 export function attemptsOf(members: readonly FailoverMember[], hasRuleRetries: boolean): readonly string[] {
   const names = members.map(({ cluster }) => cluster);
   const attempts = hasRuleRetries
@@ -21,7 +24,7 @@ export function attemptsOf(members: readonly FailoverMember[], hasRuleRetries: b
   return [...attempts, ...names.slice(0, -1)];
 }
 
-/** For rules without a `retry` of their own. */
+/** The retry policy of a cluster, which applies to rules without a `retry` of their own. */
 export function retryPolicyOf(cluster: Cluster): typeof defaultRetryPolicy {
   const members = membersOf(cluster).length;
   if (members === 0) return defaultRetryPolicy;
@@ -32,5 +35,8 @@ export function retryPolicyOf(cluster: Cluster): typeof defaultRetryPolicy {
   return { ...policy, retryPriority: { name, configType: { case: "typedConfig", value } } };
 }
 
-/** In percent. With it, a priority keeps all traffic while one endpoint in 10,000 is healthy. Envoy's default shares it below 72 %. */
+/**
+ * Envoy's overprovisioning factor, in percent. With this value, a priority keeps all traffic while one endpoint in
+ * 10,000 is healthy. By default, traffic spills over to the next priority below 72 %.
+ */
 export const keepsAllFactor = 1_000_000;

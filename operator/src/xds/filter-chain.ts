@@ -67,7 +67,10 @@ export const matchesOf = (chain: ListenerChain): readonly string[] => {
   return serverNames.length === 0 ? [`any ${transport}`] : serverNames.map((name) => `${transport} for ${name}`);
 };
 
-/** Envoy treats a chain without source ranges like one with the range `/0`, and would select either of the two. */
+/**
+ * Splits the range `/0` into two halves. Envoy treats a chain without source ranges like one with the range `/0`, and
+ * would select either of the two.
+ */
 function halvedIfAll(range: AddressRange): readonly AddressRange[] {
   if (range.prefixLength > 0) return [range];
   const halves = range.address.includes(":") ? ["::", "8000::"] : ["0.0.0.0", "128.0.0.0"];

@@ -40,7 +40,7 @@ const mutating = (mutations: readonly Mutation[]): Settings => ({
   ],
 });
 
-/** Envoy removes only the usual spelling of that header. */
+/** Envoy removes a client's `x-forwarded-client-cert` only in its usual spelling, so we remove this one. */
 const forgedCertificate = remove("x-forwarded-client_cert");
 
 export const withoutForgedCertificates: Settings = mutating([madeUp, forgedCertificate]);
@@ -69,7 +69,8 @@ export function forwarding(
 }
 
 /**
- * Each decorated address that we can clean up costs every request some time. A request with more than these is refused.
+ * How many addresses with a port or brackets we clean up in `X-Forwarded-For`. Each costs every request some time. A
+ * request with more is refused.
  */
 const maxDecorated = 4;
 

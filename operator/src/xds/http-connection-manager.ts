@@ -38,7 +38,7 @@ export type HttpOptions = {
   /** Whether the peers are proxies of `clients.trustedProxies`. */
   readonly isFromTrusted: boolean;
   readonly isHttp3?: true;
-  /** Its peers are Envoys of the mesh or of Gateways, with mTLS. */
+  /** Set for a chain that receives mTLS from the Envoys of the mesh or of Gateways. */
   readonly isReceiver?: true;
   /** Set if its chain asks for client certificates. */
   readonly validation?: ClientValidation;
@@ -108,7 +108,7 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
     },
     http2ProtocolOptions: {
       maxConcurrentStreams: 100,
-      // A caller sends upgrades over HTTP/2 to a pod that speaks nothing else.
+      // With mTLS, a caller sends upgrades over HTTP/2 if the pod speaks nothing else.
       ...(isReceiver && { allowConnect: true }),
       // An upload advances by a window in each round trip. The windows also bound what Envoy buffers for a client.
       initialStreamWindowSize: 512 * 1024,

@@ -1,6 +1,6 @@
 /**
- * The shortest idle timeout of the large clouds' load balancers is Azure's 4 minutes. This stays below it, even if one
- * probe is lost.
+ * The idle time before the first keepalive probe. It stays below the shortest idle timeout of the large clouds' load
+ * balancers, Azure's 4 minutes, even if one probe is lost.
  */
 const defaultMs = 180_000;
 

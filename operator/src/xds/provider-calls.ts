@@ -22,7 +22,10 @@ const filter = (name: string, type: string, fields?: JsonObject): JsonObject => 
 
 const isStep = (exact: string) => ({ name: "x-step", string_match: { exact } });
 
-/** If the script fails, a call must end at its route. Otherwise it would come round without end. */
+/**
+ * A route of the listener. If the script fails, the route answers 500, since a forwarded call would come back here
+ * without end.
+ */
 const route = (headers: JsonObject[], configs: JsonObject = {}) => ({
   match: { prefix: "/", headers },
   direct_response: { status: 500 },
@@ -56,12 +59,13 @@ const files = luaFiles(
   "oidc/provider-calls.lua",
 );
 
-/** The first file adds itself to `modules`. */
+/** The listener's script. Its first file is a library, which adds itself to `modules`. */
 const script = () => `local modules = {}\n${files()}`;
 
 const filters = () => [
   filter("limit", "local_ratelimit.v3.LocalRateLimit", { stat_prefix: providerCalls }),
-  // Lua cannot sleep. Requests that wait for a backend's token use this too, and give up earlier.
+  // Lua cannot sleep, so the script waits by sending a request that this filter delays. Requests that wait for a
+  // backend's token use it too, and give up earlier.
   filter("timer", "fault.v3.HTTPFault", {
     headers: [isStep("forget")],
     delay: { fixed_delay: "30s", percentage: { numerator: 100 } },
@@ -117,7 +121,7 @@ const address = { envoy_internal_address: { server_listener_name: providerCalls 
 
 const cluster = {
   name: providerCalls,
-  // Each refresh of the last 30 s has one request waiting.
+  // The limits are high because each refresh of the last 30 s has one request waiting at the timer.
   circuit_breakers: { thresholds: [{ max_connections: 10_000, max_requests: 10_000, max_pending_requests: 10_000 }] },
   typed_extension_protocol_options: {
     "envoy.extensions.upstreams.http.v3.HttpProtocolOptions": typed(

@@ -55,14 +55,20 @@ export const upgradeRetryPolicy = (attempts: number): PolicyInit => ({
   retryBackOff: { baseInterval: durationFromMs(1), maxInterval: durationFromMs(10) },
 });
 
-/** For a caller with mTLS, whose connection succeeds even if the pod refuses that of the receiver. */
+/**
+ * Makes a caller with mTLS also retry when the receiver reports that it could not reach its pod. The caller's own
+ * connection has succeeded in that case.
+ */
 export const alsoIfUnreached = (policy: PolicyInit): PolicyInit => ({
   ...policy,
   retryOn: `${policy.retryOn},retriable-headers`,
   retriableHeaders: [{ name: unreachedHeader, headerMatchSpecifier: { case: "presentMatch", value: true } }],
 });
 
-/** A receiver has only one pod, so it leaves a failed connection to the caller. */
+/**
+ * The retries of a receiver of mTLS. It has only one pod to try, so it leaves a failed connection for the caller to
+ * retry.
+ */
 export const receiverRetryPolicy: PolicyInit = {
   retryOn: "refused-stream,reset-before-request",
   numRetries: 1,

@@ -7,7 +7,10 @@ import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensio
 import type { Tracing } from "../core/ir/index.ts";
 import { type Init, packAny, protoRegistry } from "../core/proto/index.ts";
 
-/** A request with a parent follows its flag, which `decideForParents` has set. The others have a trace ID that Envoy has drawn. */
+/**
+ * Builds Envoy's sampler. A request with a parent span follows the parent's flag, which `decideForParents` has set. Any
+ * other request is sampled by its trace ID, which Envoy has drawn at random.
+ */
 export function buildSampler({ rate }: Tracing) {
   const numerator = rate > 0 ? Math.max(Math.round(Math.min(rate, 1) * 1_000_000), 1) : 0;
   const wrappedSampler = sampler("trace_id_ratio_based", "TraceIdRatioBased", {
@@ -29,10 +32,13 @@ const sampler = (name: string, type: string, config: JsonObject): JsonObject => 
 /** The name of the early header mutation. */
 export const parentDecision = "gatewright.traceparent";
 
-/** Holds a random UUID. */
+/** A temporary header that holds a random UUID. */
 const chance = "x-gatewright-chance";
 
-/** Exists only for a valid parent. It holds the new flags, and then the new `traceparent`. */
+/**
+ * A temporary header that exists only if `traceparent` is valid. It first holds the new flags, and then the new
+ * `traceparent`.
+ */
 const spare = "x-gatewright-trace";
 
 const parent = 'request.headers["traceparent"]';
@@ -42,8 +48,9 @@ const fields = `-${notZero}-${notZero}-[0-9a-f]{2}`;
 const laterVersion = "(?:0[1-9a-f]|[1-9a-e][0-9a-f]|f[0-9a-e])";
 
 /**
- * Later versions may have more fields. Each reading of the header costs more than a match, but one expression for digits
- * and lengths would exceed Envoy's limit of size. https://www.w3.org/TR/trace-context/#versioning-of-traceparent
+ * A CEL expression for whether `traceparent` is valid. Later versions of the header may have more fields. One pattern
+ * for both digits and lengths would be cheaper, but would exceed Envoy's limit of size.
+ * https://www.w3.org/TR/trace-context/#versioning-of-traceparent
  */
 const isValid = [
   '"traceparent" in request.headers',
@@ -53,7 +60,7 @@ const isValid = [
 
 const isSampled = String.raw`${parent}.matches(r"^\C{54}[13579bdf]")`;
 
-/** A random UUID sorts before the bound with a probability of that share. */
+/** A CEL expression that is true with the probability `rate`: it compares a random UUID with a bound. */
 function forShare(rate: number): string {
   if (rate <= 0 || rate >= 1) return String(rate >= 1);
   const bound = Math.floor(rate * 16 ** 8).toString(16);
@@ -64,12 +71,15 @@ type Mutation = Init<typeof MutationSchema>;
 
 const remove = (value: string): Mutation => ({ action: { case: "remove", value } });
 
-/** An empty value changes nothing. */
+/** Sets a header, unless the value turns out empty. */
 const set = (key: string, value: string, appendAction: Append = Append.OVERWRITE_IF_EXISTS_OR_ADD): Mutation => ({
   action: { case: "append", value: { header: { key, value }, appendAction } },
 });
 
-/** Runs before the tracer. It writes the decision into a valid `traceparent`, and removes any other, for which Envoy would start no trace. */
+/**
+ * Builds the header mutation that samples requests with a parent, before the tracer runs. It writes the decision into a
+ * valid `traceparent`. It removes an invalid one, for which Envoy would start no trace.
+ */
 export function decideForParents({ rate, parentRate }: Tracing) {
   const share = parentRate ?? rate;
   const isTraced = parentRate === undefined ? forShare(share) : `${isSampled} && ${forShare(share)}`;

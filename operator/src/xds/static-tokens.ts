@@ -17,7 +17,7 @@ const name = "no-token";
 
 export const noToken = (): Secret => create(SecretSchema, { name, type: { case: "genericSecret", value: {} } });
 
-/** Undefined if the filter gets no tokens. */
+/** A credential filter without its source of tokens. Undefined if the filter fetches no tokens. */
 function emptied(filter: Any): Any | undefined {
   const source = anyUnpack(filter, CredentialInjectorSchema)?.credential?.typedConfig;
   if (source === undefined || !anyIs(source, OAuth2Schema)) return undefined;
@@ -25,7 +25,9 @@ function emptied(filter: Any): Any | undefined {
   return packAny(CredentialInjectorSchema, { overwrite: true, credential });
 }
 
-/** Edits the cluster, and returns whether it needs `noToken`. */
+/**
+ * Removes the sources of tokens from a cluster, in place. Returns whether the cluster then needs the secret `noToken`.
+ */
 export function withoutTokens({ typedExtensionProtocolOptions: all }: Cluster): boolean {
   const packed = all[HttpProtocolOptionsSchema.typeName];
   const options = packed && anyUnpack(packed, HttpProtocolOptionsSchema);

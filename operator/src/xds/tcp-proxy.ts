@@ -23,7 +23,10 @@ const backoffOptions = { baseInterval: durationFromMs(5), maxInterval: durationF
 
 const closesAll: TcpProxy = { backends: [], failingWeight: 0 };
 
-/** Otherwise the pod would get a connection from a caller that is then refused. There is only one pod to try. */
+/**
+ * A receiver of mTLS connects to its pod only after the handshake, or the pod would get a connection from a caller that
+ * is then refused. There is only one pod to try.
+ */
 const afterHandshake = {
   upstreamConnectMode: UpstreamConnectMode.ON_DOWNSTREAM_TLS_HANDSHAKE,
   maxEarlyDataBytes: 16_384,
@@ -34,7 +37,7 @@ export type TcpOptions = {
   readonly statPrefix: string;
   readonly accessLog: AccessLog | undefined;
   readonly clients: ClientSettings | undefined;
-  /** The handshake of mTLS decides whether the caller may connect. */
+  /** Set for a chain that receives mTLS, whose handshake decides whether the caller may connect. */
   readonly isReceiver?: true;
 };
 
@@ -50,7 +53,8 @@ export function buildTcpProxy(
     // If an endpoint refuses, Envoy tries another. Concurrent clients share the round robin, so a client may get the
     // same endpoint again.
     maxConnectAttempts: 20,
-    // Envoy's main thread must eject the endpoint before an attempt can go to a standby.
+    // With standbys, attempts are spaced out, because Envoy's main thread must eject the failed endpoint before one can
+    // go to a standby.
     ...(tcp.backends.some(({ members }) => members) && { backoffOptions }),
     idleTimeout: durationFromMs(bypassesRoutes ? bypassing.idleMs : (clients?.tcpIdleTimeoutMs ?? defaultIdleMs)),
     ...(bypassesRoutes && { maxDownstreamConnectionDuration: durationFromMs(bypassing.patienceMs) }),

@@ -34,8 +34,9 @@ export function trafficSettings(cluster: Cluster): ClusterInit {
 }
 
 /**
- * Gateway API has no such limits, and Envoy's own (1,024, and 3 retries) surprise with 503s. A route bounds the retries
- * of one request. A limit on all retries together would reject requests while half of the endpoints are down.
+ * The value for a circuit breaker that users have not set. Envoy's defaults (1,024, and 3 retries) cause surprising
+ * 503s, and the Gateway API has no such limits. Retries need none either: a route bounds those of one request, and a
+ * limit on all together would reject requests while half of the endpoints are down.
  */
 const unlimited = 4_294_967_295;
 const noLimits = {
@@ -69,7 +70,10 @@ const metadataAt = (namespace: string, key: string) => ({
   path: [{ segment: { case: "key", value: key } as const }],
 });
 
-/** Envoy takes a named endpoint only if the cluster has it. Other requests take turns. It notes its choice at `servedKey`. */
+/**
+ * Load balancing that takes the endpoint from a request's metadata, if the cluster has that endpoint. Other requests
+ * are balanced in turn. Envoy notes the endpoint that it used at `servedKey`.
+ */
 function byMetadata({
   namespace,
   key,

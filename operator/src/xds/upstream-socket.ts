@@ -7,7 +7,10 @@ import { type Init, packAny } from "../core/proto/index.ts";
 import { callerSocket } from "./mesh/index.ts";
 import { upstreamTlsSocket } from "./upstream-tls.ts";
 
-/** The mesh's mTLS; or else TLS, the PROXY protocol, or both. Undefined: none. */
+/**
+ * The transport socket to a backend: the mesh's mTLS, or else TLS, the PROXY protocol, or both. Undefined for plain
+ * connections.
+ */
 export function upstreamSocket({
   tls,
   protocol,

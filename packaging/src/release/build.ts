@@ -79,7 +79,7 @@ type Manifest = {
   readonly subject?: Descriptor;
 };
 
-/** The layout lists the image's index, and then an SBOM for each platform. */
+/** Reads the image's OCI layout, which lists the image's index, and then an SBOM for each platform. */
 function readLayout(folder: string) {
   const manifestOf = ({ digest }: Descriptor): Manifest => JSON.parse(blobIn(folder, digest).toString());
   const layout: Manifest = JSON.parse(readFileSync(path.join(layoutIn(folder), "index.json"), "utf8"));

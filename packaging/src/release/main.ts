@@ -48,7 +48,7 @@ async function main(): Promise<unknown> {
   if (values.help) return process.stdout.write(usage);
   const { key, identity } = values;
   const folder = path.resolve(values.folder);
-  // No registry and no cluster is a default, so that nothing is published by accident.
+  // Returns a required option. Registries and clusters have no default, so that nothing is published by accident.
   function needed(name: "tag" | "registry" | "context" | "npm-registry"): string {
     const value = values[name];
     if (!value) throw new ReleaseError(`--${name} is required\n\n${usage}`);

@@ -51,7 +51,7 @@ export async function publishRelease({ folder, npmRegistry, key }: PublishOption
   await cosign("attest", ...provenance, chart);
   report(`pushed ${chart}`);
 
-  // The npm packages come last, because npm never frees a version.
+  // The npm packages come last, because npm never lets a version be published again.
   const options = [`--tag=${version.includes("-") ? "next" : "latest"}`, `--provenance=${key === undefined}`];
   for (const [index, { name, file }] of release.packages.entries()) {
     if (!arePublished[index])

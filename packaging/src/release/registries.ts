@@ -5,7 +5,7 @@ import { pushImage } from "../../../operator/src/modules/oci/index.ts";
 import { blobIn, chartsRepository, fileIn, imageRepository, isLoopback, type Release } from "./release-folder.ts";
 import { ReleaseError, run } from "./run.ts";
 
-/** Returns the reference with tag and digest. */
+/** Pushes the image, and returns its reference with tag and digest. */
 export async function pushReleasedImage(
   folder: string,
   { version, digest }: Release,
@@ -31,7 +31,10 @@ export async function transferChart({ registry }: Release, args: readonly string
   return `${chartsRepository(registry)}/gatewright@${digest}`;
 }
 
-/** A setting for the scope would override `--registry`, and `npm run --silent` would hide why npm fails. */
+/**
+ * The options for npm. They also set the registry of our scope, since a user's setting for it would override
+ * `--registry`, and the log level, since `npm run --silent` would hide why npm fails.
+ */
 export const npmOptions = (url: string): readonly string[] => [
   `--registry=${url}`,
   `--@gatewright:registry=${url}`,

@@ -12,7 +12,7 @@ export type Release = {
   readonly digest: string;
   readonly platforms: readonly { readonly digest: string; readonly sbom: string }[];
   readonly chart: string;
-  /** Each comes after those that it depends on. */
+  /** The npm packages, each after those that it depends on. */
   readonly packages: readonly { readonly name: string; readonly file: string }[];
 };
 
@@ -37,7 +37,7 @@ export const checksumsOf = (folder: string): string =>
     .map((name) => `${hash("sha256", readFileSync(fileIn(folder, name)))}  ${name}\n`)
     .join("");
 
-/** Throws if a file has changed since the build. */
+/** Reads a built release. Throws if a file has changed since the build. */
 export function readRelease(folder: string): Release {
   let listed: string;
   try {

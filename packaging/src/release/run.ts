@@ -7,7 +7,7 @@ export class ReleaseError extends Error {}
 
 export const report = (line: string): void => void process.stderr.write(`${line}\n`);
 
-/** Returns the standard output. Throws with all output if the program fails. */
+/** Runs a program, and returns its standard output. Throws with all output if the program fails. */
 export async function run([program = "", ...args]: readonly string[], cwd = process.cwd()): Promise<string> {
   const child = spawn(program, args, { cwd, stdio: ["ignore", "pipe", "pipe"] });
   const [[code], output, errors] = await Promise.all([

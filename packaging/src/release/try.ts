@@ -26,7 +26,7 @@ export async function tryRelease({ folder, context, registry }: TryOptions): Pro
   report("sending a request");
   await kubectl("apply", "--server-side", `--filename=${path.join(import.meta.dirname, "try.yaml")}`);
   await kubectl("wait", "gateway/web", "--namespace=try", "--for=condition=Programmed", "--timeout=5m");
-  // The API server forwards it, so the cluster needs no load balancer.
+  // The API server forwards the request to the Gateway's Service, so the cluster needs no load balancer.
   const request = () => kubectl("get", "--raw=/api/v1/namespaces/try/services/web-gatewright:80/proxy/hello");
   let answer = "";
   for (let attempt = 0; attempt < attempts; attempt++) {

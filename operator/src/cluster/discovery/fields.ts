@@ -19,8 +19,8 @@ type Presence = "there" | "absent" | "unknown";
 const isOptionalField = (name: string): name is OptionalField => name in optionalFields;
 
 /**
- * A field counts as absent until its CRD has been read, and also if we may not read the CRD. That is the safe side,
- * because the API server drops the values of unknown fields.
+ * Finds out which optional fields the cluster's CRDs have. A field counts as absent until its CRD has been read, and
+ * also if we may not read the CRD. That is the safe side, because the API server drops the values of unknown fields.
  */
 export function createFieldReading(api: ApiServer, ofKinds: readonly KindName[]): FieldReading {
   const names = Object.keys(optionalFields)

@@ -38,11 +38,11 @@ export async function proxySecretData(
   return { ...believed, "tls.crt": toBase64(pair.certificate), "tls.key": toBase64(pair.privateKey.reveal()) };
 }
 
-/** One proxy of a configuration, which keeps its key to itself. */
+/** A single Envoy that asks for a certificate. It sends only its public key. */
 export type ProxySubject = {
   readonly configuration: ConfigurationKey;
   readonly commonName: string;
-  /** Of the curve P-256. */
+  /** A key on the curve P-256. */
   readonly publicKey: KeyObject;
 };
 

@@ -15,7 +15,7 @@ export type StoredTrustOptions = {
   readonly now?: () => number;
 };
 
-/** What keeps a CA and its Secret equal. */
+/** Keeps the CA in memory and its Secret in agreement. */
 export type TrustUpkeep = {
   /** Reports the Secret's current state: another replica or an admin may have changed or damaged it. */
   readonly observe: (secret: ObservedSecret | undefined) => Promise<void>;
@@ -62,7 +62,7 @@ const carriesOurLabel = ({ metadata }: ObservedSecret): boolean =>
   metadata.labels?.["app.kubernetes.io/managed-by"] === "gatewright";
 
 /**
- * A CA that all replicas share and renew through a Secret. `purpose` completes "the CA for" in the log. Throws if the
+ * Opens a CA that all replicas share and renew through a Secret. The log calls it "the CA for" `purpose`. Throws if the
  * Secret cannot be read, created or used.
  */
 export async function openStoredTrust(

@@ -11,7 +11,10 @@ export function isAsDeployed(spec: unknown, proxy: Proxy, settings: PodSettings)
   return desired.length === actual.length && desired.every((each, at) => matches(each, actual[at]));
 }
 
-/** All that decides which programs run and which files they read. Any container of a pod may be able to signal Envoy. */
+/**
+ * The parts of a pod's spec that decide which programs run and which files they read. All containers count, since any
+ * of them may be able to signal Envoy.
+ */
 function programsOf(spec: unknown): readonly unknown[] {
   const { initContainers, containers, ephemeralContainers, volumes } = fieldsOf(spec);
   const all = [initContainers, containers, ephemeralContainers].flatMap(listOf).map(fieldsOf);
@@ -29,7 +32,7 @@ function programsOf(spec: unknown): readonly unknown[] {
 /** The API server fills in these fields of volumes and variables, or rewrites their quantities. */
 const rewritten = new Set(["apiVersion", "defaultMode", "divisor", "expirationSeconds", "pullPolicy", "sizeLimit"]);
 
-/** The API server leaves out empty values. */
+/** Compares a part of the desired spec with the stored one, from which the API server has left out empty values. */
 function matches(desired: unknown, actual: unknown): boolean {
   if (Array.isArray(desired) || Array.isArray(actual)) {
     const [left, right] = [listOf(desired), listOf(actual)];

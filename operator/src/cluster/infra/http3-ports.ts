@@ -3,9 +3,9 @@ import type { Proxy, ProxyPort } from "../../core/ir/index.ts";
 import { awsUdpProblem, http3RefusedAnnotation } from "../../core/lib/index.ts";
 
 /**
- * A load balancer may refuse a Service with TCP and UDP as a whole. So HTTP/3's ports join the main Service only when
- * it has an address, and leave it if it then reports an error or loses the address. AWS reports no errors, so there the
- * ports join only if we know that the load balancer can serve them.
+ * Decides whether HTTP/3's UDP ports join the main Service. A load balancer may refuse a Service with TCP and UDP as a
+ * whole. So they join only once it has an address, and leave if it then reports an error or loses the address. AWS
+ * reports no errors, so there they join only if we know that the load balancer can serve them.
  */
 export function withSafeHttp3(proxy: Proxy, main: Service | undefined): Proxy {
   const { ports, deployment } = proxy;

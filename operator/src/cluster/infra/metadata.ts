@@ -42,7 +42,10 @@ export const metadataOf = (
   ],
 });
 
-/** Annotations of the ServiceAccount may choose its role at a cloud provider. So if the class configures it, a Gateway adds none. */
+/**
+ * The metadata of the ServiceAccount. Its annotations may choose a role at a cloud provider, so if the class configures
+ * the account, a Gateway cannot add any.
+ */
 export function accountMetadataOf(proxy: Proxy, controllerName: string): ReturnType<typeof metadataOf> {
   const { serviceAccount } = proxy.deployment;
   if (serviceAccount === undefined) return metadataOf(proxy, controllerName);

@@ -19,8 +19,8 @@ export const unprivileged = (isRoot: boolean) => ({
 });
 
 /**
- * OpenShift rejects pods that name a user. So a pod names one only if neither the image nor the platform
- * `providesUser`.
+ * The security contexts of the pod and its containers. OpenShift rejects pods that name a user, so the pod names one
+ * only if neither the image nor the platform provides it (`providesUser`).
  */
 export function securityOf(proxy: Proxy, providesUser: boolean): Security {
   const isRoot = needsRoot(proxy);
@@ -30,7 +30,8 @@ export function securityOf(proxy: Proxy, providesUser: boolean): Security {
     pod: {
       runAsNonRoot: !isRoot,
       ...(user !== undefined && { runAsUser: user, runAsGroup: user }),
-      // In the host's network, the group root may reach pods past mTLS: docs/adr/0107-the-node-of-a-pod-checks-its-callers.md
+      // In the host's network, connections of the group root would bypass mTLS, so Envoy gets another group:
+      // docs/adr/0107-the-node-of-a-pod-checks-its-callers.md
       ...(networkOf(proxy) === "Host" && { runAsGroup: imageUser }),
       seccompProfile: { type: "RuntimeDefault" },
       // Lets Envoy bind ports below 1024 without privileges. Every pod with a network of its own may set this sysctl.

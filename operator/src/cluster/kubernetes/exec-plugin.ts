@@ -30,8 +30,8 @@ export function createPlugin(exec: ExecFields, env: Env): (request: RequestOptio
     if (interactiveMode === "Always" && !interactive)
       throw new Error(`the plugin ${command} needs a terminal, but there is none`);
     let child: ChildProcess | undefined;
-    // client-node has no option for this. By itself, it would pass the plugin no information about the cluster, and
-    // hide the plugin's prompts and links for signing in.
+    // Starts the plugin ourselves, for which client-node has no option. It would pass the plugin no information about
+    // the cluster, and hide the plugin's prompts and links for signing in.
     auth["execFn"] = () => (child = start(exec, env, { interactive, ...(exec.provideClusterInfo && { cluster }) }));
     const error: unknown = await auth.applyAuthentication({ name: "user", exec }, request).catch((why: unknown) => why);
     const hasFailed = child !== undefined && child.exitCode !== 0;
@@ -64,7 +64,8 @@ function start(
 }
 
 /**
- * client-node throws Node's error if the plugin did not start, and otherwise one that holds the plugin's error output.
+ * Says why a plugin failed. client-node throws Node's error if the plugin did not start, and otherwise one that holds
+ * the plugin's error output.
  */
 function failureOf(child: ChildProcess | undefined, error: unknown): string {
   const { code } = fieldsOf(error);
@@ -73,7 +74,10 @@ function failureOf(child: ChildProcess | undefined, error: unknown): string {
   return `failed (${child?.exitCode ?? child?.signalCode})${complaint && `: ${complaint}`}`;
 }
 
-/** client-node accepts any JSON from a plugin, and its error for other output would quote secrets. */
+/**
+ * Says what is wrong with a plugin's output, if anything. We check it ourselves, because client-node accepts any JSON,
+ * and its error for other output would quote secrets.
+ */
 function faultOf(output: unknown, apiVersion: string): string | undefined {
   if (output === undefined || output === null) return "it is not JSON";
   if (fieldsOf(output)["apiVersion"] !== apiVersion) return `its apiVersion is not ${apiVersion}`;

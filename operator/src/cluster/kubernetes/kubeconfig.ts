@@ -79,8 +79,8 @@ function findContext(config: KubeConfig, written: Required<Kubeconfig>["contexts
 }
 
 /**
- * Like kubectl, takes `host:port` for plain HTTP, as `kubectl proxy` serves it. Together with settings for TLS, that
- * form is an error.
+ * The URL of the API server. Like kubectl, it reads a bare `host:port` as plain HTTP, which `kubectl proxy` serves.
+ * With settings for TLS, that form is an error.
  */
 const serverOf = ({ server, caFile, caData, skipTLSVerify }: Cluster): string =>
   !(caFile || caData || skipTLSVerify) && /^[\w.:[\]-]+$/.test(server) ? `http://${server}` : server;

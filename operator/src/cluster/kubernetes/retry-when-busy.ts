@@ -2,7 +2,7 @@ import { retry } from "../../core/lib/index.ts";
 import type { ApiRequest, ApiResponse } from "./api-server.ts";
 import type { Cluster } from "./connect.ts";
 
-/** kubectl repeats a request as often as this. */
+/** As many retries as kubectl makes. */
 const maxRetries = 10;
 const maxPauseMs = 60_000;
 

@@ -62,8 +62,8 @@ export function createOtherOperators(options: OtherOperatorsOptions): OtherOpera
   let isTold = false;
 
   /**
-   * A Lease's age counts from when this process sees it change, because the clocks of different machines are not
-   * compared.
+   * Records another operator's Lease. A Lease's age counts from when this process sees it change, because the clocks of
+   * different machines are not compared.
    */
   function note(key: string, object: RawObject): void {
     if (!isLease(object)) return;

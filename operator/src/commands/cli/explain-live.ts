@@ -23,7 +23,8 @@ export async function explainLive(options: SourceOptions, io: Io): Promise<Expla
     const own = envoys.filter(({ object }) =>
       isMesh ? object.kind === "Nodes" : gateways.includes(`${object.namespace}/${object.name}`),
     );
-    // What the operator explains already leaves out a rejected object, but still includes a rejected resource.
+    // The operator's explanation already leaves out an object that an Envoy has rejected. It can be wrong only for
+    // Envoys that are behind, or that have rejected a resource for which no object is blamed.
     const stale = own.filter(
       ({ state, rejected }) => state === "behind" || state === "disconnected" || rejected.some(({ object }) => !object),
     );

@@ -60,8 +60,8 @@ export async function explainFiles(paths: readonly string[], options: SourceOpti
 }
 
 /**
- * Routes attach only to Services with an address, which the API server would allocate. The addresses come from a range
- * that is reserved for documentation.
+ * Gives a Service from a file a cluster IP, as the API server would, because routes attach only to Services that have
+ * one. The addresses come from a range that is reserved for documentation.
  */
 function withClusterIP(change: Change, index: number): Change {
   if (change.kind !== "Service" || change.object === undefined) return change;

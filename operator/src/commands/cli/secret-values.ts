@@ -2,7 +2,7 @@ import { objectKey, type Store } from "../../core/store/index.ts";
 import { standInProvider } from "../../filters/index.ts";
 import { entryText } from "../../gatewayapi/index.ts";
 
-/** A shorter value is replaced only where it is a whole text. */
+/** A value shorter than this is hidden only where it makes up a whole string, not inside longer ones. */
 const minPartLength = 6;
 const redacted = "[redacted]";
 
@@ -18,7 +18,7 @@ function placeholdersIn({ objects: { HTTPFilter, Secret } }: Store): readonly (r
     return refs.flatMap(({ kind = "Secret", namespace = metadata?.namespace ?? "", name, key }) => {
       const secret = kind === "Secret" ? Secret.get(objectKey(namespace, name)) : undefined;
       const value = (secret && entryText(secret, key)?.trim()) ?? "";
-      // Envoy accepts only a key set in place of one.
+      // The placeholder for a key set must itself be a key set, or Envoy would reject it.
       return value === "" ? [] : [[value, /^\{[^]*"keys"/.test(value) ? noKeys : redacted] as const];
     });
   });

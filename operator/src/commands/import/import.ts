@@ -77,7 +77,7 @@ export function importObjects(objects: readonly SourceObject[], options: ImportO
   return { sites, files: output.files(), notes: relevant };
 }
 
-/** Nothing tells whether files are complete. */
+/** We cannot tell whether the files have all Ingresses, so the report always says this. */
 const mayLackIngresses =
   "other Ingresses of these hosts may be missing from the files: nginx merges the paths, guards and settings of all, in any namespace. " +
   "If the cluster has more, import from it with --host";

@@ -54,7 +54,10 @@ export async function pushModule(image: string, files: readonly string[], option
   return yaml;
 }
 
-/** Standalone mode ignores hidden files, so it sees the old content or the new one, and never an empty file. */
+/**
+ * Replaces a file in one step, by way of a hidden file. Standalone mode ignores hidden files, so it sees the old
+ * content or the new one, and never an empty file.
+ */
 async function replaceFile(file: string, text: string): Promise<void> {
   const hidden = join(dirname(file), `.${basename(file)}.${process.pid}`);
   try {

@@ -3,7 +3,7 @@ import { Sensitive } from "../../core/lib/index.ts";
 import { loadSigning } from "../../modules/index.ts";
 import { InputError } from "./input-error.ts";
 
-/** Opens the key of `--key` as cosign does, and returns what signs an image with it. */
+/** Opens the key of `--key` as cosign does, and returns a function that signs an image with it. */
 export async function signerFor(source: string, env: NodeJS.ProcessEnv) {
   const { parsePrivateKey, signImage } = await loadSigning();
   const key = parsePrivateKey(await readKey(source, env), new Sensitive(env["COSIGN_PASSWORD"] ?? ""));
@@ -12,7 +12,7 @@ export async function signerFor(source: string, env: NodeJS.ProcessEnv) {
 }
 
 async function readKey(source: string, env: NodeJS.ProcessEnv): Promise<string> {
-  // The error for a missing file would print it.
+  // Otherwise the key would be taken for a file name, and the error for the missing file would print it.
   if (source.includes("PRIVATE KEY")) throw new InputError("--key takes a file or env://NAME, not the key itself");
   const [, scheme, name = ""] = /^(\w+):\/\/(.*)$/.exec(source) ?? [];
   if (scheme === undefined) return readFile(source, "utf8");

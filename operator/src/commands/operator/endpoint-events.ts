@@ -21,18 +21,21 @@ export type EndpointEvents = {
 };
 
 /**
- * Missing endpoints are reported only when two checks in a row find none, because the endpoints of a new Service appear
- * a moment after it.
+ * The time between two checks for missing endpoints. They are reported only when two checks in a row find none, because
+ * the endpoints of a new Service appear a moment after it.
  */
 const lookMs = 3_000;
 
-/** Gives a route an event when a backend has no ready endpoint. Its status does not say so, because each change would be a write. */
+/**
+ * Gives a route an event when a backend has no ready endpoint. This is not in the route's status, because each change
+ * of endpoints could then cause a write.
+ */
 export function createEndpointEvents({ reconciler, events, isLeader, clock }: EndpointEventsOptions): EndpointEvents {
   const { store, ir, translation } = reconciler;
   const [changedEndpoints, changedRules] = [ir.endpoints.watch(), translation.rules.watch()];
   /** The backends of the clusters without endpoints, by cluster. */
   const empty = new Map<string, string>();
-  /** What routes lack, in words, by `routeKey`. */
+  /** The backends without endpoints of each route, as text for its event, by `routeKey`. */
   const lacks = new Map<string, { readonly backends: string; readonly isTold: boolean }>();
   let due = new Set<string>();
   let areAllDue = false;
@@ -99,10 +102,13 @@ export function createEndpointEvents({ reconciler, events, isLeader, clock }: En
   };
 }
 
-/** Envoys may have another variant of a cluster than its rule names. */
+/** Identifies a cluster by its backend, because Envoys may have another variant of the cluster than the rule names. */
 const destinationOf = (cluster: string): string => JSON.stringify(backendOfCluster(cluster) ?? cluster);
 
-/** Empty if no backend lacks endpoints. A standby without any is no trouble, and is never named. */
+/**
+ * Describes the backends of a route that have no endpoints; empty if there are none. A standby without endpoints does
+ * no harm, and is never named.
+ */
 function describeLacks(route: string, view: RulesView, isEmpty: (cluster: string) => boolean): string {
   const members = new Set<string>();
   const replaced = new Set<string>();
@@ -128,7 +134,9 @@ function describeAll(route: string, view: RulesView, clusters: readonly string[]
   return listed([...new Set(names)]);
 }
 
-/** The clusters that the filters of other namespaces' Services call. No grant tells the route's author of them. */
+/**
+ * The clusters that the filters of other namespaces' Services call. The route's author has no right to learn of them.
+ */
 function foreignServersOf({ rules }: RulesView, namespace: string): ReadonlySet<string> {
   const backends = rules
     .flatMap(({ routes }) => routes)

@@ -13,14 +13,14 @@ export type EnvoyPods = {
 type Known = Omit<EnvoyPod, "runtime"> & { readonly spec: unknown };
 
 const timeoutMs = 2_000;
-/** The owner of a Gateway may choose what answers. */
+/** Limits the statistics that we read from a pod, since the owner of a Gateway may control what answers there. */
 const maxLength = 1_000_000;
-/** All extensions that watch an Envoy share a reading. */
+/** For this long, all extensions that watch an Envoy share one reading of its statistics. */
 const sharedMs = 500;
 
-/** The running pods of each Gateway. */
+/** Keeps track of the running pods of each Gateway. */
 export function createEnvoyPods(runtimeOf: RuntimeOf): EnvoyPods {
-  /** By namespace and label, then by key. */
+  /** The pods, grouped by their namespace and Gateway label, and then by their key. */
   const groups = new Map<string, Map<string, Known>>();
   const groupOf = new Map<string, string>();
 
@@ -51,7 +51,7 @@ export function createEnvoyPods(runtimeOf: RuntimeOf): EnvoyPods {
 function envoyPodOf(envoy: string, { spec, status }: Pod): Known {
   const { ports = [] } = spec?.containers.find(({ name }) => name === "envoy") ?? {};
   const { containerPort, hostIP } = ports.find(({ name }) => name === "management") ?? {};
-  // A port on the loopback address of a node is out of reach.
+  // A pod that binds the port to its node's loopback address cannot be reached.
   const host = hostIP === undefined ? status?.podIP : undefined;
   let last: { readonly atMs: number; readonly answers: Promise<Answers | undefined> } | undefined;
   return {

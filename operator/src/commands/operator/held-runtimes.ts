@@ -10,7 +10,10 @@ export type HeldRuntimesOptions = {
   readonly proxyImage?: string | undefined;
 };
 
-/** A Gateway keeps its image and environment until its modules have passed a trial in the new ones of the class. */
+/**
+ * Holds back a new image or environment of a class: each Gateway keeps its current ones until its modules have passed a
+ * trial in the new ones.
+ */
 export function createHeldRuntimes({ trials, podSpecOf, proxyImage = defaultImage }: HeldRuntimesOptions) {
   const held = new Set<GatewayKey>();
   return {

@@ -1,3 +1,4 @@
+// Generates a Secret that all replicas share, and restores it when it is deleted:
 // docs/adr/0071-the-operator-keeps-generated-secrets.md
 import { apiFailure, type ApiServer, isSuccess, resourcePath } from "../../cluster/kubernetes/index.ts";
 import type { EventRecorder } from "../../cluster/writer/index.ts";
@@ -13,9 +14,9 @@ export type GeneratedSecret = {
 };
 
 export type SecretValue = {
-  /** In Base64. */
+  /** The value, in Base64. */
   readonly value: Sensitive;
-  /** Otherwise the administrator supplies the Secret, and we do not write it. */
+  /** Whether the operator has created the Secret. If not, the administrator supplies it, and we never write it. */
   readonly isOurs: boolean;
   readonly uid: string;
   readonly resourceVersion: string;

@@ -62,7 +62,7 @@ export function createPeerCache(
     return { cert: Buffer.from(certificate), key: Buffer.from(privateKey.reveal()) };
   }
   let earlier: ReturnType<Identity["proxySecretData"]> | undefined;
-  /** Replicas of earlier versions recognize each other by this certificate. */
+  /** Returns the certificate by which replicas of earlier releases recognize each other. */
   async function asEarlierReplica() {
     earlier ??= identity.proxySecretData("replica", undefined);
     const { "tls.crt": cert = "", "tls.key": key = "" } = await earlier;

@@ -18,9 +18,9 @@ export type ModuleRecords = {
   readonly close: () => void;
 };
 
-/** The ConfigMap with the hashes of all files. */
+/** The id of the ConfigMap with the hashes of all files. */
 const hashes = "";
-/** A ConfigMap holds 1 MiB. */
+/** The most that we put into one ConfigMap, safely below its limit of 1 MiB. */
 const maxBytes = 900_000;
 
 const idOf = (key: string): string => `-${hash("sha256", key).slice(0, 16)}`;
@@ -32,7 +32,7 @@ const idOf = (key: string): string => `-${hash("sha256", key).slice(0, 16)}`;
 export function createModuleRecords(options: ModuleRecordsOptions): ModuleRecords {
   const { modules, isLeader, isServing } = options;
   const { stored, due, flush, observe, close } = createSavedData("modules", options, update);
-  /** By ConfigMap. */
+  /** The parsed records of each ConfigMap. */
   const parsed = new Map<string, readonly (readonly [string, TrialRecord])[]>();
 
   function update(): void {
@@ -63,21 +63,28 @@ export function createModuleRecords(options: ModuleRecordsOptions): ModuleRecord
       if (!isServing()) modules.restore(new Map(Object.entries(stored.get(hashes) ?? {}).flatMap(parseRecord)));
       const copies = parsed.get(hashes) ?? [];
       const own = [...parsed].flatMap(([id, records]) => (id === hashes ? [] : records));
-      // Only an earlier release writes records without an edit, so it has led last.
+      // Later entries win. A record without `edit` can only come from an earlier release, which must then have been the
+      // last leader, so such a copy replaces our own record.
       modules.trials.restore(new Map([...copies, ...own, ...copies.filter(([, { edit }]) => edit === undefined)]));
       update();
     },
   };
 }
 
-/** Leaves out the oldest revisions that do not fit. Without a record, each replica tries the module by itself. */
+/**
+ * Formats an extension's record for its ConfigMap, leaving out the oldest revisions if they do not fit. If nothing
+ * fits, there is no record, and each replica tries the module by itself.
+ */
 function formatTrial(key: string, record: TrialRecord): readonly (readonly [string, Data])[] {
   const text = JSON.stringify({ [key]: record });
   if (Buffer.byteLength(text) <= maxBytes) return [[idOf(key), splitText(text)]];
   return record.served.length > 1 ? formatTrial(key, { ...record, served: record.served.slice(0, -1) }) : [];
 }
 
-/** Earlier releases read the records of all extensions beside the hashes. For a rollback, as many as fit are copied there. */
+/**
+ * Copies as many records as fit into the ConfigMap with the hashes. Earlier releases read them there, so a rollback
+ * needs them.
+ */
 function formatCopies(records: readonly (readonly [string, TrialRecord])[]): readonly (readonly [string, string])[] {
   const copies: Record<string, TrialRecord> = {};
   let freeBytes = maxBytes;

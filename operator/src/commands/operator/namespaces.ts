@@ -10,8 +10,8 @@ export const watchesSomeNamespaces = ({ watchNamespaces, watchNamespaceLabel }: 
   watchNamespaces !== undefined || watchNamespaceLabel !== undefined;
 
 /**
- * Open all watches in the same turn of the event loop, because a namespace counts as read once the watches that exist
- * so far have listed it.
+ * The namespaces that the operator watches. Callers must open all watches in the same turn of the event loop, because a
+ * namespace counts as read once the watches that exist so far have listed it.
  */
 export function namespacesOf(options: OperatorOptions, api: ApiServer, own: string): Namespaces {
   if (!watchesSomeNamespaces(options)) return allNamespaces;

@@ -47,7 +47,7 @@ const requestMs = 10_000;
 const quietMs = 5_000;
 const maxPods = 3;
 
-/** One trial, with its times on the clock of the options. */
+/** The state of one trial. Its times are read from `clock`. */
 type Run = PodTrialsOptions & {
   readonly signal: AbortSignal;
   readonly onWait: (what: string) => void;
@@ -123,12 +123,15 @@ async function runPod(run: Run, candidate: Candidate) {
   }
 }
 
-/** Asks again after a refusal that may pass. The time does not run while other trials use up a quota. */
+/**
+ * Creates an object for a trial, and tries again after a refusal that may be temporary. Time in which other trials use
+ * up a quota does not count towards the limit.
+ */
 async function create({ api, clock, signal, onWait, nowMs, askedMs, pods }: Run, path: string, body: object) {
   for (let attempt = 0; ; attempt++) {
     signal.throwIfAborted();
     const answer = await api.request({ method: "POST", path, body, timeoutMs: requestMs }).catch(messageOf);
-    // The answer to an earlier attempt may have been lost.
+    // "AlreadyExists" counts as success, because the answer to an earlier attempt may have been lost.
     if (typeof answer !== "string" && (isSuccess(answer) || fieldOf(answer.body, "reason") === "AlreadyExists")) return;
     const cause = typeof answer === "string" ? answer : apiFailure(answer);
     const isOverdue = pods.count === 0 && nowMs() - Math.max(askedMs, pods.freedMs) >= startMs;
@@ -139,7 +142,10 @@ async function create({ api, clock, signal, onWait, nowMs, askedMs, pods }: Run,
   }
 }
 
-/** A quota answers 403, or 409 if two pods claim it at once. A new namespace has no service account yet. */
+/**
+ * Whether a refusal may be temporary. A quota answers 403, or 409 if two pods claim it at once. A new namespace has no
+ * service account yet.
+ */
 const mayPass = (answer: ApiResponse): boolean =>
   answer.status >= 500 ||
   [401, 408, 409, 429].includes(answer.status) ||
@@ -161,7 +167,7 @@ async function awaitEnd(
   const createdMs = nowMs();
   let runsSinceMs: number | undefined;
   while (!signal.aborted) {
-    // A late answer says only that Envoy still ran when we asked.
+    // The time is taken before the request: a late answer shows only that Envoy still ran when we asked.
     const polledMs = nowMs();
     const status = statusIn(await get());
     const { running, terminated } = envoyIn(status);
@@ -173,7 +179,7 @@ async function awaitEnd(
     const obstacle = status ? obstacleOf(status) : "the API server does not answer";
     if (!running && nowMs() - (runsSinceMs ?? createdMs) > startMs)
       throw new Error(`its pod has not ${runsSinceMs === undefined ? "started" : "ended"}: ${obstacle}`);
-    // Each new text is a write of the status, and most pods start at once.
+    // Each new reason for waiting causes a write of the status, so none is given for a pod that starts at once.
     if (running) onWait("");
     else if (nowMs() - createdMs >= quietMs) onWait(`its pod to start: ${obstacle}`);
     await pause(pollMs, signal, clock);
@@ -185,7 +191,7 @@ const envoyIn = (status: PodStatus | undefined) => status?.containerStatuses?.[0
 
 const causeIn = (status: PodStatus): string | undefined => status.message ?? envoyIn(status).terminated?.reason;
 
-/** Undefined while the API server does not answer. */
+/** The pod's status in an answer of the API server; undefined if there was no usable answer. */
 function statusIn(answer: ApiResponse | undefined): PodStatus | undefined {
   if (answer?.status === 404) throw new Error("its pod was deleted");
   return isPod(answer?.body) ? (answer.body.status ?? {}) : undefined;

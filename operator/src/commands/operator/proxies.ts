@@ -40,7 +40,10 @@ export type Proxies = {
   readonly update: (keys: Iterable<GatewayKey>) => void;
   /** Applies everything again: the leader or the proxies' credentials have changed. */
   readonly updateAll: () => void;
-  /** What the Envoy of a pod runs in. Undefined if the pod differs in anything else from what its Gateway gets. */
+  /**
+   * The image and environment of a pod's Envoy. Undefined if the pod differs in anything else from what the operator
+   * deploys for its Gateway.
+   */
   readonly runtimeOf: (key: GatewayKey, spec: unknown) => Runtime | undefined;
 };
 

@@ -5,7 +5,10 @@ import { fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 import type { Crash, Runtime } from "../../serve/delivery/index.ts";
 import { crashOf } from "../../serve/envoy/index.ts";
 
-/** How `abort()` ends a container's first process, which ignores its own SIGABRT: on x64, and on arm64. */
+/**
+ * The signals with which a container's first process ends when it calls `abort()`, since it ignores its own SIGABRT:
+ * the first on x64, the second on arm64.
+ */
 const failedAborts = ["SIGSEGV", "SIGTRAP"];
 
 export type RuntimeOf = (gateway: GatewayKey, spec: unknown) => Runtime | undefined;
@@ -46,7 +49,7 @@ export function crashesIn(
   });
 }
 
-/** The operator adds these to the class's environment. */
+/** The variables that the operator adds to the class's environment. */
 const ownVariables: ReadonlySet<unknown> = new Set(["POD_NAME", "POD_NAMESPACE", "GATEWRIGHT_MEMORY_LIMIT"]);
 
 /**

@@ -15,7 +15,7 @@ export type SavedDataOptions = {
 export type Data = Readonly<Record<string, string>>;
 
 export type SavedData = {
-  /** What the cluster has, by the end of the ConfigMap's name. */
+  /** The data that the cluster has, by id. The id is the end of the ConfigMap's name. */
   readonly stored: ReadonlyMap<string, Data>;
   /** What is still to be written; undefined: to be deleted. */
   readonly due: Map<string, Data | undefined>;
@@ -28,7 +28,10 @@ export type SavedData = {
 
 const retryMs = 5_000;
 
-/** ConfigMaps that outlive all replicas. The leader writes them one at a time, and all replicas read them. */
+/**
+ * Saves data in ConfigMaps, so that it outlasts all replicas. The leader writes them one at a time, and all replicas
+ * read them.
+ */
 export function createSavedData(
   what: "keys" | "modules",
   options: SavedDataOptions,

@@ -1,6 +1,6 @@
 /** Runs a few jobs at a time. Their owners take turns, and the jobs of each run in the order in which they were asked for. */
 export function createTrialQueue(width: number) {
-  /** By owner, the next one first. No set is empty. */
+  /** The waiting jobs of each owner, in the order of the owners' turns. No set is empty. */
   const waiting = new Map<string, Set<() => void>>();
   let running = 0;
 
@@ -24,7 +24,10 @@ export function createTrialQueue(width: number) {
     return promise;
   }
 
-  /** Calls `onQueued` if the job has to wait. Rejects if `signal` aborts before its turn. */
+  /**
+   * Runs a job when its turn has come. Calls `onQueued` if the job has to wait. Rejects if `signal` aborts before its
+   * turn.
+   */
   return async <T>(owner: string, job: () => Promise<T>, signal: AbortSignal, onQueued: () => void): Promise<T> => {
     signal.throwIfAborted();
     if (running < width) running++;

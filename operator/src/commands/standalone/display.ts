@@ -49,7 +49,10 @@ export function createLogDisplay(logger: Logger): Display {
   };
 }
 
-/** By an identity without the line number: a problem that moved is neither new nor solved. */
+/**
+ * Problems by an identity that leaves out the line number, so that a problem which has only moved counts as neither new
+ * nor solved.
+ */
 type Problems = ReadonlyMap<string, Problem>;
 
 function identityOf(problem: Problem): string {
@@ -57,7 +60,10 @@ function identityOf(problem: Problem): string {
   return formatProblem({ ...problem, ...(file === undefined ? {} : { place: file }) });
 }
 
-/** A problem is not solved if it gives way to one of the same topic, which differs only in its message. */
+/**
+ * Identifies a problem apart from its message. A problem does not count as solved if another one with the same topic
+ * replaces it.
+ */
 const topicOf = (problem: Problem): string => identityOf({ ...problem, message: problem.isWarning ? "warning" : "" });
 
 const byIdentity = (problems: readonly Problem[]): Problems =>

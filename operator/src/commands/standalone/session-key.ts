@@ -11,7 +11,7 @@ export function findSessionKey(folder: string, logger: Logger): Sensitive {
     mkdirSync(folder, { recursive: true });
     writeFileSync(file, made, { flag: "wx", mode: 0o600 });
   } catch {
-    // The file exists, or reading fails too.
+    // Either the file already exists, or the read below reports the failure.
   }
   try {
     const stored = readFileSync(file, "utf8").trim();

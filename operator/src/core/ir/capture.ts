@@ -32,8 +32,9 @@ export const consumerChain = (namespace: string): string => `clients of ${namesp
 export const consumerOf = (chain: string): string | undefined => /^clients of (.*)/.exec(chain)?.[1];
 
 /**
- * If a listener `isFiltered`, the default action of its matcher has this name, which tells the node so. It is not in
- * the metadata, because Envoy updates a matcher in place, but drains a listener whose metadata change.
+ * Tells a node that a listener `isFiltered`: the default action of the listener's matcher then has this name. We do not
+ * use the listener's metadata for that, because Envoy updates a matcher in place, but drains a listener whose metadata
+ * change.
  */
 export const filteredAction = "filtered";
 
@@ -41,9 +42,8 @@ export const filteredAction = "filtered";
 export const originalDestination = "original-destination";
 
 /**
- * A connection that is older than its routes bypasses them, so it is closed once it has been idle for this time. We
- * cannot see whether a request is on its way, but after this time without a byte, that is unlikely. A connection that
- * is never idle is closed after `patienceMs`.
+ * When to close a connection that is older than its routes, and so bypasses them. It is closed once it has been idle
+ * for `idleMs`, when a request is unlikely to be under way. One that is never idle is closed after `patienceMs`.
  */
 export const bypassing = { idleMs: 5_000, patienceMs: 60_000 } as const;
 

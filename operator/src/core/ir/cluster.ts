@@ -13,9 +13,12 @@ export type Cluster = {
     | { readonly kind: "none" }
     /** For upgrades: each attempt goes to the next of these clusters. */
     | { readonly kind: "attempts"; readonly clusters: readonly string[] }
-    /** A request or connection goes to the first of these that takes it. */
+    /** The cluster has no endpoints of its own: a request or connection goes to the first member that accepts it. */
     | { readonly kind: "failover"; readonly members: readonly FailoverMember[] }
-    /** For a receiver: this port of the pod that the caller has dialled, with the caller's version of HTTP. */
+    /**
+     * For the receiving side of mTLS: the endpoint is this port of the pod that the caller has connected to. It gets
+     * the caller's version of HTTP.
+     */
     | { readonly kind: "pod"; readonly port: number }
     /** An external name: resolved by Envoy. */
     | { readonly kind: "dns"; readonly hostname: string; readonly port: number };
@@ -27,36 +30,45 @@ export type Cluster = {
    * which Envoy would prefer to that of a route. Statistics and access logs call the cluster `statsName`.
    */
   readonly ruleRetries?: { readonly statsName: string };
-  /** A rule with sessions uses it. Its draining endpoints still get the requests of their sessions. */
+  /** Set if a rule with sessions uses the cluster. Draining endpoints then still get the requests of their sessions. */
   readonly hasSessions?: true;
   /** Like `hasSessions`, for a rule's own cluster, whose weighted endpoints stand for several backends. */
   readonly keepsSessions?: true;
-  /** For the attempts of upgrades on a rule with sessions: it takes the endpoint of the session from the request's metadata. */
+  /**
+   * Set for a cluster that upgrades of a rule with sessions use. It takes the session's endpoint from the request's
+   * metadata.
+   */
   readonly followsSession?: true;
-  /** A filter names the endpoints for each request, in its metadata. */
+  /** Set if a filter, the picker, names the endpoints for each request in the request's metadata. */
   readonly followsPicker?: true;
   /** Connections use TLS, and Envoy verifies the backend's certificate. */
   readonly tls?: UpstreamTls;
-  /** It leads to an enrolled port. Never together with `tls` or `proxyProtocol`. A cluster that tries others has that of the first. */
+  /**
+   * Set if the cluster leads to a port with mTLS; never together with `tls` or `proxyProtocol`. A cluster that only
+   * tries other clusters has the value of the first one.
+   */
   readonly mtls?: UpstreamMtls;
   /** Connections begin with a header of this version of the PROXY protocol. */
   readonly proxyProtocol?: "V1" | "V2";
   /** As in `ClientSettings`. */
   readonly keepaliveMs?: number;
-  /** Each connection of a client has connections to the backend of its own. */
+  /** Set if each connection of a client gets its own connections to the backend. */
   readonly isPerClient?: true;
   readonly traffic?: TrafficPolicy;
   /** Filters with the trait `runsInCluster`. Never empty. */
   readonly credentials?: readonly RequestFilter[];
-  /** Credentials get their tokens through it. */
+  /** Set if Envoy fetches the OAuth tokens for backends' credentials through this cluster. */
   readonly servesTokens?: true;
-  /** For sessions with standbys: it has the endpoints of these clusters, and uses later ones only while the earlier have none. */
+  /**
+   * Set for sessions with standbys. The cluster then has the endpoints of these clusters, and uses later ones only
+   * while the earlier have none.
+   */
   readonly priorities?: readonly string[];
-  /** Set for a member of failover clusters, which recognize its endpoints by it. */
+  /** Set for a member of failover clusters, which recognize the member's endpoints by this label. */
   readonly label?: string;
 };
 
-/** A primary or a standby. The failover cluster adds its credentials, and sheds its load. */
+/** A primary or a standby in a failover cluster. That cluster adds the member's credentials and sheds its load. */
 export type FailoverMember = Pick<Cluster, "credentials"> & {
   readonly cluster: string;
   readonly label: string;
@@ -108,12 +120,14 @@ export type EndpointAddress = {
   readonly forNodes?: readonly string[];
   /** The relative weight. Either all endpoints have one, or none. */
   readonly weight?: number;
-  /** Its cluster's place in `priorities`. Default: 0. */
+  /** The position in `priorities` of the cluster that this endpoint comes from. Default: 0. */
   readonly priority?: number;
   /** Gets only requests of existing sessions, and only if the cluster keeps sessions. */
   readonly isDraining?: true;
 };
 
-/** The name of a cluster in Envoy's statistics, where a dot would end it. */
+/**
+ * The name of a cluster in Envoy's statistics. Dots are replaced, because Envoy would take one for the end of the name.
+ */
 export const statsNameOf = ({ ruleRetries, name }: Cluster): string =>
   (ruleRetries?.statsName ?? name).replaceAll(".", "_");

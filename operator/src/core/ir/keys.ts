@@ -17,7 +17,10 @@ export const parseListenerKey = (key: string): { readonly proxy: ConfigurationKe
 export const routeTableKey = (proxy: ConfigurationKey, port: number, httpsListener?: string): string =>
   httpsListener === undefined ? `${proxy}|${port}` : `${proxy}|${port}|${httpsListener}`;
 
-/** The marks are short, because the name of each virtual host repeats one. */
+/**
+ * The endings of a route table's name, which say how its hosts are delivered. They are short, because the name of each
+ * virtual host repeats one.
+ */
 const marks = { inline: "+list", vhds: "+host" } as const;
 
 /** The filter chains of earlier releases, which read filters in another form, name tables with this mark or none. */

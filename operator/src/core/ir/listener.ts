@@ -26,7 +26,7 @@ export type Listener = {
   readonly clients?: ClientSettings;
   /** Nothing is bound: another listener of the same Envoy hands over connections that were on their way to `bind`. */
   readonly captures?: CapturedConnections;
-  /** Likewise, for the connections to `meshPort` of the node's pods. */
+  /** Set if the listener receives the mTLS connections to `meshPort` of the node's pods. */
   readonly receives?: Pick<MeshTrust, "trustDomain">;
   /** For all its filter chains, in the order in which they run. Never empty. */
   readonly extensions?: readonly TrafficExtension[];
@@ -53,9 +53,12 @@ export type FilterChain = {
   readonly tls?: DownstreamTls;
   /** The connection is TLS and is passed through; never together with `tls`. */
   readonly passthrough?: true;
-  /** For a listener that `receives`; never together with `tls`. */
+  /** The mTLS settings of a chain whose listener has `receives`; never together with `tls`. */
   readonly mtls?: DownstreamMtls;
-  /** For a listener that `captures`: its connections call enrolled ports with the identity of their pod. */
+  /**
+   * Only for a listener with `captures`. Set if the chain's connections call ports with mTLS, and so need the identity
+   * of the pod that they come from.
+   */
   readonly identifiesPods?: true;
   /** Either this or `tcp` handles the connection. */
   readonly http?: HttpConnectionManager;
@@ -86,7 +89,10 @@ export type DownstreamTls = {
 export type ClientValidation = {
   /** CA certificates in PEM, never empty: clients need a certificate of one of them. Revocation lists may follow. */
   readonly authorities: string;
-  /** Set if there are such lists: which certificates of a client they are consulted for. */
+  /**
+   * Set if `authorities` has revocation lists: whether they apply to a client's whole chain, or only to its own
+   * certificate.
+   */
   readonly revocation?: "leaf" | "chain";
   /** `valid`: clients without a valid certificate are rejected. `any`: clients are asked for one, and all are accepted. */
   readonly accept: "valid" | "valid-or-none" | "any";

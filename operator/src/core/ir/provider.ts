@@ -6,7 +6,7 @@ export const tenantPlaceholder = "{tenantid}";
 export type Provider = {
   /** A JSON Web Key Set with only the public keys that Envoy can use. */
   readonly keys: string;
-  /** Where they were fetched. The saved keys of an earlier release lack it. */
+  /** The URL from which the keys were fetched. The saved keys of an earlier release lack it. */
   readonly keysUrl?: string;
   readonly authorizationEndpoint?: string;
   readonly tokenEndpoint?: string;
@@ -37,7 +37,9 @@ export type ProviderOrder = {
   };
   readonly refreshMs: number;
   readonly maxAgeMs: number;
-  /** The least pause between two fetches that keeps its namespace within its share, also after a failure. */
+  /**
+   * The shortest pause between two fetches, also after a failure. It keeps the namespace within its share of fetches.
+   */
   readonly minPauseMs?: number;
 };
 

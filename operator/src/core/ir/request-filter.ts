@@ -19,7 +19,9 @@ export type RequestFilter<Config = unknown> = {
    * requests vouch for them. Never empty.
    */
   readonly guardedHeaders?: readonly string[];
-  /** Set for the filters of a Service among the `last` of a backend. The others there are those of the backendRef. */
+  /**
+   * In a backend's `last` filters, marks those that belong to the Service. The others there belong to the backendRef.
+   */
   readonly isOfService?: true;
   /** Set for the credential of a backend's standby. */
   readonly isOfStandby?: true;
@@ -27,16 +29,19 @@ export type RequestFilter<Config = unknown> = {
   readonly hasSecrets?: true;
   /** It runs before TrafficExtensions of phase AUTHZ. */
   readonly isEarly?: true;
-  /** The HTTPFilter, if it comes from one. For a picker, its backend. */
+  /** The HTTPFilter that this filter comes from, if any. For a picker, it is the InferencePool. */
   readonly origin?: Origin;
 };
 
 export type KeySource = {
-  /** The id of the provider's order. */
+  /** The id of the `ProviderOrder` by which the operator fetches these keys. */
   readonly id: string;
-  /** Its name in a filter that has several. */
+  /** The provider's name, in a filter that has several providers. */
   readonly name?: string;
-  /** Where Envoy itself fetches the keys while no operator answers. A proxy whose class denies the cluster lacks it. */
+  /**
+   * Where Envoy itself fetches the keys while no operator answers. It is left out for a proxy whose class denies that
+   * cluster.
+   */
   readonly fallback?: { readonly cluster: string; readonly url: string };
 };
 

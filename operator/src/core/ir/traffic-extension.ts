@@ -10,8 +10,8 @@ export type TrafficExtension = {
   readonly origin: Origin;
   readonly stage: HttpStage | "network";
   /**
-   * Set for an extension of the network stage. Connections must not outlive a change of a guard, which is an extension
-   * of phase AUTHN or AUTHZ.
+   * Set for an extension of the network stage. `isGuard` means that its phase is AUTHN or AUTHZ: open connections must
+   * then be drained when it changes.
    */
   readonly network?: { readonly isGuard: boolean; readonly failsOpen: boolean };
   readonly code: ExtensionCode;

@@ -16,7 +16,10 @@ export type TrafficPolicy = {
   };
 };
 
-/** Requests are shed while fewer responses than a goal's percentage succeed, or are fast. */
+/**
+ * Load shedding: Envoy refuses some requests while too few responses succeed (`successPercent`) or are fast enough
+ * (`latency`).
+ */
 export type Shedding = {
   readonly successPercent?: number;
   readonly latency?: { readonly thresholdMs: number; readonly percent: number };
@@ -37,7 +40,7 @@ export type HashSource =
 export type HealthCheck = {
   readonly http?: { readonly path: string; readonly host?: string; readonly statuses?: readonly number[] };
   readonly grpc?: { readonly service?: string };
-  /** Undefined: that of each endpoint. */
+  /** The port to check. Undefined: the port of each endpoint. */
   readonly port?: number;
   readonly intervalMs: number;
   readonly timeoutMs: number;

@@ -30,9 +30,9 @@ const framing: ReadonlySet<string> = new Set(framingHeaders);
 export const isFraming = (headerName: string): boolean => framing.has(headerName.toLowerCase());
 
 /**
- * Recipes for other proxies set headers such as `Connection: keep-alive`, whose job Envoy does by itself. Returns the
- * warning for such a change. Undefined for other headers, and for changes on which the author may rely: those of the
- * length, and those that refuse upgrades.
+ * Returns the warning for a change of a header that Envoy manages itself, such as `Connection: keep-alive`, which
+ * recipes for other proxies often set. Such a change is left out. Returns undefined for other headers, and for changes
+ * on which the author may rely: those of the length, and those that refuse upgrades.
  */
 export function whyLeftOut(
   name: string,

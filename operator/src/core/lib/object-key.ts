@@ -1,4 +1,4 @@
 export const objectKey = (namespace: string, name: string): string => `${namespace}/${name}`;
 
-/** Empty for the key of an object without a namespace. */
+/** The namespace in an object's key; empty if the object has none. */
 export const namespaceOf = (key: string): string => key.slice(0, Math.max(0, key.indexOf("/")));

@@ -32,8 +32,8 @@ function shareItems(previous: readonly unknown[], value: readonly unknown[]): re
 }
 
 /**
- * Compares lists of fields, because objects of so many different shapes are slow to read by name, and `for…in` makes V8
- * deoptimize again and again.
+ * Shares the unchanged fields of an object. It works on lists of fields, because objects of so many different shapes
+ * are slow to read by name, and `for…in` makes V8 deoptimize again and again.
  */
 function shareFields(previous: Parts, value: Parts): Parts {
   const names = Object.keys(value);

@@ -14,8 +14,8 @@ export type Resource = {
   /** A route table that only draining connections use. */
   readonly isDraining?: true;
   /**
-   * The resource has users' code, which Envoy may reject. Envoy accepts a repeat of a rejected filter without looking
-   * at it, so a bisection would find no culprit.
+   * Set if the resource has users' code, and so is sent in a response of its own. Envoy accepts a repeat of a rejected
+   * filter without looking at it, so a search among several would find no culprit.
    */
   readonly isSentAlone?: true;
   /**

@@ -107,13 +107,13 @@ export const isBackendKind = (kind: string): kind is BackendKind => backendKinds
 export const isBackend = (object: StoredKinds[StoredKind] | undefined): object is StoredKinds[BackendKind] =>
   object !== undefined && isBackendKind(object.kind);
 
-/** The labels of the pods that a backend selects in its namespace. */
+/** The labels by which a backend selects pods in its namespace; undefined if it selects none. */
 export function podLabelsOf(object: StoredKinds[StoredKind] | undefined): Readonly<Record<string, string>> | undefined {
   if (object?.kind === "InferencePool") return object.spec.selector.matchLabels;
   return object?.kind === "XBackend" ? object.spec.endpointSelector?.matchLabels : undefined;
 }
 
-/** Pods are read only once an object needs them. */
+/** Whether an object depends on pods. The operator reads pods only once there is such an object. */
 export const needsPods = (object: StoredKinds[StoredKind] | undefined): boolean =>
   object?.kind === "ServicePolicy" ? object.spec.mtls !== undefined : podLabelsOf(object) !== undefined;
 

@@ -12,7 +12,10 @@ export type MaybeUnread = { readonly metadata: unknown; readonly unread?: readon
 /** An item of a list in `spec` that can fail by itself. */
 export type SpecItem = readonly [list: "rules" | "listeners" | "configPatches", index: number];
 
-/** The unread fields of an object. With `item`, it leaves out those that are in the other items of that item's list. */
+/**
+ * The fields of an object that we could not read. If `item` names one item of a list, such as a rule, the fields in
+ * that list's other items are left out.
+ */
 export function unreadFieldsOf({ unread }: MaybeUnread, item?: SpecItem): readonly UnreadField[] {
   if (unread === undefined || item === undefined) return unread ?? [];
   const list = `spec.${item[0]}[`;

@@ -45,7 +45,8 @@ export const hostsOwnedByOthers = (
         );
         // A listener that closes its host reports its own problem.
         if (!owner?.programmable) return [];
-        // The route's author may have no right to learn of another team's ListenerSet.
+        // A listener of another parent is not named, because the route's author may have no right to learn of another
+        // team's ListenerSet.
         const other =
           owner.parent === parent
             ? `listener ${owner.name} of ${parent} owns that host: attach the route to it with sectionName`

@@ -22,11 +22,11 @@ export type BackendView =
       readonly endpoints: EndpointsSource;
       readonly session?: SessionPersistence;
       readonly picker?: Picker;
-      /** The key of an HTTPFilter that is meant to keep clients away from it, valid or not. */
+      /** The key of an HTTPFilter, valid or not, that is meant to keep some clients away from this backend. */
       readonly guard?: string;
-      /** Set if the requests or connections that rules forward to it need other clusters. */
+      /** Set if the traffic that rules forward to this backend needs further clusters, for credentials or standbys. */
       readonly forwarded?: Forwarded;
-      /** Some of its standbys take only requests, and this transport is for connections. */
+      /** Set if this transport is for connections, and some of the backend's standbys take only requests. */
       readonly lacksStandbys?: true;
       readonly enrolled?: EnrolledBackend;
     }
@@ -35,19 +35,25 @@ export type BackendView =
 /** A port whose ServicePolicy sets `mtls`. */
 export type EnrolledBackend = {
   readonly policy: string;
-  /** Set if requests pass a receiver. Its `own` runs the backend's filters. That of an `exporter` runs those of its cluster's Service. */
+  /**
+   * Set if requests pass a receiver, the Envoy on the pod's node. `own`: it is in this cluster, and runs the backend's
+   * filters. `exporter`: it is in another cluster, and runs the filters of the Service there.
+   */
   readonly receiver?: "own" | "exporter";
-  /** The cluster that it would have without mTLS. */
+  /** The cluster that the port would have without mTLS. */
   readonly plain: Cluster;
 };
 
 export type Forwarded = {
-  /** With the backend's credentials. */
+  /** The backend's cluster with its credentials added. */
   readonly cluster: Cluster;
-  /** `standbys` are the own clusters of those, and `servers` the keys of the backends that their credentials call. */
+  /**
+   * Set if the backend has standbys. `standbys` are their own clusters, and `servers` are the keys of the backends that
+   * their credentials call.
+   */
   readonly failover?: {
     readonly cluster: Cluster;
-    /** Takes the place of `cluster` for sessions, if a standby is like the primary. */
+    /** Replaces `cluster` for rules with sessions. Set only if some standby has the same settings as the primary. */
     readonly forSessions?: Cluster;
     readonly standbys: readonly Cluster[];
     readonly servers: readonly string[];
@@ -57,7 +63,10 @@ export type Forwarded = {
 /** Resolves a backend by its `formatBackendKey`. */
 export type BackendReader = (key: string) => BackendView;
 
-/** The filter that chooses a backend's endpoints, and the cluster of its server's port. The filter may call a variant of that. */
+/**
+ * The filter that chooses a backend's endpoints, and the cluster of the server that it asks. The filter may call a
+ * variant of that cluster.
+ */
 export type Picker = { readonly filter: RequestFilter; readonly cluster: Cluster };
 
 type InvalidReason = "BackendNotFound" | "InvalidBackend" | "RefNotPermitted" | "UnsupportedProtocol";
@@ -66,7 +75,7 @@ type InvalidReason = "BackendNotFound" | "InvalidBackend" | "RefNotPermitted" | 
 export type EndpointsSource = PortSource & {
   /** A dual-stack Service lists each pod in two slices; we use one family. */
   readonly preferredFamily: "IPv4" | "IPv6" | undefined;
-  /** For a backend whose endpoints are pods. */
+  /** Set for a backend that selects pods itself. */
   readonly selector?: Selector;
   /** The ports of each pod. Default: `targetPort`. */
   readonly podPorts?: readonly number[];
@@ -97,14 +106,14 @@ export const urlBackend = (cluster: Cluster): BackendView => ({
 });
 
 export type BackendSources = {
-  /** Or another kind in this form. */
+  /** The Service, or a backend of another kind in the form of a Service. */
   readonly service: Service | undefined;
   /** The Service's EndpointSlices of type FQDN, sorted by name. */
   readonly fqdnSlices: readonly EndpointSlice[];
   readonly policyFor: BackendTls["policyFor"];
   readonly settingsFor: ServicePolicies["settingsFor"];
   readonly clusterNames: ClusterNames;
-  /** The guard that requests for the port of this name would bypass, in words. */
+  /** Describes the guard that requests to the port of this name would bypass, if there is one. */
   readonly bypassAt?: (portName: string) => string | undefined;
 };
 

@@ -9,11 +9,13 @@ import { createMatcher, type PodsOf, type Selector, selectorKey } from "./select
 export type BackendGuard = {
   readonly filter: string;
   readonly port?: string;
-  /** The guard keeps no client out, as is the case for a body limit. */
+  /** Set if the guard keeps no client out, as is the case for a body limit. */
   readonly admitsAll?: true;
 };
 
-/** Each function returns, in words, the guard that requests would bypass. */
+/**
+ * Finds the guards that a backend would bypass. Each function returns a description of such a guard, if there is one.
+ */
 export type Bypasses = {
   readonly ofPods: (key: string, selector: Selector, port: number, kind?: BackendKind) => string | undefined;
   /** A ServiceImport includes the endpoints of the Service with its name. */

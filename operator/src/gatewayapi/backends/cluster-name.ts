@@ -74,21 +74,27 @@ function withMark(cluster: string, mark: string): string {
   return `${port}|${joinMarks(...marks, mark)}`;
 }
 
-/** The backend and its port. */
+/** A cluster's name without the marks of its variants: only the backend and its port. */
 export const withoutMarks = (cluster: string): string => parseClusterName(cluster).port;
 
 const idOf = (parts: readonly string[]): string => hash("sha256", parts.join()).slice(0, 8);
 
-/** The cluster that adds credentials. Other headers give another cluster, which only routes that hide them name. */
+/**
+ * Names the variant of a cluster that adds credentials. The name depends on their headers, so that a route which does
+ * not yet hide a new header never uses the cluster that adds it.
+ */
 export const withCredentials = (cluster: string, headers: readonly string[]): string =>
   withMark(cluster, `credentials-${idOf(headers)}`);
 
-/** The cluster that calls the receivers of an enrolled port. With a name of its own, a route changes cluster and filters at once. */
+/**
+ * Names the variant of a cluster that uses mTLS. Since the name differs, one update of a route changes both its cluster
+ * and its filters.
+ */
 export const overMtls = (cluster: string): string => withMark(cluster, "mtls");
 
 const podMark = "pod-";
 
-/** The receiver's cluster for one port of the pods. */
+/** Names the cluster by which a receiver of mTLS reaches one port of its pods. */
 export const toPod = (cluster: string, port: number): string => withMark(cluster, `${podMark}${port}`);
 
 export const isToPod = (cluster: string): boolean =>
@@ -96,7 +102,7 @@ export const isToPod = (cluster: string): boolean =>
 
 const tokensMark = "tokens";
 
-/** The variant through which credentials get their tokens. */
+/** Names the variant of a cluster through which Envoy fetches the tokens for credentials. */
 export const forTokens = (cluster: string): string => withMark(cluster, tokensMark);
 
 const memberMarks = ["member", "last-member"] as const;
@@ -106,8 +112,9 @@ export const asMember = (cluster: string, isLast: boolean): string =>
   withMark(cluster, isLast ? "last-member" : "member");
 
 /**
- * Other members give another cluster, so routes switch only after those are warm. `headers` are those of their
- * credentials. It has a variant for a client certificate if one of the members has.
+ * Names a failover cluster. The name depends on the members and on the `headers` of their credentials, so after a
+ * change, routes switch only once the new cluster is warm. It has a variant for a client certificate if one of the
+ * members has one.
  */
 export function failoverName(primary: string, members: readonly string[], headers: readonly string[]): string {
   const id = idOf([...members, ...headers]);
@@ -116,7 +123,7 @@ export function failoverName(primary: string, members: readonly string[], header
   return `${port}|${joinMarks(marks.includes("tcp") ? "tcp" : undefined, `failover-${id}`, markOfTls(tls))}`;
 }
 
-/** The cluster that has the endpoints of these clusters, by priority. */
+/** Names the cluster that has the endpoints of all the clusters `priorities`, and prefers them in that order. */
 export const withPriorities = (cluster: string, priorities: readonly string[]): string =>
   withMark(cluster, `priorities-${idOf(priorities)}`);
 
@@ -137,9 +144,9 @@ export function upgradeClustersOf(
 const pickerMarks = { anyTls: "any-tls", watched: "watched" } as const;
 
 export type PickerVariant = {
-  /** It has TLS with any certificate, whatever the class says of `unverifiedTLS`. */
+  /** Whether the cluster uses TLS and accepts any certificate, whatever the class says of `unverifiedTLS`. */
   readonly anyTls?: boolean;
-  /** It has a health check, even if no policy asks for one. */
+  /** Whether the cluster has a health check even if no policy asks for one. */
   readonly watched?: boolean;
 };
 

@@ -26,7 +26,10 @@ export function clusterVariant(own: Cluster, name: string): Cluster | undefined 
   };
 }
 
-/** Envoy keeps no copy of a body that it has sent to a picker. So a request fails open only if Envoy knows beforehand that none is up. */
+/**
+ * The health check of a picker that fails open. Envoy keeps no copy of a body that it has sent to a picker, so a
+ * request can skip the picker only if Envoy knows beforehand that it is down.
+ */
 const pickerCheck = { intervalMs: 1_000, timeoutMs: 1_000, unhealthyThreshold: 2, healthyThreshold: 1 };
 
 const asPicker = (own: Cluster, { anyTls, watched }: PickerVariant): Partial<Cluster> => ({
@@ -36,9 +39,9 @@ const asPicker = (own: Cluster, { anyTls, watched }: PickerVariant): Partial<Clu
 });
 
 /**
- * Most servers take upgrades only over HTTP/1.1, but some speak only HTTP/2. So an upgrade tries HTTP/1.1, HTTP/2, and
- * HTTP/1.1 again. The last attempt gives the client the answer of a server that has refused the first one:
- * docs/adr/0042-gaps-in-envoys-protocols.md.
+ * Builds the cluster for upgrades, such as WebSockets. Most servers take upgrades only over HTTP/1.1, but some speak
+ * only HTTP/2. So an upgrade tries HTTP/1.1, HTTP/2, and HTTP/1.1 again. The last attempt gives the client the answer
+ * of a server that has refused the first one: docs/adr/0042-gaps-in-envoys-protocols.md.
  */
 function forUpgrades(own: Cluster, name: string, certificate: string | undefined, hasSessions: boolean): Cluster {
   const { origin, connectTimeoutMs, credentials, mtls, traffic: { hashBy } = {} } = own;

@@ -18,7 +18,7 @@ export const credentialHeadersOf = ({ credentials = [] }: Cluster): readonly str
 /** A backend's own cluster, with its credentials. */
 type Backend = Cluster & Pick<FailoverMember, "host">;
 
-/** `backends` are the primary and its standbys. */
+/** Builds the cluster that tries `backends` in order: the primary, then its standbys. */
 export function failoverCluster(backends: readonly [Backend, ...Backend[]]): Cluster {
   const [{ name, origin, protocol, connectTimeoutMs, mtls, traffic: { retryBudget } = {} }] = backends;
   const members = backends.map(
@@ -55,13 +55,22 @@ export function membersFor(members: readonly FailoverMember[], variant: string):
   }));
 }
 
-/** Without it, each request would wait for the connect timeout of a primary whose node is gone. */
+/**
+ * The health check for members that have none. Without it, each request would wait for the connect timeout of a primary
+ * whose node is gone.
+ */
 const connectCheck: HealthCheck = { intervalMs: 1_000, timeoutMs: 2_000, unhealthyThreshold: 2, healthyThreshold: 3 };
 
-/** Envoy's TCP proxy picks a member by health alone. So an endpoint leaves at its first failure, before the next attempt. */
+/**
+ * Outlier detection that ejects an endpoint at its first failure. Envoy's TCP proxy picks a member by health alone, so
+ * the next attempt would otherwise go to the same one.
+ */
 const atFirstFailure = { errors: 1, ejectionMs: 1_000, maxPercent: 100 };
 
-/** The last member needs no check, because no other could take its requests. */
+/**
+ * Adds health checks to a backend's own cluster, to make it a member. The last member needs none, because no other
+ * could take its requests.
+ */
 export function memberCluster(own: Cluster, isLast: boolean): Cluster {
   const { shedding: _, ...traffic } = own.traffic ?? {};
   const checks = { healthCheck: connectCheck, ...(own.protocol === "tcp" && { outliers: atFirstFailure }) };
@@ -71,8 +80,9 @@ export function memberCluster(own: Cluster, isLast: boolean): Cluster {
 const settingsOf = ({ name: _name, origin: _origin, ...settings }: Backend) => settings;
 
 /**
- * Envoy keeps sessions only within the cluster that a route names. So this one has the endpoints of the primary, and of the standbys that
- * need no other settings. Undefined if there are none. `name` is that of the primary's cluster with its credentials.
+ * Builds the cluster for sessions with standbys. Envoy keeps sessions only within the cluster that a route names, so
+ * this one has the endpoints of the primary, and of the standbys that have the same settings. Returns undefined if
+ * there are no such standbys. `name` is that of the primary's cluster with its credentials.
  */
 export function sessionCluster(name: string, primary: Cluster, standbys: readonly Backend[]): Cluster | undefined {
   const alike = standbys.filter((each) => deepEqual(settingsOf(each), settingsOf(primary)));

@@ -6,7 +6,10 @@ import { parseBackendKey } from "./backend-id.ts";
 import type { BackendGuard } from "./bypass.ts";
 import { asService } from "./kinds/list.ts";
 
-/** Gives each backend its `guard`, so that no resolver can overlook it. `guards` is by the name of the backend. */
+/**
+ * Extends a reader so that each backend comes with its `guard`, which no caller can then overlook. `guards` is keyed by
+ * the backend's name.
+ */
 export const withGuards =
   (read: BackendReader, store: Store, guards: Table<readonly BackendGuard[]>): BackendReader =>
   (key) => {

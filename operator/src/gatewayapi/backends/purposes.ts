@@ -19,7 +19,7 @@ export type Purpose =
   | "collector";
 
 type Rule =
-  /** Its requests pass the guards. */
+  /** Requests with this purpose pass the backend's guards. */
   | { readonly access: "guarded" }
   | {
       /**
@@ -29,17 +29,17 @@ type Rule =
        * - `never`: it serves clients of any number of routes, whose authors would not expect to open the backend.
        */
       readonly access: "granted" | "owner" | "never";
-      /** What skips the guards, in the plural. */
+      /** Names the traffic that skips the guards, in the plural, for messages. */
       readonly traffic: string;
       readonly remedy?: string;
     };
 
 const rules: Readonly<Record<Purpose, Rule>> = {
   requests: { access: "guarded" },
-  // `routes/failover.ts` demands that its guards are also those of the primary.
+  // This counts as guarded, because `routes/failover.ts` demands that the primary has all guards of its standby.
   standby: { access: "guarded" },
   connections: { access: "granted", traffic: "connections" },
-  // The grant that opens the primary to connections need not cover its standby.
+  // The grant that lets connections reach the primary need not cover its standby.
   standbyConnections: { access: "never", traffic: "connections" },
   mirror: { access: "never", traffic: "copies of requests" },
   ruleAuthorization: {

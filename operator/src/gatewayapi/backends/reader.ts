@@ -28,7 +28,7 @@ type ReaderSources = Pick<KindContext, "policyFor" | "settingsFor"> &
     readonly withMtls?: (read: BackendReader) => BackendReader;
   };
 
-/** For callers that translate only a part: no CA and no certificate can be used. */
+/** Sources for callers that translate only a part of the objects. With them, no CA and no certificate can be used. */
 const defaults = {
   authorities: { resolve: () => ({ bundle: "", problems: [], warnings: [] }) },
   certificateOf: () => ({ reason: "InvalidClientCertificateRef", message: "no certificates are read" }),

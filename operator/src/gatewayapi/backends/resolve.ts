@@ -11,7 +11,7 @@ import { mtlsRefusalOf, type Purpose, refusalOf } from "./purposes.ts";
 
 export type Unresolved = Problem & {
   readonly kind: "unresolved";
-  /** The reference is valid, but its use would skip a guard of the backend. */
+  /** Set if the reference is otherwise valid, but its use would skip a guard of the backend. */
   readonly skipsGuard?: true;
 };
 

@@ -16,7 +16,10 @@ export const backendsOfSlice = ({ metadata: { namespace = "", labels = {} } }: E
 export const members = <V>(keys: ReadonlySet<string> | undefined, table: Table<V>): readonly V[] =>
   [...(keys ?? [])].toSorted().flatMap((key) => table.get(key) ?? []);
 
-/** The backend's slices, or one with the address of its import in their place. */
+/**
+ * The backend's EndpointSlices. For a ServiceImport that is reached at its IP, it returns a made-up slice with that
+ * address instead.
+ */
 export function slicesOrImported(
   slices: readonly EndpointSlice[],
   { imported, portName, protocol }: EndpointsSource,

@@ -24,7 +24,7 @@ export const createBackends = (
 /** The names of the clusters that a route uses, and its own weighted clusters. */
 export type NamedClusters = {
   readonly clusters: readonly string[];
-  /** Those of the clusters in which the route keeps sessions. */
+  /** The clusters in which the route keeps sessions. */
   readonly withSessions?: readonly string[];
   readonly weighted?: readonly WeightedCluster[];
 };

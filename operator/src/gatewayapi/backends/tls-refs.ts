@@ -4,7 +4,10 @@ import { type BackendKind, backendKinds, type Store, type StoredKinds } from "..
 import type { TlsRefs } from "./kinds/definition.ts";
 import { definitionOf } from "./kinds/list.ts";
 
-/** An index for each kind. Services are too many to be read for this, and have no such settings. */
+/**
+ * Indexes the references in backends' own TLS settings, with an index for each kind. Services are skipped: they have no
+ * such settings, and are many.
+ */
 export const indexTlsRefs = (
   graph: Graph,
   { objects }: Store,

@@ -32,7 +32,10 @@ export function weighAddresses(
   return failingWeight === 0 ? weighed : [...weighed, { ...discard, weight: failingWeight * scale }];
 }
 
-/** The endpoints of a primary and its standbys, each once. Topology hints are left out, since they need priorities too. */
+/**
+ * Lists the endpoints of a primary and its standbys, each once, with its backend's position as the priority. Topology
+ * hints are left out, since they would need the priorities too.
+ */
 export function rankAddresses(backends: readonly (readonly EndpointAddress[])[]): readonly EndpointAddress[] {
   const ranked = new Map<string, EndpointAddress>();
   for (const [priority, addresses] of backends.entries())

@@ -23,8 +23,8 @@ export function withEarlyAuthentication(route: Route): Route {
 }
 
 /**
- * Early filters run before the filter that notes the headers of the listener's logins. So they get a pair of their own,
- * which notes and restores these headers.
+ * Protects the headers of the listener's logins from filters that run early. These run before the filter that usually
+ * saves those headers, so they get their own pair of filters, which save and restore them.
  */
 function enclosed(filters: readonly RouteExtension[], names: readonly string[] | undefined): readonly RouteExtension[] {
   const end = filters.findLastIndex(({ isEarly }) => isEarly) + 1;
@@ -38,8 +38,8 @@ function enclosed(filters: readonly RouteExtension[], names: readonly string[] |
 const authenticates = (filter: RequestFilter): boolean => traitsOf(filter).authenticates === true;
 
 /**
- * Filters that come before the authentication and can share its slot move with it, since they may prepare the
- * credentials. So does a local limit that must run before the authentication.
+ * Marks the filters that run early, before extensions of phase AUTHZ. Besides the authentication, these are the filters
+ * before it that can share its slot, since they may prepare the credentials, and a local limit that must run before it.
  */
 function mark<F extends RequestFilter>(filters: readonly F[]): readonly F[] {
   if (filters.some(isLoginServer)) return filters;

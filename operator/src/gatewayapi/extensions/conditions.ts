@@ -16,7 +16,10 @@ const effects = { allow: "traffic passes without it", deny: "traffic is denied",
 
 type MatchedSite = { readonly name: string; readonly gateway: string; readonly hasListener: boolean };
 
-/** `sites` are the sites at which the extension matches a port; `missed` has the problems of its other targets. */
+/**
+ * The conditions of a TrafficExtension. `sites` are the sites at which the extension matches a port; `missed` has the
+ * problems of its other targets.
+ */
 export function extensionConditions(
   object: TrafficExtension,
   plans: readonly ExtensionPlan[],

@@ -15,7 +15,7 @@ export type RoutePatch = {
   readonly match: PatchMatch;
   readonly override: ModuleOverride;
   /**
-   * The routes of the EnvoyFilter answer 500, because it is an invalid override of a guard, or because Envoy rejects
+   * Whether the EnvoyFilter's routes answer 500, because it is an invalid override of a guard, or because Envoy rejects
    * it.
    */
   readonly isBlocking: boolean;

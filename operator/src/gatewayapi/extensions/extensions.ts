@@ -51,7 +51,8 @@ export function createExtensions(graph: Graph, inputs: Inputs, sources: SiteSour
       const extensions = own.flatMap((each) =>
         each.download === "first" ? standInFor(each, key, listener, inputs) : [each.extension],
       );
-      // What an edit has removed runs on while code is awaited, and its signature is not verified again.
+      // While we wait for a download, the code that an edit has removed keeps running, and its signature is not checked
+      // again. So where signatures are required, we do not wait for a slow download.
       const awaited = own.filter((each) => each.download && !(each.needsSignature && isSlow(each, inputs)));
       const awaits = awaited.every((each) => isSlow(each, inputs)) ? "long" : "briefly";
       return { ...listener, ...(extensions.length > 0 && { extensions }), ...(awaited.length > 0 && { awaits }) };
@@ -64,9 +65,9 @@ const isSlow = ({ extension: { origin } }: Running, { slowModules }: Inputs): bo
   slowModules?.get(objectKey(origin.namespace, origin.name)) === true;
 
 /**
- * During an extension's first download a listener keeps what it runs under that name, which is usually nothing. For a
- * new guard, and for any extension of a Gateway's new listener, we wait briefly for the code, and then apply the fail
- * strategy.
+ * What a listener runs during an extension's first download. It keeps what it runs under that name, which is usually
+ * nothing. For a new guard, and for any extension of a Gateway's new listener, we wait briefly for the code, and then
+ * apply the fail strategy.
  */
 function standInFor(pending: Running, key: string, { proxy }: Listener, inputs: Inputs): readonly TrafficExtension[] {
   const { extension: fallback, isGuard, needsSignature } = pending;
@@ -74,7 +75,7 @@ function standInFor(pending: Running, key: string, { proxy }: Listener, inputs: 
   const kept = before ?? (configurationTraits(proxy).hasEarlierTraffic ? [] : undefined);
   if (kept === undefined || kept.some(({ code }) => code.kind === "pending"))
     return [isSlow(pending, inputs) ? fallback : { ...fallback, code: { kind: "pending" } }];
-  // The store no longer offers a module that is kept here, so its signature may be refused.
+  // The store no longer checks a module that is only kept here, so the current policy might refuse its signature.
   const isUnverified = needsSignature && kept.some(({ code }) => code.kind === "wasm" || code.kind === "native");
   return ((isGuard && kept.length === 0) || isUnverified) && isSlow(pending, inputs) ? [fallback] : kept;
 }

@@ -18,7 +18,7 @@ export type Running = {
   /** During the `first` download, `extension` has the fail strategy; during a `later` one, the previous code. */
   readonly download: "first" | "later" | undefined;
   readonly isGuard: boolean;
-  /** Its class requires signatures. */
+  /** Whether the extension's class requires signatures. */
   readonly needsSignature: boolean;
   readonly ports: readonly number[];
   /** The builds that take a route's configuration: the current one and, while Envoys switch, earlier ones. */

@@ -59,8 +59,8 @@ export function createExtensionStatuses(
   );
 
   /**
-   * Istio has the same kinds. An object that selects nothing counts as ours if its status has our mark, or if a
-   * MeshConfig names its namespace.
+   * Whether an object that selects nothing is meant for us, since Istio has the same kinds. It is if its status has our
+   * mark, or if a MeshConfig names its namespace.
    */
   function isOurs({ metadata: { namespace = "" }, status }: Selecting): boolean {
     const { conditions = [] } = status ?? {};

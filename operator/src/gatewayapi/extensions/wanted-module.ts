@@ -9,7 +9,10 @@ import type { Problem } from "../problem.ts";
 import { entryText } from "../entry-text.ts";
 import type { ExtensionPolicy } from "./sites.ts";
 
-/** These settings are kept with the module, so that old code keeps its configuration until new code has arrived. */
+/**
+ * The settings of an extension's code. They are kept with the module, so that old code keeps its configuration until
+ * new code has arrived.
+ */
 type CodeSettings = Omit<NativeCode, "file"> | Omit<WasmCode, "file">;
 
 type Objects = Pick<Inputs, "store" | "settings">;
@@ -50,7 +53,10 @@ export function wantedModule(
 }
 
 export const skipAnnotation = "gatewright.dev/skip-first-envoy";
-/** Longer than the 30 s after which Envoy's watchdog ends a worker that hangs. */
+/**
+ * How long a new build runs on the first Envoys alone. It exceeds the 30 s after which Envoy's watchdog ends a worker
+ * that hangs.
+ */
 const defaultFirstEnvoyMs = 45_000;
 
 function firstEnvoyMsOf({ metadata }: TrafficExtension, { modules }: ExtensionPolicy): number {

@@ -32,9 +32,12 @@ export const isMeantTo = (does: (traits: Traits) => boolean, spec: HTTPFilterSpe
 /** Whether it is meant to refuse or authenticate requests. */
 export const isMeantToGuard = (spec: HTTPFilterSpec): boolean => isMeantTo(({ isGuard }) => isGuard === true, spec);
 
-/** Whether it is meant to let only some clients through. */
+/** Whether an HTTPFilter, valid or not, is meant to let only some clients through. */
 export const isMeantToRestrict = (spec: HTTPFilterSpec): boolean => isMeantTo(restrictsAccess, spec);
 
-/** Whether it is meant to add a credential. Without that, a backend would get what the client sent in its place. */
+/**
+ * Whether an HTTPFilter, valid or not, is meant to add a credential. If it were left out, the backend would get
+ * whatever the client has sent in that header.
+ */
 export const isMeantAsCredential = (spec: HTTPFilterSpec): boolean =>
   typedForms(spec).some(({ filter }) => traitsOfName(filter).runsInCluster);

@@ -7,7 +7,10 @@ import type { FilterView, ProviderUse } from "../views.ts";
 import { providersOf } from "./providers.ts";
 import { translateUrlServer } from "./url-server.ts";
 
-/** Envoy gets only a URL at which the operator has found keys. A URL that it may not call leaves the HTTPFilter `filter` valid. */
+/**
+ * Adds the URL from which Envoy itself may fetch a provider's keys. That is only a URL at which the operator has found
+ * keys. If Envoy may not call it, the HTTPFilter `filter` stays valid, and only lacks this fallback.
+ */
 export function withFallback(filter: string, use: ProviderUse, inputs: Inputs): ProviderUse {
   const { field, order, backend } = use;
   const url = inputs.providers?.get(providerStateKey(order))?.provider?.keysUrl;
@@ -22,7 +25,9 @@ export function withFallback(filter: string, use: ProviderUse, inputs: Inputs): 
 const withoutService = (view: FilterView | undefined) =>
   providersOf(view).flatMap(({ backend, fallback }) => (backend === undefined && fallback ? [fallback] : []));
 
-/** Extends a reader to the servers of keys that have no Service. */
+/**
+ * Extends a reader of backends, so that it also knows the servers of keys that are named by a URL and not by a Service.
+ */
 export function withKeyServers(graph: Graph, read: BackendReader, filters: Table<FilterView>): BackendReader {
   const users = graph.index("keyServers", filters, (view) => withoutService(view).map(({ key }) => key));
   return (key) => {

@@ -1,4 +1,5 @@
-// All tenants share the operator's loop, so each namespace has a share of its fetches: docs/reference/filters/jwt_authn.md#limits
+// One thread fetches the keys of all tenants, so each namespace may use only a share of it:
+// docs/reference/filters/jwt_authn.md#limits
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { createdAt } from "../created-at.ts";
@@ -7,7 +8,10 @@ import { minPauseMsOf, namespaceIfFetching, providersOf } from "./providers.ts";
 
 const maxProviders = 100;
 
-/** The filters as they are served. Older ones keep their providers, so a new filter never closes a working one. */
+/**
+ * Makes those filters invalid that exceed their namespace's limit of providers. Older filters go first, so a new one
+ * never breaks one that works.
+ */
 export function withinProviderLimits(
   graph: Graph,
   objects: Table<HTTPFilter>,

@@ -109,13 +109,13 @@ export const providersOf = (view: FilterView | undefined): readonly ProviderUse[
 export const namespaceIfFetching = (view: FilterView, key: string): readonly string[] =>
   providersOf(view).length > 0 ? [key.slice(0, key.indexOf("/"))] : [];
 
-/**
- * The pause between the fetches of each provider at which this many providers of a namespace together make four fetches
- * a second.
- */
+/** How long each of a namespace's providers must pause, so that together they make at most four fetches a second. */
 export const minPauseMsOf = (providers: number): number => providers * 250;
 
-/** What to fetch for each namespace, with the current servers of Services. */
+/**
+ * Lists the providers to fetch for each namespace. For one behind a Service, the order includes the Service's current
+ * endpoints.
+ */
 export function createProviderOrders(
   graph: Graph,
   filters: Table<FilterView>,

@@ -22,7 +22,9 @@ export type ServiceFilter = {
   readonly ports?: readonly number[];
   /** If it is unusable, requests must not be served without it. */
   readonly isGuard: boolean;
-  /** It runs in the backend's cluster. Requests must not be served without it either. */
+  /**
+   * Set for a credential, which runs in the backend's cluster. As with a guard, requests must not be served without it.
+   */
   readonly isCredential?: true;
   /** Undefined: it is invalid. */
   readonly extension?: RouteExtension;
@@ -32,7 +34,7 @@ export type ServiceFilter = {
 };
 
 export type ServiceFilters = {
-  /** Oldest first. Omits invalid filters that are neither guards nor credentials. */
+  /** The filters, oldest first. Invalid ones are omitted, unless they are guards or credentials. */
   readonly filters: readonly ServiceFilter[];
   /** Keys of HTTPFilters without effect, with the reason in words. */
   readonly conflicts: ReadonlyMap<string, string>;

@@ -39,7 +39,10 @@ export type ParentTarget = {
   readonly field: string;
 };
 
-/** A reference's group defaults to the core group, which has no kinds with these names. */
+/**
+ * The kind of a target that is a Gateway or ListenerSet. The group may be left out, since the core group has no kinds
+ * with these names.
+ */
 const parentKindOf = ({ group = "", kind }: Partial<TargetRef>): ListenerParentKind | undefined =>
   (group === "" || group === GroupName) && (kind === "Gateway" || kind === "ListenerSet") ? kind : undefined;
 

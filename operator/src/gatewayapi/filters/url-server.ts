@@ -18,7 +18,10 @@ import type { FilterView } from "../views.ts";
 const isLoopback = (host: string): boolean =>
   host === "localhost" || host === "::1" || (isIP(host) === 4 && host.startsWith("127."));
 
-/** The cluster for a URL of the HTTPFilter `key`. It has the address rules of ExternalNames; files may also name loopback. */
+/**
+ * Builds the cluster for a URL that the HTTPFilter `key` calls. The host must satisfy the rules for ExternalNames, but
+ * objects from files may also name loopback.
+ */
 export function translateUrlServer(
   key: string,
   { field, url, authorities }: ServerUrl,

@@ -18,7 +18,10 @@ export function withValues(
   return { config: copy };
 }
 
-/** Whether a problem may be caused by this value: it is at the field, below it, or at its message. */
+/**
+ * Whether a problem at `place` may be caused by a value from `valuesFrom`: the place is the filled field, lies below
+ * it, or is the message that contains it.
+ */
 export function isOfFilledField({ field }: ValueFrom, place: string): boolean {
   const filled = namesOf(`spec.typedConfig.${field}`);
   const steps = namesOf(place);
@@ -27,7 +30,10 @@ export function isOfFilledField({ field }: ValueFrom, place: string): boolean {
 
 const namesOf = (path: string): readonly string[] => path.match(/[^.[\]"]+/g) ?? [];
 
-/** A message may quote the value that it is about, and statuses and logs must have no part of a Secret. */
+/**
+ * Keeps the values of Secrets out of a problem's message, which may quote the value that it is about, and ends up in
+ * statuses and logs.
+ */
 export function withoutSecrets(valuesFrom: readonly ValueFrom[], field: string, message: string): string {
   const source = valuesFrom.find((each) => (each.kind ?? "Secret") === "Secret" && isOfFilledField(each, field));
   return source === undefined

@@ -41,7 +41,7 @@ export function createValueReader(
     problems,
     provider: standInProvider,
     reject: (field, message) => {
-      // A missing entry reads as an empty one.
+      // A missing entry also reads as an empty one, so its field may already have a problem.
       if (!problems.some((problem) => problem.field === field)) problems.push({ reason: "Invalid", field, message });
     },
     text: (ref, field) => {

@@ -7,8 +7,8 @@ import type { ClassView, DesiredCondition, GatewayView } from "../views.ts";
 const type = "DefaultGateway";
 
 /**
- * The condition `DefaultGateway`, if the Gateway wants to be a default Gateway. That needs permission, since it would
- * get the routes of other namespaces, and the keys of their filters.
+ * The condition `DefaultGateway`, for a Gateway that wants to be a default Gateway. It needs the class's permission,
+ * since it would get the routes of other namespaces, and the secrets of their filters.
  */
 export function defaultConditions(
   { metadata: { namespace = "" }, spec }: Gateway,

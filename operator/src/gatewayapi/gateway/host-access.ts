@@ -3,7 +3,10 @@ import type { ProxyDeployment } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { classFieldsOfProxy } from "../mesh-config.ts";
 
-/** These fields decide what runs on which node's ports, or with the rights that the class gives its pods. */
+/**
+ * The fields that a Gateway may need `hostAccess` to set. They decide what runs on which node's ports, or with the
+ * rights that the class gives its pods.
+ */
 const guardedFields = ["network", "image", "env", "scheduling"] as const;
 
 /** The fields in which a Gateway's settings may not differ from those of its class, but do. */

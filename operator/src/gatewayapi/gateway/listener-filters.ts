@@ -39,7 +39,7 @@ export type CheckedFilters = {
   readonly blocked?: true;
   /** The HTTPFilters that target it. Never empty. */
   readonly attached?: ListenerView["attached"];
-  /** A guard targets this listener, and the other listeners of its port may lack that guard. */
+  /** Set if a guard targets this listener alone, so that the other listeners of its port may lack that guard. */
   readonly hasOwnGuard?: true;
   /** Why the listener is not accepted. */
   readonly refusal?: Problem;
@@ -122,7 +122,10 @@ export function checkListenerFilters(
 const usableOf = (checked: readonly Checked[]): readonly RequestFilter[] =>
   checked.flatMap((each) => (each.kind === "filter" ? [each.filter] : []));
 
-/** The guard's stand-in stays among the filters, where the guard's status finds it. */
+/**
+ * Blocks a listener if one of its guards decides by claims that no login provides. The guard's stand-in stays among the
+ * filters, where the guard's status finds it.
+ */
 function closedByClaims(requests: readonly RequestFilter[]): Pick<CheckedFilters, "blocked" | "unresolved"> {
   const guard = requests.find(lacksClaims)?.origin;
   if (guard === undefined) return {};

@@ -6,7 +6,7 @@ import type { Placement } from "../inputs.ts";
 import type { ListenerGroup } from "../views.ts";
 import type { CheckedListener } from "./listener.ts";
 
-/** The ports of the listeners that would serve apart from conflicts, whether or not the ports can be bound. */
+/** The ports of the listeners that are valid and not in conflict, whether or not these ports can be bound. */
 export function portsOf(
   listeners: readonly CheckedListener[],
   conflicts: ReadonlyMap<string, Problem>,

@@ -17,7 +17,10 @@ import { unreadFieldsOf } from "../../core/store/index.ts";
 export type StatedListeners = {
   /** Key of the Gateway that serves them. */
   readonly gateway: string;
-  /** In a conflict, the smallest value wins: the Gateway's, then those of its ListenerSets by age, then by name. */
+  /**
+   * A sort key for conflicts, in which the smallest wins: the Gateway's own listeners come first, then those of its
+   * ListenerSets by age, then by name.
+   */
   readonly precedence: string;
   /** In the object's order. */
   readonly listeners: readonly CheckedListener[];

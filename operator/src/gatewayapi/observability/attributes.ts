@@ -8,7 +8,7 @@ const text = (format: string): AttributeValue => ({ kind: "text", format });
 const integer = (format: string): AttributeValue => ({ kind: "integer", format });
 const request = (header: string) => `%REQ(${header})%`;
 
-/** The scheme and host of the request as the client has sent it. */
+/** A format string for the scheme and host of the request, as the client has sent it. */
 export const origin = `${request("X-FORWARDED-PROTO")}://${request("X-ENVOY-ORIGINAL-HOST?:AUTHORITY")}`;
 
 const authority = `("x-envoy-original-host" in request.headers ? request.headers["x-envoy-original-host"] : request.host)`;
@@ -20,8 +20,8 @@ const isKnownMethod = `request.method in ${JSON.stringify("CONNECT DELETE GET HE
 const versions = `{"HTTP/1.0": "1.0", "HTTP/1.1": "1.1", "HTTP/2": "2", "HTTP/3": "3"}`;
 
 /**
- * All of https://gateway-api.sigs.k8s.io/geps/gep-5253/, and what else Envoy knows of
- * https://opentelemetry.io/docs/specs/semconv/http/http-spans/.
+ * The attributes that spans can have: all of https://gateway-api.sigs.k8s.io/geps/gep-5253/, and those of
+ * https://opentelemetry.io/docs/specs/semconv/http/http-spans/ that Envoy can supply.
  */
 export const knownAttributes: ReadonlyMap<string, AttributeValue> = new Map([
   ["client.address", text("%DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%")],
@@ -46,7 +46,7 @@ export const knownAttributes: ReadonlyMap<string, AttributeValue> = new Map([
   ["server.port", integer(`%CEL(${port})%`)],
   ["tls.cipher", text("%DOWNSTREAM_TLS_CIPHER%")],
   ["tls.client.subject", text("%DOWNSTREAM_PEER_SUBJECT%")],
-  // Clients do not send it.
+  // Always empty, because clients do not send the fragment.
   ["url.fragment", text("")],
   ["url.full", text(`${origin}%PATH(WQ:ORIG_OR_PATH)%`)],
   ["url.path", text("%PATH(NQ:ORIG_OR_PATH)%")],
@@ -55,7 +55,10 @@ export const knownAttributes: ReadonlyMap<string, AttributeValue> = new Map([
   ["user_agent.original", text(request("USER-AGENT"))],
 ]);
 
-/** What the conventions ask of a server's span, without the query, which may hold credentials. */
+/**
+ * The attributes that every span has: those that OpenTelemetry asks of a server's span, except the query, which may
+ * hold credentials.
+ */
 const usualKeys =
   `client.address error.type http.request.method http.request.method_original http.response.status_code http.route
   network.protocol.version server.address server.port url.path url.scheme user_agent.original`.split(/\s+/);

@@ -24,7 +24,7 @@ export type ServicePolicies = {
   readonly views: Table<ServicePolicyView>;
   /** The policy that applies to a port of a Service. If it is `unread`, Envoy must not connect to the backends. */
   readonly settingsFor: (service: string, portName: string) => ServicePolicySpec | "unread" | undefined;
-  /** The key of that policy, unless it is unread. */
+  /** The key of the policy that applies to this port, unless that policy has fields that we cannot read. */
   readonly policyAt: (service: string, portName: string) => string | undefined;
 };
 

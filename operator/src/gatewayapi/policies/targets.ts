@@ -12,7 +12,8 @@ import { absentBackend, describeBackend, targetedBackend } from "../backend-obje
 import { oldestOf } from "../created-at.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 
-// A target is written `BACKEND|PORT`, with the names of both. The port is empty for the whole backend.
+// A policy's target is written `BACKEND|PORT`, with the names of the backend and the port. PORT is empty if the policy
+// targets the whole backend.
 
 const targetKey = (service: string, portName: string): string => `${service}|${portName}`;
 

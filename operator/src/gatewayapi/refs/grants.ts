@@ -20,8 +20,8 @@ export type Grants = {
   /** Whether a reference stays in its namespace, or a ReferenceGrant in the target's namespace allows it. */
   readonly permits: (from: GrantFrom, to: GrantTo) => boolean;
   /**
-   * Set if `permits` also allows references that the target's owner has not granted. It allows only those that the
-   * owner has.
+   * Set if `permits` also allows references that the target's owner has not granted. This variant allows only those
+   * that the owner has granted.
    */
   readonly byOwner?: Pick<Grants, "permits">;
   /** Set if the operator does not watch a namespace, and so sees no grant in it. */

@@ -1,11 +1,11 @@
-// What the filters of a Service, and the logins of a listener, put into a request. docs/adr/0075.
+// Finds the headers that the filters of a Service, and the logins of a listener, add to a request: docs/adr/0075.
 import type { BackendFilters, HeaderChange, RequestFilter, Route, WeightedBackend } from "../../core/ir/index.ts";
 import { headersOf, isOf, normalName, sessionPersistence, traitsOf, vouchesForHeaders } from "../../filters/index.ts";
 
 export type Additions = {
   /** By the `normalName` of each header, the last filter that writes it. */
   readonly named: ReadonlyMap<string, RequestFilter>;
-  /** A filter that may write more than its configuration names. */
+  /** A filter that may also write headers which its configuration does not name, such as a script. */
   readonly unnamed: RequestFilter | undefined;
 };
 
@@ -14,7 +14,8 @@ export const writesOf = (filter: RequestFilter): readonly string[] =>
 
 function writesUnnamed(filter: RequestFilter): boolean {
   const { changesAnyHeader, changesMessages, isGuard } = traitsOf(filter);
-  // A guard compares its Secret with the request. Other filters put it somewhere, such as into metadata.
+  // A guard only compares its Secret with the request. Any other filter that has a Secret and writes no header must put
+  // it somewhere else, such as into metadata.
   if (filter.hasSecrets && !isGuard && writesOf(filter).length === 0) return true;
   return (changesAnyHeader && changesMessages) ?? headersOf(filter)?.writesUnnamed ?? false;
 }
@@ -34,7 +35,10 @@ export const writerOf = ({ named, unnamed }: Additions, header: string): Request
 export const backendsOf = ({ action }: Pick<Route, "action">): readonly WeightedBackend[] =>
   action.kind === "forward" ? action.backends : [];
 
-/** The filters of a backend by their owners, in the order in which they run. */
+/**
+ * Splits a backend's filters by owner, in the order in which they run: the Service's first ones, the backendRef's, and
+ * the Service's last ones.
+ */
 export const byOwner = ({ first, last }: BackendFilters = { first: [], last: [] }) => ({
   first,
   ofRef: last.filter(({ isOfService }) => !isOfService),

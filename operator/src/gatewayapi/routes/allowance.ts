@@ -19,7 +19,10 @@ export const disallowancesOf = ({ rules }: RulesView, filters: ClassFilters | un
     }),
   );
 
-/** The rules with the problems that they have only at a Gateway whose class does not allow their filters. */
+/**
+ * Returns the rules as a Gateway of one class sees them: with added problems where that class does not allow their
+ * filters.
+ */
 export function rulesWhere(filters: ClassFilters | undefined, rules: RulesView): RulesView {
   const problems = disallowancesOf(rules, filters);
   const [first] = problems;
@@ -115,7 +118,8 @@ function groupOf(filter: RequestFilter): number {
 
 function rankOf(filter: RequestFilter): number {
   if (traitsOf(filter).choosesRouteAnew) return 0;
-  // No other filter may see the client's own copy of such a header.
+  // This filter sets a header that others trust, so it comes early: no other filter may see the client's own copy of
+  // that header.
   if (traitsOf(filter).vouches) return 1;
   if (traitsOf(filter).runsLast) return 4;
   return isLoginServer(filter) ? 2 : 3;

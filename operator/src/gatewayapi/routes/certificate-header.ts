@@ -1,5 +1,5 @@
-// Backends believe the header in which a Gateway names a client's certificate. So it is kept like the header of a login
-// wherever a request can reach another team: docs/adr/0075.
+// Backends trust the header in which a Gateway names a client's certificate. So it is protected like the header of a
+// login, wherever a request can reach another namespace: docs/adr/0075.
 import type { ClientSettings, Route } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { backendOfCluster } from "../backends/index.ts";
@@ -8,7 +8,7 @@ import { clusterNamesOf } from "./clusters-of.ts";
 
 export const certificateHeader = "x-forwarded-client-cert";
 
-/** The keys of the Gateways that set the header. Other client settings do not change it. */
+/** A table with the keys of the Gateways that set the header. It does not change with other client settings. */
 export const createCertificateForwarders = (graph: Graph, settings: Table<ClientSettings>): Table<true> =>
   graph.derive<true>("certificateForwarders", {
     keysOf: [settings],
@@ -21,7 +21,7 @@ export const reachesOthers = (route: Route): boolean =>
     (cluster) => backendOfCluster(cluster)?.key.startsWith(`${route.origin.namespace}/`) === false,
   );
 
-/** Whether the route's author changes the header where it is kept. */
+/** Whether the route's author tries to change the header where it is protected. */
 export const changesCertificateHeader = (route: Route): boolean =>
   backendsOf(route).some((backend) =>
     [

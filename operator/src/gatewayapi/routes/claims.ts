@@ -7,13 +7,16 @@ const verifiesClaims = (filter: RequestFilter): boolean => traitsOf(filter).veri
 const needsClaims = (filter: RequestFilter): boolean => traitsOf(filter).needsClaims === true;
 
 /**
- * Whether the filter is the stand-in for a guard that lacks its claims, and so would let through those whom it should
- * refuse.
+ * Whether the filter is a stand-in that refuses all requests. It replaces a guard that lacks its claims, and so would
+ * let through those whom it should refuse.
  */
 export const lacksClaims = ({ filter, origin }: RequestFilter): boolean =>
   filter === refuseAll.filter && origin !== undefined;
 
-/** An opaque login leaves claims where its author says, or nowhere. */
+/**
+ * Whether a login stores its claims under a key that the guard reads. An opaque login stores them where its author
+ * says, or nowhere.
+ */
 const givesClaims = (login: RequestFilter, guard: RequestFilter): boolean =>
   verifiesClaims(login) && claimKeysOf(guard).some((key) => claimKeysOf(login).includes(key));
 
@@ -49,7 +52,7 @@ function mayWriteClaims(filter: RequestFilter): boolean {
 }
 
 /**
- * Says in words which guards would decide by claims that another team has chosen. The filters `ofSet` belong to a
+ * Describes the guards that would decide by claims which another team has chosen. The filters `ofSet` belong to a
  * ListenerSet in another namespace than its Gateway, and run before the guards of Services. A Service's guards may rely
  * on their claims only if the Service's owner has written the route.
  */
@@ -62,7 +65,10 @@ export function foreignClaimsOf(ofSet: readonly RequestFilter[], route: Route): 
   );
 }
 
-/** This works on a virtual host, because only there are the filters of listener, Services and rule known together. */
+/**
+ * Makes sure that each guard which decides by claims gets them, or else fails closed. This works on a virtual host,
+ * because only there are the filters of listener, Services and rule known together.
+ */
 export const withKnownClaims = (host: VirtualHost): VirtualHost => ({
   ...host,
   routes: host.routes.map((route) => inRoute(route, host.filters)),

@@ -35,8 +35,8 @@ export function presentingRoute(route: Route, certificate: string | undefined): 
 }
 
 /**
- * Makes the filters of a route or a listener present the Gateway's client certificate to their servers. Gateways share
- * a filter that runs in a cluster.
+ * Makes the filters of a route or a listener present the Gateway's client certificate to their servers. A filter that
+ * runs in a cluster is left alone, because Gateways share it.
  */
 export const presentingFilters = <F extends RequestFilter>(
   filters: readonly F[],

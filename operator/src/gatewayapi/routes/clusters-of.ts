@@ -2,7 +2,7 @@ import { type Cluster, membersOf, type RequestFilter, type Route, type WeightedB
 import { isOf, sessionPersistence } from "../../filters/index.ts";
 import { sessionOf } from "./backend-filters.ts";
 
-/** How a rule names the cluster of a backend, with those of its standbys. */
+/** The names by which a rule refers to a backend's cluster, and to the clusters of its standbys. */
 export function namesOf(cluster: Cluster): Pick<WeightedBackend, "cluster" | "members"> {
   const members = membersOf(cluster);
   return { cluster: cluster.name, ...(members.length > 0 && { members }) };

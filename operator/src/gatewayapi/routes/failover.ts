@@ -41,7 +41,7 @@ const transports = ["http", "grpc", "reencrypt", "tcp"] as const;
 
 export const isOfRequests = (transport: BackendTransport): boolean => transport === "http" || transport === "grpc";
 
-/** Its keys are those of the backends that are listed as standbys, permitted or not. */
+/** An index whose keys are the backends that some policy lists as standbys, permitted or not. */
 export const indexStandbys = (graph: Graph, policies: Table<ServicePolicy>): Table<unknown> =>
   graph.index("standbys", policies, ({ metadata: { namespace = "" }, spec: { failover = [] } }) =>
     failover.flatMap((ref) => transports.flatMap((each) => backendKeyOf(ref, namespace, each) ?? [])),
@@ -53,7 +53,7 @@ export function createFailover(
 ): Failover {
   const portsOf = (name: string) => asService(store, name)?.spec?.ports?.filter(({ protocol }) => protocol !== "UDP");
 
-  /** The policy's status judges standbys by the first transport that their primary takes. */
+  /** The transport for which the policy's status checks the standbys: the first one that their primary supports. */
   const transportOf = (primary: BackendId): BackendTransport =>
     transports.find((each) => readBackend(formatBackendKey(primary, each)).kind === "service") ?? "http";
 
@@ -63,21 +63,22 @@ export function createFailover(
     return key === undefined ? undefined : store.objects.ServicePolicy.get(key);
   }
 
-  /** What the calls to a backend carry over mTLS; undefined: they do not use it. */
+  /** Whether mTLS to a backend carries requests or connections; undefined if the backend has no mTLS. */
   function carriedTo(backend: BackendId, transport: BackendTransport): Carried | undefined {
     const view = readBackend(formatBackendKey(backend, transport));
     return view.kind === "service" ? view.cluster.mtls?.carries : undefined;
   }
 
-  /** The filters of a backend that its callers run. */
+  /** The filters of a backend that run in the caller's Envoy, and not at the receiver of mTLS. */
   function filtersAtCaller(backend: BackendId, transport: BackendTransport): readonly ServiceFilter[] {
     const isReceived = backend.kind === "Service" && carriedTo(backend, transport) === "requests";
     return isReceived ? [] : filtersAt(serviceFilters, backend);
   }
 
   /**
-   * Each receiver runs the filters of its own Service, so the standby's must include the guards of the primary. A Service's own import
-   * leads to the same Service in other clusters, where its owner guards it.
+   * Says why a standby with mTLS cannot be used, if so. Each receiver runs the filters of its own Service, so the
+   * standby's filters must include the guards of the primary. The primary's own ServiceImport is exempt: it leads to
+   * the same Service in other clusters, where its owner guards it.
    */
   function receivedMismatch(primary: BackendId, standby: BackendId, title: string): string | undefined {
     if (primary.kind !== "Service" || (standby.kind === "ServiceImport" && standby.key === primary.key))
@@ -106,7 +107,7 @@ export function createFailover(
       }
       const { backend, cluster } = target;
       const title = describeBackend(formatBackendName(backend));
-      // Several targets can share a list, to be each other's standbys.
+      // Several targets can share a list, to be each other's standbys. Each then skips itself in that list.
       if (isSame(backend, primary) && spec.targetRefs.length > 1) return [];
       if (taken.some((other) => isSame(other, backend)))
         return [{ reason: "InvalidBackend", field, message: `${title} is the target, or an earlier standby` }];
@@ -153,7 +154,10 @@ const isSame = (left: BackendId, right: BackendId): boolean =>
   formatBackendName(left) === formatBackendName(right) &&
   (left.port === right.port || left.port === onlyPort || right.port === onlyPort);
 
-/** A request has passed the filters of the primary before Envoy picks a backend. Only credentials are added afterwards. */
+/**
+ * Says why a standby's filters do not fit those of its primary, if so. They must fit because a request has passed the
+ * primary's filters before Envoy picks a backend. Only credentials are added afterwards.
+ */
 function mismatch(
   ofPrimary: readonly ServiceFilter[],
   ofStandby: readonly ServiceFilter[],
@@ -175,7 +179,10 @@ function mismatch(
   );
 }
 
-/** A guard only tells who the client is. */
+/**
+ * Whether a filter adds something to requests that is meant for its backend alone. A guard does not: its headers only
+ * tell who the client is.
+ */
 function addsToRequests({ extension }: ServiceFilter): boolean {
   if (extension === undefined) return false;
   const { isGuard, changesMessages } = traitsOf(extension);

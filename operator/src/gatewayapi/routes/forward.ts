@@ -30,7 +30,9 @@ export type RuleContext = Omit<FilterContext, "level"> & {
   readonly sessionOwner?: SessionOwner;
 };
 
-/** `isAlone`: the backend gets all requests of its rule. */
+/**
+ * The context for translating one backend of a rule. `isAlone` is true if that backend gets all of the rule's requests.
+ */
 type ShareContext = RuleContext & { readonly isAlone: boolean };
 
 export type Forwarding = {
@@ -120,13 +122,19 @@ function withUpgrades(backend: WeightedBackend, own: Cluster | undefined, contex
   return { ...backend, upgradeClusters: upgradeClustersOf(backend.cluster, hasSessions) };
 }
 
-/** The route names the credentials of standbys too, so that its proxy gets their secrets and no filter reads them. */
+/**
+ * The credentials of a cluster's standbys. The route lists them too, so that its proxy gets their secrets and no filter
+ * reads them.
+ */
 const credentialsOfStandbys = ({ endpoints }: Cluster): readonly RequestFilter[] =>
   (endpoints.kind === "failover" ? endpoints.members : [])
     .slice(1)
     .flatMap(({ credentials = [] }) => credentials.map((each) => ({ ...each, isOfService: true, isOfStandby: true })));
 
-/** The cluster that the route names. Envoy keeps a session only within that, and the backends of a rule with sessions share one. */
+/**
+ * Chooses the cluster that the route names for a backend. Envoy keeps a session only within that one cluster, so the
+ * backends of a rule with sessions have to share it.
+ */
 function clusterOf(target: FoundBackend, field: string, { sessionOwner, report, isAlone }: ShareContext): Cluster {
   const { cluster, failover, forSessions, session } = target;
   if (failover === undefined || (sessionOwner ?? session) === undefined) return failover ?? cluster;

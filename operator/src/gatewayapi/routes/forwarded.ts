@@ -1,4 +1,5 @@
-// Only what rules forward gets a backend's credentials and standbys. So it has clusters of its own.
+// A backend's credentials and standbys apply only to the traffic that rules forward, not to mirrors or the calls of
+// filters. So that traffic has its own clusters, which this file builds.
 import type { Cluster } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import {
@@ -22,7 +23,10 @@ export function carrying(cluster: Cluster, filters: readonly ServiceFilter[]): C
   return credentials.length === 0 ? cluster : { ...cluster, credentials };
 }
 
-/** `ofRequests` are the standbys that requests to the same backend have. */
+/**
+ * Adds the `usable` standbys to a backend that takes connections. `ofRequests` are the standbys that requests to the
+ * same backend have.
+ */
 function forConnections(
   view: BackendView & { readonly kind: "service" },
   usable: readonly Standby[],

@@ -1,5 +1,6 @@
-// A receiver runs the guards of a Service after the filters of routes, and they may decide by the headers in which Envoy says who the client
-// is. So these are kept like the headers of a login, wherever a rule reaches the receiver of another team: docs/adr/0075.
+// With mTLS, a Service's guards run at the receiver, after the filters of routes. They may decide by the headers in
+// which Envoy says who the client is. So wherever a rule leads to another namespace's receiver, these headers are
+// protected like those of a login: docs/adr/0075.
 import { isGuardedLater, type Route } from "../../core/ir/index.ts";
 import { backendOfCluster } from "../backends/index.ts";
 import { backendsOf, filtersOfAuthor, namesIn, writesOf } from "./additions.ts";
@@ -12,7 +13,7 @@ export const reachesGuardsOfOthers = (rule: Pick<Route, "action">, namespace: st
     .flatMap(({ cluster, members = [] }) => [cluster, ...members])
     .some((cluster) => backendOfCluster(cluster)?.key.startsWith(`${namespace}/`) !== true);
 
-/** The changes of these headers that are undone, in words. */
+/** Describes the rule's changes of these headers, which have no effect because they are undone. */
 export function futileForwarding(
   rule: Pick<Route, "action" | "filters" | "extensions" | "requestHeaders">,
   namespace: string,

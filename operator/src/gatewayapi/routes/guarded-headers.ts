@@ -21,22 +21,22 @@ function guarding(headers: readonly string[]) {
 }
 
 /**
- * The HTTPFilters of a listener that somebody other than the Gateway's owner has written. The owner may read all
- * requests anyway.
+ * The HTTPFilters of a listener that come from another namespace than the Gateway's. The Gateway's owner needs no
+ * restrictions, since it may read all requests anyway.
  */
 export const tenantFilters = (filters: readonly RequestFilter[], gateway: string): readonly RequestFilter[] =>
   filters.filter(({ origin }) => origin !== undefined && !gateway.startsWith(`${origin.namespace}/`));
 
-/** Why these `tenantFilters` cannot run before the Services of a route. */
+/** Why the filters `ofSet`, which come from `tenantFilters`, cannot run before the Services of a route. */
 export const conflictsOf = (ofSet: readonly RequestFilter[], route: Route): readonly string[] => [
   ...lateReadsOf(ofSet, route),
   ...foreignClaimsOf(ofSet, route),
 ];
 
 /**
- * Gives the filters that may change any header their `guardedHeaders`, and keeps the headers of logins and Services
- * from all others. It works on a virtual host, because only there are the filters of listener, rule and Services known
- * together.
+ * Protects the headers that logins and Services set. Filters that may change any header get a list of `guardedHeaders`
+ * to leave alone, and the changes of all other filters are undone. It works on a virtual host, because only there are
+ * the filters of listener, rule and Services known together.
  */
 export function withGuardedHeaders(host: VirtualHost, forwardsCertificates: boolean): VirtualHost {
   const { filters, proxy } = host;

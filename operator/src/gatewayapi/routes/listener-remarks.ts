@@ -9,7 +9,7 @@ import { conflictsOf, tenantFilters } from "./guarded-headers.ts";
 import type { Remark } from "./report.ts";
 import { blinded, futileChanges, lostResponseHeaders } from "./service-privacy.ts";
 
-/** By the name of a listener, the filters of it that matter here. */
+/** For each listener, by name, the filters that can affect its rules. */
 export type RemarkableFilters = Readonly<Record<string, readonly RequestFilter[]>>;
 
 export function remarkableFiltersOf({ gateway, listeners }: ListenerGroup): RemarkableFilters | undefined {
@@ -20,7 +20,7 @@ export function remarkableFiltersOf({ gateway, listeners }: ListenerGroup): Rema
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
-/** By `parentKey`. Other edits of a listener do not change it. */
+/** A table of those filters, by `parentKey`. Other edits of a listener do not change it, and so recompute no route. */
 export const createRemarkableFilters = (graph: Graph, groups: Table<ListenerGroup>): Table<RemarkableFilters> =>
   graph.derive<RemarkableFilters>("remarkableFilters", {
     keysOf: [groups],
@@ -31,7 +31,7 @@ export const createRemarkableFilters = (graph: Graph, groups: Table<ListenerGrou
     equal: deepEqual,
   });
 
-/** The remarks that the rules have only at this parent. */
+/** The remarks for a route's status that apply only at this parent. */
 export const remarksAt = (
   view: RulesView,
   parent: ParentView,
@@ -39,7 +39,10 @@ export const remarksAt = (
   settings?: Table<ClientSettings>,
 ): readonly Remark[] => [...remarksByFilters(view, parent, remarkable), ...remarksBySettings(view, parent, settings)];
 
-/** Only routes that change the header depend on the settings. */
+/**
+ * Remarks on rules that change the header with the client's certificate. The settings are read only for such rules, so
+ * that other routes do not depend on them.
+ */
 const remarksBySettings = ({ rules }: RulesView, { gateway }: ParentView, settings?: Table<ClientSettings>) =>
   rules.flatMap(({ routes: [first] }) =>
     first && changesCertificateHeader(first.route) && settings?.get(gateway)?.certificateDetails

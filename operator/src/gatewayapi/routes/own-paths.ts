@@ -38,8 +38,9 @@ const byAge = (left: Contender, right: Contender): number =>
   compareText(left.createdAt, right.createdAt) || compareText(left.key, right.key);
 
 /**
- * Adds a route for each such path. It has only the filter, and no backend. As among rules, the more specific hostname gets a path, and then
- * the older claim. A claim is as old as the younger of its route and its HTTPFilter, whose creation time `createdAtOf` returns.
+ * Adds a route for each path that a filter answers itself, such as a login's callback. The route has only that filter,
+ * and no backend. If several filters claim a path, the more specific hostname gets it, and then the older claim. A
+ * claim is as old as the younger of its route and its HTTPFilter, whose creation time `createdAtOf` returns.
  */
 export function withOwnPaths(
   contenders: readonly Contender[],
@@ -59,7 +60,8 @@ export function withOwnPaths(
           claims.set(path, claim);
       }
   if (claims.size === 0) return contenders;
-  // The filter's own namespace can take a path on purpose.
+  // A rule that matches the path exactly takes it from the filter if the rule is older. A rule of the same namespace
+  // takes it whatever its age, since its author presumably means to.
   const outranks = (rule: Contender, claim: Contender, path: string) =>
     takesExactly(rule.route, path) &&
     rule.statedHost === claim.statedHost &&

@@ -24,7 +24,10 @@ import {
 import { certificateHeader } from "./certificate-header.ts";
 import { forwardingHeaders } from "./forwarding-headers.ts";
 
-/** `ofListener` are the names of the headers that the listener's logins set. */
+/**
+ * Keeps a route from changing the headers of its Services' filters and of the listener's logins. `ofListener` names the
+ * latter.
+ */
 export function withOwnedHeaders(stated: Route, ofListener: readonly string[]): Route {
   if (ofListener.length === 0 && backendsOf(stated).every(({ filters }) => filters === undefined)) return stated;
   const route = withEarlyModifiers(withTrueAuthorization(stated, ofListener), ofListener);
@@ -42,7 +45,10 @@ export function withOwnedHeaders(stated: Route, ofListener: readonly string[]): 
  */
 const clientHeaders = [...forwardingHeaders, certificateHeader];
 
-/** Notes the headers before the filters of the route's author, and restores them before the Service's last ones. */
+/**
+ * Encloses the filters of the route's author in two others: one saves the protected headers, and one restores them
+ * before the Service's last filters run.
+ */
 function enclosing(route: Route, backend: WeightedBackend, ofListener: readonly string[]): WeightedBackend {
   const { first, ofRef, last } = byOwner(backend.filters);
   const hasLateGuard = foreignTo(route.origin.namespace, last).some((filter) => restrictsAccess(traitsOf(filter)));
@@ -55,7 +61,10 @@ function enclosing(route: Route, backend: WeightedBackend, ofListener: readonly 
   return { ...backend, filters: { first: [...first, note], last: [...ofRef, restore, ...last] } };
 }
 
-/** A grant to routes lets ExternalAuth call another team's Service, which may rely on the listener's login too. */
+/**
+ * Makes sure that ExternalAuth sends the headers that the listener's login has set, not ones that the route has
+ * changed. A grant to routes lets it call another team's Service, which may rely on them.
+ */
 function withTrueAuthorization(route: Route, names: readonly string[]): Route {
   const { filters = [] } = route;
   const at = filters.findIndex((filter) => isOf(externalAuth, filter));
@@ -64,7 +73,10 @@ function withTrueAuthorization(route: Route, names: readonly string[]): Route {
   return { ...route, filters: [note, ...filters.toSpliced(at, 0, restore)] };
 }
 
-/** Turns RequestHeaderModifiers into filters, if they could otherwise change such a header after all filters. */
+/**
+ * Turns RequestHeaderModifiers into filters where they could change a protected header, since Envoy would otherwise
+ * apply them after all filters.
+ */
 function withEarlyModifiers(route: Route, ofListener: readonly string[]): Route {
   const { requestHeaders: ofRule, ...rest } = route;
   const interferes = (backend: WeightedBackend): boolean => {
@@ -94,7 +106,10 @@ const asFilter = (config: HeaderChange | undefined): readonly RequestFilter[] =>
 export const loginHeadersOf = (filters: readonly RequestFilter[] = []): readonly string[] =>
   filters.length === 0 ? [] : [...additionsOf(loginsIn(filters)).named.keys()];
 
-/** For a listener of another namespace's ListenerSet: its filters follow those of the Gateway, and cannot change what their logins set. */
+/**
+ * Keeps the filters of a ListenerSet in another namespace, which follow those of the Gateway, from changing the headers
+ * that the Gateway's logins set.
+ */
 export function keepingGatewayHeaders(
   filters: readonly RequestFilter[],
   namespace: string,

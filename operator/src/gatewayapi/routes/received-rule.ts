@@ -10,7 +10,10 @@ export type ReceivedRule = RuleView & { readonly callers: AdmittedCallers };
 
 const match = { path: { kind: "prefix", value: "/" }, headers: [], queryParams: [] } as const;
 
-/** Runs the filters of the Service, and forwards to the pod. The caller's route has the timeouts. */
+/**
+ * The rule for requests that arrive over mTLS. It runs the filters of the Service, and forwards to the pod. Timeouts
+ * are left to the caller's route.
+ */
 export function receivedRule(
   { service, port }: CapturedPort,
   cluster: string,

@@ -46,13 +46,13 @@ export type FoundBackend = {
   readonly picker?: Picker;
   /** The filters that the Service's owner applies to all requests. */
   readonly filters?: readonly ServiceFilter[];
-  /** Set if the node of its pods runs filters. `filters` lacks those. */
+  /** Set if the Service's filters run on the node of its pods, behind mTLS. They are then not in `filters`. */
   readonly receiver?: BackendReceiver;
   /** The cluster that also tries the backend's standbys. */
   readonly failover?: Cluster;
-  /** Takes its place for sessions, if a standby is like the primary. */
+  /** Replaces `failover` for rules with sessions. Set only if some standby has the same settings as the primary. */
   readonly forSessions?: Cluster;
-  /** Some of its standbys take no connections. */
+  /** Set if some of the backend's standbys take no connections. */
   readonly lacksStandbys?: true;
 };
 

@@ -56,8 +56,8 @@ export function withPrivateServices<T extends Treatment>(rule: T, context: Conte
 }
 
 /**
- * A filter of `namespace`, without the parts that would copy into the response a credential, or what the Services of
- * other namespaces have added to the request.
+ * Returns a filter of `namespace` without the parts that would copy private headers into the response. These are a
+ * backend's credential, and whatever the Services of other namespaces have added to the request.
  */
 export function blinded<F extends RequestFilter>(
   filter: F,
@@ -80,7 +80,10 @@ export function lateReadOf(filter: RequestFilter, backend: WeightedBackend, name
     : undefined;
 }
 
-/** Matchers name the key of what they read. */
+/**
+ * Whether a filter's configuration reads the filter state in which hidden headers are saved. It would have to contain
+ * that state's key.
+ */
 const readsNotes = (filter: RequestFilter): boolean =>
   isEnvoyFilter(filter) && Buffer.from(filter.config.value).includes(notesKey);
 
@@ -92,7 +95,7 @@ function refusalOf(rule: Treatment, backend: WeightedBackend, namespace: string)
   return own.flatMap((filter) => lateReadOf(filter, backend, namespace) ?? [])[0];
 }
 
-/** The changes of a route that are undone, in words. */
+/** Describes a route's changes of headers that have no effect, because they are undone. */
 export function futileChanges(rule: Treatment, backend: WeightedBackend, owned: Additions["named"]): readonly string[] {
   if (owned.size === 0) return [];
   const changes = [
@@ -118,7 +121,10 @@ function overtakenChanges(rule: Treatment, backend: WeightedBackend): readonly s
   });
 }
 
-/** A server gets whatever headers there are. So only filters without a server notice that a header is missing. */
+/**
+ * Describes a route's attempts to read hidden headers. Filters with a server are not reported: a server gets whichever
+ * headers there are, so we cannot tell that it misses one.
+ */
 const futileReads = (rule: Treatment, backend: WeightedBackend, { named }: Additions): readonly string[] =>
   filtersOfAuthor(rule, backend)
     .filter((filter) => !traitsOf(filter).authenticates)

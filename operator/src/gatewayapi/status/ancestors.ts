@@ -5,7 +5,10 @@ import type { DesiredCondition } from "../views.ts";
 import { storedKinds } from "../../core/store/index.ts";
 import { parseBackendName } from "../backend-objects.ts";
 
-/** The field that names the Gateway, and the API's limit, which includes other controllers' entries. */
+/**
+ * For each kind of list in a status: the field that names the Gateway, and the API's limit of entries, which includes
+ * those of other controllers.
+ */
 const lists = { ancestors: { ref: "ancestorRef", max: 16 }, parents: { ref: "parentRef", max: 32 } } as const;
 
 type AncestorOptions = {

@@ -127,7 +127,10 @@ const askedBy = ({ filters = [] }: ListenerView): readonly string[] =>
     .flatMap((cluster) => backendOfCluster(cluster) ?? [])
     .map(formatBackendName);
 
-/** No policy applies to bytes that are forwarded unchanged. But a backend with a status has it however it is used. */
+/**
+ * The backend whose policy or status this use concerns, if any. No TLS policy applies to bytes that are forwarded
+ * unchanged, but a kind of backend that has a status reports every use.
+ */
 function securedService(key: string): readonly string[] {
   const backend = parseBackendKey(key);
   const isRaw = backend.transport === "tcp" || backend.transport === "udp";

@@ -30,8 +30,8 @@ export function createReach(
   );
 
   /**
-   * A Gateway may have no HTTP listener of its own, and leave HTTP to its ListenerSets. The result depends only on its
-   * class, so any of their listeners will do.
+   * Any HTTP listener of a Gateway's ListenerSets, for a Gateway that has none of its own. The caller's result depends
+   * only on the class, so it does not matter which.
    */
   function listenerOfSets(parent: string): ListenerView | undefined {
     const [first = ""] = serving.get(parent) ?? [];

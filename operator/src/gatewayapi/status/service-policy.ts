@@ -18,7 +18,7 @@ type Surroundings = {
   readonly backendLimits: Table<BackendLimits>;
   /** Why entries of `failover` are left out. */
   readonly lostStandbys: readonly Problem[];
-  /** Whether the nodes enforce its `mtls`. */
+  /** The condition that says whether the nodes enforce the policy's `mtls`. */
   readonly programmed?: DesiredCondition | undefined;
 };
 
@@ -65,7 +65,10 @@ const notAllowed = (key: string, { className }: BackendLimits): DesiredCondition
     message: `the MeshConfig of ${describeClass(className)} does not set backends.unverifiedTLS to Allow; requests are answered 500`,
   });
 
-/** Returns the names of the backends that have a backend as their standby. Their Gateways connect to it too. */
+/**
+ * Returns a function that names the backends for which a given backend is a standby. Their Gateways connect to that
+ * standby too.
+ */
 export function createPrimaries(
   graph: Graph,
   { objects }: Store,

@@ -67,7 +67,7 @@ const keysOf = (backend: BackendId) => [formatBackendName(backend), `${formatBac
 
 const ofClusters = (names: readonly string[]) => names.flatMap((name) => backendOfCluster(name) ?? []);
 
-/** An HTTPFilter is named itself. */
+/** The backends that these filters ask. HTTPFilters are left out, because the status names each of them itself. */
 const askedBy = (filters: readonly RequestFilter[]) =>
   ofClusters(serversAskedBy(filters.filter(({ origin }) => origin?.kind !== "HTTPFilter")));
 

@@ -47,7 +47,10 @@ export type Trust = {
 };
 
 export type Authorities = {
-  /** `permits` checks a reference before the object is read. Cluster-scoped objects need no grant. Revocation lists apply only to clients. */
+  /**
+   * Reads the CAs that `refs` name. `permits` checks a reference before the object is read; cluster-scoped objects need
+   * no grant. Revocation lists are included only if `peers` is "clients".
+   */
   readonly resolve: (
     refs: readonly AuthorityRef[],
     permits?: (ref: AuthorityRef) => boolean,

@@ -38,7 +38,10 @@ const timeForms = new Map([
   [0x18, generalizedTime],
 ]);
 
-/** In milliseconds, without the offset that RFC 5280 forbids. Undefined if it is no valid time. */
+/**
+ * Reads a time of a certificate, in milliseconds. Returns undefined if it is not valid by RFC 5280, which forbids an
+ * offset.
+ */
 export function timeOf(element: DerElement | undefined): number | undefined {
   if (element === undefined) return undefined;
   const { tag, content } = element;
@@ -51,7 +54,10 @@ export function timeOf(element: DerElement | undefined): number | undefined {
   return isDay && hours < 24 && minutes < 60 && seconds < 60 ? date.getTime() : undefined;
 }
 
-/** Its names and its public key as they are encoded, in base64. The key tells apart CAs of the same name. */
+/**
+ * A certificate's issuer, subject and public key as they are encoded, in base64. The key tells apart CAs of the same
+ * name.
+ */
 export function namesOf({ raw }: X509Certificate): Readonly<Record<"issuer" | "subject" | "key", string>> {
   const [toBeSigned] = derElements(derElements(raw)[0]?.content);
   const fields = derElements(toBeSigned?.content).filter(({ tag }) => tag !== versionTag);
@@ -59,7 +65,7 @@ export function namesOf({ raw }: X509Certificate): Readonly<Record<"issuer" | "s
   return { issuer: nameAt(validityIndex - 1), subject: nameAt(validityIndex + 1), key: nameAt(validityIndex + 2) };
 }
 
-/** By the identifier in hex: the value of each extension in the list. */
+/** The extensions in a list, by their identifiers in hex. */
 export const extensionsIn = (list: DerElement | undefined): ReadonlyMap<string, Extension> =>
   new Map(
     derElements(list?.content).map(({ content }) => {

@@ -1,4 +1,5 @@
-// Node reads no revocation lists, and Envoy must get none that it cannot read. https://www.rfc-editor.org/rfc/rfc5280#section-5.1
+// Parses and checks revocation lists. Node has no parser for them, and Envoy must not get one that it cannot read.
+// https://www.rfc-editor.org/rfc/rfc5280#section-5.1
 import { isUtf8 } from "node:buffer";
 import { type KeyObject, verify, type X509Certificate } from "node:crypto";
 import { type DerElement, derElements, parsePem } from "../../core/lib/index.ts";
@@ -8,13 +9,13 @@ import { type ListScope, maySignLists, scopeOf } from "./revocation-scope.ts";
 
 export type RevocationList = {
   readonly pem: string;
-  /** As in `namesOf`. */
+  /** The issuer's name, encoded as by `namesOf`. */
   readonly issuer: string;
   /** The key of the CA that has signed it, if we can tell. */
   readonly signer?: string;
   readonly scope: ListScope;
   readonly thisUpdateMs: number;
-  /** Undefined: it never expires. */
+  /** When the list expires. Undefined: never. */
   readonly nextUpdateMs: number | undefined;
 };
 
@@ -62,7 +63,10 @@ function readList(pem: string, authorities: readonly X509Certificate[]): Revocat
   return typeof scope === "string" ? scope : { pem: `${pem}\n`, ...fields, scope, ...signer };
 }
 
-/** `issuers` have the name that a list states. Returns its signer if we can tell, or why none of them can be that. */
+/**
+ * Finds which CA has signed a list, among the `issuers` that have the name which it states. Returns the signer if we
+ * can tell, or why none of them can have signed it.
+ */
 function signerAmong(
   issuers: readonly X509Certificate[],
   digest: string | undefined,
@@ -85,12 +89,14 @@ function verifyingKeyOf(authority: X509Certificate): KeyObject | undefined {
     const { publicKey } = authority;
     return ["rsa", "ec"].includes(publicKey.asymmetricKeyType ?? "") ? publicKey : undefined;
   } catch {
-    // OpenSSL reads a certificate whose key it cannot read.
+    // OpenSSL accepts a certificate even if it cannot read its key, so this may fail.
     return undefined;
   }
 }
 
-/** RSA and ECDSA, by the algorithm's identifier. Only Envoy verifies other signatures. */
+/**
+ * The hash function of each RSA and ECDSA algorithm, by its identifier. We leave other signatures for Envoy to verify.
+ */
 const digests = new Map([
   ["2a864886f70d01010b", "sha256"],
   ["2a864886f70d01010c", "sha384"],
@@ -136,7 +142,10 @@ function fieldsOf(toBeSigned: DerElement | undefined): Fields | undefined {
 
 const maxDepth = 16;
 
-/** BoringSSL also rejects empty or padded integers and identifiers. */
+/**
+ * Whether BoringSSL, Envoy's TLS library, accepts this encoding. It also rejects empty or padded integers and
+ * identifiers.
+ */
 function isWellFormed({ tag, content }: DerElement, depth = 0): boolean {
   const [first, second = 0x80] = content;
   if (tag === tags.integer)
@@ -147,7 +156,7 @@ function isWellFormed({ tag, content }: DerElement, depth = 0): boolean {
   return depth < maxDepth && parts.length > 0 && parts.every((part) => isWellFormed(part, depth + 1));
 }
 
-/** UTF8String, PrintableString, TeletexString and IA5String. */
+/** Whether an element is a valid UTF8String, PrintableString, TeletexString or IA5String. */
 const isText = ({ tag, content }: DerElement): boolean =>
   tag === 0x0c ? isUtf8(content) : [0x13, 0x14, 0x16].includes(tag);
 
@@ -162,7 +171,10 @@ function isName(name: DerElement | undefined): boolean {
   );
 }
 
-/** The tags of the values that BoringSSL reads at once: number, reason, distribution point, and the key's identifier. */
+/**
+ * The tag that each extension's value must have, for those that BoringSSL parses when it loads a list: the list's
+ * number, the reason, the distribution point, and the key's identifier.
+ */
 const valueTags = new Map([
   ["551d14", tags.integer],
   ["551d15", 0x0a],
@@ -177,7 +189,7 @@ function areExtensions(list: DerElement | undefined): boolean {
     const [value, more] = derElements(parts.at(-1)?.content);
     const wanted = valueTags.get(names[index] ?? "");
     const isValue = wanted === undefined || (value?.tag === wanted && isWellFormed(value) && !more);
-    // An identifier, whether it is critical, and the value.
+    // An extension consists of an identifier, optionally whether it is critical, and the value.
     return isValue && ["6,4", "6,1,4"].includes(parts.map(({ tag }) => tag).join());
   };
   return all.length > 0 && new Set(names).size === names.length && all.every(isExtension);

@@ -6,7 +6,7 @@ import { type Extension, extensionsOf } from "./form.ts";
 
 export type ListScope = {
   readonly only?: "clients" | "authorities";
-  /** If there are any, it is only for certificates that name one of these distribution points. */
+  /** The list's distribution points. If it has any, it covers only the certificates that name one of them. */
   readonly points: readonly string[];
 };
 
@@ -47,7 +47,10 @@ export function scopeOf(ofList: Extensions, ofEntries: readonly Extensions[]): L
 export const pointsOf = (certificate: X509Certificate): readonly string[] =>
   derElements(extensionsOf(certificate).get(ids.points)?.value?.content).flatMap(namesOfPoint);
 
-/** The first byte of the key usage counts its unused bits. */
+/**
+ * Whether a CA's key usage includes `cRLSign`. The bits start in the second byte, since the first counts the unused
+ * ones.
+ */
 export function maySignLists(authority: X509Certificate): boolean {
   const usage = extensionsOf(authority).get(ids.keyUsage)?.value;
   return usage === undefined || ((usage.content[1] ?? 0) & 0x02) !== 0;

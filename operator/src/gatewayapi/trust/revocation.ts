@@ -4,12 +4,12 @@ import { listed } from "../messages.ts";
 import { listsField, type RevocationList } from "./revocation-lists.ts";
 
 export type NamedAuthority = {
-  /** Its subject for people. The other names are as in `namesOf`. */
+  /** The CA's subject, for messages. The other names are encoded as by `namesOf`. */
   readonly title: string;
   readonly subject: string;
   readonly issuer: string;
   readonly key: string;
-  /** The distribution points of the lists that are for it. */
+  /** The distribution points that the CA's certificate names: where the lists that cover it come from. */
   readonly points: readonly string[];
 };
 
@@ -19,8 +19,8 @@ export type Revocation = {
 };
 
 /**
- * Envoy rejects a certificate that no list is for, even that of a root. So it checks the CAs of a chain only if there
- * are lists for them.
+ * Decides whether Envoy checks a client's whole chain, or only its own certificate. Envoy rejects any certificate that
+ * no list covers, even a root. So it may check the CAs of a chain only if there are lists for them.
  */
 export function revocationOf(authorities: readonly NamedAuthority[], lists: readonly RevocationList[]): Revocation {
   const byIssuer = Map.groupBy(lists, ({ issuer }) => issuer);
@@ -58,7 +58,10 @@ export function revocationOf(authorities: readonly NamedAuthority[], lists: read
 
 const weekMs = 7 * 86_400_000;
 
-/** A CA that renews its list in time has done so before the last quarter of its life. */
+/**
+ * When to warn that a list will expire: in the last quarter of its life, but at most a week before its end. A CA that
+ * renews its list in time has done so by then.
+ */
 const warningTimeOf = ({ thisUpdateMs, nextUpdateMs = Infinity }: RevocationList): number =>
   nextUpdateMs - Math.min(weekMs, Math.floor((nextUpdateMs - thisUpdateMs) / 4));
 
@@ -75,7 +78,10 @@ export function ageOfLists(lists: readonly RevocationList[], nowMs: number): str
   return ages.length === 0 ? undefined : listed(ages, "; ");
 }
 
-/** Of the lists of one CA and scope, Envoy needs one that is valid. The one that lasts longest makes the others idle. */
+/**
+ * The lists whose age does not matter. Of the lists of one CA and scope, Envoy needs only one that is valid, so the one
+ * that lasts longest makes the others superfluous.
+ */
 function idleAmong(lists: readonly RevocationList[], nowMs: number): ReadonlySet<RevocationList> {
   const endOf = ({ nextUpdateMs = Infinity }: RevocationList) => nextUpdateMs;
   const groups = Map.groupBy(lists, ({ issuer, signer, scope }) => JSON.stringify([issuer, signer, scope]));

@@ -36,7 +36,7 @@ export type AssumeOptions = {
   readonly className: string;
   /** Whether an object is in the files, in whatever form. */
   readonly isWritten: (kind: StoredKind, key: string) => boolean;
-  /** The files lack the settings that would enable the mesh. */
+  /** Whether the files lack the settings of a class, so that the mesh may be enabled without our knowing. */
   readonly mayHaveMesh?: boolean;
 };
 

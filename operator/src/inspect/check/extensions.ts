@@ -44,7 +44,8 @@ function hiddenProblems(
     .toSorted()
     .map((className) => unmetNeeds(object, { className, mesh: classes.get(className)?.mesh }, { store, settings }));
   if (selects) return byClass.flat();
-  // The object is most likely meant for the class that allows the most, or else for Istio.
+  // Report only the problems under the class that finds the fewest: the object is most likely meant for that class, or
+  // else for Istio.
   const [fewest = []] = byClass.toSorted((one, other) => one.length - other.length);
   return fewest.map((problem) => (problem.subject?.trouble === "missing" ? problem : asWarning(problem)));
 }

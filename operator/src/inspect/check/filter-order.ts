@@ -60,7 +60,10 @@ function runningOrders(
 
 const reorder = "write the filters in the order in which they run";
 
-/** If the guard moved to the listener, it would no longer get what the rule's filters set for it. */
+/**
+ * The advice for two filters that run in another order than written. A guard should not move to the listener alone,
+ * because it would no longer get what the rule's filters set for it.
+ */
 const hintFor = (first: Written): string =>
   first.isGuard && !first.isRateLimit
     ? `${reorder}, or move both to the listener, whose filters run as written`

@@ -1,4 +1,5 @@
-// A repository has more than manifests: values, charts, patches and playbooks. docs/reference/commands/check.md#folders
+// Tells the manifests in a folder from its other files, such as values, charts, patches and playbooks:
+// docs/reference/commands/check.md#folders
 import { basename, dirname, join, sep } from "node:path";
 import { decode, parseDocument, splitDocuments } from "../../cluster/source/index.ts";
 import { fieldOf, isFields, listOf, textOf } from "../../core/lib/index.ts";
@@ -8,9 +9,9 @@ import type { Input } from "./input.ts";
 
 export type Sorted = {
   readonly manifests: readonly Input[];
-  /** The number of the other files. */
+  /** The number of files that are not manifests. */
   readonly skipped: number;
-  /** For each skipped file that has something of ours. */
+  /** A warning for each skipped file that mentions one of our kinds. */
   readonly warnings: readonly Finding[];
   /** Whether a kustomization is beside the file, and may change its names. */
   readonly isKustomized: (file: string) => boolean;
@@ -58,7 +59,9 @@ function textIn(input: Input): string | undefined {
   return typeof text === "string" ? text : undefined;
 }
 
-/** Text that cannot be parsed is a manifest if it may hold something that we read. */
+/**
+ * Whether a file is meant as a manifest. Text that cannot be parsed counts as one if it may hold a kind that we read.
+ */
 function isManifest(text: string): boolean {
   // This quick test spares most manifests a second parse.
   if (isStoredKind(/^kind: (\w+)$/m.exec(text)?.[1] ?? "")) return true;
@@ -68,7 +71,10 @@ function isManifest(text: string): boolean {
   return values.flat().some(isMeantAsObject);
 }
 
-/** An object counts even if one of its fields is missing or misspelled. But a Chart.yaml has only `apiVersion`. */
+/**
+ * Whether a document is meant as a Kubernetes object, even if one of `apiVersion`, `kind` and `metadata` is missing or
+ * misspelled. `apiVersion` alone is not enough, since a Chart.yaml has that too.
+ */
 function isMeantAsObject(value: unknown): boolean {
   if (!isFields(value)) return false;
   const stated = Object.keys(value).filter((field) => /^(?:apiVersion|kind|metadata)$/i.test(field));

@@ -84,7 +84,8 @@ function standInsFor(lacks: readonly Lack[], store: Store, controllerName: strin
       case "Namespace":
         return changeOf(subject, {}, wantedLabels(store));
       case "HTTPFilter":
-        // A compressor can be combined with every other filter, and with other compressors.
+        // The stand-in for a missing HTTPFilter is a compressor, which conflicts with no other filter, not even another
+        // compressor.
         return changeOf(subject, { spec: { compression: { algorithm: "Gzip" } } });
       case "TrafficExtension":
         return changeOf(subject, { spec: { dynamicModule: { name: "stand-in" } } });

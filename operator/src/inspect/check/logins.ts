@@ -1,4 +1,4 @@
-// Logins that are valid, and that nobody can complete.
+// Warns of logins that are valid, but that nobody can complete.
 import {
   configurationTraits,
   filtersOfRoute,
@@ -15,7 +15,7 @@ import type { Translated } from "./translate.ts";
 
 const discoveryPath = /\/\.well-known\/openid-configuration\/?$/;
 
-/** https://www.w3.org/TR/secure-contexts/#is-origin-trustworthy */
+/** Whether browsers treat a host as secure without TLS: https://www.w3.org/TR/secure-contexts/#is-origin-trustworthy */
 const isLocal = (host: string): boolean => /(?:^|\.)localhost$/.test(host);
 
 /** Whether a browser takes a cookie for the domain from the host, or from some host that its wildcard matches. */
@@ -104,7 +104,7 @@ function hostsByFilter(
   return found;
 }
 
-/** The host in words, if browsers reach it without TLS. */
+/** Describes the host for a message, if browsers reach it without TLS. */
 function plainPlaceOf(
   { host, routeTable }: VirtualHost,
   { ir }: Translated,

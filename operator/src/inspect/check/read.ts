@@ -261,7 +261,10 @@ function guessIdentity(text: string): Identity {
 
 type Problem = Omit<ObjectProblem, "rule"> & { readonly rule: RuleId };
 
-/** Some problems of metadata are only warnings in standalone mode, but a cluster rejects them. */
+/**
+ * Turns a warning about metadata into an error. Standalone mode tolerates some such problems, but a cluster rejects
+ * them.
+ */
 function strictly(problem: Problem): Problem {
   if (problem.rule !== "metadata" || problem.severity !== "warning") return problem;
   return {

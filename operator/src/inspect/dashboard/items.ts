@@ -71,8 +71,8 @@ export type Rule = {
   /** A request that fits one of its matches. */
   readonly sample?: { readonly method?: string; readonly path: string; readonly headers?: readonly string[] };
   /**
-   * The status with which Envoy answers, if the rule has no backend. If the rule has filters, it is the status for
-   * `sample`, and is absent unless that is certain.
+   * The status with which Envoy answers, if the rule has no backend. For a rule with filters, this is the status that
+   * the request `sample` gets, and it is absent if that is not certain.
    */
   readonly answers?: number;
   /** Where it redirects to, such as `https://{host}{path}`. The parts in braces are those of the request. */
@@ -86,7 +86,7 @@ export type RuleBackend = {
   readonly id: string;
   /** From 0 to 1. */
   readonly share: number;
-  /** It takes the requests of another backend while that is down. */
+  /** Set for a standby, which takes the requests of another backend while that is down. */
   readonly isStandby?: true;
   readonly failure?: string;
 };
@@ -177,7 +177,10 @@ export type RequestItem = {
   readonly id: string;
   /** The Gateway; its names are empty if the viewer may not see it. */
   readonly object: ObjectName;
-  /** The route. If there is one, it and not `object` decides which viewers get the item. */
+  /**
+   * The request's route, if it had one. The viewer's right to list that route then decides who sees the item, in place
+   * of `object`.
+   */
   readonly owner?: ObjectName;
   readonly time: string;
   readonly method: string;

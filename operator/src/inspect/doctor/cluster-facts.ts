@@ -15,7 +15,7 @@ export type DoctorOptions = {
   /** For an operator that has no such flag. */
   readonly controllerName: string;
   readonly nowMs: number;
-  /** No request goes to the identity providers of logins. */
+  /** Set if no request may go to the identity providers of logins. */
   readonly skipsProviders?: boolean;
 };
 

@@ -64,7 +64,7 @@ export function describeCluster(context: Context, sent: Sent, name: string): Des
   return first.isEmpty ? first : { ...first, text: `${first.text}, over HTTP/1.1 or else HTTP/2` };
 }
 
-/** `members` are the primary and its standbys. */
+/** Describes where requests go when a backend has standbys. `members` are the primary and its standbys. */
 function describeFailover(members: readonly Destination[]): Destination {
   const text = members.map((each, index) => (index === 0 ? each.text : `its standby ${each.text}`)).join("; or else ");
   const taker = members.find(({ isEmpty }) => !isEmpty) ?? members[0];
@@ -107,7 +107,10 @@ function describeTls({ tls, name }: Cluster): string | undefined {
   return `with ${isMutual ? "mutual " : ""}TLS for ${tls.serverName}`;
 }
 
-/** The headers in which the backend that takes the requests for a cluster gets credentials. */
+/**
+ * The headers that get a credential in requests for this cluster. With standbys, they are those of the backend that
+ * takes the requests.
+ */
 export function credentialHeadersAt(context: Context, sent: Sent, name: string): readonly string[] {
   const cluster = context.ir.clusters.get(name);
   const taker =

@@ -23,8 +23,8 @@ type Loss = {
   readonly text: string;
   readonly distance: number;
   /**
-   * Orders the routes that have the same distance: how much the route's path or host differs from the request's, from 0
-   * to 1.
+   * How much the route's path or host differs from the request's, from 0 to 1. It orders routes that have the same
+   * distance.
    */
   readonly difference?: number;
 };
@@ -50,8 +50,8 @@ function pathLoss({ match: { path } }: Route, request: Request): Pick<Loss, "dis
 }
 
 /**
- * A route of another port is a near miss only if it would forward the request there; many such routes only redirect to
- * this port.
+ * Whether a route of another port would forward the request there. Only then is it a near miss, since many such routes
+ * only redirect to this port.
  */
 const wouldForward = ({ rules }: Context, { request }: Position, ref: Ref): boolean =>
   request === undefined ||

@@ -286,7 +286,7 @@ function tellProxy(
   const winner = connectionWinner(context, position);
   position.domain = winner?.statedHost;
   position.isRouted = winner !== undefined;
-  // The mesh adds a route for an enrolled port that has none.
+  // For a port with mTLS that has no route, the mesh adds a route of its own.
   const isImplicit = winner === undefined && clusters.some(({ name }) => enrolledPortOf(context, name));
   const ref = isImplicit ? position.entry?.owner : winner?.ref;
   if (ref === undefined || !isVisible(context, ref)) {

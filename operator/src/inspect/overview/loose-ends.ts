@@ -251,7 +251,10 @@ export function createLooseEnds(
       : [{ field: "spec.targetRefs", message: "it has no Gateway and no effect" }];
   }
 
-  /** In a cluster, controllers create EndpointSlices and pods. In files they are easy to forget. */
+  /**
+   * Finds what a used backend lacks in the files. A cluster's controllers create EndpointSlices and pods, so in files
+   * they are easy to forget.
+   */
   function backendEnds(kind: BackendKind, key: string): readonly End[] {
     const [object, name] = [objects[kind].get(key), formatBackendName({ kind, key })];
     if (object === undefined || !isUsed(name)) return [];

@@ -8,7 +8,7 @@ type Place = { readonly kind: string; readonly key: string; readonly listener?: 
 
 const maxNamed = 3;
 
-/** Adds to the warning about another implementation's policy which of our routes it is meant for. */
+/** Extends the warning about another implementation's policy with the routes that the policy was meant to cover. */
 export function withOpenRoutes(message: string, policy: ForeignPolicy | undefined, served: Served): string {
   const routes = policy === undefined ? [] : routesReachedBy(policy, served);
   if (policy === undefined || routes.length === 0) return message;
@@ -43,7 +43,7 @@ function isTarget(target: PolicyTarget, { kind, key, listener }: Place, { object
   return matchesSelector(labelSelectorOf(selector), objects[kind].get(key)?.metadata.labels ?? {});
 }
 
-/** Nothing has validated the policy. */
+/** Reads a policy's selector defensively, since nothing has validated the policy. */
 const labelSelectorOf = ({ matchLabels, matchExpressions }: Fields) => ({
   matchLabels: Object.fromEntries(Object.entries(fieldsOf(matchLabels)).map(([key, value]) => [key, textOf(value)])),
   matchExpressions: listOf(matchExpressions)

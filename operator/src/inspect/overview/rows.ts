@@ -27,7 +27,7 @@ export type ListenerRow = {
   readonly note?: string;
   readonly hostname: string;
   readonly routes: number;
-  /** The filters of all its requests, such as `sso (oidc)`. Never empty. */
+  /** The filters that all requests of the listener pass, such as `sso (oidc)`. Never empty. */
   readonly filters?: readonly string[];
   readonly isServing: boolean;
 };
@@ -164,7 +164,7 @@ function gatewayRow(
   const member = context.member(gateway);
   const states = new Map(recordsIn(status["listeners"]).map((entry) => [String(entry["name"]), entry]));
   const isUp = member?.state.kind === "ready";
-  // A ListenerSet's ports may be bound, but for other listeners.
+  // A ListenerSet that is not accepted is not served, even if its ports are bound for other listeners.
   const isLeftOut =
     kind === "ListenerSet" &&
     conditionsOf(status).some(({ type, status: value }) => type === "Accepted" && value === "False");

@@ -14,7 +14,7 @@ export type CachedModule = {
   /** Hex digits of the digests of the image that it came in. */
   readonly digests: readonly string[];
   readonly claim: VersionClaim | undefined;
-  /** Whose signatures were verified for it. Only the record of an alias has them. */
+  /** The signers whose signatures were verified for this file. Only the record of an alias has them. */
   readonly signers?: readonly Signer[] | undefined;
 };
 
@@ -37,7 +37,7 @@ export type ModuleCache = {
   /** The path of the record that `find` reads for a key. */
   readonly recordPath: (key: string) => string;
   readonly keep: (module: NewModule) => Promise<CachedModule>;
-  /** From now on `alias` finds what `key` finds, with these signers. */
+  /** Makes `alias` a second key for the module at `key`, and records who has signed it. */
   readonly link: (alias: string, key: string, signers?: readonly Signer[]) => Promise<void>;
   /** Removes what nobody has looked up for `unusedMs`, except for files with these hashes. */
   readonly purge: (inUse: ReadonlySet<string>, unusedMs: number) => Promise<void>;

@@ -44,7 +44,7 @@ export type Get = {
   readonly authorizations?: ReadonlyMap<string, Sensitive>;
   /** The caller verifies the content by its hash. If the URL's server needs no TLS, neither do those that it redirects to. */
   readonly isPinned?: boolean;
-  /** A redirect is the response. */
+  /** If set, a redirect is returned as the response instead of being followed. */
   readonly keepsRedirect?: boolean;
   /** Sent as a form, by POST. */
   readonly form?: Sensitive;
@@ -57,7 +57,7 @@ export type HttpClient = {
   readonly isInsecure: (url: URL) => boolean;
 };
 
-/** containerd follows as many redirects. */
+/** As many redirects as containerd follows. */
 const maxRedirects = 10;
 
 const resolveHost = async (host: string): Promise<readonly string[]> =>

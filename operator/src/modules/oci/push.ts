@@ -58,7 +58,7 @@ export async function pushImage(target: string, image: LocalImage, options: Push
   const credentials = await findDockerLogin(reference, env);
   const { send } = connect(reference, "pull,push", { client, credentials, signal: retrying.signal });
 
-  /** Returns the headers of the response. */
+  /** Sends a request that must be answered with the status `expected`, and returns the headers of the response. */
   async function write(expected: number, ...request: Parameters<Connection["send"]>) {
     const response = await expectOk(await send(...request), name, expected);
     response.body.destroy();
@@ -92,7 +92,10 @@ export async function pushImage(target: string, image: LocalImage, options: Push
     await putManifest(tagOrDigest, mediaType, body);
   }
 
-  /** https://github.com/opencontainers/distribution-spec/blob/v1.1.1/spec.md#pushing-manifests-with-subject */
+  /**
+   * Pushes an artifact that refers to the image, such as its signature:
+   * https://github.com/opencontainers/distribution-spec/blob/v1.1.1/spec.md#pushing-manifests-with-subject
+   */
   async function pushReferrer({ artifactType, content, annotations }: Referrer, repository: Repository): Promise<void> {
     const empty = Buffer.from("{}");
     for (const blob of [empty, content]) await retried(() => pushBlob(digestOf(blob), () => blob), retrying);

@@ -21,7 +21,10 @@ export type Repository = {
   readonly manifest: (tagOrDigest: string) => Promise<FetchedManifest>;
   /** Fetches a manifest that may be absent, with the login that has worked. Its digest is not verified. */
   readonly findManifest: (tagOrDigest: string) => Promise<Buffer | undefined>;
-  /** The pages of the index of what refers to a manifest. None if the registry has no such API. */
+  /**
+   * Lists the artifacts that refer to a manifest, as pages of an index. It yields nothing if the registry has no such
+   * API.
+   */
   readonly referrers: (digest: string) => AsyncIterable<Buffer>;
   /** Passes the content to `take`, again from the start after a network failure. The caller must verify the digest. */
   readonly blob: <T>(descriptor: Descriptor, take: (response: HttpResponse) => Promise<T>) => Promise<T>;
@@ -72,7 +75,7 @@ export function openRepository(reference: ImageReference, options: RepositoryOpt
     }
   }
 
-  /** Undefined for the `absent` statuses. */
+  /** Fetches a path of the registry. Returns undefined if the response has one of the statuses `absent`. */
   const find = (path: string, absent: readonly number[]) =>
     retried(async () => {
       const what = `${path.split("?")[0]} of ${name}`;

@@ -4,7 +4,7 @@ import type { SignaturePolicy } from "../types.ts";
 import { readDetached } from "./signature.ts";
 import { judge, type Verdict } from "./verify.ts";
 
-/** `signature` is the content of the file beside it. */
+/** A file to verify. `signature` is the content of the signature file beside it. */
 export type SignedFile = { readonly path: string; readonly signature: Uint8Array; readonly policy: SignaturePolicy };
 
 export async function judgeFile({ path, signature, policy }: SignedFile): Promise<Verdict> {

@@ -8,14 +8,17 @@ import type { Signed, Verdict } from "./verify.ts";
 
 const suffixes = [".sigstore.json", ".sig"];
 /**
- * The largest file that is verified on the main thread, which is as large as the signature of an image can be. A larger
- * one would stall the event loop, since each key hashes it in one piece.
+ * The largest file that is verified on the main thread; the signature of an image can be as large. A larger file would
+ * stall the event loop, since it is hashed in one piece for each key.
  */
 const maxInlineBytes = 1024 * 1024;
-/** Each thread holds a whole file in the memory of this process. */
+/** At most two threads run at once, because each holds a whole file in the memory of this process. */
 const threads = new Turnstile(2);
 
-/** `readBeside` returns the file whose name is that of the module with a suffix, or undefined if there is none. */
+/**
+ * Describes where the signatures of a plain file can be. `readBeside` reads the file that has the module's name plus a
+ * suffix, and returns undefined if there is none.
+ */
 export const signedFile = (
   path: string,
   name: string,

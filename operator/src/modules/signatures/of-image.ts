@@ -1,3 +1,4 @@
+// Finds the signatures of an image in its registry:
 // https://github.com/opencontainers/distribution-spec/blob/v1.1.1/spec.md#listing-referrers
 import { parseJson } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
@@ -13,11 +14,17 @@ const maxDownloads = 200;
 
 const bundleType = /^application\/vnd\.dev\.sigstore\.bundle/;
 const signedLayerType = "application/vnd.dev.cosign.simplesigning.v1+json";
-/** Some clients and registries list a referrer under the type of its empty configuration, or under none. */
+/**
+ * Whether a referrer may be a signature, judged by its type. Some clients and registries list a referrer under the type
+ * of its empty configuration, or under none.
+ */
 const mayBeSignature = ({ artifactType = "" }: { readonly artifactType?: string }): boolean =>
   /^$|sigstore\.bundle|cosign\.artifact\.sig|oci\.empty|image\.config/.test(artifactType);
 
-/** `digests`: of the index, if any, and of the image in it. A signature of either covers the module. */
+/**
+ * Describes where the signatures of an image can be. `digests` are those of the index, if any, and of the image in it.
+ * A signature of either covers the module.
+ */
 export function signedImage(repository: Repository, digests: readonly string[], name: string): Signed {
   const what = `a signature of ${name}`;
 

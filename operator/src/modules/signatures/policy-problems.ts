@@ -3,10 +3,10 @@ import { fieldOf, fieldsOf, isFields, listOf, parseJson, parseRegex, textOf } fr
 import type { SignaturePolicy } from "../types.ts";
 import { parsePublicKey } from "./signer.ts";
 
-/** `field` is relative to the policy. */
+/** A mistake in a signature policy. `field` is relative to the policy. */
 export type PolicyProblem = { readonly field: string; readonly message: string };
 
-/** The entries that accept no signature. The other entries hold. */
+/** Finds the entries of a policy that cannot be read, and so accept no signature. The other entries stay in effect. */
 export function signaturePolicyProblems(policy: SignaturePolicy): readonly PolicyProblem[] {
   const { publicKeys = [], identities = [], trustRoot } = policy;
   const at = (field: string, message: unknown) => (typeof message === "string" ? [{ field, message }] : []);
@@ -20,7 +20,10 @@ export function signaturePolicyProblems(policy: SignaturePolicy): readonly Polic
   ];
 }
 
-/** https://github.com/sigstore/protobuf-specs/blob/v0.5.0/protos/sigstore_trustroot.proto */
+/**
+ * Says what is wrong with a trust root, if anything:
+ * https://github.com/sigstore/protobuf-specs/blob/v0.5.0/protos/sigstore_trustroot.proto
+ */
 function rootProblem(root: unknown): string | undefined {
   if (!isFields(root)) return "is no JSON object, such as the output of cosign trusted-root create";
   const { certificateAuthorities, timestampAuthorities, tlogs, ctlogs } = root;

@@ -4,7 +4,7 @@ import { fieldOf, fieldsOf, parseJson, type Sensitive, textOf } from "../../core
 import { keyProblem } from "./signer.ts";
 
 const cosignKey = /-----BEGIN ENCRYPTED (?:SIGSTORE|COSIGN) PRIVATE KEY-----([^-]*)-----END/;
-/** cosign's strongest parameters need half of it. */
+/** The memory that deriving a key from its password may take: twice what cosign's strongest parameters need. */
 const maxmem = 256 * 1024 * 1024;
 
 /** Reads a key of `cosign generate-key-pair`, or any private key in PEM. Returns the key, or what is wrong with it. */
@@ -22,7 +22,10 @@ export function parsePrivateKey(pem: string, password: Sensitive): KeyObject | s
   }
 }
 
-/** https://github.com/sigstore/cosign/blob/v3.0.4/specs/SIGNATURE_SPEC.md#key-specification */
+/**
+ * Decrypts a private key of cosign:
+ * https://github.com/sigstore/cosign/blob/v3.0.4/specs/SIGNATURE_SPEC.md#key-specification
+ */
 function unseal(sealed: string, password: Sensitive): Buffer {
   const bytesOf = (value: unknown) => Buffer.from(textOf(value), "base64");
   const { kdf, cipher, ciphertext } = fieldsOf(parseJson(bytesOf(sealed).toString()));

@@ -1,4 +1,4 @@
-// https://github.com/sigstore/cosign/blob/v3.0.4/specs/BUNDLE_SPEC.md
+// Signs an image as cosign does: https://github.com/sigstore/cosign/blob/v3.0.4/specs/BUNDLE_SPEC.md
 import { createPublicKey, hash, type KeyObject, sign } from "node:crypto";
 import { ModuleFault } from "../fault.ts";
 import type { Referrer, Repository } from "../oci/index.ts";
@@ -34,7 +34,8 @@ export async function signImage(repository: Repository, digest: string, key: Key
       key,
     ),
   });
-  // `keyHint` would also become the envelope's key id, which cosign compares with an id of another kind.
+  // We set the hint ourselves. The library's option `keyHint` would also make it the envelope's key id, which cosign
+  // compares with an id of another kind.
   const hint = hash("sha256", publicKey.export({ type: "spki", format: "der" }), "base64");
   bundle.verificationMaterial.content = { $case: "publicKey", publicKey: { hint } };
   return {

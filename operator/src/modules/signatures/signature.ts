@@ -7,17 +7,20 @@ import { type Bundle, BUNDLE_V01_MEDIA_TYPE, bundleFromJSON } from "./sigstore.t
 
 export type Signature = {
   readonly bundle: Bundle;
-  /** What a bundle without an envelope has signed. */
+  /** The signed bytes, for a bundle that has no envelope to hold them. */
   readonly message: Buffer;
   /** The digests that the signed bytes approve, such as `sha256:…`. */
   readonly subjects: readonly string[];
 };
 
-/** What a place for signatures holds: a signature, or why it is none. */
+/** One entry that was found where signatures are stored: a signature, or the reason why it is not one. */
 export type Found = Signature | { readonly problem: string };
 
 export const statementType = "application/vnd.in-toto+json";
-/** Other predicates, such as an SBOM or a scan, say something about a module without approving it. */
+/**
+ * The predicate of a statement that approves a module. Other predicates, such as an SBOM or a scan, only say something
+ * about it.
+ */
 export const signaturePredicate = "https://sigstore.dev/cosign/sign/v1";
 
 const unreadable = { problem: "a signature cannot be read" } as const;
@@ -30,7 +33,7 @@ function readOrNot(read: () => Found): Found {
   }
 }
 
-/** A bundle of an image, or of the `file` beside it. */
+/** Reads a Sigstore bundle, which signs either an image or the given `file`. */
 export const readBundle = (json: unknown, file?: Buffer): Found =>
   readOrNot(() => {
     const bundle = bundleFromJSON(json);
@@ -78,9 +81,9 @@ export function readDetached(bytes: Buffer, file: Buffer): Found {
 }
 
 type Parts = {
-  /** In base64. */
+  /** The signature, in base64. */
   readonly signature: string;
-  /** In PEM; empty for a signature by a key. */
+  /** The signer's certificate, in PEM; empty for a signature by a key. */
   readonly certificate: string;
   readonly logEntry: unknown;
   readonly timestamp?: unknown;

@@ -5,9 +5,12 @@ import type { SignaturePolicy } from "../types.ts";
 
 /** The author of a signature that was verified. */
 export type Signer =
-  /** `key`: the hash of the public key. */
+  /** A signature by a key. `key` is the hash of the public key. */
   | { readonly kind: "key"; readonly key: string }
-  /** `root`: the hash of the trust root that has vouched for it, or empty for Sigstore's public one. */
+  /**
+   * A keyless signature. `root` is the hash of the trust root that has vouched for it, or empty for Sigstore's public
+   * one.
+   */
   | { readonly kind: "identity"; readonly issuer: string; readonly subject: string; readonly root: string };
 
 export const keySigner = (key: KeyObject): Signer => ({
@@ -18,11 +21,13 @@ export const keySigner = (key: KeyObject): Signer => ({
 export const rootIdOf = ({ trustRoot }: SignaturePolicy): string =>
   trustRoot === undefined ? "" : hash("sha256", trustRoot);
 
-/** Equal for equal policies. Undefined: no signature is needed. */
+/** An id that is equal for equal policies. Undefined without a policy, when no signature is needed. */
 export const policyIdOf = (policy: SignaturePolicy | undefined): string | undefined =>
   policy && hash("sha256", JSON.stringify([policy.publicKeys, policy.identities, policy.trustRoot])).slice(0, 32);
 
-/** Returns the key, or what is wrong with the text. That never quotes it, since it may be a private key. */
+/**
+ * Returns the key, or a message that says what is wrong. The message never quotes the text, which may be a private key.
+ */
 export function parsePublicKey(pem: string): KeyObject | string {
   const labels = [...pem.matchAll(/-----BEGIN ([A-Z0-9 ]+)-----/g)].map(([, label = ""]) => label);
   if (labels.some((label) => label.includes("PRIVATE"))) return "is a private key; give its public key";
@@ -42,7 +47,7 @@ export function keyProblem({ asymmetricKeyType: type, asymmetricKeyDetails }: Ke
   return (asymmetricKeyDetails?.modulusLength ?? 2048) < 2048 ? "is an RSA key of less than 2048 bits" : undefined;
 }
 
-/** An invalid key accepts nothing. The status of its MeshConfig names it. */
+/** The valid keys of a policy. Invalid ones are left out here, and the status of the MeshConfig names them. */
 export const keysOf = ({ publicKeys = [] }: SignaturePolicy): readonly KeyObject[] =>
   publicKeys.map(parsePublicKey).filter((key) => typeof key !== "string");
 

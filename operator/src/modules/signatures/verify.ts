@@ -11,9 +11,12 @@ export type Verdict = Signer | string;
 
 /** A module, and the places where its signatures can be. */
 export type Signed = {
-  /** For messages. */
+  /** The module's name, for messages. */
   readonly name: string;
-  /** Each yields a verdict for each of its signatures, and throws a `ModuleFault` if it cannot be read. */
+  /**
+   * One function for each place. It yields a verdict for each signature there, and throws a `ModuleFault` if the place
+   * cannot be read.
+   */
   readonly places: readonly ((policy: SignaturePolicy) => AsyncIterable<Verdict>)[];
   /** How to add a signature, for messages. */
   readonly advice: string;
@@ -52,7 +55,10 @@ export async function findSigner({ name, places, advice }: Signed, policy: Signa
   );
 }
 
-/** The signature must name one of `digests`. */
+/**
+ * Returns the signer if the policy accepts a signature, and that signature names one of `digests`. Otherwise it says
+ * why not.
+ */
 export function judge(signature: Found, digests: readonly string[], policy: SignaturePolicy): Verdict {
   if ("problem" in signature) return signature.problem;
   const { subjects, bundle } = signature;
@@ -75,7 +81,10 @@ export function judge(signature: Found, digests: readonly string[], policy: Sign
 
 const quoted = (text: string, maxLength: number): string => text.replaceAll(/[^ -~]+/g, " ").slice(0, maxLength);
 
-/** The administrator has named the key itself, so no log or authority has to vouch for it. */
+/**
+ * Verifies a signature by a key. The administrator has named the key itself, so no log or authority has to vouch for
+ * it.
+ */
 function isSignedBy({ bundle: { content }, message }: Signature, key: KeyObject): boolean {
   const [bytes, signature = Buffer.of()] =
     content.$case === "messageSignature"
@@ -85,7 +94,7 @@ function isSignedBy({ bundle: { content }, message }: Signature, key: KeyObject)
           content.dsseEnvelope.signatures[0]?.sig,
         ];
   if (key.asymmetricKeyType === "ed25519") return crypto.verify(bytes, key, signature);
-  // A public key says neither the hash nor the padding, and keys in a KMS differ in both.
+  // A public key does not say which hash and padding were used, and keys in a KMS differ in both. So we try several.
   const pss = { key, padding: constants.RSA_PKCS1_PSS_PADDING };
   return ["sha256", "sha384", "sha512"].some(
     (hash) =>
@@ -94,7 +103,10 @@ function isSignedBy({ bundle: { content }, message }: Signature, key: KeyObject)
   );
 }
 
-/** Throws unless the certificate was valid at a time that a log or a timestamp authority attests. */
+/**
+ * Returns the identity behind a keyless signature. Throws unless the certificate was valid at a time that a log or a
+ * timestamp authority attests.
+ */
 function certifiedSigner({ bundle, message }: Signature, policy: SignaturePolicy): Signer & { kind: "identity" } {
   const root = TrustedRoot.fromJSON(JSON.parse(policy.trustRoot ?? publicRoot()));
   // A private instance may have no logs. One that has them must have logged the signature.

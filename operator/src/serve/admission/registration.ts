@@ -171,7 +171,7 @@ export function createRegistration(options: RegistrationOptions): Registration {
     path: resourcePath(group),
     name: "ValidatingWebhookConfiguration",
     selectors: { fieldSelector: `metadata.name=${name}` },
-    // Without the registration, API servers skip the webhook, and everything else works.
+    // Not needed for readiness: without the registration, API servers skip the webhook, and everything else works.
     isOptional: true,
     onEvents: (events) => {
       for (const event of events) note(event.kind === "present" ? event.object : undefined);

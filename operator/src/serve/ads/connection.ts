@@ -28,7 +28,10 @@ export type Connection = {
   /** Sends past the relay. */
   readonly write: (bytes: Buffer) => void;
   readonly end: Call["end"];
-  /** Also closes the connection, since a client can present another certificate only on a new one. */
+  /**
+   * Ends the stream with an error. It also closes the connection, since a client can present another certificate only
+   * on a new one.
+   */
   readonly refuse: (message: string) => void;
   /** Closes the connection of a client that no longer reads, and so would not receive a status. */
   readonly cut: (reason: string) => void;

@@ -3,9 +3,9 @@ import { type Call, type CallHandlers, frameMessage, status } from "./grpc/index
 export const keysMethod = "/gatewright.v1.Keys/Fetch";
 
 /**
- * For the `methods` of the xDS server: answers an Envoy that has met an unknown key. The request is the id of a provider's order, and
- * the response its key set, both as plain text. An empty response says that the fetch has failed. Without any response, Envoy fetches the
- * keys itself.
+ * The gRPC method by which an Envoy that has met an unknown key asks for a provider's keys. The request is the
+ * provider's id, and the response its key set, both as plain text. An empty response says that the fetch has failed.
+ * Without any response, Envoy fetches the keys itself.
  */
 export const keyMethods = (fetchKeys: (id: string) => Promise<string | undefined>) => ({
   [keysMethod]: (call: Call): CallHandlers => {

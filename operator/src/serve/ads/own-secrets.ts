@@ -3,15 +3,18 @@ import type { Desired } from "./view.ts";
 /** An admitted client, as its certificate proves it. */
 export type SecretsClient = {
   readonly proxy: string;
-  /** As in `Authorization`. */
+  /** The node's name, if the certificate proves one: see `Authorization`. */
   readonly node: string | undefined;
-  /** Call it when the answer for a name has changed. */
+  /** To be called when the secret that `get` returns for this name has changed. */
   readonly onChange: (name: string) => void;
 };
 
-/** Secrets that are made for one client. They are in no snapshot, so no other client can get them. */
+/**
+ * Secrets that are made for one client. They are not among the resources that a proxy's clients share, so no other
+ * client can get them.
+ */
 export type OwnSecrets = {
-  /** Undefined: the name is that of a published secret. */
+  /** The client's own secret of this name. Undefined if the name is that of an ordinary, shared secret. */
   readonly get: (name: string) => Desired | undefined;
   readonly close: () => void;
 };

@@ -104,7 +104,7 @@ export type AdsClient = {
   readonly address: string;
   /** It has answered every response, and none is pending. */
   readonly isCurrent: boolean;
-  /** The resources that it does not get, because a client of its proxy has rejected them. */
+  /** The resources that this client does not get, because a client of its proxy has rejected them. */
   readonly rejected: readonly Rejection[];
 };
 
@@ -113,7 +113,7 @@ export type AdsServer = {
   readonly publish: (proxy: string, changes: readonly ResourceChange[]) => void;
   /** Sets how the listeners of a published proxy differ for one of its clients; undefined: not at all. */
   readonly tailor: (proxy: string, nodeId: string, tailor: Tailor | undefined) => void;
-  /** Sets what one client of a proxy gets in addition to some of its resources. */
+  /** Sets the amendments for one client of a proxy: bytes that are appended to some of its resources. */
   readonly amend: (proxy: string, nodeId: string, amendments: readonly Amendment[]) => void;
   /** Sets where a client runs, which decides the endpoints that it prefers. */
   readonly locate: (nodeId: string, location: EnvoyLocation | undefined) => void;

@@ -225,7 +225,8 @@ export class Stream {
       if (traits[change.type].step !== "make") this.#hideUntilRollout(change);
       else if (change.type !== "cluster") this.#applyNow(change);
     }
-    // A client can keep a removed resource. If that returns with the same shared version, it would lack the amendment.
+    // A client may still have a resource that we have removed. If it comes back with the same shared version, it would
+    // not be sent, and the client would lack its amendment.
     for (const { type, name } of this.#options.amended?.() ?? [])
       if (changes.some((each) => each.type === type && each.name === name && each.before === undefined))
         this.#sendAgain(type, name);
@@ -254,7 +255,7 @@ export class Stream {
     }
   }
 
-  /** The same for one resource, which may also be one of `ownSecrets`. */
+  /** Sends one resource again, which may also be one of `ownSecrets`. */
   resendOne(type: ResourceType, name: string): void {
     this.#catchUp();
     this.#sendAgain(type, name);

@@ -47,7 +47,7 @@ export const tailored = (draft: Draft, tailor: Tailor): Draft =>
 export class Amending {
   readonly #amendments = new Map<string, readonly Amendment[]>();
 
-  /** Replaces the amendments of a node, whose streams these are. The caller then runs them. */
+  /** Replaces the amendments of a node. `streams` are that node's streams, which the caller must run afterwards. */
   set(nodeId: string, amendments: readonly Amendment[], streams: readonly Stream[]): void {
     const before = this.#amendments.get(nodeId) ?? [];
     if (amendments.length === 0) this.#amendments.delete(nodeId);

@@ -23,7 +23,10 @@ export function createAgentModules(store: RunningModuleStore, architecture = own
   let byId: ReadonlyMap<string, Order> = new Map();
   /** The files that Envoy may have loaded, by order. */
   const offered = new Map<string, Extract<Resolution, { kind: "ready" }>>();
-  /** Orders whose source has failed, is slow, or has moved on to a build whose signature is refused. They stay with the operator's copy. */
+  /**
+   * The orders for which the agent uses the operator's copy from now on, because their source has failed, is slow, or
+   * now has a build whose signature is refused.
+   */
   let unreachable = new Set<string>();
 
   function want(): void {
@@ -35,7 +38,7 @@ export function createAgentModules(store: RunningModuleStore, architecture = own
         unreachable.add(id);
       const fits = mirrored !== undefined && (request.kind === "wasm" || mirrored.architecture === architecture);
       const chosen = fits && unreachable.has(id) ? mirrored.request : request;
-      // The operator has verified the signature of its copy, and names the copy by its hash.
+      // The operator's copy needs no signature here: the operator has verified it, and names it by its hash.
       const signatures = chosen.url.startsWith(mirrorPrefix) ? undefined : policy.signatures;
       if (isUnavailable !== true) wanted.set(id, { request: chosen, policy: { ...policy, signatures } });
     }

@@ -2,7 +2,7 @@ import { keysMethod } from "../ads/index.ts";
 import type { OperatorAccess } from "../delivery/index.ts";
 import { connectToOperator, type OperatorClient } from "./operator-client.ts";
 
-/** Envoy waits no longer. */
+/** As long as Envoy waits for the answer. */
 const timeoutMs = 4_000;
 
 /** Passes on Envoy's question for the keys of a provider. Undefined if the operator does not answer. */
@@ -16,7 +16,7 @@ export async function askForKeys(access: () => OperatorAccess, id: string): Prom
     operator.open(keysMethod, (keys) => resolve(keys.toString())).write(Buffer.from(id));
     return await promise;
   } catch {
-    // The xDS stream reports unreadable certificates.
+    // Unreadable certificates need no report here, because the xDS stream reports them.
     return undefined;
   } finally {
     clearTimeout(timer);

@@ -15,8 +15,8 @@ export type Candidate = (Omit<NativeCode, "file" | "kind"> | { readonly plugin: 
 };
 
 /**
- * Loads it in an Envoy that serves no traffic. Resolves with undefined if it loads; rejects if no such Envoy can run. `onWait` gets what
- * that Envoy waits for before it can start, or an empty text.
+ * Loads a module in an Envoy that serves no traffic. Resolves with undefined if it loads; rejects if no such Envoy can
+ * run. `onWait` is told what that Envoy waits for before it can start, or gets an empty text.
  */
 export type TryModule = (
   candidate: Candidate,
@@ -32,7 +32,7 @@ export function candidateOf(wanted: WantedModule, build: ReadyModule, path: stri
   return { ...code, doNotClose: code.doNotClose || startsThreads, ...file };
 }
 
-/** A trial that cannot run blocks nothing. */
+/** Turns the outcome of a trial into a verdict. A trial that could not run is no failure, and blocks nothing. */
 export const verdictOf = (trial: ReturnType<TryModule>, { wanted }: Candidate): Promise<Verdict> =>
   trial.then(
     (failure) => {

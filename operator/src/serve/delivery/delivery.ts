@@ -125,7 +125,8 @@ export function deliverFrom(store: RunningModuleStore, options: DeliveryOptions)
   function openRelay(client: RelayClient): Relay {
     const { proxy, node } = client;
     const envoy = { proxy, envoyVersion: envoyVersionOf(node) };
-    // The process that has restarted this Envoy says how the one before it ended. In a Gateway's pod, its owner could say anything.
+    // The process that has restarted this Envoy reports in its metadata how the previous one ended. That cannot be
+    // trusted in a Gateway's pod, whose owner could say anything.
     const { atMs, message } = fieldsOf(node.metadata?.["lastCrash"]);
     if (atMs !== undefined && (options.cluster === undefined || configurationTraits(proxy).isInstalled))
       trials.crashed({ proxy, atMs: Number(atMs), message: textOf(message).slice(0, 512) });

@@ -1,3 +1,4 @@
+// Chooses the Envoys that get a new revision of a module first, and compares them with the others:
 // docs/adr/0087-one-envoy-first.md
 import { compareText, namespaceOf } from "../../core/lib/index.ts";
 import type { ModuleFailure } from "../../modules/index.ts";
@@ -8,19 +9,22 @@ export type Answers = { readonly all: number; readonly errors: number };
 
 /** A pod of a Gateway that runs and is not being deleted. */
 export type EnvoyPod = {
-  /** Its ID as a client of xDS. */
+  /** The Envoy's ID as a client of xDS. */
   readonly envoy: string;
   readonly isReady: boolean;
-  /** Undefined if the pod differs from what the operator deploys in more than that. */
+  /** Its image and environment. Undefined if the pod also differs in other ways from what the operator deploys. */
   readonly runtime: Runtime | undefined;
-  /** Undefined if it does not answer. */
+  /** Reads the Envoy's counts of responses. Undefined if it does not answer. */
   readonly answers: () => Promise<Answers | undefined>;
 };
 
 /** The pods of each configuration that has a module. */
 export type Fleet = readonly (readonly EnvoyPod[])[];
 
-/** One ready Envoy of each Gateway that has several. A pod with another image cannot withdraw a module for other Gateways. */
+/**
+ * Chooses one ready Envoy of each Gateway that has several. It prefers pods with the class's image, since a pod with
+ * another one cannot withdraw a module for other Gateways.
+ */
 export function chooseFirst(fleet: Fleet, runtime: Runtime): readonly string[] {
   const groups = fleet
     .map((pods) => pods.filter(({ isReady }) => isReady))
@@ -29,7 +33,7 @@ export function chooseFirst(fleet: Fleet, runtime: Runtime): readonly string[] {
   const oneOfEach = (fits: (pod: EnvoyPod) => boolean) =>
     groups.flatMap((ready) => ready.flatMap((pod) => (fits(pod) ? [pod.envoy] : [])).toSorted(compareText)[0] ?? []);
   const usual = oneOfEach((pod) => fleet.length === 1 || isSameRuntime(runtime, pod.runtime));
-  // A webhook may change all pods of a cluster, which must not switch the wait off.
+  // Fall back on changed pods: a webhook may change all pods of a cluster, and that must not switch the wait off.
   const chosen = usual.length > 0 ? usual : oneOfEach((pod) => pod.runtime === undefined);
   // Namespaces take turns, so that the idle Gateways of one cannot take all places.
   const byNamespace = Map.groupBy(chosen, namespaceOf);
@@ -40,10 +44,16 @@ export function chooseFirst(fleet: Fleet, runtime: Runtime): readonly string[] {
 const maxFirst = 8;
 const maxCompared = 4;
 const minAnswers = 5;
-/** The report of a crash, which says more, has this long to come first. */
+/**
+ * How long a first Envoy must be silent before it counts as hung. The report of a crash, which says more, has this long
+ * to arrive first.
+ */
 const silenceMs = 4_000;
 
-/** At least five errors, five percentage points more than the others, and four standard errors: chance does not explain that. */
+/**
+ * Whether an Envoy has more errors than chance explains: at least five, and a share that exceeds the others' by five
+ * percentage points and by four standard errors.
+ */
 export function isClearlyWorse(own: Answers, others: Answers): boolean {
   if (own.errors < minAnswers || others.all < minAnswers) return false;
   const share = (own.errors + others.errors) / (own.all + others.all);
@@ -54,7 +64,10 @@ export function isClearlyWorse(own: Answers, others: Answers): boolean {
 type Observation =
   { readonly kind: "well" | "unready" | "gone" } | { readonly kind: "failed"; readonly failure: ModuleFailure };
 
-/** Compares the first Envoys of one revision with the others of their Gateways, from its first call on. */
+/**
+ * Returns a function that compares the first Envoys of one revision with the others of their Gateways, counting from
+ * its first call.
+ */
 export function watchFirst(first: readonly string[]): (fleet: Fleet, nowMs: number) => Promise<Observation> {
   const atStart = new Map<string, Answers>();
   const silentSinceMs = new Map<string, number>();
@@ -74,7 +87,8 @@ export function watchFirst(first: readonly string[]): (fleet: Fleet, nowMs: numb
     const [own, ...rest] = await Promise.all([pod, ...compared].map(answersOf));
     const sum = (field: keyof Answers) => rest.reduce((total, each) => total + (each?.[field] ?? 0), 0);
     const others = { all: sum("all"), errors: sum("errors") };
-    // A client that keeps its connection can give one Envoy all errors, with any module.
+    // Also compare with the Envoy's own past: a client that keeps its connection can give one Envoy all errors,
+    // whatever the module.
     const before = atStart.get(pod.envoy);
     const references = [others, ...(before && before.all >= minAnswers ? [before] : [])];
     if (own && references.every((each) => isClearlyWorse(own, each))) {

@@ -3,14 +3,17 @@ import { usableOf } from "../relay/index.ts";
 import { isServed, type Life, needsRetrial, retrialId, withdrawalOf } from "./lifecycle.ts";
 import { pairsOf, withheldOverrides } from "./override-trials.ts";
 
-/** The states of the files: of the revision that Envoys get, and of the one that is to be tried. */
+/** The states of two module files: the one that Envoys get now, and the one that is to be tried. */
 export type Files = { readonly serving: ModuleState | undefined; readonly candidate: ModuleState | undefined };
 
 /** What only the status needs to know. */
 export type Notes = {
   /** What a trial waits for. */
   awaits?: string;
-  /** A changed pod of this configuration has crashed with the revision that has served since then. */
+  /**
+   * Set if a pod of this configuration has crashed, but does not count because it was changed. `sinceMs` identifies the
+   * revision by the time since which it serves.
+   */
   ignoredCrash?: { readonly proxy: string; readonly sinceMs: number };
 };
 

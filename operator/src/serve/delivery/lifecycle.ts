@@ -1,12 +1,12 @@
-// The life of one extension's code, as a pure function of state and event. A revision is fetched, tried, on the first Envoys, served or
-// withdrawn. docs/adr/0086-one-life-cycle-of-modules.md
+// The life cycle of one extension's code, as a pure function of state and event. Each revision is fetched, tried, run
+// on the first Envoys, and then either served by all or withdrawn. docs/adr/0086-one-life-cycle-of-modules.md
 import type { ModuleFailure, WantedModule } from "../../modules/index.ts";
 import { type Build, pairsOf, type Verdicts } from "./override-trials.ts";
 import { idOf, type Revision, type Served, type TrialRecord, type Verdict, type Withdrawal } from "./trial-record.ts";
 
 export type Life = {
   readonly wanted: WantedModule;
-  /** Changes with each edit of the extension, and of how its class runs Envoy. */
+  /** An id that changes with each edit of the extension, and with each change of how its class runs Envoy. */
   readonly edit: string;
   /** The id of the class's image and environment. */
   readonly envoy: string;
@@ -18,7 +18,10 @@ export type Life = {
 
 export type LifeEvent =
   | { readonly kind: "edited"; readonly key: string; readonly wanted: WantedModule; readonly envoy: string }
-  /** The trial of the wanted revision has ended. `first` could get it before the others. `isStuck`: an Envoy runs an earlier one. */
+  /**
+   * The trial of the wanted revision has ended. `first` are the Envoys that could get it before the others. `isStuck`
+   * is true if some Envoy still runs an earlier revision.
+   */
   | {
       readonly kind: "tried";
       readonly verdict: Verdict;
@@ -29,7 +32,9 @@ export type LifeEvent =
   /** The verdict on the serving revision in a new image or environment. */
   | { readonly kind: "retried"; readonly verdict: Verdict }
   | { readonly kind: "judged"; readonly verdicts: Verdicts }
-  /** Only these builds still need their verdicts, beside those that the leader has recorded. */
+  /**
+   * Drops the verdicts that are no longer needed: all but those for `builds`, and those that the leader has `recorded`.
+   */
   | { readonly kind: "pruned"; readonly builds: readonly Build[]; readonly recorded: Verdicts }
   | { readonly kind: "failed"; readonly revision: Revision; readonly failure: ModuleFailure }
   /** The first Envoys are gone, and these take their place for the rest of the time. Without any, all Envoys get the revision. */
@@ -57,7 +62,7 @@ export function revisionOf({ request, settings = "{}" }: WantedModule): Revision
 function withRevision(wanted: WantedModule, revision: Revision): WantedModule {
   const { url, sha256, pull, settings, builtForEnvoy } = revision;
   const build = sha256 === "" ? { revision: pull ?? "" } : { sha256 };
-  // The fields keep their order, or the store would take the request for another one, and verify the file again.
+  // The fields must keep their order, or the store would take this for another request, and verify the file again.
   const request = { ...wanted.request, url, ...build, ...(builtForEnvoy && { builtForEnvoy }) };
   for (const [name, value] of Object.entries({ sha256, builtForEnvoy }))
     if (!value) Reflect.deleteProperty(request, name);
@@ -69,13 +74,18 @@ const isWanted = ({ wanted }: Life, revision: Revision | undefined): boolean =>
 
 export const isServed = (life: Life): boolean => isWanted(life, life.served[0]);
 
-/** The one list from which each way back takes its code: a failed trial, a withdrawal, the wait, and an Envoy that cannot load the latest. */
+/**
+ * The last good revisions, the latest first. Every fallback takes its code from this list: after a failed trial or a
+ * withdrawal, while Envoys wait for the first ones, and when an Envoy cannot load the latest.
+ */
 export function lastGoodOf(life: Life): readonly WantedModule[] {
   const { overrides: _, ...wanted } = life.wanted;
   return life.served.map((each) => (isWanted(life, each) ? wanted : withRevision(wanted, each)));
 }
 
-/** Undefined if only earlier revisions are withdrawn: a later edit keeps its chance. */
+/**
+ * The withdrawal of the wanted revision, if any. A withdrawal of earlier revisions does not count against a later edit.
+ */
 export const withdrawalOf = ({ wanted, withdrawal }: Life): Withdrawal | undefined =>
   withdrawal?.revisions.includes(revisionId(revisionOf(wanted))) ? withdrawal : undefined;
 
@@ -88,7 +98,10 @@ export const retrialId = ({ edit, envoy, served: [latest] }: Life): string =>
 export const endOfWait = ({ wanted, served: [latest] }: Life): number =>
   (latest?.sinceMs ?? 0) + (wanted.firstEnvoyMs ?? 0);
 
-/** The revision that this Envoy has got, if a crash at this time counts against it. A plugin that fails ends only its own VM. */
+/**
+ * The revision to blame if this Envoy crashes at this time, if any. A wasm plugin is never blamed, since its failure
+ * ends only its own VM.
+ */
 export function suspectOf({ served: [latest, earlier] }: Life, envoy: string, atMs: number): Served | undefined {
   const own = latest?.first?.includes(envoy) === false ? earlier : latest;
   if (own === undefined || own.kind === "wasm" || atMs < own.sinceMs) return undefined;
@@ -156,7 +169,7 @@ function edited(before: Life, { key, wanted, envoy }: LifeEvent & { readonly kin
   const revision = revisionOf(wanted);
   const edit = idOf(key, revision, wanted.edition, wanted.envoy);
   const life = { ...before, wanted, envoy, edit, withdrawal: edit === before.edit ? before.withdrawal : undefined };
-  // What only the first Envoys have had is not known to be good, so it ends with the next revision.
+  // A revision that only the first Envoys have run is not known to be good, so it is dropped when the next one comes.
   const served = life.served.filter((each) => each.first === undefined || isWanted(life, each));
   // The same file may have moved to another URL.
   return { ...life, served: served.map((each) => (isWanted(life, each) ? { ...each, ...revision } : each)) };
@@ -180,7 +193,10 @@ function passed(life: Life, event: LifeEvent & { readonly kind: "tried" }, nowMs
   return { ...life, served: [...new Set([latest, ...recent, ...(proven ? [proven] : [])])] };
 }
 
-/** Whether the other Envoys can do without the latest revision. Traffic must not pass a new guard, or other code that fails closed. */
+/**
+ * Whether the other Envoys can do without the latest revision for a while. They cannot if it is a new guard, or other
+ * new code that fails closed.
+ */
 function canWait({ wanted, served: [latest, earlier] }: Life): boolean {
   if (!latest?.first?.length || latest.kind === "wasm" || !wanted.firstEnvoyMs) return false;
   return earlier ? earlier.envoy === latest.envoy : wanted.isGuard !== true && wanted.request.failOpen === true;
@@ -196,7 +212,10 @@ function everywhere(life: Life, nowMs: number): Life {
 const failed = (life: Life, revision: Revision, { reason, message }: ModuleFailure): Life =>
   heard(life, { reason, message, edit: life.edit, revisions: [revisionId(revision)] });
 
-/** Withdrawals of one edit add up, in any order. */
+/**
+ * Adds a withdrawal that a replica has reported. The result is the same in whichever order the withdrawals of one edit
+ * arrive.
+ */
 function heard(life: Life, news: Withdrawal | undefined): Life {
   const { withdrawal: own } = life;
   if (news?.edit !== life.edit || news.revisions.every((id) => own?.revisions.includes(id))) return life;
@@ -216,6 +235,9 @@ function recorded(life: Life, record: TrialRecord): Life {
   return heard({ ...life, served, verdicts: { ...life.verdicts, ...record.verdicts } }, record.withdrawal);
 }
 
-/** Whether the record's author knew the current edit. Earlier releases did not say. */
+/**
+ * Whether the replica that wrote a record knew the current edit. Records of earlier releases do not say, so their
+ * revision is compared instead.
+ */
 export const isCurrent = (life: Life, { edit, served }: TrialRecord): boolean =>
   edit === undefined ? isWanted(life, served[0]) : edit === life.edit;

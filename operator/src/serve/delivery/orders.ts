@@ -10,7 +10,10 @@ import { formatReference, mirrorCluster, type Order, ownerOf, usableOf } from ".
 import type { Roster } from "./roster.ts";
 import { idOf } from "./trial-record.ts";
 
-/** What the life cycle has decided: the last good revisions, of which the first serves, and the only Envoys that get that one. */
+/**
+ * What the life cycle has decided. `revisions` are the last good ones, of which the first serves. If `first` is set,
+ * only these Envoys get that revision so far.
+ */
 export type LastGood = { readonly revisions: readonly WantedModule[]; readonly first: readonly string[] | undefined };
 
 /** The orders of a configuration as one of its Envoys gets them. */
@@ -31,11 +34,17 @@ export function ordersFor(orders: ReadonlyMap<string, Order>, envoy: string): Re
 
 type Slot = {
   current: Order;
-  /** The last good revisions before it. Undefined without a life cycle: any replaced order may then stand in. */
+  /**
+   * The last good revisions before the current one. Undefined if no life cycle runs: any replaced order may then stand
+   * in.
+   */
   lastGood?: readonly Order[] | undefined;
   /** Served until a short while ago; some Envoys may still run them. The latest is first. */
   replaced: readonly Order[];
-  /** Undefined until Envoys can switch to the current order. */
+  /**
+   * Cancels the timer that drops this order. Undefined until Envoys can switch to the current order, when that timer
+   * starts.
+   */
   cancelExpiry?: (() => void) | undefined;
   /** The versions of Envoy that the module is checked for. They stay while no Envoy is connected. */
   versions: readonly string[];
@@ -44,7 +53,7 @@ type Slot = {
 /** What translation needs to know of a verified file. */
 export type ModuleRecord = Pick<ReadyModule, "sha256" | "acceptsRouteConfig" | "startsThreads" | "verifiedUnder">;
 
-/** The last good revisions are ordered for as long as Envoys may have their files. */
+/** The orders of a slot. They include the last good revisions for as long as Envoys may have their files. */
 function ordersOf({ current, lastGood, replaced }: Slot): readonly Order[] {
   const files = new Set([current, ...replaced].map(({ wanted }) => wanted.request.sha256));
   const good = lastGood?.filter(({ wanted }) => files.has(wanted.request.sha256)) ?? [];
@@ -59,7 +68,7 @@ const distinct = (orders: readonly Order[]): readonly Order[] =>
 const isSameKind = ({ request: left }: WantedModule, { request: right }: WantedModule): boolean =>
   left.kind === right.kind && left.use === right.use;
 
-/** An earlier build must pass today's signature policy too. */
+/** Gives an earlier build the current signature policy, which it must pass too. */
 const signedAs = (wanted: WantedModule, { signatures }: WantedModule["policy"]): WantedModule => ({
   ...wanted,
   policy: { ...wanted.policy, signatures },
@@ -106,7 +115,9 @@ export class Orders {
     this.#slots = new Map([...modules].map(([key, wanted]) => [key, this.#edited(key, wanted, lastGood?.get(key))]));
   }
 
-  /** Unless the next module takes the place of its code in all of its proxies. */
+  /**
+   * Keeps the slot of a removed module for a moment, unless the next module replaces its code in all of its proxies.
+   */
   #keepLeaving(old: Slot, next: WantedModule | undefined): void {
     const { wanted } = old.current;
     if (next && isSameKind(wanted, next) && (wanted.proxies ?? []).every((each) => next.proxies?.includes(each)))
@@ -192,13 +203,19 @@ export class Orders {
       );
   }
 
-  /** The latest order that has its file. A withdrawn one serves only until it is known whether the current one can. */
+  /**
+   * The order that serves: the latest one whose file is usable. A withdrawn one serves only until we know whether the
+   * current one can.
+   */
   #serving(slot: Slot): Order | undefined {
     const isOpen = this.#isPending(slot.current, slot.versions);
     return ordersOf(slot).find((order) => (isOpen || !order.isWithdrawn) && this.#usable(order, slot));
   }
 
-  /** If the earlier build can no longer be had, the new one is better than the fail strategy. */
+  /**
+   * Whether Envoys can be held back on the earlier build. If that can no longer be had, the new one is better than the
+   * fail strategy.
+   */
   #canHold({ held }: Order, slot: Slot): boolean {
     const earlier = ordersOf(slot).find(({ id }) => id === held?.instead);
     if (earlier === undefined) return held?.instead === "";

@@ -1,4 +1,4 @@
-// Each build that routes configure needs its own verdict on each override.
+// Tries the overrides of routes. Each one needs a verdict for each build that routes configure with it.
 import { halves } from "../../core/lib/index.ts";
 import type { ReadyModule, RouteSettings, WantedModule, WithheldOverride } from "../../modules/index.ts";
 import { idOf, type Verdict } from "./trial-record.ts";
@@ -11,7 +11,7 @@ type Pair = { readonly id: string; readonly override: RouteSettings; readonly ve
 /** The bootstrap of a trial has to fit into a Secret. */
 const maxBatchLength = 200_000;
 
-/** An override may have 64 KiB, and is looked up at each change of any module. */
+/** Caches the overrides by their hashes, since one may have 64 KiB, and is looked up at each change of any module. */
 const hashed = new WeakMap<readonly RouteSettings[], ReadonlyMap<string, RouteSettings>>();
 
 export function pairsOf({ wanted: { overrides }, verdicts }: Judged, { sha256, settings = "{}" }: Build): Pair[] {
@@ -28,7 +28,7 @@ export const untriedPairs = (life: Judged, build: Build): Pair[] =>
 export const verdictsFor = (pairs: readonly Pair[], verdict: Verdict): Verdicts =>
   Object.fromEntries(pairs.map(({ id }) => [id, verdict]));
 
-/** Loads the overrides together, and halves a set that fails. */
+/** Loads the overrides together. If that fails, it tries each half, until it has found the bad ones. */
 export async function* judgeOverrides(
   pairs: readonly Pair[],
   load: (overrides: readonly RouteSettings[]) => Promise<Verdict>,

@@ -34,7 +34,7 @@ export class Roster {
     this.#onChange = onChange;
   }
 
-  /** For the stream of one Envoy or its agent. */
+  /** Starts to track what one Envoy, or its agent, reports on its stream. */
   open() {
     let reported: readonly Sighting[] = [];
     const set = (sightings: readonly Sighting[]): void => {

@@ -19,9 +19,9 @@ export type Revision = {
 export type Served = Revision & {
   /** When it was given to Envoys, since 1970. */
   readonly sinceMs: number;
-  /** Only these Envoys have it so far. */
+  /** Set while only these Envoys have the revision. */
   readonly first?: readonly string[];
-  /** When the others got it. */
+  /** When all other Envoys got the revision. */
   readonly everywhereMs?: number;
   /** The id of the image and environment in which it was tried. */
   readonly envoy?: string;
@@ -44,9 +44,9 @@ export type Verdict = { readonly failure?: ModuleFailure; readonly untried?: str
 
 /** What outlives the operator, for one extension and class. */
 export type TrialRecord = {
-  /** The state of the extension that its author knew. */
+  /** The edit of the extension that the writer of this record knew. */
   readonly edit?: string;
-  /** Its author runs a trial, or has queued one. */
+  /** Whether the writer of this record runs a trial, or has queued one. */
   readonly isTrying?: boolean;
   /** The latest is first, and serves. */
   readonly served: readonly Served[];

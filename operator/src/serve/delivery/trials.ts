@@ -31,7 +31,7 @@ export type TrialsOptions = {
   /** The time since 1970. */
   readonly nowMs?: () => number;
   readonly clock?: Clock;
-  /** Absent in standalone mode. */
+  /** What only an operator in a cluster has. It is absent in standalone mode. */
   readonly cluster?: {
     /** The image of a class that names none. */
     readonly defaultImage: string;
@@ -41,7 +41,10 @@ export type TrialsOptions = {
   readonly logger: Logger;
 };
 
-/** Work that a state calls for. It tells what it has found as events, and is ended when the state no longer calls for it. */
+/**
+ * Work that a state calls for, such as a trial. It yields its findings as events, and is aborted when the state no
+ * longer calls for it.
+ */
 type Job = (signal: AbortSignal) => AsyncIterable<LifeEvent>;
 type Load = (overrides?: readonly RouteSettings[]) => Promise<Verdict>;
 
@@ -55,9 +58,15 @@ type Entry = Notes & {
 
 const tickMs = 1_000;
 const watchMs = 2_000;
-/** A replica decides by itself if the leader's record does not come: soon if it shows no trial, otherwise late. */
+/**
+ * How long a replica waits for the leader's record before it decides by itself: briefly if the record shows no trial,
+ * and long if it does.
+ */
 const patienceMs = { silent: 30_000, trying: 900_000 };
-/** A team that keeps changing its overrides must not hold back a build. */
+/**
+ * How often the overrides that arrive during a trial are tried too. The limit keeps a team that changes its overrides
+ * all the time from holding back a build.
+ */
 const maxOverrideRounds = 3;
 
 const candidateKey = (key: string): string => `candidate ${key}`;
@@ -68,7 +77,10 @@ function blame(revision: Served, { reason, message: cause }: ModuleFailure): Lif
   return { kind: "failed", revision, failure: { reason, message } };
 }
 
-/** Runs the life cycle of each module: it turns the world into events, and states into orders and trials. */
+/**
+ * Runs the life cycle of each module. It feeds what happens into the state machine as events, and turns the resulting
+ * states into orders and trials.
+ */
 export class Trials {
   readonly witnesses: Witnesses;
   readonly #options: TrialsOptions;
@@ -159,7 +171,10 @@ export class Trials {
     this.#onChange();
   }
 
-  /** The leader decides what serves. But each replica sees other crashes, and a failure anywhere counts everywhere. */
+  /**
+   * Takes over the leader's decision on what serves. Each replica sees the crashes of other Envoys, so the withdrawals
+   * of all replicas count.
+   */
   #follow(entry: Entry): void {
     const record = this.#leadersRecord(entry);
     if (record && record !== entry.followed) this.#step(entry, { kind: "recorded", record });
@@ -197,7 +212,7 @@ export class Trials {
     const isLeaders = () =>
       !this.#isLeader && this.#nowMs() < dueMs + patienceMs[this.#leadersRecord(entry)?.isTrying ? "trying" : "silent"];
     const events = job(signal)[Symbol.asyncIterator]();
-    // `sync` must not be entered again while it starts a job.
+    // Wait a moment first, so that `sync` is not entered again while it starts this job.
     for (await Promise.resolve(); !signal.aborted; ) {
       const next = await (isLeaders() ? this.#pause(tickMs, signal) : events.next());
       if (signal.aborted || next?.done) break;
@@ -265,14 +280,15 @@ export class Trials {
       const seen = await observe(this.#fleetOf(entry.life), this.#nowMs());
       if (seen.kind === "failed") yield blame(latest, seen.failure);
       if (seen.kind === "gone") yield { kind: "moved", first: this.#chooseFirst(entry.life) };
-      // A first Envoy that still runs something else at the end has shown nothing.
+      // If a first Envoy still runs another revision at the end, because it could not load this one, the wait has
+      // proved nothing.
       const { failure } = this.#lacking(entry).find(({ proxy }) => hasFirst(proxy)) ?? {};
       if (failure && this.#nowMs() >= endOfWait(entry.life)) yield blame(latest, failure);
       if (seen.kind === "well" && !failure) yield { kind: "watched" };
     }
   }
 
-  /** The configurations of which an Envoy says that it cannot get or load the latest revision. */
+  /** The configurations in which some Envoy cannot get or load the latest revision. */
   #lacking({ key }: Entry) {
     return this.#orders.state(key)?.proxies?.filter(({ failure }) => failure?.keepsPrevious !== undefined) ?? [];
   }

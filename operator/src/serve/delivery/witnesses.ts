@@ -2,10 +2,10 @@ import { deepEqual } from "../../core/lib/index.ts";
 import { probationMs } from "./lifecycle.ts";
 import type { Served } from "./trial-record.ts";
 
-/** What an Envoy runs in. */
+/** The image and environment that an Envoy runs in. */
 export type Runtime = { readonly image: string; readonly env: Readonly<Record<string, string>> };
 
-/** The operator sets `ENVOY_UID` where a Gateway needs it. */
+/** Compares two runtimes, except for `ENVOY_UID`, which the operator sets where a Gateway needs it. */
 export const isSameRuntime = (left: Runtime, right: Runtime | undefined): boolean =>
   left.image === right?.image && deepEqual({ ...left.env, ENVOY_UID: "" }, { ...right.env, ENVOY_UID: "" });
 
@@ -14,12 +14,12 @@ export type Crash = {
   readonly proxy: string;
   readonly atMs: number;
   readonly message: string;
-  /** Absent for an Envoy that the operator itself runs: on a node, or in standalone mode. */
+  /** The pod that has crashed. Absent for an Envoy that our own process runs: on a node, or in standalone mode. */
   readonly pod?: {
-    /** Its ID as a client of xDS. */
+    /** The Envoy's ID as a client of xDS. */
     readonly envoy: string;
     readonly startedMs: number;
-    /** Undefined if the pod differs from what the operator deploys in more than that. */
+    /** Its image and environment. Undefined if the pod also differs in other ways from what the operator deploys. */
     readonly runtime: Runtime | undefined;
   };
 };
@@ -33,13 +33,19 @@ type Suspect = Pick<Served, "sinceMs" | "first"> & {
 
 /** Envoys that have not heard of a withdrawal yet can still crash. */
 const graceMs = 5_000;
-/** An Envoy that hangs crashes later still, when its watchdog ends it. */
+/**
+ * How much later than a withdrawal an Envoy may still crash because of the withdrawn module: if it hangs, its watchdog
+ * takes this long to end it.
+ */
 const hangMs = 35_000;
 
 type Stream = { readonly openedMs: number; closedMs: number };
 type History = { streams: readonly Stream[]; crashesMs: readonly number[] };
 
-/** Decides whose crash says something about a module. The owner of a Gateway controls its pods, and must not withdraw a guard for others. */
+/**
+ * Decides whether an Envoy's crash counts against a module. Not every crash does, because the owner of a Gateway
+ * controls its pods, and must not be able to withdraw a guard from other Gateways.
+ */
 export class Witnesses {
   readonly #nowMs: () => number;
   readonly #histories = new Map<string, History>();
@@ -53,7 +59,7 @@ export class Witnesses {
     this.#startMs = nowMs();
   }
 
-  /** Returns a function for the end of the stream. */
+  /** Records that an Envoy has opened a stream. Returns a function to call when the stream ends. */
   connected(proxy: string, envoy: string): () => void {
     const history = this.#historyOf(proxy, envoy);
     const stream = { openedMs: this.#nowMs(), closedMs: Infinity };
@@ -65,7 +71,10 @@ export class Witnesses {
     for (const proxy of proxies) this.#withdrawnMs.set(proxy, this.#nowMs());
   }
 
-  /** Call it for each crash. Only the replica that has served an Envoy knows that it has received the module. */
+  /**
+   * Whether a crash counts against the suspect. It must be called for each crash. Only the replica that has served an
+   * Envoy knows whether that Envoy had received the module.
+   */
   accuses({ proxy, atMs, pod }: Crash, suspect: Suspect | undefined): boolean {
     const withdrawnMs = this.#withdrawnMs.get(proxy) ?? -Infinity;
     const explainedMs = Math.max(this.#startMs, withdrawnMs + graceMs);
@@ -76,12 +85,13 @@ export class Witnesses {
     if (suspect === undefined) return false;
     const { sinceMs, first = [], proxies, runtime } = suspect;
     const fromMs = Math.max(sinceMs, pod.startedMs);
-    // This Envoy may have hung in what was withdrawn, and the suspect is older than that.
+    // This Envoy may have hung in a module that was withdrawn since. The suspect is older than that module, and is not
+    // to blame.
     if (fromMs < withdrawnMs && atMs < explainedMs + hangMs) return false;
     if (!streams.some(({ openedMs, closedMs }) => openedMs <= atMs && closedMs >= fromMs)) return false;
     if (proxies.every((each) => each === proxy)) return true;
     const wasUnstable = crashesMs.some((ms) => ms > Math.max(explainedMs, sinceMs - probationMs) && ms < sinceMs);
-    // A first Envoy can only bring back what the others still run.
+    // A first Envoy may have any runtime, since its crash can only bring back the revision that the others still run.
     return !wasUnstable && (first.includes(pod.envoy) || isSameRuntime(runtime, pod.runtime));
   }
 

@@ -109,8 +109,8 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
     // A separate session, so that Ctrl-C in the terminal reaches only us and we can drain Envoy first.
     const running = spawn(binary, [...flags(options, bootstrapPath), "--config-yaml", JSON.stringify({ node })], {
       detached: true,
-      // Envoy writes downloaded modules to this temporary folder, and reports the folder to the operator. The system's
-      // own is open to other users.
+      // Envoy writes downloaded modules to its temporary folder, and reports that folder to the operator. It gets a
+      // private one, because the system's is open to other users.
       env: { ...process.env, TMPDIR: folder },
       stdio: ["ignore", options.stdout ?? "ignore", "pipe"],
     });

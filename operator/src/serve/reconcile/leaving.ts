@@ -25,8 +25,8 @@ const versionOf = (extension: TrafficExtension, extensions: Extensions): Traffic
   extensions.find((each) => each.stage === extension.stage && hasSameName(each, extension));
 
 /**
- * What a listener runs until its Envoys have applied an edit: the extensions of `next`, and those old ones that may
- * refuse requests which another part of the edit is going to refuse.
+ * The extensions that a listener runs until its Envoys have applied an edit. These are the new ones, plus each old one
+ * that may be refusing requests until another part of the edit takes that over.
  */
 export function withLeaving(edit: Edit): Extensions {
   const { before, isAlone, overridden, isRejected } = edit;
@@ -62,8 +62,8 @@ const renamed = (extension: TrafficExtension): TrafficExtension =>
     : extension;
 
 /**
- * A new build of a module with overrides makes its stage wait for the routes. But other changes of that stage must
- * arrive before the routes, so if there are any, the new build is published later.
+ * Keeps the earlier build of a module with overrides for now, if its stage has other changes too. The new build would
+ * make the stage wait for the routes, but those other changes must arrive before the routes.
  */
 function withEarlierBuilds({ before, next, overridden }: Edit): Extensions {
   const earlierOf = (extension: TrafficExtension) => {

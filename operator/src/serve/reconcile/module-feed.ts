@@ -13,9 +13,12 @@ export type ModuleFeed = {
 
 /** How long a new listener and other changes wait for a download. */
 const patienceMs = 2_000;
-/** How long they wait for a trial, whose pod has to start. */
+/** How long other changes wait for a trial, whose pod has to start. */
 const trialPatienceMs = 14_000;
-/** How long they wait for one namespace, however many extensions it creates meanwhile. The Envoys of the mesh serve all namespaces. */
+/**
+ * How long other changes wait for one namespace, however many extensions it creates meanwhile. This matters because the
+ * Envoys of the mesh serve all namespaces.
+ */
 const namespacePatienceMs = 30_000;
 
 type ModuleInputs = { readonly states: Source<ReadonlyMap<string, ModuleState>>; readonly slow: Source<true> };
@@ -31,7 +34,10 @@ export function createModuleFeed(
   const changedStates = states.watch();
   /** Each cancels the timer of a pending extension. */
   const timers = new Map<string, () => void>();
-  /** The namespaces for which others wait. While one `isOver`, nobody waits for it, so that their changes get out. */
+  /**
+   * The namespaces for whose modules other changes wait. Once a namespace's time `isOver`, nobody waits for it, so that
+   * those changes are published.
+   */
   const namespaces = new Map<string, { readonly cancel: () => void; readonly isOver: boolean }>();
   let hasNews = false;
 

@@ -98,8 +98,8 @@ export function createPublications(
   }
 
   /**
-   * While code is fetched, only endpoints are published. The same edit may have added a route that the code guards, or
-   * removed another guard.
+   * The changes that may be published now. While code is fetched, these are only endpoints, because the same edit may
+   * have added a route that the code guards, or removed another guard.
    */
   function dueOf(proxy: ConfigurationKey, changes: readonly ResourceChange[]): readonly ResourceChange[] {
     const earlier = heldBack.get(proxy);

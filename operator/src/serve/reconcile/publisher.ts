@@ -22,7 +22,10 @@ export type Publisher = {
   readonly barrier?: (proxy: ConfigurationKey) => () => boolean;
   /** Sets where the Envoy with this node ID runs. Without it, topology hints have no effect. */
   readonly locate?: (nodeId: string, location: EnvoyLocation | undefined) => void;
-  /** Sets what the Envoy with this node ID gets in addition to some resources. Without it, mTLS reaches no pod. */
+  /**
+   * Sets the bytes that are appended to some resources for the Envoy with this node ID. If a publisher lacks this
+   * method, mTLS reaches no pod.
+   */
   readonly amend?: (proxy: ConfigurationKey, nodeId: string, amendments: readonly Amendment[]) => void;
   /** Without it, removed route tables are not kept up to date for draining connections. */
   readonly tableSubscriptions?: TableSubscriptions;

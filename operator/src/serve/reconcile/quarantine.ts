@@ -150,7 +150,7 @@ export function createQuarantine(table: Source<Rejection>, view: QuarantineView,
       // Another rejected resource has the same filter, which is held back already: this one will be published again
       // without it.
       if (filters.some(isHeld)) continue;
-      // Users' code may fail although it has loaded before, or has loaded in another Envoy.
+      // Users' code is a suspect even if it has loaded before or in another Envoy, since it may fail all the same.
       const suspects = unproven(filters) ?? unproven(routes) ?? code;
       if (suspects.length === 0) {
         logger.error(

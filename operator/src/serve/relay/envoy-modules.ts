@@ -30,7 +30,7 @@ export type ModuleSupply = {
   readonly hurry?: (order: string) => void;
 };
 
-/** What Envoy made of a build. It never gets one that has a failure. */
+/** The result of probing a build on this Envoy. Envoy never gets a build that has a `failure`. */
 type Probed = {
   readonly build: Build;
   /** Whether the file had been deleted from the disk that Envoy reads. */
@@ -51,8 +51,9 @@ const stuck: ModuleFailure = {
 };
 
 /**
- * Resolves modules for one Envoy. It gets a dynamic module only after a probe has loaded it, which also starts its download. In place of one
- * that is late or fails, it gets the last good revision that it loads, or else the fail strategy. docs/adr/0094-one-way-back.md
+ * Decides which modules one Envoy gets. It gets a dynamic module only after a probe has loaded it, which also starts
+ * its download. If a module is late or fails, Envoy gets the last good revision that it can load, or else the fail
+ * strategy. docs/adr/0094-one-way-back.md
  */
 export class EnvoyModules {
   readonly #supply: ModuleSupply;
@@ -67,7 +68,7 @@ export class EnvoyModules {
   #atStart: ReadonlyMap<string, Order> = new Map();
   /** Extensions whose code or fail strategy Envoy may be running, or that a new listener must not open without. */
   readonly #expected = new Set<string>();
-  /** The orders for which Envoy has got another, because it was not among the first. */
+  /** The orders for which this Envoy has got an earlier revision, because it is not one of the first Envoys. */
   readonly #held = new Set<string>();
   #variant = 0;
   #isStarting = true;
@@ -161,7 +162,8 @@ export class EnvoyModules {
   refresh(): void {
     for (const id of this.#probed.keys()) if (!this.#supply.orders().has(id)) this.#probed.delete(id);
     for (const id of this.#held) {
-      // Nothing new is published when the wait ends or the earlier revision changes, so no response starts the probe.
+      // Start the probe here: nothing new is published when the wait ends or the earlier revision changes, so no
+      // response would start it.
       if (this.#supply.orders().has(id)) void this.prepare([{ order: id, sha256: "" }]);
       if (this.#insteadOf(id) === undefined) this.#held.delete(id);
     }

@@ -6,9 +6,12 @@ export type Order = {
   readonly wanted: WantedModule;
   /** Envoys are switching away from it. */
   readonly isReplaced?: boolean;
-  /** It is not among the last good revisions, so it stands in for nothing. */
+  /** Set if this is not one of the last good revisions, so that it must not stand in for another. */
   readonly isWithdrawn?: boolean;
-  /** Envoys other than `first` run the order `instead`, or no module if that is "". Only they are told so, and no others are named. */
+  /**
+   * Set while only the Envoys `first` run this order. The others run the order `instead`, or no module if that is "".
+   * Only waiting Envoys get this field, and it does not tell them the names of other Envoys.
+   */
   readonly held?: { readonly first: readonly string[]; readonly instead: string } | undefined;
 };
 

@@ -6,7 +6,10 @@ export const mirrorCluster = "gatewright-ads";
 export const mirrorOrigin = `https://${mirrorCluster}`;
 export const mirrorPrefix = `${mirrorOrigin}/modules/`;
 
-/** The order whose file this one uses: itself, unless it has earlier settings of that file, and so a suffix. */
+/**
+ * The id of the order that owns this order's file. An order for earlier settings of a file has that id plus a suffix;
+ * any other owns its file itself.
+ */
 export const ownerOf = (order: string): string => order.replace(/\+.*/, "");
 
 export const formatReference = ({ order, sha256 }: ModuleReference): string =>

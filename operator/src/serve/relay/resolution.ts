@@ -6,9 +6,12 @@ export type Resolution =
   | { readonly kind: "pending" }
   /** Routes lose their configuration for it; a filter waits for its next version. */
   | { readonly kind: "obsolete" }
-  /** `isPassing`: the source does not answer, or this Envoy cannot load the module. An earlier revision may stand in. */
+  /**
+   * The module cannot be used. With `isPassing`, its source does not answer or this Envoy cannot load it, so an earlier
+   * revision may stand in.
+   */
   | { readonly kind: "failed"; readonly failOpen: boolean; readonly isPassing?: true }
-  /** Envoy runs an earlier revision: it cannot get or load this one, or is not among the first. */
+  /** Envoy runs an earlier revision, because it cannot get or load this one, or is not one of the first Envoys. */
   | { readonly kind: "previous"; readonly build: Build; readonly file?: ReadyFile }
   | ReadyFile;
 

@@ -20,7 +20,7 @@ export const readHead = (framed: Buffer, field: "typeUrl" | "nonce"): string =>
 
 /** The field of a map's entry that has its key. */
 const keyNumber = 1;
-/** Where resources name the filters that they configure. */
+/** For each type of resource, the path of field numbers to the per-route configurations of filters. */
 const overrides = new Map<string, readonly number[]>([
   [typeUrls.route, [RouteConfigurationSchema.field.typedPerFilterConfig.number]],
   [typeUrls.virtualHost, [VirtualHostSchema.field.routes.number, RouteSchema.field.typedPerFilterConfig.number]],

@@ -146,7 +146,10 @@ function rewriteUse(use: Use, resolve: Resolve): Outcome | Any {
   return "changed";
 }
 
-/** If only the settings differ, the overrides of routes still fit. */
+/**
+ * Rewrites a use of a module for the earlier revision that Envoy runs instead. If only the settings differ, the
+ * overrides of routes still fit.
+ */
 function rewritePrevious(use: Use, reference: ModuleReference, build: Build, file: ReadyFile): Outcome | Any {
   if (isOfRoutes(use.place) && !(isSameFile(reference, build) && file.acceptsRouteConfig)) return "unusable";
   return use.place === "route" ? rewriteUse(use, () => file) : rewritten(build, () => file, use.place === "table");

@@ -1,8 +1,8 @@
 import { isPlainObject } from "./json.ts";
 
 /**
- * The limit is far beyond any sensible configuration of a route, and a text of this size is checked in a few hundred
- * milliseconds. The configuration is sent with every route that uses it.
+ * The longest text that a filter's configuration may have, since it is sent with every route that uses it. This is far
+ * beyond any sensible configuration, and is checked in a few hundred milliseconds.
  */
 export const maxTextLength = 256 * 1024;
 export const maxValues = 20_000;

@@ -33,8 +33,8 @@ export const maxCharges = { enforce: 24, audit: 4 } as const;
 const maxBuckets = 100_000;
 
 /**
- * A backstop does not refuse a request, because each limit has a response of its own. It only marks the request, with a
- * header that depends on the limit's mode.
+ * The header with which a backstop marks a request that is over a limit. The backstop does not refuse the request
+ * itself, because each limit has a response of its own.
  */
 const markOf = (mode: Counting["mode"]) => ({ key: `x-gatewright-${mode}`, value: "true" });
 
@@ -50,8 +50,9 @@ const backstopName = (side: Side, mode: Counting["mode"]): string => `${backstop
 export const backstopNames = sides.flatMap((side) => modes.map((mode) => backstopName(side, mode)));
 
 /**
- * Envoy evicts buckets only within one descriptor, so each kind of key has a descriptor of its own. Keys that clients
- * invent then displace no address, and no key displaces a limit that is for all clients.
+ * The name of the descriptor, or pool of buckets, in which a limit counts. Envoy evicts buckets only within one
+ * descriptor, so each kind of key has its own. Keys that clients invent then displace no address, and no key displaces
+ * a limit that is for all clients.
  */
 const poolOf = (mode: Counting["mode"], keys: Counting["keys"], seconds: number): string =>
   mode === "audit" ? String(seconds) : `${keys}/${seconds}`;
@@ -115,7 +116,9 @@ function countedOf({ limit, filters: [filter] }: Step): Counted | undefined {
 }
 
 type Split = {
-  /** The number of parts is one more than the number of sides that have limits. The backstops run between the parts. */
+  /**
+   * The steps, cut at the places where backstops run: before a login and after it, if there are limits on that side.
+   */
   readonly parts: readonly (readonly Step[])[];
   /** The names of the backstops that count. */
   readonly used: readonly string[];
@@ -169,8 +172,9 @@ const onlyMarking = (step: Step, limit: Counted | undefined): Step =>
 type Charge = { readonly limit: Counted; readonly seconds: number; readonly cost: number };
 
 /**
- * A limit whose bucket fills in none of the `fillTimes` counts in the buckets of the two neighbouring times: the faster
- * bucket enforces its burst, and the slower one its rate. Neither refuses a request that the limit allows.
+ * The buckets in which a limit counts, and what a request costs in each. A limit whose bucket fills in none of the
+ * `fillTimes` counts in the buckets of the two neighbouring times: the faster bucket enforces its burst, and the slower
+ * one its rate. Neither refuses a request that the limit allows.
  */
 function chargesOf(limit: Counted): readonly Charge[] {
   const { burst, perSecond } = limit;

@@ -8,7 +8,7 @@ import type { Step } from "./steps.ts";
 /** The key and value of the filter state that selects that route. */
 export const countingMark = { key: "gatewright.listener.counting", value: "true" } as const;
 
-/** The limits of a listener that need the route. */
+/** The global limits of a listener that run before its login, and so need the temporary route. */
 export function limitsBeforeLogin(filters: readonly RequestFilter[]): readonly RequestFilter[] {
   const login = filters.findLastIndex((filter) => traitsOf(filter).authenticates);
   return filters

@@ -23,12 +23,12 @@ import {
   treatsUpgradesApart,
 } from "./steps.ts";
 
-/** No filter takes more than six slots, or counts in more than two buckets. */
+/** This many filters always fit, since no filter takes more than six slots, or counts in more than two buckets. */
 const alwaysFit = 6;
 
 /**
- * Puts the filters of routes into lists. It uses slots instead if a request may change its route, or if some requests
- * skip a filter.
+ * The layout for today's filter chain. Puts the filters of routes into lists. It uses slots instead if a request may
+ * change its route, or if some requests skip a filter.
  */
 export function currentLayout(host: VirtualHost): Layout {
   const counting = limitsBeforeLogin(host.filters ?? []);
@@ -84,7 +84,8 @@ const mayReroute = ({ rerouting, filters, routes }: VirtualHost): boolean =>
       routes.some(({ match }) => match.headers.length + match.queryParams.length > 0)));
 
 /**
- * The list of a share (a weighted backend) replaces the list of its route, so it must have the filters of the rule too.
+ * Whether each share (weighted backend) of a route gets a list of its own. That list replaces the route's, so it must
+ * have the filters of the rule too.
  */
 const isByShare = (route: Route): boolean => backendFiltersOf(route).some((filters) => filters !== undefined);
 
@@ -122,7 +123,10 @@ function asForUpgrades(step: Step): Step {
 /** The namespace and key of metadata that an upgrade or a buffered request has once it has passed the filters of its listener. */
 export const filteredMark = { namespace: "gatewright.listener", key: "passed" } as const;
 
-/** With the mark, a request no longer matches the temporary route whose only job was to give it a buffer. */
+/**
+ * A last step for a listener whose filters need a buffer. It marks the request, which then no longer matches the
+ * temporary route that gave it the buffer.
+ */
 const markIfBuffered = (filters: readonly RequestFilter[]): readonly Step[] =>
   filters.some((filter) => traitsOf(filter).bufferBytes) ? [{ filters: [markFiltered] }] : [];
 

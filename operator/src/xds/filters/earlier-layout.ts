@@ -8,7 +8,10 @@ import { buildRespond, type NamedFilter } from "../../filters/index.ts";
 import { fillSlots, groupsOf } from "./slots.ts";
 import { filtersOfRule, type Step, stepsOf as currentStepsOf } from "./steps.ts";
 
-/** Envoys of earlier releases cannot ask the operator for new keys, and have no slots to spare for that. */
+/**
+ * The steps for an earlier chain, without the fetching of unknown keys: Envoys of earlier releases cannot ask the
+ * operator for keys, and have no slots to spare for that.
+ */
 const stepsOf = (filters: readonly RequestFilter[]): readonly Step[] =>
   currentStepsOf(
     filters.map((filter) => {
@@ -33,7 +36,9 @@ export const earlyPlace = "gatewright.backend-first.0";
 export const needsEarlyPlace = (first: readonly RequestFilter[] = []): boolean =>
   groupsOf(stepsOf(first)).length >= earlierSlots.first.length;
 
-/** If there are more filters than fit, requests get 500, as they did in that release. */
+/**
+ * Puts filters into the slots of an earlier chain. If they do not fit, requests get 500, as they did in that release.
+ */
 function fill(
   slots: readonly string[],
   filters: readonly RequestFilter[],

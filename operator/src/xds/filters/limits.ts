@@ -18,12 +18,15 @@ export type Limit = {
 };
 
 /**
- * A filter in a list has a configuration of its own, but uses the route table's instead if the table has one under its
- * name.
+ * The name of a limit in a route's list. The route table has a configuration under the same name, which Envoy prefers,
+ * so all routes share one count.
  */
 export const nameInList = (counter: string): string => `gatewright.limit/${counter}`;
 
-/** The limits of all hosts of a route table. In a slot, filter state under the slot's name selects one. */
+/**
+ * The route table's configurations for the limits of all its hosts. A limit in a slot is selected by filter state under
+ * the slot's name.
+ */
 export const tableLimits = (limits: readonly Limit[]): Record<string, Any> =>
   Object.fromEntries(
     [...Map.groupBy(limits, ({ place }) => place)]

@@ -1,4 +1,4 @@
-// What the logins of one host mean for each other's requests.
+// Keeps the logins of one host from interfering with each other's requests.
 import { filtersOfRoute, type RequestFilter, type VirtualHost } from "../../core/ir/index.ts";
 import { cookiePrefixOf, isLoginServer, type NamedFilter, removeCookies, traitsOf } from "../../filters/index.ts";
 
@@ -9,7 +9,7 @@ const consumesCredentials = (filter: RequestFilter): boolean =>
 const isSame = ({ origin: left }: RequestFilter, { origin: right }: RequestFilter): boolean =>
   left !== undefined && left.namespace === right?.namespace && left.name === right.name;
 
-/** Leaves out the logins that have run `earlier`, or come twice. */
+/** Leaves out the logins that have already run among `earlier`, or that are in the list twice. */
 export const withoutRepeatedLogins = (
   filters: readonly RequestFilter[],
   earlier: readonly RequestFilter[] = [],
@@ -22,8 +22,8 @@ export const withoutRepeatedLogins = (
 const prefixesOf = (filters: readonly RequestFilter[]) => filters.flatMap((filter) => cookiePrefixOf(filter) ?? []);
 
 /**
- * Browsers send the cookies of a login to the whole host, and whoever gets them can use the session. The returned
- * filters remove the cookies of each login that is not among the request's `own` filters.
+ * Returns a function that builds the filters which remove the cookies of each login that is not among a request's `own`
+ * filters. Browsers send a login's cookies to the whole host, and whoever gets them can use the session.
  */
 export function foreignCookies(host: VirtualHost): (own: readonly RequestFilter[]) => readonly NamedFilter[] {
   const all = new Set(host.routes.flatMap((route) => prefixesOf(filtersOfRoute(route))));

@@ -29,8 +29,8 @@ import type { Step } from "./steps.ts";
 type Part = { readonly name: string; readonly slots: readonly string[] };
 
 /**
- * The three parts of a section. The backstops of one side of the login run before `middle`, and those of the other side
- * before `last`. The entry of `last` contains all backstops.
+ * A section of the filter chain has three parts. The backstops for limits before the login run before `middle`, and
+ * those for limits after it run before `last`. The entry of `last` contains all backstops.
  */
 type Section = { readonly first: Part; readonly middle: Part; readonly last: Part };
 
@@ -98,9 +98,8 @@ const restOf = ({ middle, last }: Section, hasBackstops: boolean): readonly Name
 ];
 
 /**
- * What an entry contains cannot be disabled, only replaced by a filter of the same name in a list. So the slots are in
- * nested tiers, and replacing one tier cuts off all slots from there on. These are the numbers of the first slot of
- * each tier.
+ * The first slot of each tier. A filter inside an entry cannot be disabled, only replaced by one of the same name in a
+ * list. So the slots are in nested tiers, and replacing one tier cuts off all slots from there on.
  */
 const tierStarts = [0, 2, 6, 14];
 
@@ -195,7 +194,7 @@ export function inSlots(steps: readonly Step[]): Placed {
 
 const partNames = ["first", "middle", "last"] as const;
 
-/** Says what these steps have too many of for Envoy to run them all. */
+/** Says what these steps have too many of, such as rate limits, if Envoy cannot run them all. */
 export function excessOf(steps: readonly Step[], isInSlots: boolean): string | undefined {
   const parts = divide(routeSection, steps);
   if (!parts.fits) return `more rate limits than the ${maxCharges.enforce} that Envoy can count for a request`;

@@ -19,8 +19,8 @@ export const emptySlot = packAny(CompositeSchema, {});
 export type Group = readonly Step[];
 
 /**
- * After a filter that waits, Envoy 1.40 skips the others of its slot. So a step that waits is a group by itself. The
- * groups before and after it have the other steps, and may be empty.
+ * Divides steps into groups that can share a slot. After a filter that waits, Envoy 1.40 skips the others of its slot,
+ * so a step that waits is a group by itself. The groups before and after it may be empty.
  */
 export function groupsOf(steps: readonly Step[]): readonly Group[] {
   const groups: Step[][] = [[]];
@@ -60,7 +60,10 @@ function exceptionsOf(group: Group, record: string) {
   return rest.length === group.length ? undefined : whenRecorded(record, execute(filtersIn(rest)));
 }
 
-/** An empty slot runs a filter that does nothing. With the action `SkipFilter`, Envoy would log an error with each request. */
+/**
+ * The action that runs these filters in a slot. An empty slot runs a filter that does nothing. With the action
+ * `SkipFilter`, Envoy would log an error with each request.
+ */
 const execute = (filters: readonly NamedFilter[]): Any =>
   packAny(ExecuteFilterActionSchema, {
     filterChain: { typedConfig: filters.length > 0 ? [...filters] : [doNothing()] },

@@ -1,9 +1,10 @@
-// Envoy takes the size of a request's buffer from its route, and only from one that forwards. docs/adr/0080-processors-get-a-buffer.md
+// Gives routes the buffer that their filters need. Envoy takes the size of a request's buffer from its route, and only
+// from one that forwards. docs/adr/0080-processors-get-a-buffer.md
 import { filtersOfRoute, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { traitsOf } from "../../filters/index.ts";
 import type { RouteInit } from "./route-init.ts";
 
-/** 0 if none of them asks for a buffer. */
+/** The largest buffer that one of these filters asks for, or 0. */
 const bufferOf = (filters: readonly RequestFilter[] = []): number =>
   Math.max(0, ...filters.map((filter) => traitsOf(filter).bufferBytes ?? 0));
 
@@ -16,9 +17,9 @@ export const withBufferOfRule = (route: Route, built: RouteInit): RouteInit =>
   withAtLeast(bufferOf(filtersOfRoute(route)), built);
 
 /**
- * The filters of a listener run on the route that a request has at first, and a route that answers by itself cannot set
- * a buffer. So a copy that forwards, made by `standIn`, comes before such a route. Once the listener's filters have
- * run, no request matches the copy.
+ * Gives a listener's filters their buffer also on routes that answer by themselves. Those filters run on the request's
+ * first route, and only a route that forwards can set a buffer. So a forwarding copy, made by `standIn`, comes before
+ * each such route. Once the listener's filters have run, no request matches the copy.
  */
 export function withBufferOfListener(
   { filters }: VirtualHost,

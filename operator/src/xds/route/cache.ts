@@ -1,5 +1,6 @@
-// The list of a route runs after what an entry contains. So a list for the entry of the last stage puts the cache after
-// every guard, without a change of the chain. docs/adr/0099-the-cache-is-a-script-before-the-router.md
+// Adds the cache to routes. A route's list of filters runs after what an entry of the chain contains. So a list for the
+// entry of the last stage of extensions puts the cache after every guard, without a change of the chain.
+// docs/adr/0099-the-cache-is-a-script-before-the-router.md
 import { FilterChainConfigPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
 import { LuaPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
 import {
@@ -20,11 +21,17 @@ function scriptOf({ routeTable }: VirtualHost): FilterConfigs {
   return { [entry]: packAny(FilterChainConfigPerRouteSchema, { filterChain: { filters: [buildCacheScript()] } }) };
 }
 
-/** The chains of earlier releases may lack the stage. Their connections go to the backend until they are drained. */
+/**
+ * The limits of the host's cache; undefined if it has none. Filter chains of earlier releases get no cache, since they
+ * may lack the entry that it runs in. Their requests go to the backend until their connections are drained.
+ */
 const limitsOf = (host: VirtualHost, layout: Layout): CacheLimits | undefined =>
   layout.isEarlier ? undefined : host.cacheLimits;
 
-/** Envoy takes a list from the first route of a request. If that may not be its last, the host has the script, disabled. */
+/**
+ * Puts the cache's script, disabled, on a host whose requests can change their route. Envoy takes the list of filters
+ * from a request's first route, so the script must already be there for a later route to enable it.
+ */
 export const cacheOfHost = (host: VirtualHost, layout: Layout): FilterConfigs =>
   limitsOf(host, layout) && layout.reroutes
     ? {
@@ -33,7 +40,7 @@ export const cacheOfHost = (host: VirtualHost, layout: Layout): FilterConfigs =>
       }
     : {};
 
-/** Adds the cache to those of Envoy's routes for `route` that lead to a backend with one. */
+/** Adds the cache to those Envoy routes, built for `route`, that lead to a backend with a cache. */
 export function withCache(
   built: readonly RouteInit[],
   route: Route,

@@ -4,7 +4,7 @@ import { type HeaderOptionInit, literal } from "./headers.ts";
 import { buildMatch, ofOrigin } from "./match.ts";
 import type { RouteInit } from "./route-init.ts";
 
-// Envoy's CORS filter works on requests that are to be forwarded, and leaves redirects and direct responses alone.
+// Adds CORS to redirects and direct responses. Envoy's CORS filter works only on requests that are to be forwarded.
 
 /** The action of a route for preflights. The CORS filter answers all of them, so nothing is forwarded. */
 export const preflightAction: NonNullable<RouteInit["action"]> = {
@@ -12,7 +12,10 @@ export const preflightAction: NonNullable<RouteInit["action"]> = {
   value: { clusterSpecifier: { case: "cluster", value: "none" } },
 };
 
-/** The redirect or direct response of a route for each origin that its CORS allows, with the headers that let a browser follow it. */
+/**
+ * Copies a redirect or direct response for each origin that the route's CORS allows, and adds the headers that let a
+ * browser follow it.
+ */
 export function redirectOrigins(
   redirect: RouteInit,
   { match, cors }: Pick<Route, "match" | "cors">,

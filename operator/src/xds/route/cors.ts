@@ -42,8 +42,8 @@ export function forbidsCredentials(filter: RequestFilter): boolean {
 }
 
 /**
- * Envoy echoes an allowed origin. If a backend also sent this header, that origin could read responses with the user's
- * cookies.
+ * The header that allows credentials. Envoy echoes an allowed origin, so if a backend also sent this header, that
+ * origin could read responses with the user's cookies.
  */
 export const credentialsHeader = "access-control-allow-credentials";
 

@@ -30,6 +30,9 @@ export function dotSegmentsCheck({ filters, rerouting, routes }: VirtualHost, { 
   return routes.every(forwardsEveryPath) ? none : byFilter;
 }
 
-/** A host whose rules all forward every path needs no check: however the backend reads a path, the client could have asked for that path directly. */
+/**
+ * Whether a rule forwards every path unchanged. A host with only such rules needs no check: however the backend reads a
+ * path, the client could have asked for that path directly.
+ */
 const forwardsEveryPath = ({ match: { path }, action }: Route): boolean =>
   path.kind === "prefix" && path.value === "/" && action.kind === "forward" && action.rewrite?.path === undefined;

@@ -26,7 +26,8 @@ const enforces = (given: readonly Guard[], wanted: Guard): boolean =>
 /** `overridden` names the extensions that any route of the host overrides. Each configuration of these may be the stricter one. */
 export function guardsOf(route: Route, overridden: readonly string[]): Guards {
   const { action, overrides } = route;
-  // An invalid guard may be why it fails, and a stated error keeps clients out too.
+  // A route that only answers errors counts as a guard: an invalid guard may be the cause, and a `directResponse` with
+  // an error keeps clients out too.
   if (isClosed(action)) return { some: ["closed"], all: undefined };
   const own = [
     ...filtersOfRule(route).flatMap(identify),

@@ -69,7 +69,10 @@ const unfiltered: NonNullable<RouteInit["match"]> = {
   ],
 };
 
-/** A temporary route: no request has it any more when it reaches the router. */
+/**
+ * The temporary route that a request has while a global limit of the listener counts it. No request still has it at the
+ * router.
+ */
 const countingRoute = (cluster: string): RouteInit => ({
   name: "counting",
   match: {

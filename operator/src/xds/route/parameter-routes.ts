@@ -82,7 +82,10 @@ function rejectDisguised(match: RouteMatch): readonly RouteInit[] {
   return [whosePath(built, genuine, { invertMatch: true }), whosePath(built, others)].map(reject);
 }
 
-/** The routes that take the paths which match the route only once their parameters are removed. */
+/**
+ * The additional routes that follow a guarded route. They take the paths that match it only once their parameters are
+ * removed.
+ */
 function companions(own: Candidate, stricter: readonly Candidate[], build: Build): readonly RouteInit[] {
   const { route } = own;
   const { path } = route.match;
@@ -95,7 +98,10 @@ function companions(own: Candidate, stricter: readonly Candidate[], build: Build
   return build({ ...route, match, action }).map((built) => ({ ...built, match: withParameters(built.match ?? {}) }));
 }
 
-/** Whether the rival's guards apply to a path with parameters, as a backend reads it that keeps them. */
+/**
+ * Whether the rival route may match a path with parameters as it is sent, which is how a backend reads it that keeps
+ * the parameters.
+ */
 function mayMatchAsSent(rival: Candidate, own: Candidate): boolean {
   const { kind } = rival.route.match.path;
   if (kind !== "prefix") return kind === "regex";

@@ -5,8 +5,8 @@ import { buildMatch, ofSession } from "./match.ts";
 import type { RouteInit } from "./route-init.ts";
 
 /**
- * If a share of requests fails because a backend is missing, requests with a session must not be among them, since
- * their backend exists. So they get an earlier route of their own.
+ * Adds an earlier route for requests with a session, if a share of the rule's requests fails because a backend is
+ * missing. Their own backend exists, so they must not fall into that share.
  */
 export function sessionRoutes(built: RouteInit, route: Route, ofShare: ShareConfigs): readonly RouteInit[] {
   const { action, filters = [] } = route;

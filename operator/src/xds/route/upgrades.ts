@@ -5,7 +5,10 @@ import { buildForward } from "./forward.ts";
 import { buildMatch } from "./match.ts";
 import type { RouteInit } from "./route-init.ts";
 
-/** If a backend has a cluster of its own for upgrades, they get an earlier route. `first` runs before the filters of the rule. */
+/**
+ * Adds an earlier route for upgrades, if a backend has a cluster of its own for them. `first` runs before the filters
+ * of the rule.
+ */
 export function upgradeRoutes(
   built: RouteInit,
   route: Route,

@@ -38,8 +38,8 @@ export const recordRule = (field: "rule" | "early"): NamedFilter =>
   record({ [`gatewright.first-${field}`]: ofRoute(field) });
 
 /**
- * A request without a record passes, because the stages reach Envoy one by one, and the recording one may not have
- * arrived yet.
+ * A CEL expression for whether the field is still what an earlier stage has recorded. A request without a record
+ * passes, because the stages reach Envoy one by one, and the recording one may not have arrived yet.
  */
 function hasStayed(field: Field): string {
   const [first, last] = [`'gatewright.first-${field}'`, `'gatewright.last-${field}'`];

@@ -12,7 +12,7 @@ import { buildScript, headersOf, luaFiles, type NamedFilter } from "../../filter
 /** The metadata of a member's endpoints. */
 export const labelMetadata = (label: string) => ({ filterMetadata: { gatewright: { backend: label } } });
 
-/** Matchers cannot read that metadata, so this header has the label while the filters run. */
+/** Matchers cannot read an endpoint's metadata, so this header carries the label while the filters run. */
 const header = "x-gatewright-backend";
 
 const mutation = (...requestMutations: Init<typeof MutationSchema>[]): NamedFilter => ({

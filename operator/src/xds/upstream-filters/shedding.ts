@@ -1,4 +1,5 @@
-// In a cluster, the counts last through edits of routes. Envoy's `adaptive_concurrency` cannot run there: docs/adr/0097.
+// Builds the filters for load shedding. They run in the cluster, so that their counts last through edits of routes.
+// Envoy's `adaptive_concurrency` cannot run there: docs/adr/0097.
 // https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/admission_control_filter
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import {
@@ -22,7 +23,7 @@ const admission = (shedding: Shedding, percent: number, value: Criteria): NamedF
   }),
 });
 
-/** Every status but the one that the script gives to slow responses. */
+/** Counts every status as a success, except the one that the script gives to slow responses. */
 const isFast: Criteria = {
   httpCriteria: { httpSuccessStatus: [{ start: 100, end: 599 }] },
   grpcCriteria: { grpcSuccessStatus: Array.from({ length: 17 }, (_, status) => status) },
@@ -31,7 +32,7 @@ const isFast: Criteria = {
 const timeResponse = luaFiles("kit/time-response.lua");
 const restoreStatus = luaFiles("kit/restore-status.lua");
 
-/** Responses pass these filters from last to first. */
+/** The filters that shed load, in the order for requests. Responses pass them from last to first. */
 export function sheddingFilters(shedding: Shedding | undefined): readonly NamedFilter[] {
   if (shedding === undefined) return [];
   const { successPercent, latency } = shedding;

@@ -1,7 +1,10 @@
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { fieldOf, type Fields, fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
 
-/** What backends and mTLS need of a pod. Undefined if it has no address: a finished pod still reports the one that it has released. */
+/**
+ * Reads the fields of a pod that backends and mTLS need. Returns undefined if the pod has no address, or has finished:
+ * it then still reports the address that it has released.
+ */
 export function readPod({ metadata, spec, status }: Fields): Pod | undefined {
   const { podIP, podIPs, phase, conditions, startTime } = fieldsOf(status);
   if (typeof podIP !== "string" || podIP === "" || phase === "Succeeded" || phase === "Failed") return undefined;
@@ -38,7 +41,7 @@ export function readPod({ metadata, spec, status }: Fields): Pod | undefined {
       podIP,
       ...(addresses.length > 1 && { podIPs: addresses }),
       ...(typeof startTime === "string" && { startTime }),
-      // One entry stands for all containers.
+      // To save memory, one entry holds the restarts of all containers.
       ...(restartCount > 0 && {
         containerStatuses: [{ name: "", image: "", imageID: "", ready: false, restartCount }],
       }),

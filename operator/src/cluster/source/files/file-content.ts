@@ -30,11 +30,13 @@ export type Document = {
 
 /** Lines are counted from 1 within the document. */
 type Reading = {
-  /** `isInvalid`: it is a guard whose targets must fail closed. */
+  /**
+   * The objects of the file. One with `isInvalid` is an invalid guard, which is kept so that its targets fail closed.
+   */
   readonly objects: readonly (ReadObject & { readonly line: number; readonly isInvalid?: true })[];
   readonly problems: readonly (Omit<SourceProblem, "file" | "line"> & { readonly line: number })[];
   readonly isBroken: boolean;
-  /** Its problems have no exact place, because enough other problems were reported before it. */
+  /** Whether its problems lack an exact place, because enough other problems were reported before them. */
   readonly isBrief: boolean;
 };
 

@@ -5,7 +5,7 @@ import { isStoredKind, storedKinds } from "../../../core/store/index.ts";
 /** Objects of one kind: the one with the name, or else all that the selector matches. */
 export type PolicyTarget = {
   readonly kind: string;
-  /** Undefined: any. */
+  /** Undefined: the target may be in any namespace. */
   readonly namespace?: string;
   readonly name?: string;
   /** The name of a listener, if the target has listeners. */
@@ -17,14 +17,17 @@ export type ForeignPolicy = { readonly kind: string; readonly targets: readonly 
 
 const gatewayApi = storedKinds.Gateway.group;
 
-/** Some implementations default the group. */
+/**
+ * Whether a policy's target is a kind of the Gateway API. The group may be missing, since some implementations have a
+ * default for it.
+ */
 function isOfGatewayApi({ group, kind }: Fields): boolean {
   const name = textOf(kind);
   const known = isStoredKind(name) ? storedKinds[name].group : "";
   return (textOf(group) || known) === gatewayApi;
 }
 
-/** Undefined if the object targets nothing of the Gateway API. */
+/** Reads the targets of another implementation's policy. Returns undefined if it targets nothing of the Gateway API. */
 export function readForeignPolicy({ kind, metadata, spec }: Fields): ForeignPolicy | undefined {
   const own = textOf(fieldsOf(metadata)["namespace"]) || "default";
   const stated = (...fields: string[]) =>

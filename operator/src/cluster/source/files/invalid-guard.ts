@@ -1,4 +1,5 @@
-// Leaving out an invalid guard would open what it is meant to close: docs/adr/0084-invalid-guards-in-files-close.md.
+// An invalid guard is kept, because leaving it out would let in the requests that it is meant to refuse:
+// docs/adr/0084-invalid-guards-in-files-close.md.
 import { kinds } from "@gatewright/crd-types";
 import { applyDefaults } from "@gatewright/crd-types/schema";
 import { type Fields, fieldsOf, isFields, textOf } from "../../../core/lib/index.ts";
@@ -18,7 +19,7 @@ const guardKinds: Readonly<Partial<Record<StoredKind, { readonly needsTargets: b
 
 export const mayGuard = (kind: string): boolean => Object.hasOwn(guardKinds, kind);
 
-/** Keys become the names of status files. */
+/** Whether a name is safe as part of a file name, since an object's key names its status file. */
 const isUsableName = (name: string): boolean => /^\w[\w.-]{0,252}$/.test(name);
 
 const unread: readonly UnreadField[] = [
@@ -27,7 +28,10 @@ const unread: readonly UnreadField[] = [
 
 type InvalidGuard = { readonly kind: StoredKind; readonly key: string; readonly object: NonNullable<Change["object"]> };
 
-/** An invalid guard as translation gets it from a cluster: marked as unread, so that its targets fail closed. */
+/**
+ * Turns an invalid guard into the form in which translation would get it from a cluster: marked as unread, so that its
+ * targets fail closed.
+ */
 export function asInvalidGuard(kind: StoredKind, given: Fields): InvalidGuard | undefined {
   const { needsTargets } = guardKinds[kind] ?? {};
   const stated = fieldsOf(given["metadata"]);

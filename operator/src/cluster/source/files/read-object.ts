@@ -166,7 +166,7 @@ function readList(items: readonly unknown[], path: Path, served: ServedKinds): R
 function notServed(apiVersion: string, kind: string, value: Fields, path: Path): readonly ObjectProblem[] {
   const group = groupOf(apiVersion);
   const policy = readForeignPolicy(value);
-  // Istio's WasmPlugin needs no target.
+  // Istio's group is reported even without a target, because a WasmPlugin applies without one.
   if (!ownGroups.has(group) && group !== storedKinds.TrafficExtension.group && policy === undefined) return [];
   const object = nameOf(kind, value);
   const at = { object, path: [...path, "kind"] };

@@ -67,7 +67,7 @@ function splitJson(text: string, add: Add): number {
   }
 }
 
-/** Undefined if the text is not JSON. No JSON text has the value undefined, so that is unambiguous. */
+/** Parses JSON, or returns undefined if the text is not JSON. */
 function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);

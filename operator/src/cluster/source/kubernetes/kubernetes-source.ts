@@ -161,7 +161,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
     for (const { kind, key, object } of changes) {
       if (!isBackendKind(kind) && kind !== "ServicePolicy") continue;
       if (needsPods(object)) selecting.add(`${kind} ${key}`);
-      // The ports of a policy leave in steps, which need the pods until they end.
+      // A deleted ServicePolicy stays in the set: its ports leave mTLS in steps, which still need the pods.
       else if (kind !== "ServicePolicy") selecting.delete(`${kind} ${key}`);
     }
     if (selecting.size > 0 !== before) follow();

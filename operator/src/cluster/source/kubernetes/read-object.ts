@@ -67,8 +67,9 @@ const countEntries = (object: Fields): number =>
   dataFields.reduce((sum, field) => sum + Object.keys(fieldsOf(object[field])).length, 0);
 
 /**
- * The entries that are kept although nothing refers to the object. They are those that references most often need,
- * which would otherwise have to wait for another read. Other data, such as passwords, costs memory and could leak.
+ * Says which entries of a ConfigMap or Secret are kept in memory although nothing refers to the object. We keep those
+ * that a new reference most often needs, so that it need not wait for another read. Other data, such as passwords,
+ * costs memory and could leak.
  */
 const keptData: Readonly<Partial<Record<StoredKind, (name: string, isSmall: boolean, object: Fields) => boolean>>> = {
   ConfigMap: (name, isSmall, { metadata }) =>

@@ -12,7 +12,10 @@ export const denyAll: Filter = {
 
 const maxEntries = 32;
 
-/** In nginx a redirect runs before the address lists, so a rule that redirects gets no such filter. */
+/**
+ * The filters that allow or deny clients. In nginx a redirect runs before the address lists, so a rule that redirects
+ * gets no such filter.
+ */
 export function accessFilters(
   scope: Scope,
   statements: readonly Statement[],

@@ -23,7 +23,7 @@ export function backendRef(scope: Scope, backend: Backend, kind = "HTTPRoute") {
   };
 }
 
-/** A policy targets one port if the port's name is known, and otherwise the whole Service. */
+/** The target of a backend's policy: one port if the port's name is known, and otherwise the whole Service. */
 function policyTarget({ controller }: Conversion, backend: Backend) {
   const { namespace, name, port } = backend;
   const ports = listOf(dig(controller.lookup("Service", keyOf(backend))?.value, "spec", "ports"));

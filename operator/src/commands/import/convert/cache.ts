@@ -3,14 +3,14 @@ import { statementsAt } from "../nginx/locations.ts";
 import { ofKind, type Statement } from "../nginx/snippet.ts";
 import { about, type Filter, formatSeconds, type Scope } from "./scope.ts";
 
-/** The key of `cache` has all of these. */
+/** The variables of nginx whose values the key of our `cache` filter already includes. */
 const keyedVariables =
   /\$\{?(?:scheme|host|http_host|proxy_host|server_name|request_method|request_uri|uri|is_args|args|query_string)\b/g;
 
 /** Whether `cache` could store what nginx did not, or give a response to other clients than nginx did. */
 function restricts(statement: Statement): boolean {
   if (statement.kind === "unknown") return /proxy_(?:no_)?cache/.test(statement.text);
-  // nginx decides before it changes headers, and `cache` afterwards.
+  // nginx decides what to store before it changes response headers, but our `cache` decides afterwards.
   if (statement.kind === "header")
     return statement.of === "response" && /^(?:cache-control|expires|vary|set-cookie)$/.test(statement.name);
   if (statement.kind !== "cache") return false;
@@ -31,7 +31,7 @@ const unitSeconds: Readonly<Record<string, number>> = {
   y: 31_536_000,
 };
 
-/** Undefined unless it is a time of nginx, such as `1h30m`. */
+/** Converts a time of nginx, such as `1h30m`, to seconds. Returns undefined for any other text. */
 const secondsOf = (text = ""): number | undefined =>
   /^(?:\d+[smhdwMy])*\d*$/.test(text) && text !== ""
     ? [...text.matchAll(/(\d+)(\w?)/g)].reduce(

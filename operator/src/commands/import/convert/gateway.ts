@@ -25,8 +25,8 @@ export function addGateway(conversion: Conversion, servers: readonly Server[], h
   const parents = new Map<string, ParentReference>();
 
   /**
-   * Beyond the Gateway's limit of listeners, each listener gets a ListenerSet of its own, so that no name depends on
-   * the other listeners.
+   * Adds a listener, and returns the parent that its routes name. Beyond the Gateway's limit of listeners, each
+   * listener gets a ListenerSet of its own, so that no name depends on the other listeners.
    */
   function addListener(name: string, build: (owner: Owner) => Omit<Listener, "name">): ParentReference {
     const known = parents.get(name);

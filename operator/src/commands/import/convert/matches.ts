@@ -136,8 +136,9 @@ function noneOf(words: readonly string[]): string {
 }
 
 /**
- * Takes entries in the order in which nginx tries them. Gatewright tries regular expressions before prefixes, the
- * longest first. So a match that must win over a regular expression is turned into a longer regular expression.
+ * Makes Gatewright try matches in nginx's order, which is that of `entries`. Gatewright tries regular expressions
+ * before prefixes, the longest first. So a match that must win over a regular expression is turned into a longer
+ * regular expression.
  */
 export function keepOrder<T extends { readonly match: Match }>(entries: readonly T[]): readonly T[] {
   const later: Match[] = [];

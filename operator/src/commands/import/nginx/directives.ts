@@ -58,7 +58,10 @@ export function parseDirectives(text: string): readonly Directive[] | undefined 
 
 const controls: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t" };
 
-/** Only a body needs control characters. In a pattern, their escapes mean the same. */
+/**
+ * Removes the quotes and escapes of a word. Escapes such as `\n` are resolved only with `hasControls`, for a body: in a
+ * pattern they already mean the same.
+ */
 const unquote = (word: string, hasControls: boolean): string =>
   (/^["']/.test(word) ? word.slice(1, -1) : word).replaceAll(
     hasControls ? /\\(["'\\nrt])/g : /\\(["'\\])/g,

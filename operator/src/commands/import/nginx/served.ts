@@ -17,8 +17,8 @@ const highRisk =
 const passthrough = "ssl-passthrough";
 
 /**
- * The annotation needs a flag of the controller. If that flag is unknown, the result is undefined until the user
- * decides, because either guess could bypass a guard.
+ * Decides whether an Ingress that asks for TLS passthrough gets it, which depends on a flag of the controller. If that
+ * flag is unknown, the result is undefined until the user decides, because either guess could bypass a guard.
  */
 function tlsModeOf(subject: Subject, { hasWorkload, flags }: Controller, notes: Notes): string | undefined {
   if (!hasWorkload)

@@ -182,7 +182,7 @@ function appRoot(locations: readonly Location[]): readonly Statement[] {
     : [{ kind: "rewrite", topic: "app-root", pattern: "^/$", target, status: 302, keepsQuery: false }];
 }
 
-/** `topic` is the annotation of `source` that asks for the server. */
+/** A further name for the server `other`. `topic` is the annotation of the Ingress `source` that asks for it. */
 type OtherName = { readonly other: Server; readonly topic: string; readonly source: Ingress | undefined };
 
 /** The servers for `server-alias` and `from-to-www-redirect`. */

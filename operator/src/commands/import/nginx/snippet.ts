@@ -63,7 +63,10 @@ type Meanings = readonly Meaning[] | undefined;
 const needless =
   /^(?:proxy_(?:http_version|(?:request_)?buffer\w*|busy\w+|max_temp\w+|cache_bypass)|client_\w+_buffer_size|server_tokens|log_not_found|access_log|chunked_transfer_encoding|keepalive_\w+|tcp_no\w+|limit_req_zone)$/;
 
-/** `cache` does not answer upgrades, or clients that decline a stored response, so it needs no statement for them. */
+/**
+ * Whether a directive configures the cache. A bypass for upgrades, or for clients that decline a stored response, does
+ * not count, because our `cache` does that anyway.
+ */
 const isAboutCache = ({ name, args }: Directive): boolean =>
   /^proxy_(?:cache(?:_\w+)?|no_cache)$/.test(name) &&
   !(name === "proxy_cache_bypass" && args.every((arg) => /^\$http_(?:upgrade|pragma|cache_control)$/.test(arg)));
@@ -184,7 +187,7 @@ function returned([code, target]: readonly string[]): Meanings {
     : undefined;
 }
 
-/** nginx prefers the type of a path's extension to `default_type`. */
+/** Content types by a path's extension, which nginx prefers to `default_type`. */
 const typesByExtension = new Map([
   ["txt", "text/plain"],
   ["html", "text/html"],
@@ -192,7 +195,7 @@ const typesByExtension = new Map([
   ["xml", "text/xml"],
 ]);
 
-/** Statements that only answer 2xx with a fixed text of some type. */
+/** Reads directives that do nothing but answer 2xx with a fixed text. Returns undefined for any others. */
 function answerOf(directives: readonly Directive[], path = ""): Rewrite | undefined {
   const [last, second] = directives.filter(({ name }) => name === "return");
   const [code, body = ""] = last?.args ?? [];

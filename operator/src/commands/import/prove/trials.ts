@@ -89,7 +89,7 @@ export async function planProof(
   return { trials, ports: portsOf(objects), skippedLines };
 }
 
-/** The model has no cache, so each probe must reach its Service. */
+/** Makes a probe bypass the cache, because the model has none and expects each probe to reach its Service. */
 const pastCache = (probe: Probe, { server, location }: Prediction): Probe =>
   server && location && statementsAt(server, location).some(({ kind }) => kind === "cache")
     ? { ...probe, headers: { ...probe.headers, "cache-control": "no-store" } }

@@ -53,7 +53,7 @@ function hostSection({ hosts }: Report, notes: readonly Entry[]): Section {
     notes.flatMap((note) => note.hosts.map((host) => ({ host, note }))),
     ({ host }) => host,
   );
-  // These topics are about one path or one name.
+  // The topics that concern only one path or one name of an Ingress.
   const partial = ["rules", "server-alias", "from-to-www-redirect"];
   const left = new Set(
     notes.flatMap(({ verdict, topic, object }) =>

@@ -38,7 +38,7 @@ export type Pipeline = {
   readonly reconciler: Reconciler;
 };
 
-/** What a part needs from parts that are created after it. It must not call these while it is created. */
+/** What a part needs from parts that are created after it. It must not call these functions before all parts exist. */
 export type Later = {
   readonly isServing: () => boolean;
   readonly isLeader: () => boolean;

@@ -20,25 +20,35 @@ import type { Purpose } from "../purposes.ts";
 export type BackendDefinition<Stored> = {
   /** The object with as many of a Service's fields as it has. Policies and filters find their ports there. */
   asService(object: Stored): Service;
-  /** The port of a reference that states this one, or none. Undefined: the reference is incomplete. */
+  /**
+   * The port that a reference leads to, given the port that it states, if any. Undefined: the reference must state one.
+   */
   portOf(stated: number | undefined): number | undefined;
-  /** Why no object of the kind can be referred to in this way, whatever is granted. */
+  /** Why no object of this kind may be used in this way, whatever ReferenceGrants exist; undefined if it may. */
   refusalOf(use: BackendUse): Pick<Problem, "reason" | "message"> | undefined;
-  /** The label by which EndpointSlices name it. Undefined if its endpoints are the pods of its `podSelectorOf`. */
+  /**
+   * The label by which EndpointSlices name such a backend. Undefined if its endpoints are the pods that `podSelectorOf`
+   * selects.
+   */
   readonly sliceLabel: string | undefined;
   /** Whether it has no endpoints without EndpointSlices. */
   needsSlices(object: Stored): boolean;
-  /** The policies that cannot target it, each with the reason in words. */
+  /** The kinds of policies that cannot target such a backend, each with the reason for messages. */
   readonly refusedPolicies: Readonly<Partial<Record<BackendPolicyKind, string>>>;
   /** The CAs and client certificates of its own TLS settings. */
   tlsRefsOf(object: Stored): TlsRefs;
-  /** The backends that Envoy calls for its requests, in its namespace. Undefined if no object of the kind has any. */
+  /**
+   * The servers that Envoy calls for such a backend's requests, such as a picker. They are in its namespace. Undefined
+   * if this kind never has any.
+   */
   readonly serversOf: Methods<Stored>["serversOf"] | undefined;
-  /** The list of its status that has an entry for each Gateway. Undefined if we write no status. */
+  /** The field of the backend's status that lists an entry for each Gateway. Undefined if we write no status. */
   readonly statusList: "ancestors" | "parents" | undefined;
   /** The features that a GatewayClass reports for it, while the cluster has the kind. */
   readonly features: readonly string[];
-  /** The `spec` of a valid object in place of a missing one. `ports` are those that its references need. */
+  /**
+   * Makes up the `spec` of a valid object, to stand in for a missing one. `ports` are those that references to it need.
+   */
   standIn(ports: StandInPorts): Fields;
   translate(context: KindContext): KindTables;
 };
@@ -62,9 +72,9 @@ export type TlsRefs = {
 export const noTlsRefs: TlsRefs = { authorities: [], certificates: [] };
 
 export type StandInPorts = {
-  /** In the form of a Service's. */
+  /** All ports that references need, in the form of a Service's ports. */
   readonly all: readonly Fields[];
-  /** The first number that a reference states. */
+  /** The first port number that a reference states. */
   readonly stated: number | undefined;
 };
 
@@ -77,7 +87,7 @@ export type KindContext = Pick<BackendSources, "policyFor" | "settingsFor" | "cl
   /** The name of a client certificate in the IR's `secrets` table, or why there is none. */
   readonly certificateOf: (namespace: string, ref: SecretObjectReference) => string | Problem;
   readonly bypasses: Bypasses;
-  /** The objects come from files, whose backends may be on loopback. */
+  /** Whether the objects come from files, whose backends may be on loopback. */
   readonly isFromFiles: boolean;
   /** Resolves a reference within the namespace of `from`. */
   readonly resolveOwn: (
@@ -94,13 +104,16 @@ export type BypassAt = NonNullable<BackendSources["bypassAt"]>;
 
 export type KindTables = {
   readonly read: (backend: UsedBackend) => BackendView;
-  /** For a kind with a `statusList`. */
+  /** Set for a kind that has a `statusList`. */
   readonly report?: BackendReport;
 };
 
 export type BackendReport = {
-  /** Has the keys of the objects. */
+  /** A table whose keys are those of the objects that get a status. */
   readonly keys: Table<unknown>;
-  /** `deniedNames` says why the Gateway connects to no external name. It is read only if it matters. */
+  /**
+   * The conditions of an object at one Gateway. `deniedNames` says why that Gateway connects to no external name; call
+   * it only if that matters.
+   */
   readonly conditionsOf: (key: string, deniedNames: () => string | undefined) => readonly DesiredCondition[];
 };

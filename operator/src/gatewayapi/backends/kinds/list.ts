@@ -16,7 +16,9 @@ const definitions = {
   InferencePool: inferencePool,
 } as const satisfies { readonly [Kind in BackendKind]: BackendDefinition<StoredKinds[Kind]> };
 
-/** Pass its methods only objects of this kind. */
+/**
+ * The definition of a kind. The type does not ensure that its methods get only objects of that kind, so callers must.
+ */
 export const definitionOf = (kind: BackendKind): BackendDefinition<StoredKinds[BackendKind]> => definitions[kind];
 
 /** A backend in the form of a Service, by its name. */

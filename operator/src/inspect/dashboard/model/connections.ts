@@ -1,9 +1,10 @@
-// An endpoint can be ready and still refuse connections. Only Envoy's counters of its clusters show that.
+// Finds the backends whose connections fail. An endpoint can be ready and still refuse connections. Only Envoy's
+// counters of its clusters show that.
 import type { BackendItem } from "../items.ts";
 
 type Failing = NonNullable<BackendItem["failing"]>;
 
-/** `upstream_rq_total` counts only the requests that got a connection. */
+/** An Envoy's counts for one cluster: failed connections, and requests that got a connection (`upstream_rq_total`). */
 type Attempts = { failed: number; served: number };
 
 /** The failing clusters, by the name that a cluster has in statistics. */
@@ -23,7 +24,10 @@ export function parseAttempts(text: string): ReadonlyMap<string, Attempts> {
   return table;
 }
 
-/** Returns a function that takes the counts of Envoys, by their names. A cluster is failing until it is used again without a failure. */
+/**
+ * Returns a function that finds the failing clusters in the latest counts of each Envoy. A cluster counts as failing
+ * until it is used again without a failure.
+ */
 export function createFailureMeter(): (envoys: ReadonlyMap<string, ReadonlyMap<string, Attempts>>) => FailingClusters {
   let last: ReadonlyMap<string, ReadonlyMap<string, Attempts>> = new Map();
   const failing = new Map<string, Failing>();

@@ -118,8 +118,8 @@ const maxPauseMs = 5_000;
 const maxReportAgeMs = 30_000;
 
 /**
- * After a section was computed, it is not computed again for nine times as long as that took. So it takes at most a
- * tenth of the time.
+ * Caches one section of the dashboard's items. After each computation, it waits nine times as long as that took before
+ * it computes again. So a section takes at most a tenth of the operator's time.
  */
 function createSection(compute: () => readonly Item[]) {
   let items: readonly Item[] = [];

@@ -10,7 +10,7 @@ export type Report = {
   readonly replica: string;
   readonly clients: readonly AdsClient[];
   readonly traffic: readonly (readonly [id: string, traffic: Traffic])[];
-  /** A replica of an earlier release does not send it. */
+  /** The clusters whose connections fail. A replica of an earlier release does not send them. */
   readonly failing?: FailingClusters;
   /** How many Envoys did not send their counters. */
   readonly unread: number;

@@ -64,7 +64,8 @@ function readLine(fields: Readonly<Record<string, unknown>>) {
     client: text("client"),
     cluster: text("cluster"),
     endpoint: text("endpoint"),
-    // The brackets may hold a policy's name, or parts of a token. An Envoy with an earlier configuration also sends queries.
+    // Cuts the details off at a bracket or `?`. Brackets may hold a policy's name or parts of a token, and an Envoy
+    // with an earlier configuration also sends queries.
     details: text("details").replace(/[[{?].*/, ""),
   };
 }

@@ -67,7 +67,7 @@ export function createMeter(): (
   nowMs: number,
 ) => ReadonlyMap<string, Traffic> {
   let last: ReadonlyMap<string, CountTable> = new Map();
-  /** Each reading has all that was counted since the first one. */
+  /** The readings so far. Each has the totals since the first one. */
   let readings: readonly Reading[] = [];
   return (envoys, nowMs) => {
     readings = readings.filter(({ atMs }) => atMs >= nowMs - windowsMs.recent);

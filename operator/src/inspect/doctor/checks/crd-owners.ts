@@ -45,13 +45,13 @@ function writersOf({ annotations, managedFields = [] }: CrdMetadata): readonly s
 }
 
 /**
- * An add-on manager undoes changes, as on GKE. An admission policy rejects them, as on OpenShift, which a dry run
- * reveals.
+ * Finds out whether the platform manages the shared CRDs. An add-on manager undoes changes, as on GKE. An admission
+ * policy rejects them, as on OpenShift, which a dry run reveals.
  */
 async function platformsClaim({ reader }: ClusterFacts, shared: readonly CrdMetadata[]): Promise<string | undefined> {
   if (shared.some(({ labels }) => labels?.["addonmanager.kubernetes.io/mode"] === "Reconcile"))
     return "its add-on manager undoes changes";
-  // The check of the installer's rights reports that.
+  // Without these rights the dry run would fail anyway, and the check of the installer's rights reports them.
   if ((await reader.lacking(rightsTo(["create", "patch"], [crdKind]))).length > 0) return undefined;
   const rejection = shared.some(({ name }) => name === gateways)
     ? await reader.dryRun("PATCH", pathOf(crdKind, undefined, gateways), {

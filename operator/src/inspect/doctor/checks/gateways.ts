@@ -2,7 +2,9 @@ import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import type { Check } from "../cluster-facts.ts";
 import { error, orOk, type Result, warning } from "../result.ts";
 
-/** `gateway-addresses` reports those without an address. */
+/**
+ * Checks that Gateways and their listeners are programmed. Gateways without an address are left to `gateway-addresses`.
+ */
 export const checkGateways: Check = async ({ served }) => {
   const gateways = ((await served())?.gateways ?? []).filter(({ status }) => status?.addresses?.length);
   if (gateways.length === 0) return [];

@@ -12,7 +12,7 @@ import { type Trial, tryProvider } from "../logins/try-provider.ts";
 import { pathOf, type Reader, UnreadableError } from "../reader.ts";
 import { error, type Result, warning } from "../result.ts";
 
-/** Each costs the provider a request or two. */
+/** How many hosts of a login are tried. Each costs the provider a request or two. */
 const maxHosts = 10;
 const loginsAtOnce = 8;
 
@@ -77,8 +77,8 @@ async function tryLogin(
   const { namespace: own = "", generation } = filter.metadata;
   const accepted = filter.status?.conditions?.find(({ type }) => type === "Accepted");
   const isAccepted = accepted?.status === "True" && accepted.observedGeneration === generation;
-  // The user's rights must not be used to send a Secret to a server of the filter's author. Only the operator has
-  // checked the ReferenceGrants, so its verdict decides.
+  // A filter's author must not get `doctor` to send another namespace's Secret to their server, with the user's rights.
+  // Only the operator has checked the ReferenceGrants, so we require that it has accepted the filter.
   if ((clientSecretFrom?.namespace ?? own) !== own && !isAccepted)
     return [
       error(
@@ -123,7 +123,10 @@ const acknowledgement = "gatewright.dev/refresh-tokens";
 /** These providers keep a refresh token valid after it is redeemed. */
 const reusing = /^https:\/\/(?:accounts\.google\.com|login\.microsoftonline\.com)(?:\/|$)/;
 
-/** One Envoy shares a refresh among the requests that wait for it, but two do not. A provider does not publish whether it rotates tokens. */
+/**
+ * Warns if several Envoys may redeem the same refresh token. One Envoy shares a refresh among its requests, but two do
+ * not. No provider publishes whether it allows that, so we warn unless we know.
+ */
 function doubleRefresh(
   { metadata }: HTTPFilter,
   oidc: OIDC,

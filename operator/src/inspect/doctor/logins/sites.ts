@@ -1,4 +1,4 @@
-// Where a login is used, by the statuses of routes.
+// Finds the listeners and hosts at which a login is used, from the statuses of routes.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { Gateway, HTTPRoute, ListenerSet, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import { keyOf, objectKey } from "../../../core/store/index.ts";

@@ -10,11 +10,11 @@ import { error, ok, type Result } from "../result.ts";
 
 export type Trial = {
   readonly oidc: OIDC;
-  /** Undefined for a public client. */
+  /** The client secret; undefined for a public client. */
   readonly secret: Sensitive | undefined;
   readonly authorities: string | undefined;
   readonly policies: readonly FetchPolicy[];
-  /** For each host, the redirect URIs of which the provider must know one. */
+  /** For each host, its possible redirect URIs. The provider must know one of them. */
   readonly callbacks: readonly (readonly string[])[];
 };
 
@@ -56,10 +56,16 @@ export async function tryProvider(trial: Trial): Promise<readonly Result[]> {
   return [ok(parts.join("; "))];
 }
 
-/** Only an error's code is shown: the provider's text may repeat the secret. */
+/**
+ * The error's code, if the text looks like one. We show nothing else, because the provider's own words may repeat the
+ * secret.
+ */
 const codeOf = (text: string): string => (/^[a-z_]{1,40}$/.test(text) ? text : "");
 
-/** A provider authenticates the client before it looks at the code: https://www.rfc-editor.org/rfc/rfc6749#section-5.2 */
+/**
+ * Tests the client and its secret by redeeming a made-up code. A provider authenticates the client before it looks at
+ * the code: https://www.rfc-editor.org/rfc/rfc6749#section-5.2
+ */
 async function tryClient(
   client: HttpClient,
   endpoint: string,
@@ -118,7 +124,10 @@ async function tryHost(client: HttpClient, endpoint: string, oidc: OIDC, uris: r
   return other.isKnown || (answer.problem && !other.problem) ? other : answer;
 }
 
-/** A provider redirects only to a URI that it knows, also with an error: https://www.rfc-editor.org/rfc/rfc6749#section-4.1.2.1 */
+/**
+ * Tests whether the provider knows a redirect URI. It redirects only to one that it knows, even to report an error:
+ * https://www.rfc-editor.org/rfc/rfc6749#section-4.1.2.1
+ */
 async function tryRedirect(client: HttpClient, endpoint: string, oidc: OIDC, uri: string): Promise<Answer> {
   const url = new URL(endpoint);
   const query = {
@@ -141,12 +150,12 @@ async function tryRedirect(client: HttpClient, endpoint: string, oidc: OIDC, uri
   const target = URL.parse(headers.location ?? "", url.href) ?? url;
   if (target.origin + target.pathname === uri) {
     const code = codeOf(target.searchParams.get("error") ?? "");
-    // Such as `login_required`.
+    // An error such as `login_required` is the normal answer to a login without a user.
     if (code === "" || code.endsWith("_required")) return { uri, isKnown: true };
     const advice = "compare scopes with those of the client, and allow it the authorization code flow";
     return { uri, isKnown: true, problem: error(`the provider refuses to start a login: ${code}`, advice) };
   }
-  // Some redirect to a page of their own.
+  // Some providers refuse by redirecting to an error page of their own.
   const isRefused = (status >= 400 && status < 500) || target.pathname.endsWith("/error");
   const problem = error(
     `the provider rejects the redirect URI ${uri} (HTTP ${status})`,

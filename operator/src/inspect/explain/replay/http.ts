@@ -62,8 +62,8 @@ const routingPoint = ({ httpFilters }: HttpConnectionManager): number =>
   httpFilters.findLastIndex(({ name }) => name.startsWith("gatewright.listener")) + 1;
 
 /**
- * Envoy does this only if there is a route. It does so after it has cleaned the path, and before any filter, even the
- * one for unreadable addresses.
+ * Refuses an upgrade that the listener does not allow. Envoy does this only if there is a route, after it has cleaned
+ * the path, and before any filter, even the one for unreadable addresses.
  */
 function refuseUpgrade({ manager, request, response }: Arrival, route: Route | undefined): LocalResponse | undefined {
   const upgrade = headerOf(request, "upgrade").toLowerCase();
@@ -86,7 +86,8 @@ export function selectRoute(arrival: Arrival, isSecret: IsSecret): Routing {
   const routing = { ...arrival, request, events, open, response };
   if (response !== undefined) return routing;
   for (const route of host?.routes ?? []) {
-    // Only a request that has yet to pass the filters of its listener matches by metadata.
+    // Skip the temporary routes, which match by metadata. They apply only until a request has passed the listener's
+    // filters.
     if (route.match?.dynamicMetadata.length) continue;
     const mismatch = route.match && findMismatch(known(RouteMatchSchema, route.match), request);
     if (mismatch === undefined) return { ...routing, route: known(RouteSchema, route) };

@@ -1,9 +1,13 @@
+// Takes over the objects of a Gateway that a restore has left without an owner:
 // docs/adr/0070-restored-objects-are-adopted.md
 import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
 import { type DesiredObject, fieldOf, fieldsOf } from "../../../../core/lib/index.ts";
 import { fieldManager, gatewayLabel, isAppliedByUs, managedBy, type OwnObject } from "./object.ts";
 
-/** Whether an object has no owner, and the labels that we gave it for the same Gateway. A restore from a backup leaves it so. */
+/**
+ * Whether an object has no owner, but has the labels that we would give it for the same Gateway, as after a restore
+ * from a backup.
+ */
 export function isOrphanOf(desired: DesiredObject, { metadata }: OwnObject): boolean {
   const { labels = {}, ownerReferences = [] } = metadata;
   const { labels: wanted = {} }: ObjectMeta = desired.metadata;

@@ -287,7 +287,7 @@ export function createApplier(options: ApplierOptions): Applier {
     return correct(gateway, desired, current, current === undefined ? "deleted" : "metadata");
   }
 
-  /** Takes an object that the Gateway does not own, unless it is somebody else's. */
+  /** Makes the Gateway the owner of an existing object, unless that object is somebody else's. */
   async function adopt(gateway: string, desired: DesiredObject, found: OwnObject): Promise<Step> {
     const ref = refOf(desired.kind, desired.metadata.namespace, desired.metadata.name);
     if (!isOrphanOf(desired, found) || !isOfController(found)) {
@@ -297,7 +297,7 @@ export function createApplier(options: ApplierOptions): Applier {
         message: `${ref} exists already, and Gatewright has not created it for this Gateway. Rename it, or the Gateway`,
       };
     }
-    // The garbage collector also removes owners, when a Gateway is deleted and its objects are to stay.
+    // An object also loses its owner when a Gateway is deleted with `--cascade=orphan`. It must not be adopted then.
     const owner = await ownerState(api, desired);
     if (owner.kind === "going") return owner;
     if (owner.kind === "unavailable") return failed("the Gateway cannot be read", owner);

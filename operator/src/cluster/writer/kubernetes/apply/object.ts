@@ -27,7 +27,7 @@ export const fieldManager = "gatewright";
 /** The label by which our objects are selected. */
 export const managedBy = { name: "app.kubernetes.io/managed-by", value: "gatewright" } as const;
 
-/** The label's value may be a shortened name. */
+/** The label with the Gateway's name, which may be shortened there. */
 export const gatewayLabel = "gateway.networking.k8s.io/gateway-name";
 
 const classLabel = "gateway.networking.k8s.io/gateway-class-name";

@@ -1,6 +1,6 @@
 /** A queue in which namespaces take turns, so that a busy one delays and loses only its own items. */
 export class FairQueue<Item extends { readonly namespace: string }> {
-  /** In the order of their turns. No list is empty. */
+  /** The items of each namespace, in the order of the namespaces' turns. No list is empty. */
   readonly #lists = new Map<string, Item[]>();
   readonly #maxSize: number;
   #size = 0;
@@ -13,7 +13,10 @@ export class FairQueue<Item extends { readonly namespace: string }> {
     return this.#size;
   }
 
-  /** If the queue is full, removes and returns the newest item of the namespace that has the most. */
+  /**
+   * Adds an item. If the queue is then too long, removes and returns the newest item of the namespace that has the
+   * most.
+   */
   add(item: Item): Item | undefined {
     const own = this.#lists.get(item.namespace) ?? [];
     own.push(item);

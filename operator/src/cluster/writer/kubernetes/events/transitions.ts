@@ -62,7 +62,7 @@ export function happeningsIn(
   return gathered([...begun, ...warnings.map(warning), ...ended, ...steps]);
 }
 
-/** A module has reached its first Envoys, or after them all others. */
+/** The events for a module that has reached its first Envoys, or has gone on from them to all others. */
 function progress(then: Condition | undefined, now: Condition): readonly Happening[] {
   const step = { type: "Normal", action: actionOf(now), note: now.message ?? "" } as const;
   const wasFirst = then?.reason === onFirstEnvoy;
@@ -70,7 +70,7 @@ function progress(then: Condition | undefined, now: Condition): readonly Happeni
   return wasFirst && then.message === now.message ? [] : [{ ...step, reason: onFirstEnvoy }];
 }
 
-/** The reasons of events are in UpperCamelCase. */
+/** The Warning event for a problem. Its reason is converted to UpperCamelCase, as is usual for events. */
 const warning = (problem: Problem): Happening => ({
   type: "Warning",
   action: "Translate",

@@ -9,8 +9,8 @@ export function balancerProblemOf(services: readonly Service[]): string | undefi
     const protocols = protocolsOf(service);
     const errors = errorsOf(service);
     const isMixed = protocols.length > 1;
-    // Most providers report a refusal only in an event. But if all load balancers are pending, that needs no
-    // explanation.
+    // Most providers report a refused protocol only in an event, so we infer it from a protocol without an address. If
+    // no load balancer has an address yet, they are probably just pending.
     const isMissed = protocols.some((protocol) => !served.has(protocol)) && (isMixed || served.size > 0);
     if (errors.length === 0 && !isMissed) return awsProblemsOf(service);
     const what = errors.length > 0 ? `reports ${errors.join(", ")}` : "has no address yet (see its events)";

@@ -41,7 +41,10 @@ export type ProxyParts = {
   /** Problems of pods. */
   readonly troubles: readonly string[];
   readonly readyPods: readonly ReadyPod[];
-  /** Where all Envoys have a volume, sorted. Those that start or drain count too, since they get the same configuration. */
+  /**
+   * The paths at which every Envoy has a volume, sorted. Envoys that start or drain count too, since they get the same
+   * configuration.
+   */
   readonly mountPaths: readonly string[] | undefined;
 };
 
@@ -53,7 +56,7 @@ type PodFacts = {
   readonly mountPaths: readonly string[] | undefined;
 };
 
-/** Undefined for a pod that has ended. */
+/** The paths at which a pod's Envoy has volumes. Undefined for a pod that has ended. */
 const mountPathsOf = ({ spec, status }: Pod): readonly string[] | undefined =>
   status?.phase === "Succeeded" || status?.phase === "Failed"
     ? undefined

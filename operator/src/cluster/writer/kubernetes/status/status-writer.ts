@@ -62,7 +62,7 @@ export type StatusWrite = {
   readonly resourceVersion: string;
   readonly before: Status | undefined;
   readonly after: Status | undefined;
-  /** The problems behind `after`. */
+  /** The problems from which the conditions in `after` were built. */
   readonly problems?: DesiredStatus["problems"];
 };
 

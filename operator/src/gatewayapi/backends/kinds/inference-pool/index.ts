@@ -1,4 +1,5 @@
-// https://gateway-api-inference-extension.sigs.k8s.io/api-types/inferencepool/, and docs/adr/0096.
+// InferencePool as a kind of backend: https://gateway-api-inference-extension.sigs.k8s.io/api-types/inferencepool/, and
+// docs/adr/0096.
 import type { Service } from "@gatewright/crd-types/core/v1";
 import type { InferencePool } from "@gatewright/crd-types/inference/v1";
 import { onlyPort } from "../../backend-id.ts";
@@ -8,7 +9,7 @@ import { type BackendDefinition, type KindContext, noTlsRefs, type UsedBackend }
 import { pickerRefOf } from "./picker.ts";
 import { createPools, type PoolView } from "./view.ts";
 
-/** All target ports are behind one port, since a reference cannot choose among them. */
+/** Presents a pool as a Service with a single port, since a reference cannot choose among the pool's target ports. */
 const asService = ({ metadata, spec: { appProtocol = "http" } }: InferencePool): Service => ({
   apiVersion: "v1",
   kind: "Service",
@@ -19,7 +20,7 @@ const asService = ({ metadata, spec: { appProtocol = "http" } }: InferencePool):
 export const inferencePool: BackendDefinition<InferencePool> = {
   asService,
   portOf: () => onlyPort,
-  // Other uses would reach the members without the picker.
+  // Only the backendRefs of an HTTPRoute may name a pool. Other uses would reach its pods without the picker.
   refusalOf: ({ purpose, from }) =>
     purpose === "requests" && from.kind === "HTTPRoute"
       ? undefined

@@ -9,14 +9,14 @@ import type { Picker } from "../../backend.ts";
 import { pickerCluster, tlsUseOf } from "../../cluster-name.ts";
 import type { KindContext } from "../definition.ts";
 
-/** Undefined unless the picker is a Service. */
+/** The reference to a pool's picker; undefined unless that is a Service. */
 export function pickerRefOf({ spec: { endpointPickerRef: ref } }: InferencePool): BackendObjectReference | undefined {
   return ref && backendKindOf(ref) === "Service"
     ? { name: ref.name, ...(ref.port && { port: ref.port.number }) }
     : undefined;
 }
 
-/** Undefined if the pool names none. */
+/** Translates a pool's picker; undefined if the pool names none. */
 export function translatePicker(pool: InferencePool, { store, resolveOwn }: KindContext): Picker | Problem | undefined {
   const {
     kind,

@@ -6,7 +6,9 @@ import { describeBackend, formatBackendName } from "../../../backend-objects.ts"
 import { type BackendView, invalid } from "../../backend.ts";
 import type { BackendId } from "../../backend-id.ts";
 
-/** The API server keeps such addresses out of EndpointSlices, but not out of `spec.ips`. */
+/**
+ * Block addresses such as link-local ones. The API server keeps them out of EndpointSlices, but not out of `spec.ips`.
+ */
 const guards = { ofCluster: createAddressGuard(), ofFiles: createAddressGuard({ allowsLoopback: true }) };
 
 /** Adds the address of the import to its resolved port. */
