@@ -66,7 +66,9 @@ type Definition = {
   readonly metadata: { readonly name: string };
 };
 
-/** A policy and its binding have the same name. */
+/**
+ * An id for a definition. It includes the kind for all but CRDs, because a policy and its binding have the same name.
+ */
 const idOf = ({ kind, metadata: { name } }: Definition): string =>
   kind === "CustomResourceDefinition" ? name : `${kind} ${name}`;
 

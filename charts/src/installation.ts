@@ -25,7 +25,10 @@ export type Installation = {
   readonly extras: Extras;
 };
 
-/** In apply order: the namespace before its contents, and CRDs before their objects. */
+/**
+ * The charts of an installation, in the order in which to apply them: the namespace before its contents, and CRDs
+ * before their objects.
+ */
 export function installation({ channel, overlay, extensionCrds, operator, extras }: Installation): readonly Chart[] {
   const app = new App();
   const monitoring = { ...operator, monitoringLabels: extras.monitoringLabels };

@@ -43,7 +43,10 @@ const metadata = {
   },
 };
 
-/** https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/#specifying-a-structural-schema */
+/**
+ * Turns the schema of a CRD into a JSON schema that rejects unknown fields:
+ * https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/#specifying-a-structural-schema
+ */
 function strict(schema: Schema): Schema {
   const { properties, additionalProperties, items, required } = schema;
   const isOpen = schema["x-kubernetes-preserve-unknown-fields"] === true;
@@ -62,7 +65,10 @@ function strict(schema: Schema): Schema {
   };
 }
 
-/** By path: `GROUP/KIND_VERSION.json`, as kubeconform finds them, and `all.json`, which selects one by an object's kind. */
+/**
+ * The JSON schemas of all kinds, by path: `GROUP/KIND_VERSION.json`, as kubeconform finds them, and `all.json`, which
+ * selects one by an object's kind.
+ */
 export function jsonSchemas(channel: Channel, overlay?: Overlay): ReadonlyMap<string, string> {
   const kinds = new Map<string, { readonly identity: Record<string, Schema>; readonly schema: Schema }>();
   for (const { spec } of allDefinitions(channel, overlay).filter(isCrd))

@@ -7,9 +7,15 @@ import { versionCondition } from "./version-condition.ts";
 
 const label = "app.kubernetes.io/managed-by";
 
-/** RBAC cannot select objects by label. The operator may write only those that it has created and marked. */
+/**
+ * A CEL expression for whether an object has our label. The operator may write only such objects, which RBAC cannot
+ * express.
+ */
 const isMarked = (object: string) => `${object}.metadata.?labels['${label}'].orValue('') == 'gatewright'`;
-/** Release 0.1 did not write the annotation. */
+/**
+ * A CEL expression for whether an object belongs to this controller. One without the annotation does, since release 0.1
+ * did not write it.
+ */
 const isOf = (object: string, controllerName: string) =>
   `${object}.metadata.?annotations['gatewright.dev/controller'].orValue('${controllerName}') == '${controllerName}'`;
 const isApplied = (object: string) =>

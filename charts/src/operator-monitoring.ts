@@ -60,7 +60,7 @@ const alerts: readonly Alert[] = [
     name: "GatewrightRateLimitFails",
     severity: "warning",
     for: "5m",
-    // Envoys run in any namespace.
+    // This is not limited to the operator's namespace, because Envoys run in any.
     expression: "sum by (namespace) (rate(envoy_cluster_ratelimit_error[2m])) > 0",
     summary: "Envoys in {{ $labels.namespace }} get no answer from the rate limit service",
     description: "Global limits allow all requests, or answer 503 if their failureMode is Closed.",

@@ -17,7 +17,7 @@ export type Rule = { readonly verbs: readonly string[]; readonly resources: read
 
 export const read = ["get", "list", "watch"];
 
-/** Unlike `ApiResource.custom`, it can name one object. */
+/** A resource for a role's rule. Unlike `ApiResource.custom`, it can name one object. */
 export function resource(apiGroup: string, resourceType: string, resourceName?: string): Resource {
   const api = { apiGroup, resourceType, ...(resourceName !== undefined && { resourceName }) };
   return { ...api, asApiResource: () => api, asNonApiResource: () => undefined };

@@ -15,7 +15,10 @@ export const startupTiming = (periodSeconds: number) => ({
   failureThreshold: 3_600 / periodSeconds,
 });
 
-/** The liveness probe is tolerant, since a restart is expensive: an operator reads everything again, and a node ends its connections. */
+/**
+ * The probes of a container. The liveness probe is tolerant, since a restart is expensive: an operator reads everything
+ * again, and a node ends its connections.
+ */
 export const probesAt = (port: number, startedPath: "/healthz" | "/readyz" = "/healthz") => ({
   startup: Probe.fromHttpGet(startedPath, { port, ...startupTiming(1) }),
   readiness: Probe.fromHttpGet("/readyz", {
@@ -34,7 +37,10 @@ export const probesAt = (port: number, startedPath: "/healthz" | "/readyz" = "/h
 export const noCapabilities = { drop: [Capability.ALL] };
 
 type Completion = {
-  /** It is immutable in a cluster, so it cannot be the label that cdk8s-plus derives from a construct's path. */
+  /**
+   * The selector of the pods. It is immutable in a cluster, so it cannot be the label that cdk8s-plus derives from a
+   * construct's path.
+   */
   readonly selector: Readonly<Record<string, string>>;
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
@@ -78,5 +84,8 @@ export function specOf(
   };
 }
 
-/** cdk8s-plus requests a whole CPU, and pulls always, which fails for an image that is only on the node. */
+/**
+ * Removes two defaults of cdk8s-plus: it requests a whole CPU, and it always pulls, which fails for an image that is
+ * only on the node.
+ */
 const withoutDefaults = ({ imagePullPolicy: _policy, resources: _resources, ...rest }: Container): Container => rest;

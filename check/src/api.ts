@@ -6,9 +6,12 @@ export type Finding = {
   readonly severity: "error" | "warning";
   /** The name from `NamedObject`. */
   readonly name: string;
-  /** For example `spec.rules[0].matches[1].path.value`; empty if the finding is about the whole object. */
+  /**
+   * The path of the field, such as `spec.rules[0].matches[1].path.value`; empty if the finding is about the whole
+   * object.
+   */
   readonly field: string;
-  /** For example `cel` or `missing-grant`: docs/reference/commands/check.md lists them. */
+  /** The rule that the object violates, such as `cel`. docs/reference/commands/check.md lists them. */
   readonly rule: string;
   readonly message: string;
 };

@@ -80,7 +80,7 @@ export const Backend = {
 
 const kindOf = (object: NamedObject) => ({ group: groupOf(object), kind: object.kind });
 
-/** Ports may be added until the app is synthesized. */
+/** The first port of a Service. It is read lazily, because ports may be added until the app is synthesized. */
 const firstPort = (service: ServiceLike): number =>
   Lazy.any({
     produce: () => {

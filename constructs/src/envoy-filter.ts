@@ -134,6 +134,9 @@ export const EnvoyFilter = {
   pathRewrite: (pathRewrite: Form<"pathRewrite">): EnvoyFilter => ({ pathRewrite }),
 } as const;
 
-/** `envoy.extensions.filters.http.rbac.v3.RBACPerRoute` configures `envoy.filters.http.rbac`. */
+/**
+ * The name of the filter that a message configures: for `envoy.extensions.filters.http.rbac.v3.RBACPerRoute`, it is
+ * `envoy.filters.http.rbac`.
+ */
 const nameOf = (typeName: string): string =>
   typeName.replace(/^envoy\.extensions\.filters\.http\.(\w+)\..*/, "envoy.filters.http.$1");

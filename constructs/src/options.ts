@@ -1,4 +1,5 @@
-// In JavaScript no compiler notices a misspelt option, and without it a route may lack its hosts or its guard.
+// Rejects unknown options. In JavaScript no compiler notices a misspelt one, and a route could then lack its hosts or
+// its guard.
 
 const namesIn = (options: object): readonly string[] =>
   Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [name]));

@@ -10,7 +10,10 @@ const settings = "gatewright.dev/check";
 const apps = new WeakSet<IConstruct>();
 const problems = new WeakMap<IConstruct, string[]>();
 
-/** All objects of an app are checked together, and once, however many constructs and charts it has. */
+/**
+ * Makes the construct's app check its objects at synthesis. All objects of an app are checked together, and once,
+ * however many constructs and charts it has.
+ */
 export function validateAtSynth(construct: Construct): void {
   const { root } = construct.node;
   if (apps.has(root)) return;
@@ -21,7 +24,10 @@ export function validateAtSynth(construct: Construct): void {
   root.node.addValidation({ validate: () => (isDone() || checkAll(root, warned), []) });
 }
 
-/** cdk8s validates all constructs again for each chart that it writes. The returned function detects these repeats. */
+/**
+ * Returns a function that tells whether this synthesis has already validated the app. cdk8s validates all constructs
+ * again for each chart that it writes.
+ */
 function watchSynth(app: App): () => boolean {
   let asked = 0;
   let isSynth = false;

@@ -84,7 +84,7 @@ export async function assembleImage(options: AssembleOptions): Promise<BuiltImag
   }
 }
 
-/** https://github.com/opencontainers/image-spec/blob/main/config.md */
+/** The image's configuration: https://github.com/opencontainers/image-spec/blob/main/config.md */
 export function imageConfig({
   architecture,
   layers,
@@ -114,7 +114,7 @@ export function imageConfig({
   };
 }
 
-/** https://github.com/opencontainers/image-spec/blob/main/annotations.md */
+/** The image's labels: https://github.com/opencontainers/image-spec/blob/main/annotations.md */
 const labels = (manifest: Manifest, { created, revision }: Source): Readonly<Record<string, string>> => ({
   "org.opencontainers.image.created": created.toISOString(),
   "org.opencontainers.image.description": manifest.description,

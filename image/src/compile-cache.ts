@@ -10,7 +10,10 @@ import { projectRoot } from "./project.ts";
 
 const bundle = "operator/dist/bundled";
 
-/** Valid for this machine's Node and architecture. `root` is where the image's files will be. */
+/**
+ * The files of Node's compile cache, which are valid only for this machine's Node and architecture. `root` is where the
+ * image's files will be.
+ */
 export async function compileCacheEntries(root = "/"): Promise<readonly Entry[]> {
   const cache = await mkdtemp(path.join(tmpdir(), "gatewright-compiled-"));
   try {

@@ -82,7 +82,7 @@ function isNeeded(name: string): boolean {
   return !/\.(d\.[cm]?ts|[cm]?ts|map|md|markdown|flow|bare)$/.test(name);
 }
 
-/** All architectures share the dependencies, so they must not contain native code. */
+/** Checks that the dependencies contain no native code, since all architectures share them. */
 function checkPortable(entries: readonly Entry[]): void {
   const isProgram = ({ content }: { readonly content: Uint8Array }) =>
     Buffer.from(content.buffer, content.byteOffset, 4).equals(Buffer.from("\x7fELF"));

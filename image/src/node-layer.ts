@@ -45,7 +45,7 @@ export async function nodeEntries({ lock, architecture, downloads, offline, repo
   return [file(nodePath, content("bin/node"), 0o755), file("usr/share/doc/nodejs/LICENSE", content("LICENSE"))];
 }
 
-/** https://www.w3.org/TR/SRI/ */
+/** The hash of a package, from its `integrity` in the lock file: https://www.w3.org/TR/SRI/ */
 function digestOf(lock: LockFile, name: string): Digest {
   const [, base64] = /^sha512-(\S+)$/.exec(lock.packages[`node_modules/${name}`]?.integrity ?? "") ?? [];
   if (base64 === undefined) throw new ImageError(`package-lock.json has no sha512 of ${name}`);

@@ -39,7 +39,7 @@ export type Source = {
   readonly revision: string | undefined;
 };
 
-/** https://reproducible-builds.org/docs/source-date-epoch/ */
+/** Reads the commit and the time that the image records: https://reproducible-builds.org/docs/source-date-epoch/ */
 export function readSource(env: NodeJS.ProcessEnv): Source {
   const git = (...args: readonly string[]) => {
     const { status, stdout } = spawnSync("git", args, { cwd: projectRoot, encoding: "utf8" });

@@ -87,7 +87,7 @@ const spdxPackage = ({ name, version, purl, license, supplier, checksum }: Compo
   externalRefs: [{ referenceCategory: "PACKAGE-MANAGER", referenceType: "purl", referenceLocator: purl }],
 });
 
-/** Some packages say `SEE LICENSE IN …`, which is not an SPDX expression. */
+/** Whether a licence is an SPDX expression. Some packages say `SEE LICENSE IN …`, which is not. */
 const isExpression = (text: string): boolean =>
   /^\(?[A-Za-z0-9.+-]+( (OR|AND|WITH) \(?[A-Za-z0-9.+-]+\)?)*\)?$/.test(text);
 

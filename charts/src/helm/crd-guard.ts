@@ -36,7 +36,8 @@ const conditions = {
     `entry.?fieldsV1[?'f:metadata'][?'f:annotations'][?'f:${marker}'].hasValue())`,
   ].join(" && "),
   "changes-the-crd": `object.metadata.generation != oldObject.metadata.generation || ${loses("labels")} || ${loses("annotations")}`,
-  // No object has this field. Unless another condition is false, the API server rejects the request and quotes the expression:
+  // This expression always fails, because no object has this field. No object has this field. Unless another condition
+  // is false, the API server rejects the request and quotes the expression:
   // https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/#matching-requests-matchconditions
   reject: `object.replaceable == true // ${message}`,
 };

@@ -39,7 +39,7 @@ const layouts: Readonly<Record<string, (version: string, crds: ChartCrds) => rea
       ],
     }),
     ["templates/crd-guard-removal.yaml", crdGuardRemoval],
-    // In the chart's own `crds/`, `helm lint` would reject the guard.
+    // The CRDs and their guard are in subcharts, because `helm lint` would reject the guard in the chart's own `crds/`.
     ...subcharts.map((name): File => [`charts/${name}/Chart.yaml`, stringify({ apiVersion: "v2", name, version })]),
     crdFile(crdGuard, "charts/shared-crds/crds/0-"),
     ...shared.map((crd) => crdFile(guarded(crd), "charts/shared-crds/crds/")),
@@ -132,7 +132,10 @@ function commonFiles(app: App, image: string): readonly File[] {
   ];
 }
 
-/** `helm install` applies these one by one, in the order of their names. Helm never upgrades or deletes them. */
+/**
+ * A file of `crds/`. `helm install` applies these files one by one, in the order of their names, and Helm never
+ * upgrades or deletes them.
+ */
 const crdFile = (object: Manifest, prefix: string): File => [
   `${prefix}${object.metadata.name}.yaml`,
   stringify(object, { lineWidth: 0 }),

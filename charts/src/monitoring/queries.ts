@@ -8,7 +8,10 @@ export const byRule = "gateway, route_namespace, route_name, rule";
 export const requestRate = (window: string, condition?: string): string =>
   `rate(envoy_gatewright_requests{${condition === undefined ? "OF" : `OF, ${condition}`}}[${window}])`;
 
-/** A failed gRPC call has the code 200. */
+/**
+ * A query for the share of each rule's requests that fail. It also looks at `grpc_status`, because a failed gRPC call
+ * has the code 200.
+ */
 export function errorShare(window: string): string {
   const errors = `${requestRate(window, 'code=~"5.."')} or ${requestRate(window, `grpc_status=~"${grpcErrors}"`)}`;
   return `sum by (${byRule}) (${errors}) / sum by (${byRule}) (${requestRate(window)})`;

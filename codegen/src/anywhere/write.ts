@@ -83,7 +83,7 @@ async function removeEmpty(folder: string, inner: string): Promise<void> {
   }
 }
 
-/** Anybody may have edited the state file, so paths outside of the folder are ignored. */
+/** Whether a path stays inside the output folder. Others are ignored, since anybody may have edited the state file. */
 const isInside = (file: string): boolean => !path.isAbsolute(file) && !file.split("/").includes("..");
 
 async function readState(folder: string): Promise<State | undefined> {

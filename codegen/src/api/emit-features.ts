@@ -30,7 +30,10 @@ export const emitFeatures = (features: readonly Feature[], constants: readonly C
   ];
 };
 
-/** ts-morph has no structure for the comment of a member of an object literal. */
+/**
+ * One feature as source text. We write it by hand, because ts-morph has no structure for the comment of a member of an
+ * object literal.
+ */
 const entry = ({ name, channel, sets, doc }: Feature): string =>
   [
     ...docsOf(doc).map((text) => `/** ${text.replaceAll("\n", "\n * ")} */`),

@@ -66,7 +66,8 @@ const emitField = (field: Field, context: Context): PropertySignatureStructure =
   ]),
 });
 
-// `string & {}` lets editors suggest the known values although others are valid, too.
+// The type of an enum. In an open one, `string & {}` lets editors suggest the known values although others are valid
+// too.
 const enumText = (values: Enum): string => {
   if (!values.open) return unionOf(values.values);
   return values.base === "number" ? "number" : [...values.values.map(literal), "(string & {})"].join(" | ");

@@ -8,10 +8,10 @@ export type Comments = Readonly<Record<string, string>>;
 /** A location is a path of field numbers of descriptor.proto, and indexes. */
 const [messagesOfFile, fieldsOfMessage, messagesOfMessage] = [4, 2, 3];
 
-/** Go's names differ from those in .proto files by case and underscores. */
+/** Normalizes a name for comparison, since Go's names differ from those in .proto files by case and underscores. */
 const plain = (name: string) => name.replaceAll("_", "").toLowerCase();
 
-/** Envoy's comments are reStructuredText, with notes for its own tools. */
+/** Turns one of Envoy's comments into plain text. They are reStructuredText, with notes for Envoy's own tools. */
 const readable = (text: string) =>
   text
     .replaceAll(/\[#(?:next-free-field|extension|extension-category|protodoc-title):[^\]]*\]\n?/g, "")

@@ -44,7 +44,10 @@ export function ruleProblems(schema: Schema, object: Fields): readonly RuleProbl
 
 const checkers = new WeakMap<Schema, { readonly check: Checker | undefined }>();
 
-/** Compiled once per schema. Undefined if neither the schema nor its children have rules. */
+/**
+ * The function that checks a schema's rules, compiled once for each schema. Undefined if neither the schema nor its
+ * children have rules.
+ */
 function checkerOf(schema: Schema): Checker | undefined {
   const known = checkers.get(schema);
   if (known !== undefined) return known.check;
@@ -89,7 +92,7 @@ function compileChecker(schema: Schema): Checker | undefined {
   };
 }
 
-/** In messages of rules, the API server writes the key of a map in brackets. */
+/** Rewrites a problem's message so that the key of a map is in brackets, as the API server writes it for rules. */
 function atMapKey(map: Path, key: string, { path, message }: RuleProblem): RuleProblem {
   const rest = message.slice(formatPath([...map, key]).length);
   return { path, message: `${formatPath(map)}[${key}]${rest}` };
@@ -150,7 +153,7 @@ function findFault(source: string): string | undefined {
 
 const parsed = new Map<string, ReturnType<typeof parse>>();
 
-/** Parsing dominates the cost of an expression's first evaluation. */
+/** Parses an expression and caches the result, because parsing dominates the cost of its first evaluation. */
 function parseOnce(source: string): ReturnType<typeof parse> {
   const known = parsed.get(source) ?? parse(source);
   parsed.set(source, known);

@@ -33,7 +33,7 @@ export function isCidr(text: string): boolean {
   return isIpv6(address) && Number(bits) <= 128;
 }
 
-/** Six, eight or twenty bytes, written `01:23:…`, `01-23-…` or `0123.4567.…`. */
+/** Whether a text is a MAC address: six, eight or twenty bytes, written `01:23:…`, `01-23-…` or `0123.4567.…`. */
 export function isMac(text: string): boolean {
   const byColonOrDash = /^[0-9A-Fa-f]{2}(?:([:-])[0-9A-Fa-f]{2}(?:\1[0-9A-Fa-f]{2})*)$/.test(text);
   if (byColonOrDash) return [6, 8, 20].includes((text.length + 1) / 3);

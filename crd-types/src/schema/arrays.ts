@@ -29,7 +29,7 @@ export function compileArray(schema: Schema, compile: (schema: Schema) => Valida
 
 type ListCheck = (list: readonly unknown[], findings: Findings) => void;
 
-/** `x-kubernetes-list-type`: set elements and map keys must be unique. */
+/** Compiles the check for `x-kubernetes-list-type`: the elements of a set, and the keys of a map, must be unique. */
 function compileListType(schema: Schema): ListCheck | undefined {
   const keys = schema["x-kubernetes-list-map-keys"] ?? [];
   switch (schema["x-kubernetes-list-type"]) {

@@ -3,7 +3,10 @@ import { quote } from "./go-text.ts";
 import type { Schema } from "./schema.ts";
 import type { Validator } from "./problem.ts";
 
-/** `anyOf`, `oneOf`, `allOf` and `not`. If all alternatives fail, this reports the problems of the closest. */
+/**
+ * Compiles the checks for `anyOf`, `oneOf`, `allOf` and `not`. If all alternatives fail, it reports the problems of the
+ * closest.
+ */
 export function compileComposition(schema: Schema, compile: (schema: Schema) => Validator): Validator | undefined {
   const anyOf = (schema.anyOf ?? []).map(compile);
   const oneOf = (schema.oneOf ?? []).map(compile);

@@ -80,7 +80,10 @@ function isDateTime(text: string): boolean {
 
 const durationUnits = /^(ns|nano|us|µs|micro|ms|milli|s$|sec|m$|min|h$|hr$|hour|d$|day|w$|wk$|week)/i;
 
-/** Go's durations (`1h30m`, `-1.5s`), and a number with a unit in words anywhere in the text. */
+/**
+ * Whether a text has the format `duration`: one of Go's durations (`1h30m`, `-1.5s`), or any text that contains a
+ * number with a unit in words.
+ */
 function isDuration(text: string): boolean {
   if (/^[-+]?(0|((\d+(\.\d*)?|\.\d+)(ns|us|µs|μs|ms|s|m|h))+)$/.test(text)) return true;
   return Array.from(text.matchAll(/(?<!\d)\d+[\t\n\f\r ]*([A-Za-zµ]+)/g)).some((match) =>

@@ -14,7 +14,7 @@ export type SchemaProblem = {
 export type SchemaProblemKind =
   "required" | "type" | "unsupported" | "invalid" | "tooLong" | "tooMany" | "duplicate" | "unknownField";
 
-/** `spec.rules[0].matches[1]`, as the API server writes it. */
+/** Formats a path as the API server does: `spec.rules[0].matches[1]`. */
 export function formatPath(path: Path): string {
   let text = "";
   for (const segment of path) {
@@ -46,7 +46,9 @@ function report(findings: Findings, kind: SchemaProblemKind, body: string, path 
   if (!isFull(findings)) findings.problems.push({ kind, path, message: `${formatPath(path)}: ${body}` });
 }
 
-/** `detail` begins with the path and ` in body`, as kube-openapi writes it. */
+/**
+ * Reports an invalid value. In the message, `detail` is preceded by the path and ` in body`, as kube-openapi writes it.
+ */
 export function reportInvalid(findings: Findings, value: unknown, detail: string): void {
   const place = formatPath(findings.path);
   report(findings, "invalid", `Invalid value: ${formatValue(value)}: ${place} in body ${detail}`);

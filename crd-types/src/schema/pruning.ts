@@ -49,7 +49,10 @@ export function compilePruner(schema: Schema | undefined, isRoot = false): Prune
   }
 }
 
-/** Without an item schema, objects in a list lose all fields, unless unknown fields are preserved. */
+/**
+ * The pruner for the items of a list. Without an item schema, objects in a list lose all fields, unless unknown fields
+ * are preserved.
+ */
 function itemPruner(schema: Schema | undefined, keepsUnknown: boolean): Pruner | undefined {
   if (schema?.items === undefined) return keepsUnknown ? undefined : pruneUnknown;
   // As in the API server, items inherit the preservation of unknown fields from their list.

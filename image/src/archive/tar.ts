@@ -10,7 +10,7 @@ const typeOf = { file: "0", folder: "5", link: "2" } as const;
 export function writeTar(entries: readonly Entry[]): Buffer {
   const chunks: Uint8Array[] = [];
   for (const entry of entries) chunks.push(...blocksOf(entry));
-  // Two empty blocks are its end.
+  // An archive ends with two empty blocks.
   chunks.push(Buffer.alloc(2 * blockSize));
   return Buffer.concat(chunks);
 }
@@ -41,7 +41,7 @@ function blocksOf(entry: Entry): readonly Uint8Array[] {
 
 const fits = (name: string): boolean => Buffer.byteLength(name) <= 100 && /^[\x20-\x7e]*$/.test(name);
 
-/** `LENGTH KEY=VALUE\n`, where the length counts itself. */
+/** A record of an extended header: `LENGTH KEY=VALUE\n`, where the length counts itself. */
 function record(key: string, value: string): string {
   const rest = Buffer.byteLength(` ${key}=${value}\n`);
   let length = rest;

@@ -81,7 +81,10 @@ function bundle(entries: readonly Entry[]): string {
     .join("");
 }
 
-/** Programs are linked against libraries in /lib, which Debian has moved. */
+/**
+ * The image's basic folders and links. Programs are linked against libraries in /lib, which Debian has moved, so that
+ * needs a link.
+ */
 const skeleton = (architecture: Architecture): readonly Entry[] => [
   folder("tmp", 0o1777),
   folder("usr/bin"),

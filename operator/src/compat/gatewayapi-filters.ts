@@ -18,7 +18,10 @@ export const createFilterServers = (graph: Graph, filters: Table<HTTPFilter>): T
     },
   });
 
-/** With `guards`, only `forwardAuth` and these filters of Envoy count. */
+/**
+ * Whether an HTTPFilter is meant as a guard, with the released signature. With `guards`, only `forwardAuth` and these
+ * filters of Envoy count.
+ */
 export const isMeantToGuard = (spec: HTTPFilterSpec, guards?: readonly string[]): boolean =>
   guards
     ? spec.forwardAuth !== undefined || namesMeantBy(spec).some((name) => guards.includes(name))

@@ -15,7 +15,7 @@ export {
   validateMeshConfig as judgeMeshConfig,
 } from "../gatewayapi/index.ts";
 
-/** The filters of its virtual hosts also have the shape of earlier releases. */
+/** Creates a translation as earlier releases did, with the filters of its virtual hosts in their earlier shape. */
 export function createTranslation(graph: Graph, inputs: Inputs) {
   const translation = translate(graph, inputs);
   return { ...translation, ir: convertIr(graph, translation.ir, withKind) };

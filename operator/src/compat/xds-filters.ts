@@ -53,7 +53,7 @@ export const openBackendPlaces = open([...earlierSlots.first, ...earlierSlots.la
 export const limitsOf = (host: HostWith<EitherFilter>, layout: Layout = earlierLayout): readonly Limit[] =>
   limitsInLayout(convertHost(host, currentFilterOf), layout);
 
-/** Also accepts a filter in the shape of earlier releases. */
+/** Builds a filter, and also accepts one in the shape of earlier releases. */
 export const buildRequestFilter = (
   filter: Parameters<typeof currentFilterOf>[0] & { readonly kind?: string },
 ): ReturnType<typeof build> => build(currentFilterOf(filter));

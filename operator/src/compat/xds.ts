@@ -18,7 +18,10 @@ export type { NeutralConfig };
 /** @deprecated Has no effect: the filter chain has no entry for each filter. */
 export type XdsOptions = { readonly neutralConfig?: NeutralConfig };
 
-/** Also accepts `XdsOptions` as its third argument, and filters in the shape of earlier releases. */
+/**
+ * Creates the xDS tables. It also accepts `XdsOptions` as its third argument, and filters in the shape of earlier
+ * releases.
+ */
 export function createXdsTables(
   graph: Graph,
   ir: IrWith<EitherFilter>,
@@ -33,6 +36,6 @@ export function createXdsTables(
 
 type AfterHost = Parameters<typeof buildHost> extends [unknown, ...infer Rest] ? Rest : never;
 
-/** Also accepts filters in the shape of earlier releases. */
+/** Builds a virtual host, and also accepts filters in the shape of earlier releases. */
 export const buildVirtualHost = (host: HostWith<EitherFilter>, ...rest: AfterHost): ReturnType<typeof buildHost> =>
   buildHost(convertHost(host, currentFilterOf), ...rest);

@@ -15,7 +15,7 @@ export type BackendObject = { readonly kind: BackendKind; readonly key: string }
 
 type KindRef = { readonly group?: string; readonly kind?: string };
 
-/** Undefined if the reference is not to a backend. */
+/** The kind of backend that a reference names; undefined if it names none. */
 export const backendKindOf = ({ group = "", kind = "Service" }: KindRef): BackendKind | undefined =>
   backendKinds.find((each) => each === kind && storedKinds[each].group === group);
 
@@ -33,7 +33,7 @@ export function targetedBackend(ref: KindRef & { readonly name: string }, namesp
   return kind && formatBackendName({ kind, key: objectKey(namespace, ref.name) });
 }
 
-/** `Service shop/cart`. */
+/** Names a backend for messages, such as `Service shop/cart`. */
 export function describeBackend(name: string): string {
   const { kind, key } = parseBackendName(name);
   return `${kind} ${key}`;

@@ -2,7 +2,7 @@ import { cutMessage } from "./messages.ts";
 import { describeProblem, describeProblems, partsOf, type Problem } from "./problem.ts";
 import type { DesiredCondition } from "./views.ts";
 
-/** `told` is additional information: a sentence, or warnings. */
+/** A condition that is true. `told` becomes its message: a sentence, or warnings. */
 export const isTrue = (type: string, reason: string, told: string | readonly Problem[] = ""): DesiredCondition => ({
   type,
   status: "True",

@@ -3,7 +3,10 @@ import { decodeLeniently } from "@gatewright/crd-types/text";
 
 type Entries = Readonly<Record<string, string>>;
 
-/** A Secret from a file may still have `stringData`. kubectl puts files that are not UTF-8 into a ConfigMap's `binaryData`. */
+/**
+ * The entries of a Secret or ConfigMap, plain and in base64. A Secret from a file may still have `stringData`. kubectl
+ * puts files that are not UTF-8 into a ConfigMap's `binaryData`.
+ */
 const partsOf = (object: Secret | ConfigMap): { readonly plain: Entries; readonly base64: Entries } =>
   object.kind === "ConfigMap"
     ? { plain: object.data ?? {}, base64: object.binaryData ?? {} }

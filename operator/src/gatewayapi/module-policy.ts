@@ -7,7 +7,10 @@ import type { ModulePolicy } from "../modules/index.ts";
 const assumedEnvoyVersion = "1.40";
 const defaultMaxBytes = 64 * 1024 * 1024;
 
-/** Earlier releases stored `Agent` as the default; that must not add a sidecar where modules are off. */
+/**
+ * How a class delivers modules. Earlier releases stored `Agent` as the default; that must not add a sidecar where
+ * modules are off.
+ */
 export function deliveryOf(mesh: MeshConfig | undefined): ModulePolicy["delivery"] {
   const { enabled, delivery } = mesh?.spec?.modules ?? {};
   return enabled === true && delivery === "Agent" ? "Agent" : "Mirror";

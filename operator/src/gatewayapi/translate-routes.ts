@@ -53,15 +53,15 @@ export type RouteSide = RouteTables & {
   readonly failover: Failover;
   readonly enrolledPods: EnrolledPods;
   readonly receivers: Receivers;
-  /** By Service key. */
+  /** Keyed by Service key. */
   readonly serviceFilters: Table<ServiceFilters>;
-  /** By `routeKey`, for those that refer to a Gateway of ours. */
+  /** Keyed by `routeKey`, for those that refer to a Gateway of ours. */
   readonly rules: Table<RulesView>;
   /** Keys of the backends that each route refers to, by `routeKey`. */
   readonly backendsOfRoute: Table<readonly string[]>;
-  /** By BackendTLSPolicy key. */
+  /** Keyed by BackendTLSPolicy key. */
   readonly tlsPolicies: Table<BackendTlsView>;
-  /** By HTTPFilter key. */
+  /** Keyed by HTTPFilter key. */
   readonly filters: Table<FilterView>;
   readonly virtualHosts: Table<VirtualHost>;
   readonly clusters: Table<Cluster>;
@@ -75,7 +75,7 @@ export type RouteSources = {
   readonly mesh: Table<MeshView>;
   readonly enrolments?: Enrolments;
   readonly routeObjects: RouteObjects;
-  /** By HTTPFilter key. */
+  /** Keyed by HTTPFilter key. */
   readonly filters: Table<FilterView>;
   /** The keys of the backends that each HTTPFilter calls. */
   readonly filterServers?: Table<readonly string[]>;

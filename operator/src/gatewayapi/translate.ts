@@ -121,44 +121,44 @@ import type {
 export type Translation = {
   readonly ir: Ir;
   readonly extensionPlans: ExtensionPlans;
-  /** By HTTPFilter key. */
+  /** Keyed by HTTPFilter key. */
   readonly providerOrders: Table<readonly ProviderOrder[]>;
   /** By the name of the class. Programs of earlier releases build a translation without it. */
   readonly databaseOrders?: Table<readonly DatabaseOrder[]>;
   readonly sitesSelectedBy: Extensions["selectedBy"];
-  /** By `statusKey`. */
+  /** Keyed by `statusKey`. */
   readonly statuses: Table<DesiredStatus>;
-  /** By name; only classes of ours. */
+  /** Keyed by name; only classes of ours. */
   readonly classes: Table<ClassView>;
-  /** By Gateway key; only Gateways of ours. */
+  /** Keyed by Gateway key; only Gateways of ours. */
   readonly gateways: Table<GatewayView>;
-  /** By Gateway key: Gateways whose class does not exist, so that their controller is unknown. */
+  /** Keyed by Gateway key: Gateways whose class does not exist, so that their controller is unknown. */
   readonly unclaimed: Table<true>;
-  /** By Gateway key: our Gateways that lack valid parameters. They are not served, and their objects are kept. */
+  /** Keyed by Gateway key: our Gateways that lack valid parameters. They are not served, and their objects are kept. */
   readonly waiting: Table<true>;
-  /** By `parentKey`. */
+  /** Keyed by `parentKey`. */
   readonly listenerGroups: Table<ListenerGroup>;
-  /** By `routeKey`. */
+  /** Keyed by `routeKey`. */
   readonly attachments: Table<AttachmentView>;
-  /** By `routeKey`, for routes with a parent of ours. */
+  /** Keyed by `routeKey`, for routes with a parent of ours. */
   readonly rules: Table<RulesView>;
-  /** By HTTPFilter key. */
+  /** Keyed by HTTPFilter key. */
   readonly filters: Table<FilterView>;
-  /** By Gateway key. */
+  /** Keyed by Gateway key. */
   readonly classFilters: Table<ClassFilters>;
   /**
    * The client settings of each Gateway, by its key, unless all settings have their defaults. It is optional because
    * programs of earlier releases build a translation without it.
    */
   readonly clientSettings?: Table<ClientSettings>;
-  /** By BackendTLSPolicy key. */
+  /** Keyed by BackendTLSPolicy key. */
   readonly tlsPolicies: Table<BackendTlsView>;
   /** The mesh's settings. Read them with `meshSettingsOf`. */
   readonly mesh: Table<MeshView>;
   readonly enrolments: Enrolments;
   /** What each node needs for mTLS, by its name. */
   readonly meshNodes: Table<MeshNode>;
-  /** By name; only ours. */
+  /** Keyed by name; only ours. */
   readonly xmeshes: Table<XMeshView>;
   /** The times at which statuses change without an edit, in milliseconds. */
   readonly deadlines: Table<number>;
@@ -254,7 +254,7 @@ export function createGatewaySide(
   Required<CertificateTables> &
   RouteSources & {
     readonly backendLimits: Table<BackendLimits, GatewayKey>;
-    /** By ListenerSet key. */
+    /** Keyed by ListenerSet key. */
     readonly listenerSets: Table<ListenerSetView>;
     readonly servicePolicies: ServicePolicies;
     readonly backendTraffic: BackendTrafficPolicies;

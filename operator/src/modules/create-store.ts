@@ -160,7 +160,7 @@ const toReady = (module: ObtainedModule, { wanted, policyId }: Slot): ReadyModul
 const isTrusted = ({ verifiedUnder }: Pick<ReadyModule, "verifiedUnder">, slot: Slot | undefined): boolean =>
   slot?.policyId === undefined || slot.policyId === verifiedUnder;
 
-/** Equal for requests that can share a download. */
+/** A key that is equal for requests that can share a download. */
 function identityOf({ request, policy }: WantedModule): string {
   const { requester: _, pullSecret, revision, ...rest } = request;
   // Under `Always`, a change of the extension triggers a new pull, unless a hash pins the content.

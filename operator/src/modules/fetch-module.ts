@@ -49,7 +49,7 @@ export type Fetched = { readonly signer: Signer | undefined } & (
       readonly sha256: string;
       /** Hex digits of the digests under which it came. */
       readonly digests: readonly string[];
-      /** Its metadata from outside the file. */
+      /** The version of Envoy that the module's metadata claims, outside of the file itself. */
       readonly claim: VersionClaim | undefined;
     }
   /** The caller already has the module of the image with these digests, so nothing was downloaded. */
@@ -211,7 +211,7 @@ async function downloadLayer(
     );
 }
 
-/** The metadata may be enough to reject it before a large download. */
+/** Throws if a module's metadata names another version of Envoy. That can spare a large download. */
 function expectVersion(claim: VersionClaim | undefined, { envoyVersion, enforceEnvoyVersion }: ModulePolicy): void {
   const running = parseEnvoyVersion(envoyVersion);
   const problem = claim && running && claimProblem(claim, running);

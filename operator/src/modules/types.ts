@@ -50,7 +50,7 @@ export type WantedModule = {
    * keeps its own configuration until the new code is ready.
    */
   readonly settings?: string;
-  /** It refuses or authenticates requests, so traffic must not pass while its file is late. */
+  /** Whether the module refuses or authenticates requests, so that traffic must not pass while its file is late. */
   readonly isGuard?: boolean;
   /** Keys of the configurations that use the module. Only their Envoys may download it. */
   readonly proxies?: readonly string[];
@@ -65,7 +65,7 @@ export type WantedModule = {
   };
   /** How long a new build or configuration runs on one Envoy of a Gateway before the others get it. */
   readonly firstEnvoyMs?: number;
-  /** It is fetched for a trial; the proxies do not get it. */
+  /** Whether the module is fetched only for a trial, and the proxies do not get it. */
   readonly isCandidate?: boolean;
   /** The clusters that the code may call. */
   readonly callouts?: readonly string[];
@@ -188,9 +188,9 @@ export type ReadyModule = {
 
 /** Where Envoy gets the file. */
 export type ModuleSource =
-  /** In the cache of this process. */
+  /** Envoy reads the file from the cache of this process. */
   | { readonly kind: "file"; readonly path: string }
-  /** From the operator's mirror, through a cluster of Envoy's bootstrap. */
+  /** Envoy downloads the file from the operator's mirror, through a cluster of its bootstrap. */
   | { readonly kind: "http"; readonly url: string; readonly cluster: string };
 
 export const failureReasons = [
@@ -213,7 +213,7 @@ export const failureReasons = [
   "TooLarge",
   // An address or scheme that modules may not come from.
   "Forbidden",
-  // What the Envoy of a trial did.
+  // This reason and the next ones say what happened to the Envoy of a trial.
   "Rejected",
   "Crashed",
   "TimedOut",

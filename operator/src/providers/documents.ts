@@ -54,7 +54,9 @@ function formatKey(key: Fields): string | undefined {
   }
 }
 
-/** https://openid.net/specs/openid-connect-discovery-1_0.html#ProviderConfig */
+/**
+ * The URL of an issuer's discovery document: https://openid.net/specs/openid-connect-discovery-1_0.html#ProviderConfig
+ */
 export const discoveryUrlOf = (issuer: string): string =>
   `${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`;
 

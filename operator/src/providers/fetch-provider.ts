@@ -75,7 +75,10 @@ function viaOf({ service, servers, tls }: NonNullable<ProviderOrder["backend"]>,
   };
 }
 
-/** As in Envoy, only subject alternative names count. Node escapes the commas within them. */
+/**
+ * Whether a certificate has one of the expected names. As in Envoy, only subject alternative names count. Node escapes
+ * the commas within them.
+ */
 function hasName(certificate: PeerCertificate, { subjectAltNames }: UpstreamTls): boolean {
   const names = certificate.subjectaltname?.split(", ") ?? [];
   return subjectAltNames.some(({ kind, value }) =>

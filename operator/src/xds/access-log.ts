@@ -91,10 +91,10 @@ const textFormat = (format: string) => {
   return { case: "textFormatSource", value: { specifier: { case: "inlineString", value: inlineString } } } as const;
 };
 
-/** Equal configuration must give equal bytes. */
+/** Sorts the members, because equal configuration must give equal bytes. */
 const sorted = (members: NonNullable<AccessLog["json"]>) =>
   Object.entries(members).toSorted(([left], [right]) => compareText(left, right));
 
-/** Envoy adds the newline. */
+/** The format for JSON lines. Envoy adds the newline. */
 const jsonFormat = (members: NonNullable<AccessLog["json"]>) =>
   ({ case: "jsonFormat", value: Object.fromEntries(sorted(members)) }) as const;

@@ -52,7 +52,7 @@ export type BootstrapOptions = {
   readonly containerMemory?: { readonly runtimeKey: string; readonly heapShare: number };
 };
 
-/** What `envoy -c` starts with: everything else comes over ADS. JSON. */
+/** The bootstrap configuration, as JSON for `envoy -c`. Everything else comes over ADS. */
 export function buildBootstrap(options: BootstrapOptions): JsonObject {
   return readableMessage(messageToJson(BootstrapSchema, addProviderCalls(create(BootstrapSchema, bootstrap(options)))));
 }
@@ -219,7 +219,10 @@ function address(location: SocketLocation): Init<typeof AddressSchema> {
   return { address: { case: "socketAddress", value: { address: location.address, portSpecifier } } };
 }
 
-/** https://www.envoyproxy.io/docs/envoy/latest/configuration/operations/overload_manager/overload_manager */
+/**
+ * Envoy's limits of connections and memory:
+ * https://www.envoyproxy.io/docs/envoy/latest/configuration/operations/overload_manager/overload_manager
+ */
 function overload({
   maxConnections = 50_000,
   maxHeapBytes = defaultHeapBytes,

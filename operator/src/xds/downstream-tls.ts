@@ -17,7 +17,7 @@ export function downstreamTlsSocket(...terms: Terms) {
   return { name: "envoy.transport_sockets.tls", configType: { case: "typedConfig", value } } as const;
 }
 
-/** QUIC always uses TLS 1.3. */
+/** The transport socket for QUIC. It has no settings for versions, since QUIC always uses TLS 1.3. */
 export function downstreamQuicSocket(...[{ certificates, clients }, hasSecret]: Terms) {
   const value = packAny(QuicDownstreamTransportSchema, {
     downstreamTlsContext: contextOf({ certificates, alpnProtocols: ["h3"], ...(clients && { clients }) }, hasSecret),

@@ -55,7 +55,7 @@ function chainViolations(chain: ListenerChain, { hasSecret }: ChainContext): rea
   return details;
 }
 
-/** Envoy compares server names in lower case and rejects duplicates. */
+/** The server names of a chain, in lower case and each once, because Envoy compares them so and rejects duplicates. */
 const serverNamesOf = ({ serverNames }: FilterChain): readonly string[] => [
   ...new Set(serverNames.map((name) => name.toLowerCase())),
 ];

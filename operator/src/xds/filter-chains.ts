@@ -51,7 +51,7 @@ export function createFilterChains(graph: Graph, listeners: Table<Listener>, con
   });
 }
 
-/** Listener keys contain no spaces. */
+/** The key of a filter chain. A space separates its parts, since listener keys contain none. */
 export const chainKey = (listener: string, name: string): string => `${listener} ${name}`;
 
 function parseChainKey(key: string): { readonly listener: string; readonly name: string } {

@@ -5,9 +5,9 @@ import { buildTokenCluster } from "./provider-calls.ts";
 import type { Encoded } from "./resource.ts";
 
 export type FilterSecrets = {
-  /** By name. */
+  /** Keyed by name. */
   readonly values: Table<Sensitive>;
-  /** By `useKey(proxy, name)`. */
+  /** Keyed by `useKey(proxy, name)`. */
   readonly uses: Table<unknown>;
 };
 

@@ -9,7 +9,10 @@ import { type Init, packAny } from "../core/proto/index.ts";
 type Settings = Init<typeof HttpConnectionManagerSchema>;
 type Mutation = Init<typeof MutationSchema>;
 
-/** Envoy's own `remove` first builds an index of all headers, which costs more than one pass over them. */
+/**
+ * Removes a header by a matcher. Envoy's own `remove` first builds an index of all headers, which costs more than one
+ * pass over them.
+ */
 const remove = (value: string): Mutation => ({
   action: { case: "removeOnMatch", value: { keyMatcher: { matchPattern: { case: "exact", value } } } },
 });

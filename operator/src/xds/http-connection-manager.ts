@@ -44,7 +44,10 @@ export type HttpOptions = {
   readonly validation?: ClientValidation;
 };
 
-/** Settings are Envoy's for an edge proxy unless a comment says otherwise: https://www.envoyproxy.io/docs/envoy/latest/configuration/best_practices/edge */
+/**
+ * Builds the connection manager of a chain. Its settings are those that Envoy recommends for an edge proxy, unless a
+ * comment says otherwise: https://www.envoyproxy.io/docs/envoy/latest/configuration/best_practices/edge
+ */
 export function buildHttpConnectionManager(http: HttpConnectionManager, options: HttpOptions): Message {
   const { statPrefix, routeTable, accessLog, clients = {}, isFromTrusted, isReceiver } = options;
   const maxHeadersKibibytes = clients.maxHeadersKibibytes ?? maxHeaders.kibibytes;

@@ -86,7 +86,10 @@ function drainRoute(hook: DrainHook): Init<typeof RouteSchema> {
   };
 }
 
-/** Both act only on routes that configure them: first the call, then the delay. */
+/**
+ * The two filters that drain Envoy: a script makes the call, and a fault filter then delays the answer. Both act only
+ * on routes that configure them.
+ */
 const drainFilters = () => [
   { name: luaFilter, configType: { case: "typedConfig", value: packAny(LuaSchema, {}) } } as const,
   { name: faultFilter, configType: { case: "typedConfig", value: packAny(HTTPFaultSchema, {}) } } as const,

@@ -38,7 +38,7 @@ const fields = {
   time: "%START_TIME%",
   method: "%REQ(:METHOD)%",
   host: "%REQ(X-ENVOY-ORIGINAL-HOST?:AUTHORITY):260%",
-  // A query may hold credentials.
+  // The path without the query, which may hold credentials.
   path: "%PATH(NQ:ORIG_OR_PATH):2000%",
   status: "%RESPONSE_CODE%",
   route: "%ROUTE_NAME%",
@@ -51,7 +51,8 @@ const fields = {
 };
 
 /**
- * Unlike a route's `stat_prefix`, this also counts what Envoy answers itself, and only routes in use take memory.
+ * The access logger that counts requests by route. Unlike a route's `stat_prefix`, this also counts what Envoy answers
+ * itself, and only routes in use take memory.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/api-v3/extensions/access_loggers/stats/v3/stats.proto
  */
 function counters(): Init<typeof AccessLogSchema> {

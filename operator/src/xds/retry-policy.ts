@@ -6,7 +6,7 @@ import { type Init, packAny } from "../core/proto/index.ts";
 
 type PolicyInit = Init<typeof RetryPolicySchema>;
 
-/** No endpoint has seen the request, so a retry is safe for any method. */
+/** The failures after which no endpoint has seen the request, so that a retry is safe for any method. */
 const unseen = ["connect-failure", "refused-stream", "reset-before-request"];
 
 /** The API treats gRPC's UNAVAILABLE as a rejection before the backend has started processing. */

@@ -209,7 +209,9 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
   };
 }
 
-/** Undefined if the proxy can share its clusters with others. */
+/**
+ * A proxy's own settings for its clusters. Undefined if it has none, and so can share its clusters with other proxies.
+ */
 function backendSettingsOf({ backendIdleTimeoutMs: idleTimeoutMs, clients }: Proxy): BackendSettings | undefined {
   const timeout = idleTimeoutMs === undefined ? undefined : { idleTimeoutMs };
   return clients?.keepsHeaderCase ? { ...timeout, keepsHeaderCase: true } : timeout;

@@ -16,7 +16,10 @@ import { type Init, packAny } from "../core/proto/index.ts";
 
 type ProxyInit = Init<typeof TcpProxySchema>;
 
-/** No cluster can have this name. Envoy closes connections that are sent to it. */
+/**
+ * The cluster for an unresolved backend. No real cluster can have this name, so Envoy closes the connections that are
+ * sent to it.
+ */
 const nowhere = "unresolved-backend";
 
 const backoffOptions = { baseInterval: durationFromMs(5), maxInterval: durationFromMs(200) };

@@ -47,8 +47,8 @@ const noLimits = {
 };
 
 /**
- * With `budget_interval`, Envoy would compare the retries in progress with all requests of the interval, and hardly ever reach the limit.
- * docs/adr/0060-other-kinds-of-backends.md
+ * Builds a retry budget. It has no `budget_interval`, with which Envoy would compare the retries in progress with all
+ * requests of the interval, and hardly ever reach the limit. docs/adr/0060-other-kinds-of-backends.md
  */
 const buildBudget = ({ percent, minRetries }: RetryBudget) => ({
   retryBudget: { budgetPercent: { value: percent }, minRetryConcurrency: minRetries },

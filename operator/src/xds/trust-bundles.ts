@@ -5,7 +5,7 @@ import { trustBundleName } from "./trust-bundle.ts";
 export type TrustBundles = {
   /** CA certificates in PEM, by `trustBundleName`. */
   readonly bundles: Table<string>;
-  /** By `useKey(proxy, name)`. */
+  /** Keyed by `useKey(proxy, name)`. */
   readonly uses: readonly Table<unknown>[];
 };
 

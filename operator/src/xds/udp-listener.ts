@@ -11,7 +11,10 @@ import { boundAddress } from "./bound-address.ts";
 import { buildAccessLog } from "./access-log.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 
-/** No cluster can have this name. Envoy drops datagrams that are sent to it. */
+/**
+ * The cluster for an unresolved backend. No real cluster can have this name, so Envoy drops the datagrams that are sent
+ * to it.
+ */
 const nowhere = "unresolved-backend";
 
 /** The largest datagram that there can be. By default Envoy drops those above 1,500 bytes. */
@@ -33,7 +36,7 @@ export const overQuic = ({ bind }: Listener): Init<typeof ListenerSchema> => ({
   },
 });
 
-/** UDP listeners have no filter chains: one listener filter handles all datagrams. */
+/** Builds a listener for UDP. It has no filter chains: one listener filter handles all datagrams. */
 export function buildUdpListener({ name, bind, accessLog }: Listener, { cluster = nowhere }: UdpProxy): Message {
   const action = { name: "route", typedConfig: packAny(RouteSchema, { cluster }) };
   const proxy = packAny(UdpProxyConfigSchema, {

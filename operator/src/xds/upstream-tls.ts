@@ -12,7 +12,7 @@ import { validatedBy } from "./trust-bundle.ts";
 /** The path of the `ca-certificates` bundle on Debian and its derivatives. */
 const systemTrust = { specifier: { case: "filename", value: "/etc/ssl/certs/ca-certificates.crt" } } as const;
 
-/** As a client, Envoy offers nothing above 1.2 by default. */
+/** The versions of TLS for backends. As a client, Envoy offers nothing above 1.2 by default. */
 const protocols = { tlsMinimumProtocolVersion: TlsProtocol.TLSv1_2, tlsMaximumProtocolVersion: TlsProtocol.TLSv1_3 };
 
 /** TLS to a backend. */
@@ -48,7 +48,10 @@ const nameMatcher = ({
   matcher: { matchPattern: kind === "dns" && value.startsWith("*.") ? anyLabel(value) : { case: "exact", value } },
 });
 
-/** As in a certificate, `*` matches one label. Envoy would take it literally. */
+/**
+ * Turns a wildcard name into a pattern in which `*` matches one label, as in a certificate. Envoy would take it
+ * literally.
+ */
 const anyLabel = (wildcard: string) =>
   ({
     case: "safeRegex",

@@ -22,7 +22,10 @@ const maxCodePoint = 0x10ffff;
 
 const properties = new Map<string, RegExp>();
 
-/** Cached, because each costs a fraction of a millisecond. Undefined for an unknown name. */
+/**
+ * The pattern for a Unicode property; undefined for an unknown name. It is cached, because each costs a fraction of a
+ * millisecond.
+ */
 function propertyOf(name: string): RegExp | undefined {
   const known = properties.get(name);
   if (known !== undefined) return known;
@@ -108,7 +111,7 @@ export function parsePattern(source: string): Pattern {
     return { min, max };
   }
 
-  /** Undefined for `(?i)`, which only sets flags. */
+  /** Reads one atom of the pattern. Returns undefined for `(?i)`, which only sets flags. */
   function readAtom(): Pattern | undefined {
     const char = next();
     switch (char) {

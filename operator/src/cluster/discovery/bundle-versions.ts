@@ -8,7 +8,7 @@ const isOfGatewayApi = (name: string): boolean => /\.gateway\.networking\.(x-)?k
 
 const { oldest, newest } = supportedReleases.gatewayApi;
 
-/** Release candidates are not. */
+/** Whether we support this release of the Gateway API. Release candidates never count. */
 const isSupported = (version: string): boolean =>
   /^v\d+\.\d+\.\d+$/.test(version) && compareReleases(version, oldest) >= 0 && compareReleases(version, newest) <= 0;
 

@@ -23,7 +23,7 @@ export type DiscoveryOptions = {
   /** How often to probe, with 10 % jitter. Default: 30,000. */
   readonly intervalMs?: number;
   readonly clock?: Clock;
-  /** In [0, 1). */
+  /** A source of random numbers in [0, 1). */
   readonly random?: () => number;
 };
 

@@ -5,7 +5,7 @@ import { imageUser, needsRoot, unprivileged } from "./security.ts";
 /** A ResourceQuota admits only pods whose containers all have requests. */
 const defaultRequests = { cpu: "10m", memory: "32Mi" } as const;
 
-/** A quantity may be written as a number. */
+/** Converts quantities to text, since they may be written as numbers. */
 const asTexts = (amounts: Readonly<Record<string, string | number>>) =>
   Object.fromEntries(Object.entries(amounts).map(([name, amount]) => [name, String(amount)]));
 

@@ -5,7 +5,10 @@ import { networkOf } from "./network.ts";
 /** The user of our image, and of Envoy's default image. */
 export const imageUser = 65_532;
 
-/** In the host's network a pod cannot lower the first unprivileged port, and Kubernetes grants capabilities only to root. */
+/**
+ * Whether Envoy must run as root to bind a port below 1024. In the host's network a pod cannot lower the first
+ * unprivileged port, and Kubernetes grants capabilities only to root.
+ */
 export const needsRoot = (proxy: Proxy): boolean =>
   networkOf(proxy) === "Host" && proxy.ports.some(({ port }) => port < 1024);
 

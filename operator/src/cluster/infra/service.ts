@@ -13,7 +13,8 @@ export type ProxyService = {
   readonly spec: ServiceSpec;
   readonly annotations?: Readonly<Record<string, string>>;
   /**
-   * `requestKey` of the address that the Service exists for. The Gateway works without it if the cluster rejects it.
+   * The `requestKey` of the address that this Service exists for. If the cluster rejects the Service, the Gateway still
+   * works without that address.
    */
   readonly request?: string;
 };
@@ -78,7 +79,10 @@ const isUdp = ({ protocol }: ProxyPort): boolean => protocol === "UDP";
 
 const splitsUdp = ({ deployment, ports }: Proxy): boolean => deployment.service?.udp !== undefined && ports.some(isUdp);
 
-/** UDP keeps its Service and address when TCP listeners come and go. */
+/**
+ * The Services for one address. If UDP has a Service of its own, it keeps that Service and its address when TCP
+ * listeners come and go.
+ */
 function servicesFor(proxy: Proxy, planned: Planned): readonly ProxyService[] {
   const { what, type, request } = planned;
   const { annotations, udp } = proxy.deployment.service ?? {};

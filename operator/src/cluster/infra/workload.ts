@@ -24,7 +24,10 @@ export const daemonSetSpec = (proxy: Proxy, settings: InfraSettings): DaemonSetS
   updateStrategy: strategyOf(proxy),
 });
 
-/** Both kinds have the same selector, so the Service has the pods of both while one replaces the other. */
+/**
+ * The part of the spec that a Deployment and a DaemonSet share. Both kinds have the same selector, so the Service has
+ * the pods of both while one replaces the other.
+ */
 function commonSpec(proxy: Proxy, settings: InfraSettings) {
   const { minReadySeconds = 0 } = proxy.deployment;
   return {
@@ -35,7 +38,7 @@ function commonSpec(proxy: Proxy, settings: InfraSettings) {
   };
 }
 
-/** A new pod cannot start on a node while the old one has its ports. */
+/** How pods are replaced. On the ports of nodes, a new pod cannot start while the old one has those ports. */
 const strategyOf = (proxy: Proxy) =>
   ({
     type: "RollingUpdate",

@@ -161,7 +161,10 @@ export function createHttpApiServer({ server, credentials, logger }: HttpApiServ
   };
 }
 
-/** Otherwise the agent parses the certificates for each connection, and copies them into a key for each request. */
+/**
+ * Gives the agent a ready secure context. Otherwise the agent parses the certificates for each connection, and copies
+ * them into a key for each request.
+ */
 const withContext = ({ ca, cert, key, ...others }: TlsSettings): https.AgentOptions => ({
   ...others,
   secureContext: createSecureContext({ ca, cert, key }),

@@ -79,13 +79,19 @@ async function readOwn({
   };
 }
 
-/** Inline data wins over a file. The result is in base64, in UTF-8, and without indentation, which OpenSSL does not accept. */
+/**
+ * Reads a certificate or key of a kubeconfig. Inline data wins over a file. The result is in base64, in UTF-8, and
+ * without indentation, which OpenSSL does not accept.
+ */
 async function readPem(file: string | undefined, data: string | undefined): Promise<string> {
   const text = data || !file ? textFrom(Buffer.from(data ?? "", "base64")) : await readText(file);
   return Buffer.from(text.replaceAll(/^[ \t]+/gm, "")).toString("base64");
 }
 
-/** The token file is rotated while we run, so it wins; the inline token is used if the file cannot be read. */
+/**
+ * The user's current token. The token file is rotated while we run, so it takes precedence; the inline token is used if
+ * the file cannot be read.
+ */
 async function newestToken({ token = "", tokenFile }: UserFields): Promise<string> {
   try {
     return tokenFile ? await readToken(tokenFile) : token;
@@ -129,7 +135,7 @@ function authorizationOf({ headers = {}, auth }: RequestOptions): Access["header
   return auth ? { authorization: `Basic ${Buffer.from(auth).toString("base64")}` } : {};
 }
 
-/** client-node knows only the user's name. */
+/** The headers for impersonation, apart from the user's name, which is all that client-node sends. */
 function impersonation({ as, "as-uid": uid, "as-groups": groups = [], "as-user-extra": extra = {} }: UserFields) {
   const more = Object.entries(extra).map(
     ([name, values]) => [`impersonate-extra-${encodeURIComponent(name)}`, values.map(onWire)] as const,
@@ -142,5 +148,5 @@ function impersonation({ as, "as-uid": uid, "as-groups": groups = [], "as-user-e
   };
 }
 
-/** Node writes one byte for each character of a header; API servers read UTF-8. */
+/** Encodes a header's value as UTF-8, which API servers read. Node writes one byte for each character. */
 const onWire = (text: string): string => Buffer.from(text).toString("latin1");

@@ -93,7 +93,7 @@ function faultOfCluster({ name, server, proxyUrl }: Cluster): string | undefined
   return undefined;
 }
 
-/** Contradictions that kubectl rejects, too. */
+/** Finds contradictions in a user's entry, which kubectl rejects too. */
 function faultOfUser(user: Chosen["user"]): string | undefined {
   const { "as-uid": uid, "as-groups": groups = [], "as-user-extra": extra = {} } = user;
   if (user.token && (user.username || user.password)) return "has a token and a password: only one is allowed";

@@ -33,7 +33,7 @@ export type ListWatchOptions = {
   /** Called when `isListed` or `trouble` of the state has changed. */
   readonly onState?: () => void;
   readonly clock?: Clock;
-  /** In [0, 1). */
+  /** A source of random numbers in [0, 1). */
   readonly random?: () => number;
   /** A watch that receives nothing for this time is restarted. Bookmarks arrive every minute. Default: 150,000. */
   readonly silenceMs?: number;
@@ -277,7 +277,10 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     }
   }
 
-  /** No pause after a long watch, but always one after a short attempt, whatever the server answered. */
+  /**
+   * How long to pause before the next attempt. There is no pause after a long watch, but always one after a short
+   * attempt, whatever the server answered.
+   */
   function pauseAfter(tookMs: number): number {
     if (tookMs >= shortMs) return 0;
     return sawSign ? minPauseMs : backoff.next();

@@ -37,7 +37,10 @@ export type Listing = {
 
 export type Page = { readonly objects: readonly RawObject[]; readonly isLast: boolean };
 
-/** `whole`: read everything at once, since a continue token can expire. */
+/**
+ * Tracks one list of a kind through its pages. With `whole`, it reads everything at once, since a continue token can
+ * expire.
+ */
 export function createListing(pageSize: PageSize, whole: boolean): Listing {
   const seen = new Set<string>();
   let resourceVersion: string | undefined;

@@ -15,7 +15,7 @@ export function parseSkippingManagedFields(text: string): unknown {
   });
   try {
     const parsed: unknown = JSON.parse(shorter);
-    // Otherwise a spec has a field of the same name, which must stay.
+    // If the numbers differ, we have also cut out a spec's field of the same name, which must stay.
     if (skipped === 0 || objectsIn(parsed).filter(wasSkipped).length === skipped) return parsed;
   } catch {
     // A bracket in a string has ended a match too early.

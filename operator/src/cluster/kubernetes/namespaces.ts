@@ -54,7 +54,7 @@ type Kind = {
   told: string;
 };
 
-/** `forbidden`: it is still listing, but nothing waits for it. */
+/** The state of one namespace. In the phase `forbidden` it is still being listed, but nothing waits for it. */
 type Member = { phase: "listing" | "forbidden" | "watched"; cancelGrace?: () => void };
 
 /** Follows the namespaces that are named or have a label. Their objects are read with the rights of each namespace. */

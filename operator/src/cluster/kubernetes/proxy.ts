@@ -19,7 +19,10 @@ export function proxyFor(server: URL, env: Env): string | undefined {
 
 const either = (env: Env, name: string): string | undefined => env[name] || env[name.toUpperCase()] || undefined;
 
-/** `*`, an address, a range, or a domain with its subdomains; addresses and domains may have a port. */
+/**
+ * Whether an entry of `NO_PROXY` covers a host. An entry is `*`, an address, a range, or a domain with its subdomains;
+ * addresses and domains may have a port.
+ */
 function covers(entry: string, host: string, port: string): boolean {
   if (entry === "*") return true;
   const [network = "", bits] = entry.split("/");

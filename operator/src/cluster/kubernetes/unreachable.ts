@@ -35,6 +35,9 @@ export function unreachable(address: string, error: unknown): ApiUnreachableErro
 const codeOf = (error: unknown): string | undefined =>
   error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : undefined;
 
-/** Node's message lists the names in the certificate; its other messages would only repeat the explanation. */
+/**
+ * The detail to add to our explanation of an error. Node's message is used only if it lists the names in the
+ * certificate; its others would repeat the explanation.
+ */
 const detail = (code: string | undefined, error: unknown): string =>
   code === "ERR_TLS_CERT_ALTNAME_INVALID" ? messageOf(error) : (code ?? "");

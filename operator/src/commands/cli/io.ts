@@ -44,7 +44,7 @@ export const exitCodes = {
   ok: 0,
   /** The command ran and found problems in its input. */
   problems: 1,
-  /** It could not run: wrong usage, nothing to read, no Envoy. */
+  /** The command could not run: wrong usage, nothing to read, or no Envoy. */
   failed: 2,
   /** `explain` or `doctor` met something that it cannot evaluate. */
   cannotSay: 3,

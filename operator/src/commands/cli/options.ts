@@ -29,7 +29,7 @@ export const wholeNumber =
     throw new InvalidArgumentError(`It must be a whole number from ${least} to ${most}.`);
   };
 
-/** `namespace/name`. */
+/** Parses an option of the form `namespace/name`. */
 export function objectName(text: string): string {
   if (/^[a-z0-9.-]+\/[a-z0-9.-]+$/.test(text)) return text;
   throw new InvalidArgumentError("It must be of the form namespace/name.");

@@ -58,7 +58,7 @@ async function connect(context: string, { kubeconfig }: CheckCommandOptions, io:
   throw new ClusterError(reached.message);
 }
 
-/** Undefined: there is no Envoy, and the reason was printed. */
+/** Runs the check with a real Envoy. Returns undefined if there is none, after it has printed the reason. */
 async function withEnvoy(inputs: readonly Input[], options: CheckOptions, io: Io) {
   const { resolveEnvoy, validateConfig } = await import("../../serve/envoy/index.ts");
   const envoy = await resolveEnvoy({ env: io.env, report: (line) => io.err(`${printable(line)}\n`) });

@@ -24,7 +24,7 @@ export type ImportOptions = ConvertOptions & {
 export const streamsHost = "tcp-udp";
 
 export type ImportedSite = Site & {
-  /** `namespace/name`. */
+  /** In the form `namespace/name`. */
   readonly gateway: string;
   readonly chosen: readonly Server[];
   readonly hasStreams: boolean;

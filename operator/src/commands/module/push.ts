@@ -43,7 +43,8 @@ export async function pushModule(image: string, files: readonly string[], option
 
   const { digest } = packed.root;
   tell(`pushed ${sign ? "and signed " : ""}${target}@${digest}`);
-  // With the digest, the extension keeps its code when the tag moves on. No one file's hash fits several processors.
+  // The URL has the digest, so the extension keeps its code when the tag moves. For several processors, `sha256` is the
+  // image's digest, since no single file's hash fits all.
   const source = {
     url: `oci://${target}@${digest}`,
     sha256: builds.length > 1 ? digest.replace("sha256:", "") : sha256,

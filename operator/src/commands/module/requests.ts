@@ -26,7 +26,7 @@ const properties = {
 };
 const schema: Schema = { type: "array", minItems: 1, items: { type: "object", properties } };
 
-/** Without a file there is one request, which must get any response. */
+/** Reads the requests of a test. Without a file there is one request, which must get any response. */
 export async function readRequests(stated: string | undefined, module: string): Promise<readonly TestRequest[]> {
   const file = await findYamlFile(stated, module, "requests.yaml");
   if (file === undefined) return [{}];

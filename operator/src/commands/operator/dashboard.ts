@@ -6,7 +6,7 @@ import type { Ground } from "./ground.ts";
 import { type OperatorOptions, StartError } from "./options.ts";
 import type { Pipeline } from "./parts/pipeline.ts";
 
-/** Undefined if the dashboard is off; then its code is not loaded. */
+/** Prepares the dashboard's server. If the dashboard is off, it returns undefined without loading its code. */
 export async function prepareDashboard(
   options: OperatorOptions,
   { api, namespace, identity }: Ground,

@@ -21,8 +21,8 @@ import type { SharedEntry } from "./rejection-document.ts";
 import type { RejectionSharingOptions } from "./rejection-sharing.ts";
 
 /**
- * Until it serves, a replica copies modules from the replicas behind the operator's Service. A rollout of the operator
- * therefore needs no registry.
+ * Creates the delivery of modules for an operator. Until it serves, a replica copies modules from the replicas behind
+ * the operator's Service. A rollout of the operator therefore needs no registry.
  */
 export function createOperatorDelivery(
   {
@@ -115,7 +115,10 @@ export const withSightings = (
   },
 });
 
-/** No proxy has this key, so earlier releases ignore the entry. A new value of `of` would make them reject the whole document. */
+/**
+ * The key of an entry that stands for a withdrawal. No proxy has this key, so earlier releases ignore the entry. A new
+ * value of `of` would make them reject the whole document.
+ */
 const withdrawn = "withdrawn";
 
 const withdrawalEntry = (withdrawal: object): SharedEntry => ({

@@ -28,7 +28,7 @@ export type RejectionDocument = {
   readonly leftOut: number;
 };
 
-/** The result does not depend on the order of the entries. */
+/** Encodes rejections for a ConfigMap. The result does not depend on the order of the entries. */
 export function encodeRejections(refusals: readonly SharedEntry[]): RejectionDocument {
   const texts = refusals
     .map(({ of, key, content, message }) => JSON.stringify({ of, key, content, message }))

@@ -9,7 +9,8 @@ export type AdminPorts = {
 };
 
 /**
- * Envoy's admin interface has a single address, which is our private socket, so connections to the ports are forwarded.
+ * Opens a TCP port for each Envoy's admin interface. That interface has a single address, our private socket, so
+ * connections to the port are forwarded there.
  */
 export function createAdminPorts(firstPort: number, logger: Logger): AdminPorts {
   const open = new Map<string, { readonly port: number; readonly server: Server; socketPath: string }>();

@@ -102,7 +102,10 @@ function describe(row: Row): string | undefined {
   }
 }
 
-/** Nothing is logged for a Gateway or ListenerSet that does not serve: its problems are logged instead. */
+/**
+ * Describes a Gateway or ListenerSet for the log. Returns undefined if it does not serve, since its problems are logged
+ * instead.
+ */
 function describeGateway(row: GatewayRow): string | undefined {
   const { isServing, listeners } = row;
   if (!isServing) return undefined;

@@ -6,7 +6,7 @@ import type { Host } from "./host.ts";
 
 /** A Gateway that needs an address. */
 export type Want = {
-  /** `namespace/name`. */
+  /** In the form `namespace/name`. */
   readonly key: string;
   /** The ports of its listeners. */
   readonly ports: readonly number[];
@@ -17,7 +17,7 @@ export type Spot =
   | {
       readonly kind: "placed";
       readonly address: string;
-      /** By the listener's port. */
+      /** Keyed by the listener's port. */
       readonly ports: ReadonlyMap<number, PortSpot>;
       readonly unusable: UnusableAddresses;
     }

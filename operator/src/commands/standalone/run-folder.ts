@@ -81,8 +81,8 @@ export type OutputPipe = {
 };
 
 /**
- * Envoy opens `/dev/stdout` again for access logs. That works with a named pipe, but not with the sockets that Node
- * gives its children.
+ * Opens a named pipe for Envoy's output. Envoy opens `/dev/stdout` again for access logs. That works with a named pipe,
+ * but not with the sockets that Node gives its children.
  */
 export async function openOutputPipe(
   folder: string,

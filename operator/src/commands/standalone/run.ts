@@ -57,7 +57,7 @@ export type StandaloneOptions = {
   readonly onEndRequest: (listener: () => void) => () => void;
 };
 
-/** `ended`: on request. `problems`: with `strict`, because there are problems. */
+/** How standalone mode has ended: `ended` on request, or `problems` if `strict` is set and there are problems. */
 export type StandaloneEnd =
   { readonly kind: "ended" | "problems" } | { readonly kind: "failed"; readonly message: string };
 
@@ -239,7 +239,7 @@ async function findObstacle(options: StandaloneOptions): Promise<string | undefi
   return await logObstacle(settings.accessLogPath);
 }
 
-/** Envoy rejects every listener whose log file it cannot write. */
+/** Says why the access log cannot be written, if so. Envoy rejects every listener whose log file it cannot write. */
 async function logObstacle(path: string | undefined): Promise<string | undefined> {
   if (path === undefined || path === "stdout") return undefined;
   try {
@@ -250,7 +250,9 @@ async function logObstacle(path: string | undefined): Promise<string | undefined
   }
 }
 
-/** Pipes and devices cannot be watched, and reading one may block forever. */
+/**
+ * Whether a path is a regular file or a folder. Pipes and devices cannot be watched, and reading one may block forever.
+ */
 function isFileOrFolder(path: string): boolean {
   const found = statSync(path, { throwIfNoEntry: false });
   return found !== undefined && (found.isFile() || found.isDirectory());
@@ -261,5 +263,5 @@ function isInside(path: string, folder: string): boolean {
   return way === "" || (!isAbsolute(way) && way.split(sep)[0] !== "..");
 }
 
-/** https://no-color.org */
+/** Whether the terminal gets colours: https://no-color.org */
 const wantsColor = (env: NodeJS.ProcessEnv): boolean => !env["NO_COLOR"] && env["TERM"] !== "dumb";

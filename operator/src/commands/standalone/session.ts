@@ -215,7 +215,9 @@ function updateAdminPorts(ports: AdminPorts | undefined, fleet: Fleet): void {
   ports?.update(new Map(paths));
 }
 
-/** Connections of Envoys are logged at debug level, because the table shows their state. */
+/**
+ * Turns a logger's info into debug messages. It is for the connections of Envoys, whose state the table already shows.
+ */
 const quietly = (logger: Logger): Logger => ({
   debug: (fields, message) => logger.debug(fields, message),
   info: (fields, message) => logger.debug(fields, message),

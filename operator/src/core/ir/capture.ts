@@ -54,7 +54,7 @@ export const passedOnChain = "passed on";
 export const capturedMetadata = "gatewright.node";
 
 export type CapturedPort = {
-  /** `namespace/name`. */
+  /** In the form `namespace/name`. */
   readonly service: string;
   readonly port: number;
 };

@@ -30,10 +30,10 @@ export type ClientSettings = {
   readonly certificateDetails?: readonly ("Subject" | "URI" | "DNS" | "Cert" | "Chain")[];
   /** The silence before TCP keepalive probes, in whole seconds. 0 disables them. */
   readonly keepaliveMs?: number;
-  /** In lower case, besides those that are always allowed. */
+  /** The protocols for upgrades besides those that are always allowed, in lower case. */
   readonly upgrades?: readonly string[];
   readonly allowsCustomMethods?: true;
-  /** For HTTP/1.0 requests without a host. */
+  /** The host to assume for HTTP/1.0 requests that have none. */
   readonly defaultHost?: string;
   readonly keepsHeaderCase?: true;
   readonly paths?: KeptSlashes;

@@ -2,7 +2,10 @@ import { compareText, isFields } from "../lib/index.ts";
 
 const maxBytes = 65_536;
 
-/** JSON with sorted keys, so that code gets the same text from a file and from a cluster. Empty without a configuration. */
+/**
+ * An extension's configuration as JSON with sorted keys, so that its code gets the same text from a file and from a
+ * cluster. Empty if there is none.
+ */
 export const configText = (config: unknown): string =>
   config === undefined
     ? ""

@@ -1,6 +1,6 @@
 declare const keyOf: unique symbol;
 
-/** `namespace/name`. The compiler distinguishes it from a `ConfigurationKey`; any other string may be one. */
+/** A Gateway's `namespace/name`. The compiler rejects a `ConfigurationKey` in its place, but accepts a plain string. */
 export type GatewayKey = string & { readonly [keyOf]?: "Gateway" };
 
 /**

@@ -2,7 +2,7 @@ import type { ConfigurationKey } from "./configuration.ts";
 
 // Keys of the IR's tables. No Kubernetes name, host or port contains `|`, so it separates their parts.
 
-/** UDP and TCP can use the same port number. */
+/** The key of a listener. It includes the transport, because UDP and TCP can use the same port number. */
 export const listenerKey = (proxy: ConfigurationKey, port: number, transport: "tcp" | "udp" | "quic" = "tcp"): string =>
   `${proxy}|${port}${transport === "tcp" ? "" : `|${transport}`}`;
 
@@ -13,7 +13,10 @@ export const parseListenerKey = (key: string): { readonly proxy: ConfigurationKe
   proxy: key.slice(0, key.indexOf("|")),
 });
 
-/** HTTP listeners of one port share a route table; each HTTPS listener has its own, chosen by SNI. */
+/**
+ * The key of a route table. HTTP listeners of one port share a route table; each HTTPS listener has its own, chosen by
+ * SNI.
+ */
 export const routeTableKey = (proxy: ConfigurationKey, port: number, httpsListener?: string): string =>
   httpsListener === undefined ? `${proxy}|${port}` : `${proxy}|${port}|${httpsListener}`;
 
@@ -73,11 +76,12 @@ export function parseUseKey(key: string): { readonly proxy: ConfigurationKey; re
 }
 
 /**
- * `node.cluster` of the Envoys that connect to an operator. Earlier operators do not know the suffix and reject the Envoy, which keeps its
- * configuration. They would send routes whose guards its filter chains ignore: docs/adr/0038-earlier-chains-keep-their-tables.md.
+ * The `node.cluster` with which Envoys connect to an operator. Earlier operators do not know the suffix, so they reject
+ * the Envoy, which keeps its configuration. That is intended: they would send routes whose guards its filter chains
+ * ignore (docs/adr/0038-earlier-chains-keep-their-tables.md).
  */
 export const nodeClusterOf = (key: ConfigurationKey): string => `${key}@shared-entries`;
 
-/** Envoys of earlier releases have another suffix, or none. */
+/** The inverse of `nodeClusterOf`. It also accepts Envoys of earlier releases, which have another suffix, or none. */
 export const configurationOfNodeCluster = (nodeCluster: string): ConfigurationKey =>
   nodeCluster.replace(/@(?:shared-entries|fixed-chains)$/, "");

@@ -20,7 +20,10 @@ export type Listener = {
   /** Empty for UDP. */
   readonly filterChains: readonly FilterChain[];
   readonly udp?: UdpProxy;
-  /** It serves HTTP/3. `beside` names the TCP listener of its port, whose extensions and statistics of requests it shares. */
+  /**
+   * Set if the listener serves HTTP/3. `beside` names the TCP listener of its port, whose extensions and statistics of
+   * requests it shares.
+   */
   readonly quic?: { readonly beside: string };
   readonly accessLog?: AccessLog;
   readonly clients?: ClientSettings;
@@ -34,7 +37,10 @@ export type Listener = {
   readonly awaits?: "briefly" | "long";
 };
 
-/** Envoy gives network filters no data of a QUIC connection. */
+/**
+ * Whether a listener has network extensions. These rule out HTTP/3, since Envoy gives network filters no data of a QUIC
+ * connection.
+ */
 export const hasNetworkExtensions = (extensions: Listener["extensions"] = []): boolean =>
   extensions.some(({ stage }) => stage === "network");
 

@@ -27,7 +27,7 @@ export type ProviderOrder = {
   /** Set if the discovery document is needed. */
   readonly issuer?: string;
   readonly keysUrl?: string;
-  /** In PEM, beside the public CAs. */
+  /** CAs to trust besides the public ones, in PEM. */
   readonly authorities?: string;
   /** All calls go to one of these servers. */
   readonly backend?: {
@@ -55,5 +55,5 @@ export type ProviderState = {
   readonly fetchedAtMs?: number;
 };
 
-/** Orders with the same key have the same state. */
+/** The key of an order's state. Orders with the same key share one state. */
 export const providerStateKey = ({ id, maxAgeMs }: ProviderOrder): string => `${id} ${maxAgeMs}`;

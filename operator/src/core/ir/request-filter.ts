@@ -27,7 +27,7 @@ export type RequestFilter<Config = unknown> = {
   readonly isOfStandby?: true;
   /** Set for a filter of a Service that has `valuesFrom` a Secret. */
   readonly hasSecrets?: true;
-  /** It runs before TrafficExtensions of phase AUTHZ. */
+  /** Set if the filter runs before TrafficExtensions of phase AUTHZ. */
   readonly isEarly?: true;
   /** The HTTPFilter that this filter comes from, if any. For a picker, it is the InferencePool. */
   readonly origin?: Origin;

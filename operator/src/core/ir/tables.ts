@@ -8,24 +8,24 @@ import type { TlsCertificate } from "./secret.ts";
 
 /** The IR: the output of translation and the input of the xDS builder. `…Uses` record which configurations need which shared entries. */
 export type Ir = {
-  /** By Gateway. */
+  /** Keyed by Gateway. */
   readonly proxies: Table<Proxy, GatewayKey>;
-  /** By `listenerKey`. */
+  /** Keyed by `listenerKey`. */
   readonly listeners: Table<Listener>;
-  /** By `routeTableKey`. */
+  /** Keyed by `routeTableKey`. */
   readonly routeTables: Table<RouteTable>;
-  /** By `virtualHostKey`. */
+  /** Keyed by `virtualHostKey`. */
   readonly virtualHosts: Table<VirtualHost>;
   /** Keys of virtual hosts by route table key. */
   readonly virtualHostsOf: Table<ReadonlySet<string>>;
-  /** By cluster name. */
+  /** Keyed by cluster name. */
   readonly clusters: Table<Cluster>;
-  /** By cluster name; only for clusters with EDS. */
+  /** Keyed by cluster name; only for clusters with EDS. */
   readonly endpoints: Table<Endpoints>;
-  /** By `useKey(proxy, cluster name)`; the members are keys of virtual hosts, or of listeners. */
+  /** Keyed by `useKey(proxy, cluster name)`; the members are keys of virtual hosts, or of listeners. */
   readonly clusterUses: Table<ReadonlySet<string>>;
-  /** By secret name. */
+  /** Keyed by secret name. */
   readonly secrets: Table<TlsCertificate>;
-  /** By `useKey(proxy, secret name)`; the members are keys of listeners, or of Gateways. */
+  /** Keyed by `useKey(proxy, secret name)`; the members are keys of listeners, or of Gateways. */
   readonly secretUses: Table<ReadonlySet<string>>;
 };

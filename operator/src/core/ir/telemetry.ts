@@ -49,7 +49,7 @@ export type Tracing = {
 
 /** Envoy counts and times requests by route. */
 export type Observation = {
-  /** It also writes a line for each request to this file, for the dashboard. */
+  /** If set, Envoy also writes a line for each request to this file, for the dashboard. */
   readonly logPath?: string;
   /** The Envoys of Gateways also send the lines of failed and slow requests to the operator, for the dashboard. */
   readonly logsToOperator?: true;

@@ -41,7 +41,7 @@ export type WasmCode = {
   readonly env: Readonly<Record<string, string>>;
   /** Variables that the plugin gets from Envoy's environment. */
   readonly hostEnv: readonly string[];
-  /** It comes from the root namespace. */
+  /** Whether the code comes from the root namespace, which gives it more rights. */
   readonly isPrivileged: boolean;
 };
 

@@ -52,7 +52,7 @@ function blockListOf(cidrs: readonly string[]): BlockList {
   return list;
 }
 
-/** https://www.rfc-editor.org/rfc/rfc3056#section-2 */
+/** The IPv6 address that embeds an IPv4 address by 6to4: https://www.rfc-editor.org/rfc/rfc3056#section-2 */
 function sixToFour(address: string): string {
   const [a = 0, b = 0, c = 0, d = 0] = address.split(".").map(Number);
   return `2002:${((a << 8) | b).toString(16)}:${((c << 8) | d).toString(16)}::`;

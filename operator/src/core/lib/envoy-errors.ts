@@ -20,7 +20,10 @@ export const awaitedFiles = (error: string, isFilter: boolean): readonly string[
 export const cannotOpen = (error: string, path: string): boolean =>
   error.includes(`${path}: cannot open shared object file`);
 
-/** What a module needs and the dynamic linker has not found, in words. It has run none of the module's code by then. */
+/**
+ * Describes the library that a module needs and the dynamic linker has not found, if the error says so. None of the
+ * module's code has run by then.
+ */
 export function missingLibrary(error: string): string | undefined {
   const [, library] = /\s([^\s/]+): cannot open shared object file/.exec(error) ?? [];
   const [, outdated, version] = /([^\s/]+): version `([^']+)' not found/.exec(error) ?? [];
@@ -34,10 +37,13 @@ export function missingLibraryMessage(error: string): string | undefined {
   return library && `the module needs ${library}, which Envoy's image lacks: ${remedy}`;
 }
 
-/** Envoy has loaded a module, which then rejected its settings. */
+/** Whether an error says that Envoy has loaded a module, which then rejected its settings. */
 export const isConfigRejection = (error: string): boolean => error.includes("Failed to create filter config");
 
-/** Another process uses the port: the listener itself is valid, and may be accepted later. */
+/**
+ * Whether an error says that another process uses the port. The listener itself is then valid, and may be accepted
+ * later.
+ */
 export const isBindFailure = (error: string): boolean => /cannot bind/i.test(error);
 
 /** Whether Envoy could not open this file. */

@@ -1,7 +1,7 @@
 // The syntax of HTTP headers, and headers that users must not change. Manifests in files are not checked by an API
 // server.
 
-/** https://www.rfc-editor.org/rfc/rfc9110#name-tokens */
+/** Whether a text is a token of HTTP, as a header's name must be: https://www.rfc-editor.org/rfc/rfc9110#name-tokens */
 export const isToken = (text: string): boolean => /^[A-Za-z0-9!#$%&'*+\-.^_`|~]{1,256}$/.test(text);
 
 /** Allows tabs but no other control characters, which Envoy rejects. */
@@ -24,8 +24,8 @@ export const framingHeaders: readonly string[] = [
 const framing: ReadonlySet<string> = new Set(framingHeaders);
 
 /**
- * Headers that Envoy manages for each connection. Changing them allows request smuggling: a backend with a wrong
- * content length takes the next request on the connection for the rest of the body.
+ * Whether Envoy manages this header for each connection. Changing such a header allows request smuggling: a backend
+ * with a wrong content length takes the next request on the connection for the rest of the body.
  */
 export const isFraming = (headerName: string): boolean => framing.has(headerName.toLowerCase());
 

@@ -42,13 +42,16 @@ export type SourceOptions<V> = {
 };
 
 export type DerivedOptions<V> = {
-  /** This table has the keys of these tables. */
+  /** The derived table has an entry for each key of these tables. */
   readonly keysOf: readonly Table<unknown>[];
   /** Computes the value; undefined means that there is none. Must be pure, and read only from tables. */
   readonly compute: (key: string) => V | undefined;
   /** If the new value equals the old one, nothing that depends on it runs again. Default: identity. */
   readonly equal?: (left: V, right: V) => boolean;
-  /** For many small, similar values: equal parts are stored once, so the identity of a part means nothing. */
+  /**
+   * Stores equal parts of values only once, which saves memory for many small, similar values. The identity of a part
+   * then means nothing.
+   */
   readonly sharesParts?: boolean;
 };
 

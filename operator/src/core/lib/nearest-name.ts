@@ -13,7 +13,7 @@ export function nearestName(given: string, names: Iterable<string>): string | un
   return best !== undefined && best.distance <= Math.min(3, last(text).length / 2 + 1) ? best.name : undefined;
 }
 
-/** https://en.wikipedia.org/wiki/Levenshtein_distance */
+/** The number of edits that turn one text into the other: https://en.wikipedia.org/wiki/Levenshtein_distance */
 export function editDistance(from: string, to: string): number {
   let above = Array.from({ length: to.length + 1 }, (_, index) => index);
   for (let row = 0; row < from.length; row++) {

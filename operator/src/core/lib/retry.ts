@@ -16,7 +16,7 @@ export type Backoff = {
 export type BackoffOptions = {
   readonly firstMs: number;
   readonly maxMs: number;
-  /** In [0, 1). */
+  /** A source of random numbers in [0, 1). */
   readonly random?: () => number;
 };
 

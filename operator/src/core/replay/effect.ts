@@ -7,12 +7,15 @@ import type { Request } from "./request.ts";
 export type Effect = {
   /** Default: the description of the filter. */
   readonly text?: string;
-  /** It certainly answers. */
+  /** Set if the filter is certain to answer the request itself. */
   readonly response?: LocalResponse;
   readonly branches?: readonly { readonly on: Dependency; readonly text: string; readonly status?: number }[];
 };
 
-/** `isSecret`: values of the configuration must not show in the explanation. */
+/**
+ * Models what a filter does to a request. With `isSecret`, the values of its configuration must not show in the
+ * explanation.
+ */
 export type FilterReplay = (config: Any, request: Request, isSecret: boolean) => Effect;
 
 export const answers = (status: number, details: string, text: string): Effect => ({

@@ -77,7 +77,7 @@ export const compareHeaders = (before: Headers, after: Headers): HeaderChanges =
   removed: [...before.keys()].filter((name) => !after.has(name)),
 });
 
-/** Empty if nothing changes. */
+/** Describes changes of headers; empty if there are none. */
 export function describeChanges({ set, removed }: HeaderChanges): string {
   const values = set.map(([name, value]) => (value === undefined ? name : `${name}: ${value}`));
   return [set.length > 0 && `sets ${values.join(", ")}`, removed.length > 0 && `removes ${removed.join(", ")}`]

@@ -16,7 +16,7 @@ export const some = (values: readonly Maybe[]): Maybe =>
   values.includes(true) || (values.includes(undefined) ? undefined : false);
 export const every = (values: readonly Maybe[]): Maybe => not(some(values.map(not)));
 
-/** Envoy matches bytes, not characters. */
+/** A text with one character for each byte, because Envoy matches bytes, not characters. */
 const bytesOf = (text: string): string => Buffer.from(text).toString("latin1");
 
 /** Some patterns are matched against every header of every request. */
@@ -66,7 +66,7 @@ export function matchesString(matcher: StringMatcher | undefined, text: string |
   }
 }
 
-/** One matching line of a repeated header is enough. */
+/** Whether the lines of a header match. One matching line of a repeated header is enough. */
 export function matchesHeader(matcher: HeaderMatcher, lines: readonly (string | undefined)[]): Maybe {
   const { headerMatchSpecifier: wanted, invertMatch, treatMissingHeaderAsEmpty } = matcher;
   if (treatMissingHeaderAsEmpty) return undefined;

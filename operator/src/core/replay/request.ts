@@ -68,11 +68,11 @@ export function linesOf(request: Request, name: string): readonly (string | unde
   }
 }
 
-/** All lines as one value; undefined if one is not known. */
+/** Joins the lines of a header into one value; undefined if one of them is not known. */
 export const joinLines = (lines: readonly (string | undefined)[]): string | undefined =>
   lines.includes(undefined) ? undefined : lines.join(",");
 
-/** Empty if the header is absent or not known. */
+/** The value of a header; empty if it is absent or not known. */
 export const headerOf = (request: Request, name: string): string => joinLines(linesOf(request, name)) ?? "";
 
 export const isUnsettled = ({ unsettled }: Request, name: string): boolean =>

@@ -22,7 +22,7 @@ export const optionalFields = {
   "HTTPRoute.spec.rules.retry": { kind: "HTTPRoute", path: ["spec", "rules", "retry"] },
 } as const satisfies Readonly<Record<string, FieldPlace>>;
 
-/** `value`: the field counts only if its enum has this value. */
+/** Where an optional field is. With `value`, the field counts as present only if its enum has this value. */
 export type FieldPlace = { readonly kind: StoredKind; readonly path: readonly string[]; readonly value?: number };
 
 /** Names an optional field by its kind and path; list indexes are omitted. */

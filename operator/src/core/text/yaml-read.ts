@@ -96,7 +96,7 @@ type CollectionEvent = Extract<Event, { readonly type: typeof EVENT_ID.SEQUENCE 
 
 type Anchor = { readonly value: unknown; readonly isOpen: boolean; readonly size: number };
 
-/** `origin` maps an offset to the original text. */
+/** Builds a document from the parser's events. `origin` maps an offset to the original text. */
 function compose(
   text: string,
   { isJson = false, isTraced = false }: YamlOptions,
@@ -298,7 +298,7 @@ function merge(into: Record<string, unknown>, value: unknown, merged: Set<string
   return [...replaced];
 }
 
-/** Also sets keys such as `__proto__`. */
+/** Sets a field, even if its name is `__proto__`. */
 function set(into: Record<string, unknown>, key: string, value: unknown): void {
   if (key === "__proto__")
     Object.defineProperty(into, key, { value, configurable: true, enumerable: true, writable: true });

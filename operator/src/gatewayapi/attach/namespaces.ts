@@ -61,7 +61,10 @@ export function allowsNamespace(
   }
 }
 
-/** As in Kubernetes, all terms must match. An empty selector matches everything, a malformed one nothing. */
+/**
+ * Whether labels match a selector. As in Kubernetes, all terms must match. An empty selector matches everything, a
+ * malformed one nothing.
+ */
 export function matchesSelector({ matchLabels = {}, matchExpressions = [] }: LabelSelector, labels: Labels): boolean {
   const valueOf = (key: string) => (Object.hasOwn(labels, key) ? labels[key] : undefined);
   return (

@@ -22,7 +22,7 @@ export type Bypasses = {
   readonly ofImport: (key: string, portName: string) => string | undefined;
 };
 
-/** `guards` is by the name of the backend. */
+/** Finds the guards that backends would bypass. `guards` is keyed by the backend's name. */
 export function createBypasses(
   graph: Graph,
   { objects: { Service } }: Store,

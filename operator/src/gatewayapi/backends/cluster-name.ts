@@ -28,7 +28,7 @@ export function tlsUseOf(cluster: string): TlsUse {
 /** Follows all other marks. */
 const ruleRetriesMark = "rule-retries";
 
-/** `mark` is that of the protocol; undefined for HTTP/1.1. */
+/** Names the cluster of a backend. `mark` stands for the protocol, and is undefined for HTTP/1.1. */
 export function clusterName(backend: BackendId, mark: string | undefined, tls: TlsUse): string {
   const port = formatBackendKey(backend);
   const marks = joinMarks(mark, markOfTls(tls));

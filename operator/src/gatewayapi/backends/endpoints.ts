@@ -58,7 +58,7 @@ function collect(
   return [...byAddress.values()].toSorted(byAddressAndPort);
 }
 
-/** As in kube-proxy, hints count only for ready endpoints. */
+/** The topology hints of an endpoint. As in kube-proxy, they count only if it is ready. */
 function hintsOf(endpoint: Endpoint): Pick<EndpointAddress, "forZones" | "forNodes"> {
   const { forZones = [], forNodes = [] } = (isReady(endpoint) && endpoint.hints) || {};
   return {

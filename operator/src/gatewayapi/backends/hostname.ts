@@ -68,6 +68,6 @@ const isWithin = (name: string, domains: readonly string[]): boolean =>
 const isAddress = (name: string): boolean =>
   /(^|\.)(\d+|0x[\da-f]*)$/.test(name) || /^\[?[\da-f.]*:[\da-f:.]*(%.*)?\]?$/.test(name);
 
-/** Envoy refuses to resolve anything else. */
+/** Whether a name is a valid hostname. Envoy refuses to resolve anything else. */
 const isHostname = (name: string): boolean =>
   name.length <= 253 && /^[a-z0-9_]([-a-z0-9_]*[a-z0-9_])?(\.[a-z0-9_]([-a-z0-9_]*[a-z0-9_])?)*$/.test(name);

@@ -22,7 +22,7 @@ export const clusterNamesIn = ({ objects }: Store, domain: string = usualDomain)
 
 type ReaderSources = Pick<KindContext, "policyFor" | "settingsFor"> &
   Partial<Pick<KindContext, "authorities" | "certificateOf" | "bypasses" | "isFromFiles">> & {
-    /** By the name of the backend. */
+    /** Keyed by the name of the backend. */
     readonly guards?: Table<readonly BackendGuard[]>;
     readonly trafficFor?: BackendTrafficPolicies["trafficFor"];
     readonly withMtls?: (read: BackendReader) => BackendReader;

@@ -6,6 +6,9 @@ import type { Endpoint } from "@gatewright/crd-types/discovery/v1";
  */
 export const isReady = ({ conditions }: Endpoint): boolean => conditions?.ready !== false;
 
-/** Terminating but still serving: the fallback if no endpoint is ready. https://kep.k8s.io/1669 */
+/**
+ * Whether an endpoint is terminating but still serves. Such endpoints are used if none is ready:
+ * https://kep.k8s.io/1669
+ */
 export const isDraining = ({ conditions }: Endpoint): boolean =>
   conditions?.terminating === true && (conditions.serving ?? conditions.ready ?? true);

@@ -15,7 +15,7 @@ export function podSelectorOf(object: StoredKinds[BackendKind]): Selector | unde
   return labels && { namespace: object.metadata.namespace ?? "", labels };
 }
 
-/** Equal for equal selectors. */
+/** A key that is equal for equal selectors. */
 export const selectorKey = ({ namespace, labels }: Selector): string => keyFor(namespace, namesIn(labels), labels);
 
 const keyFor = (namespace: string, names: readonly string[], labels: Labels): string =>

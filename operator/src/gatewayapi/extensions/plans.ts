@@ -17,9 +17,9 @@ import { unreadProblem } from "../unread.ts";
 
 /** How a TrafficExtension is translated for one class, before any code is fetched. */
 export type ExtensionPlan =
-  /** It is left out. */
+  /** The extension is not allowed, and is left out. */
   | { readonly kind: "forbidden"; readonly problem: Problem }
-  /** Its fail strategy applies. */
+  /** The extension is invalid, and its fail strategy applies. */
   | { readonly kind: "invalid"; readonly problem: Problem }
   | { readonly kind: "valid"; readonly callouts: readonly string[]; readonly wanted?: WantedModule };
 

@@ -13,7 +13,9 @@ export type Selection = {
   readonly sitesOf: Table<ReadonlySet<string>>;
 };
 
-/** An object can select the sites of its namespace; one in the root namespace, all sites. */
+/**
+ * Finds the sites that each object selects: among those of its namespace, or among all if it is in the root namespace.
+ */
 export function createSelection(graph: Graph, sites: Table<Site>, objects: Table<Selecting>): Selection {
   const inNamespace = graph.index(`${objects.name} by namespace`, objects, ({ metadata }) => [
     metadata.namespace ?? "",

@@ -15,7 +15,10 @@ export type RateLimitService = () => BackendObjectReference & {
 /** The one that the chart deploys. */
 export const defaultRateLimitService = (namespace: string) => ({ namespace, name: "gatewright-ratelimit", port: 8081 });
 
-/** An HTTPFilter has one count for all its Gateways, so the installation has one service: that of the first class that names one. */
+/**
+ * Finds the rate limit service. An HTTPFilter has one count for all its Gateways, so the installation has a single
+ * service: that of the first class that names one.
+ */
 export function createRateLimitService(graph: Graph, classes: Table<ClassView>, namespace: string): RateLimitService {
   const naming = graph.index("rateLimitClasses", classes, ({ isInEffect, mesh }) =>
     isInEffect && mesh?.spec?.rateLimitService !== undefined ? [namespace] : [],
@@ -33,7 +36,7 @@ export function createRateLimitService(graph: Graph, classes: Table<ClassView>, 
   };
 }
 
-/** Set if the installation does not use the service that a MeshConfig names. */
+/** Reports a MeshConfig that names another rate limit service than the one that the installation uses. */
 export function unusedServiceProblem({ spec }: MeshConfig, service?: RateLimitService): Problem | undefined {
   const stated = spec?.rateLimitService;
   const used = stated && service?.();

@@ -60,7 +60,7 @@ export function createServerResolver(
 
 export const serverAt = (cluster: Cluster): Server => ({ cluster: cluster.name, authority: hostOf(cluster) });
 
-/** `serverKeysOf` by HTTPFilter key. Filters without a server cost nothing. */
+/** The backends that each HTTPFilter calls, by its key. Filters without a server cost nothing. */
 export const createFilterServers = (
   graph: Graph,
   filters: Table<HTTPFilter>,

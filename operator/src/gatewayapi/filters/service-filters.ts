@@ -26,7 +26,7 @@ export type ServiceFilter = {
    * Set for a credential, which runs in the backend's cluster. As with a guard, requests must not be served without it.
    */
   readonly isCredential?: true;
-  /** Undefined: it is invalid. */
+  /** The translated filter; undefined if it is invalid. */
   readonly extension?: RouteExtension;
   /** The keys of the backends that it calls. */
   readonly backends?: readonly string[];
@@ -116,7 +116,7 @@ function portNamesOf(targets: readonly FilterTarget[], service: string): readonl
   return named.length < ports.length ? undefined : named;
 }
 
-/** `stated` is sorted by age, and the oldest wins. */
+/** Finds the filters that lose a conflict, with the reason. `stated` is sorted by age, and the oldest wins. */
 function conflictsAmong(stated: readonly Stated[]): ReadonlyMap<string, string> {
   const conflicts = new Map<string, string>();
   for (const [index, filter] of stated.entries()) {
@@ -127,7 +127,9 @@ function conflictsAmong(stated: readonly Stated[]): ReadonlyMap<string, string> 
   return conflicts;
 }
 
-/** A port has one filter of scope `chain`, valid or not. */
+/**
+ * Why a filter conflicts with an older one, if it does. A port can have only one filter of scope `chain`, valid or not.
+ */
 function conflictWith(older: readonly Stated[], filter: Stated): string | undefined {
   const first = isChain(filter) ? older.find(isChain) : undefined;
   if (first !== undefined) return chainConflict(first.key);

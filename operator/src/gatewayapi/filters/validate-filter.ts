@@ -20,7 +20,7 @@ export type FilterValidation = {
   readonly config?: ExtensionConfig;
 };
 
-/** `older` are the HTTPFilters that take precedence in a conflict. */
+/** Validates an HTTPFilter by itself. `older` are the HTTPFilters that take precedence in a conflict. */
 export function validateFilter(
   filter: HTTPFilter,
   check: ExtensionCheck,
@@ -42,7 +42,10 @@ export function validateFilter(
   };
 }
 
-/** Secrets and ConfigMaps can be created or changed later, so only the filter's status reports their problems. */
+/**
+ * A reader of values that reads nothing, and only notes the fields that ask for one. Secrets and ConfigMaps can be
+ * created or changed later, so only the filter's status reports their problems.
+ */
 const unreadValues = (fields: Set<string>): ValueNotes => ({
   problems: [],
   provider: standInProvider,

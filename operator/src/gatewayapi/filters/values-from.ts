@@ -41,7 +41,7 @@ export function withoutSecrets(valuesFrom: readonly ValueFrom[], field: string, 
     : `is invalid with entry ${JSON.stringify(source.key)} of Secret ${source.name}, which is not shown; look for a line break at its end, and write %% for a percent sign in a header`;
 }
 
-/** `a.b[0].c`: `a`, `b`, 0, `c`. */
+/** Splits a path into steps: `a.b[0].c` gives `a`, `b`, 0 and `c`. */
 const stepsOf = (path: string): readonly (string | number)[] =>
   [...path.matchAll(/[^.[\]]+/g)].map(([step], index) => (index > 0 && /^\d+$/.test(step) ? Number(step) : step));
 

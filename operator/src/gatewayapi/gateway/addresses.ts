@@ -122,7 +122,10 @@ function choiceOf(request: AddressRequest | undefined): number {
 const reasonOf = (entry: GatewaySpecAddress, request: AddressRequest, placement: Placement): string | undefined =>
   request.kind === "unsupported" ? request.why : placement.unusableAddresses?.get(requestKey(entry));
 
-/** While there are no default addresses yet, a requested one may still be assigned. */
+/**
+ * Why a requested static address cannot be used, if that is certain. While the Gateway has no default addresses yet, it
+ * may still be assigned.
+ */
 function unusableStatic(entry: GatewaySpecAddress, request: AddressRequest, placement: Placement): string | undefined {
   const { value = "" } = entry;
   if (value === "" || request.kind === "unsupported" || request.routability === "Cluster") return undefined;

@@ -119,7 +119,10 @@ const objectIdentifierTag = 0x06;
 const namesItsCurve = (key: KeyObject, der: Buffer): boolean =>
   key.asymmetricKeyType !== "ec" || der[der.indexOf(ecPublicKey) + ecPublicKey.length] === objectIdentifierTag;
 
-/** OpenSSL throws for what it cannot parse; its messages are about ASN.1 and do not help users. */
+/**
+ * Returns undefined where `read` throws. OpenSSL throws for what it cannot parse, and its messages about ASN.1 do not
+ * help users.
+ */
 function attempt<T>(read: () => T): T | undefined {
   try {
     return read();

@@ -87,7 +87,7 @@ export function createClaims(graph: Graph, stated: Table<StatedListeners>): Conf
 
 const claiming = ({ listeners }: StatedListeners) => listeners.filter(({ claims }) => claims);
 
-/** A ListenerSet may belong to another team, so messages do not name it. */
+/** Names the winner of a conflict for messages. A ListenerSet may belong to another team, so its name is not given. */
 const nameOf = (parent: string): string => {
   const { kind, key } = parseParentKey(parent);
   return kind === "Gateway" ? `Gateway ${key}` : "another ListenerSet, which takes precedence";

@@ -12,7 +12,7 @@ import type { CertificateTables } from "./certificates.ts";
 
 /** The client certificate that a Gateway presents to backends. */
 export type ClientCertificate = {
-  /** Its name in the IR's `secrets` table. Undefined: it presents none. */
+  /** The certificate's name in the IR's `secrets` table. Undefined: the Gateway presents none. */
   readonly name?: string;
   /** Why the reference is not resolved. Backends that require a certificate will reject the Gateway. */
   readonly problem?: Problem;

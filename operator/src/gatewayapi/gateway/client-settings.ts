@@ -36,7 +36,7 @@ export const createClientSettings = (
     equal: deepEqual,
   });
 
-/** Undefined if all settings have their defaults. */
+/** Translates the settings for clients. Returns undefined if all have their defaults. */
 export function clientSettings(policy: ClientPolicy, pathPolicy?: PathPolicy): ClientSettings | undefined {
   const { trustedProxies, proxyProtocol = ProxyProtocolDisabled } = policy;
   const { enabled: isHttp3Enabled = false, ...http3 } = policy.http3 ?? {};

@@ -14,7 +14,7 @@ export type Contender = {
 export const transportOf = (protocol: string): string =>
   protocol === "HTTPS" || protocol === "TLS" ? "TLS" : protocol;
 
-/** UDP and TCP can use the same port number. */
+/** The socket that a listener needs. UDP and TCP can use the same port number. */
 export const socketOf = ({ protocol, port }: Contender): string => `${protocol === "UDP" ? "UDP" : "TCP"} ${port}`;
 
 /**

@@ -67,7 +67,9 @@ export function resolveFrontend(gateway: Gateway, grants: Grants, authorities: A
 
 type Context = { readonly gateway: Gateway; readonly grants: Grants; readonly authorities: Authorities };
 
-/** Listeners of a ListenerSet report this too, but the field belongs to the Gateway. */
+/**
+ * Says in a problem's message that its field belongs to the Gateway, since listeners of a ListenerSet report it too.
+ */
 const ofGateway = ({ field = "", message, ...problem }: Problem): Problem => ({
   ...problem,
   message: `${field} of the Gateway: ${message}`,
@@ -106,7 +108,7 @@ function viewOf(
   };
 }
 
-/** Set only if some port accepts clients without a valid certificate. */
+/** The condition `InsecureFrontendValidationMode`, if some port accepts clients without a valid certificate. */
 export function insecureFrontendCondition(gateway: Gateway): readonly DesiredCondition[] {
   return statedBy(gateway).some(({ mode }) => mode === AllowInsecureFallback)
     ? [
@@ -126,7 +128,7 @@ function statedBy({ spec }: Gateway): readonly FrontendTLSValidation[] {
   );
 }
 
-/** The fields of the API overlay may be absent. */
+/** The references to CAs, including `clusterTrustBundleRef`, which only CRDs with our overlay have. */
 function refsOf(
   { caCertificateRefs = [], clusterTrustBundleRef }: OverlaidValidation,
   { metadata: { namespace: own = "" } }: Gateway,

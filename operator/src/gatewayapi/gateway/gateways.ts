@@ -67,7 +67,7 @@ export type GatewaySources = {
   readonly stated: Table<StatedListeners>;
   readonly conflictsOf: ConflictsOf;
   readonly gatewayTls: Table<GatewayTlsView>;
-  /** By Gateway key. */
+  /** Keyed by Gateway key. */
   readonly parameters: Table<GatewayParameters>;
 };
 
@@ -220,7 +220,7 @@ function acceptedCondition(
     : repeats(GatewayConditionAccepted, GatewayReasonListenersNotValid, message);
 }
 
-/** `own` covers references outside the listeners. */
+/** A Gateway's condition `ResolvedRefs`. `own` is a problem with a reference outside its listeners. */
 function resolvedRefsCondition(listeners: readonly ListenerView[], own: Problem | undefined): DesiredCondition {
   const unresolved = listeners.flatMap(({ name, conditions }) =>
     conditions.some(({ type, status }) => type === ListenerConditionResolvedRefs && status === "False") ? [name] : [],

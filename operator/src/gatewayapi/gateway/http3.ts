@@ -25,7 +25,7 @@ export type Http3View =
 export type Http3 = {
   /** The QUIC listeners, by `listenerKey`. */
   readonly listeners: Table<Listener>;
-  /** By the key of the route table of each HTTPS listener whose Gateway has enabled HTTP/3. */
+  /** Keyed by the key of the route table of each HTTPS listener whose Gateway has enabled HTTP/3. */
   readonly views: Table<Http3View>;
 };
 

@@ -48,11 +48,11 @@ export type CheckedFilters = {
 };
 
 export type FilterTables = {
-  /** By HTTPFilter key. */
+  /** Keyed by HTTPFilter key. */
   readonly filters: Table<FilterView>;
-  /** By Gateway key. */
+  /** Keyed by Gateway key. */
   readonly classFilters: Table<ClassFilters>;
-  /** By `formatBackendKey`: those that listeners refer to. */
+  /** Keyed by `formatBackendKey`: those that listeners refer to. */
   readonly listenerBackends: Pick<Table<BackendView>, "get">;
   readonly attachedFilters?: AttachedFilters;
 };
@@ -66,14 +66,17 @@ type Owner = {
   readonly namespace: string;
   /** Key of the Gateway that serves the listener. */
   readonly gateway: string;
-  /** Its own key, if it is a ListenerSet. */
+  /** The owner's key, if it is a ListenerSet. */
   readonly set?: string;
 };
 
 export const filtersOf = ({ filters }: Pick<Listener | ListenerEntry, "filters">): readonly ListenerFilter[] =>
   filters?.requests ?? [];
 
-/** Envoy supports any filter order, so the order never causes a rejection. */
+/**
+ * Resolves and validates the filters of a listener. Envoy supports any filter order, so the order never causes a
+ * rejection.
+ */
 export function checkListenerFilters(
   listener: Pick<Listener | ListenerEntry, "filters" | "hostname"> & Partial<Pick<Listener, "name" | "protocol">>,
   owner: Owner,
@@ -135,7 +138,7 @@ function closedByClaims(requests: readonly RequestFilter[]): Pick<CheckedFilters
   return { blocked: true, unresolved: { reason: "InvalidFilter", subject, message } };
 }
 
-/** With a problem, the listener rejects all requests. */
+/** If there is a problem, replaces a listener's filters by one that refuses all requests. */
 export const blockedBy = (refusal: Problem | undefined, filters: CheckedFilters): CheckedFilters =>
   refusal === undefined ? filters : { ...filters, requests: [refuseAll], blocked: true, refusal };
 
@@ -173,7 +176,7 @@ function checkExtension(ref: LocalObjectReference, at: string, context: Context)
   return "reason" in filter ? refused(at, filter) : { kind: "filter", filter };
 }
 
-/** `counter` names the requests that count together in a limit. */
+/** The filter as a listener runs it, or why it cannot. `counter` names the requests that count together in a limit. */
 function usable(target: FoundFilter, counter: string, { allowed }: Context): RequestFilter | Problem {
   if (target.kind === "setting")
     return { reason: invalidFilter, message: `${target.form} is supported on rules, not on listeners` };
@@ -218,7 +221,10 @@ const servedAttached = (list: readonly CheckedAttached[], { allowed }: Context):
     ),
 ];
 
-/** An existing but invalid filter is a problem of the filter, not of the reference. */
+/**
+ * Reports a reference that cannot be followed. If the filter exists but is invalid, that is a problem of the filter,
+ * not of the reference.
+ */
 function unfollowed({ reason, subject, message }: Unresolved, at: string): Checked {
   const problem = { reason, ...(subject && { subject }), message };
   if (reason === "InvalidFilter") return refused(at, problem);

@@ -70,7 +70,7 @@ export type ListenerOwner = {
   readonly namespace: string;
   /** Key of the Gateway that serves them. */
   readonly gateway: string;
-  /** Its own key, if it is a ListenerSet. */
+  /** The owner's key, if it is a ListenerSet. */
   readonly set?: string;
   readonly gatewayTls: GatewayTlsView | undefined;
 };
@@ -122,7 +122,7 @@ export function checkListener(
   };
 }
 
-/** Like an invalid option, an unread field may be the one that asks for client certificates. */
+/** Makes a listener invalid if it has fields that we cannot read, since one of them may ask for client certificates. */
 const closedBy = (unread: readonly UnreadField[] | undefined, tls: ListenerTls): ListenerTls =>
   unread === undefined || unread.length === 0
     ? tls
@@ -170,7 +170,7 @@ const protocols: ReadonlySet<string> = new Set([
   UDPProtocolType,
 ]);
 
-/** The connection is passed through to the backend. */
+/** Whether a listener passes TLS through to the backend. */
 const isPassthrough = ({ tls }: Pick<Listener, "tls">): boolean => tls?.mode === TLSModePassthrough;
 
 const endsTls = (listener: Pick<Listener, "protocol" | "tls">): boolean =>

@@ -21,15 +21,15 @@ import { downstreamTlsOf } from "./listener-view.ts";
 
 export type ListenerSources = {
   readonly gateways: Table<GatewayView>;
-  /** By `parentKey`. */
+  /** Keyed by `parentKey`. */
   readonly listenerGroups: Table<ListenerGroup>;
-  /** By Gateway key. */
+  /** Keyed by Gateway key. */
   readonly clientSettings: Table<ClientSettings>;
-  /** By Gateway key. */
+  /** Keyed by Gateway key. */
   readonly clientCertificates: Table<string>;
   readonly attachments: Table<AttachmentView>;
   readonly rules: Table<RulesView>;
-  /** By Gateway key. */
+  /** Keyed by Gateway key. */
   readonly telemetry: Table<Telemetry>;
 };
 
@@ -101,7 +101,10 @@ export function createListeners(graph: Graph, inputs: Inputs, sources: ListenerS
   });
 }
 
-/** Without a chain of its own, the connections for a closed host would go to a wider listener. */
+/**
+ * Filter chains for the hosts of closed listeners. Without them, connections for such a host would go to a listener
+ * with a wider hostname.
+ */
 function closingChains(listeners: readonly ListenerView[]): readonly FilterChain[] {
   const closed = new Map(listeners.filter(({ closesHost }) => closesHost).map(({ hostname, id }) => [hostname, id]));
   for (const { programmable, hostname } of listeners) if (programmable) closed.delete(hostname);

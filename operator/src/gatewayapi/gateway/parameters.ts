@@ -126,6 +126,6 @@ export function deploymentOf(mesh: MeshConfig | undefined): ProxyDeployment {
   };
 }
 
-/** A quantity may be written as a number: `cpu: 2`. */
+/** Converts quantities to text, since they may be written as numbers: `cpu: 2`. */
 const quantities = (amounts: Readonly<Record<string, string | number>>): Readonly<Record<string, string>> =>
   Object.fromEntries(Object.entries(amounts).map(([name, amount]) => [name, String(amount)]));

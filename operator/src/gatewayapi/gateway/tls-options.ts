@@ -53,7 +53,7 @@ export const optionProblem = (name: string, message: string): Problem => ({
   message,
 });
 
-/** Undefined: the listener has no option of ours. */
+/** Reads our `tls.options` of a listener. Returns undefined if it has none. */
 export function parseTlsOptions(
   { tls, protocol }: Pick<Listener, "tls" | "protocol">,
   namespace: string,

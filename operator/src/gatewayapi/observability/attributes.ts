@@ -65,7 +65,7 @@ const usualKeys =
 
 export const usualAttributes = [...knownAttributes].filter(([key]) => usualKeys.includes(key));
 
-/** Undefined if Envoy does not know the attribute. */
+/** The value of a span's attribute. Undefined if Envoy does not know the attribute. */
 export function valueOf({ headerName, literalValue, attributeKey = "" }: Attribute): AttributeValue | undefined {
   if (literalValue !== undefined) return text(literalValue.replaceAll("%", "%%"));
   const [, direction, header = headerName] = /^http\.(request|response)\.header\.(.+)$/.exec(attributeKey) ?? [];

@@ -27,6 +27,10 @@ export function resolveCollector(
   return { collector: { ...serverAt(resolved.cluster), headers: lowerCase } };
 }
 
-/** https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md#requests. Envoy validates a value as a format string, but sends it unchanged. */
+/**
+ * Whether a header can be sent as gRPC metadata:
+ * https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md#requests. `%` is ruled out, because Envoy validates a
+ * value as a format string, but sends it unchanged.
+ */
 const isMetadata = (name: string, value: string): boolean =>
   /^(?!grpc-|host$|te$|content-type$)[\w.-]+$/i.test(name) && /^[ -$&-~]*$/.test(value);

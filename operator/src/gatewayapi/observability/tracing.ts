@@ -6,7 +6,7 @@ import type { Problem } from "../problem.ts";
 import { type AttributeValue, knownAttributes, origin, usualAttributes, valueOf } from "./attributes.ts";
 import { resolveCollector } from "./collector.ts";
 
-/** With a problem there is no tracing. */
+/** The result of translating the settings for tracing. If it has a `problem`, there is no tracing. */
 export type TranslatedTracing = {
   readonly tracing?: Tracing;
   readonly problem?: Problem;
@@ -18,7 +18,7 @@ const defaultRate = 0.01;
 const rateOf = (fraction: Fraction | undefined, otherwise: number): number =>
   fraction === undefined ? otherwise : fraction.numerator / (fraction.denominator ?? 100);
 
-/** `gateway` is undefined for the mesh. */
+/** Translates the settings for tracing. `gateway` is undefined for the mesh. */
 export function translateTracing(
   config: TracingConfig,
   field: string,

@@ -89,7 +89,10 @@ const validationField = "spec.validation";
 export const authorityRefsOf = ({ metadata: { namespace = "" }, spec }: BackendTLSPolicy): readonly AuthorityRef[] =>
   authorityRefsIn(spec.validation, namespace, validationField);
 
-/** `at` is the path of `validation`. The fields of the API overlay may be absent. */
+/**
+ * The references to CAs in a policy's `validation`, whose path is `at`. They include `clusterTrustBundleRef`, which
+ * only CRDs with our overlay have.
+ */
 export function authorityRefsIn(
   validation: OverlaidValidation,
   namespace: string,
@@ -184,7 +187,7 @@ const reasons: Readonly<Record<AuthorityProblem["kind"], string>> = {
   invalid: BackendTLSPolicyReasonInvalidCACertificateRef,
 };
 
-/** `others` are problems with other references than those to CAs. */
+/** A policy's condition `ResolvedRefs`. `others` are problems with references other than those to CAs. */
 export function resolvedRefs({ problems, warnings }: Trust, others: readonly Problem[] = []): DesiredCondition {
   const problem = joinProblems([
     ...problems.map(({ kind, ...rest }) => ({ reason: reasons[kind], ...rest })),
@@ -195,7 +198,7 @@ export function resolvedRefs({ problems, warnings }: Trust, others: readonly Pro
     : isFalse(BackendTLSPolicyConditionResolvedRefs, problem);
 }
 
-/** If `subjectAltNames` is set, the hostname is used only for SNI. */
+/** The names that a backend's certificate must have. If `subjectAltNames` is set, the hostname is used only for SNI. */
 function subjectAltNamesOf({
   hostname,
   subjectAltNames = [],

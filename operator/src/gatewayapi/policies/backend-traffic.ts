@@ -21,7 +21,7 @@ export type BackendTrafficView = {
 export type BackendTraffic = { readonly retryBudget?: RetryBudget; readonly session?: SessionPersistence };
 
 export type BackendTrafficPolicies = {
-  /** By XBackendTrafficPolicy key. */
+  /** Keyed by XBackendTrafficPolicy key. */
   readonly views: Table<BackendTrafficView>;
   /** What the oldest policy sets for a backend, by its name. An invalid one sets nothing. */
   readonly trafficFor: (backend: string) => BackendTraffic | undefined;

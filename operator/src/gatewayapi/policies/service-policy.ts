@@ -15,12 +15,12 @@ export type ServicePolicyView = {
   readonly accepted: DesiredCondition;
   /** The names of its backends. */
   readonly services: readonly string[];
-  /** Its `unverifiedTLS` applies to some target. */
+  /** Whether the policy's `unverifiedTLS` applies to some target. */
   readonly isUnverified: boolean;
 };
 
 export type ServicePolicies = {
-  /** By ServicePolicy key. */
+  /** Keyed by ServicePolicy key. */
   readonly views: Table<ServicePolicyView>;
   /** The policy that applies to a port of a Service. If it is `unread`, Envoy must not connect to the backends. */
   readonly settingsFor: (service: string, portName: string) => ServicePolicySpec | "unread" | undefined;

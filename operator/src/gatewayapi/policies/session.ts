@@ -10,8 +10,8 @@ type Reject = (field: string, message: string) => Problem;
 type Stated = NonNullable<HTTPRouteRule["sessionPersistence"]>;
 
 /**
- * `owner` identifies the rule or backend, so that each gets a different default cookie name. `at` is the path of the field.
- * https://gateway-api.sigs.k8s.io/geps/gep-1619/
+ * Reads `sessionPersistence`. `owner` identifies the rule or backend, so that each gets a different default cookie
+ * name. `at` is the path of the field. https://gateway-api.sigs.k8s.io/geps/gep-1619/
  */
 export function parseSession(sessionPersistence: Stated, owner: string, at: string): SessionPersistence | Problem {
   const reject: Reject = (field, message) => ({ reason: "UnsupportedValue", field: at + field, message });

@@ -2,7 +2,7 @@ import type * as api from "@gatewright/crd-types/config/v1";
 import type { Cluster, HashSource, HealthCheck, Shedding, TrafficPolicy } from "../../core/ir/index.ts";
 import { parseDurationMs } from "../../core/lib/index.ts";
 
-/** The schema has checked it. */
+/** Parses a duration, which the schema has already validated. */
 const milliseconds = (text: string): number => parseDurationMs(text) ?? 0;
 
 /** The fields of a cluster that a ServicePolicy sets. */

@@ -8,7 +8,10 @@ type Overrider = { readonly kind: "HTTPFilter" | "EnvoyFilter"; readonly namespa
 
 const kind = "TrafficExtension";
 
-/** An override can switch off a guard, so another namespace needs a grant. */
+/**
+ * Why a route may not override an extension, if it lacks a grant. Another namespace needs one, since an override can
+ * switch off a guard.
+ */
 export function overrideGrantProblem(key: string, from: Overrider, grants: Grants): Problem | undefined {
   const [namespace = "", name = ""] = key.split("/");
   return grantProblem(

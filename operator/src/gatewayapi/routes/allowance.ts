@@ -81,8 +81,9 @@ function actionWhere(action: RouteAction, { missing, order, kind }: ActionPlace)
 }
 
 /**
- * Unlisted filters come last, sorted by name. Filters that make Envoy select the route again come first, because they
- * must see the unchanged request; then those that ask a server who the client is. A rate limit stays before the logins that are written after it.
+ * Sorts filters by the class's `order`; those that it does not list come last, by name. Filters that make Envoy select
+ * the route again come first, because they must see the unchanged request; then those that ask a server who the client
+ * is. A rate limit stays before the logins that are written after it.
  */
 function inOrder<F extends RequestFilter>(filters: readonly F[], order: readonly string[]): readonly F[] {
   const sorted = filters.toSorted(
@@ -130,7 +131,7 @@ const placeIn = (order: readonly string[], name: string): number => {
   return place === -1 ? order.length : place;
 };
 
-/** The route answers 500, because its requests must not bypass the missing filter. */
+/** Replaces a route by one that answers 500, because its requests must not bypass a filter that is missing. */
 const withheld = ({ name, origin, match }: Route, kind: HttpRouteKind): Route => ({
   name,
   origin,

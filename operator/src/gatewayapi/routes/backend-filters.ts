@@ -18,7 +18,7 @@ export type TranslatedBackendFilters = {
   readonly needs: readonly RuleNeed[];
 };
 
-/** `field` is that of the reference. */
+/** Combines the filters of a backendRef with those of its Service. `field` is the path of the backendRef. */
 export function translateBackendFilters(
   { extensions, needs }: Pick<Filters, "needs"> & { readonly extensions: readonly RequestFilter[] },
   owners: readonly ServiceFilter[],
@@ -103,7 +103,7 @@ export function withoutFilters(
 const allOf = (filters: BackendFilters | undefined): readonly RequestFilter[] =>
   filters === undefined ? [] : [...filters.first, ...filters.last];
 
-/** Empty if no filter remains. */
+/** Maps both lists of a backend's filters. The result is empty if no filter remains. */
 export function mapLists(
   { first, last }: BackendFilters,
   map: (list: readonly RequestFilter[]) => readonly RequestFilter[],

@@ -16,7 +16,10 @@ export type ConnectionRoute = Exclude<RouteObject, { kind: HttpRouteKind }>;
 
 const maxWeight = 1_000_000;
 
-/** These rules have no matches. The API allows one rule; if there are several, the first gets all connections. */
+/**
+ * Translates a route for connections or datagrams, whose rules have no matches. The API allows one rule; if there are
+ * several, the first gets all connections.
+ */
 export function translateConnections(
   { kind, object }: ConnectionRoute,
   references: References,
@@ -71,7 +74,10 @@ function shareOut(
   return { tcp, clusters: [...names].flatMap((name) => references.cluster(name) ?? []) };
 }
 
-/** Envoy's UDP proxy takes one cluster only, so weighted backends become one cluster with weighted endpoints. */
+/**
+ * Translates the backends of a UDPRoute. Envoy's UDP proxy takes one cluster only, so weighted backends become one
+ * cluster with weighted endpoints.
+ */
 function datagrams(
   { metadata }: ConnectionRoute["object"],
   { backends, failingWeight }: TcpProxy,

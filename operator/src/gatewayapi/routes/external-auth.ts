@@ -20,7 +20,7 @@ const refused = (field: string, message: string): RefusedAuth => ({ kind: "refus
 const pathSyntax = /^(?:[-A-Za-z0-9/._~!$&'()*+,;=:@]|%[0-9a-fA-F]{2})+$/;
 
 /**
- * Used for both rules and listeners. An unresolved result refers to `backendRef`.
+ * Translates ExternalAuth, for a rule or a listener. If the result is unresolved, that concerns `backendRef`.
  * https://gateway-api.sigs.k8s.io/geps/gep-1494/
  */
 export function translateExternalAuth(

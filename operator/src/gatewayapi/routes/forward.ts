@@ -200,7 +200,10 @@ function filtersAt(
   return translateBackendFilters(stated, filters, report.place(field), kept, picker?.filter);
 }
 
-/** Envoy rewrites paths per route, not per backend. If all backends have the same rewrite, it moves to the route. */
+/**
+ * The rewrite of the path for a whole route, since Envoy cannot rewrite it for each backend. If all backends have the
+ * same rewrite, it moves to the route.
+ */
 function mergePaths(
   { path }: Filters,
   shares: readonly Share[],

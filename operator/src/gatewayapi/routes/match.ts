@@ -5,7 +5,10 @@ import type { MatchRank } from "../views.ts";
 import { type RequestMatch, translateGrpcMethod } from "./grpc.ts";
 import type { RuleReport } from "./report.ts";
 
-/** Undefined if the match is invalid for Envoy; `report` gets the reason, and it matches no request. */
+/**
+ * Translates a match. If Envoy would reject it, `report` gets the reason and the result is undefined, so that it
+ * matches no request.
+ */
 export function translateMatch(match: RequestMatch, field: string, report: RuleReport): RouteMatch | undefined {
   const { method, grpcMethod } = match;
   const path =
@@ -123,7 +126,7 @@ function translateQueryParams(
   return complete(byName.values());
 }
 
-/** Undefined if any condition is missing: without it the match would be too broad. */
+/** Returns all conditions, or undefined if one is missing: without it the match would be too broad. */
 function complete(values: Iterable<ValueMatch | undefined>): readonly ValueMatch[] | undefined {
   const all: ValueMatch[] = [];
   for (const value of values) {

@@ -3,7 +3,10 @@ import type { Mirror } from "../../core/ir/index.ts";
 import type { References } from "./references.ts";
 import type { RuleReport } from "./report.ts";
 
-/** Undefined: nothing is mirrored, because the fraction is zero or the reference cannot be resolved. The rule is still served. */
+/**
+ * Translates a mirror. Returns undefined if its fraction is zero or its reference cannot be resolved; the rule is then
+ * served without it.
+ */
 export function translateMirror(
   { backendRef, percent, fraction }: HTTPRequestMirrorFilter,
   field: string,

@@ -79,7 +79,7 @@ const routeTo = (filter: RequestFilter, path: string, { origin }: Route): Route 
   extensions: [],
 });
 
-/** `filter` is the key of an HTTPFilter. */
+/** A path that an HTTPFilter should answer, but that does not reach it. `filter` is the HTTPFilter's key. */
 export type LostPath = {
   readonly filter: string;
   readonly field: string;

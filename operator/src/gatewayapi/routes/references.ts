@@ -80,7 +80,7 @@ type Tables = {
   readonly grants: Grants;
   readonly backends: Pick<Table<BackendView>, "get">;
   readonly filters: Table<FilterView>;
-  /** By the name of the backend. Absent if the referenced backends get no client requests. */
+  /** Keyed by the name of the backend. Absent if the referenced backends get no client requests. */
   readonly serviceFilters?: Table<ServiceFilters>;
 };
 
@@ -91,7 +91,7 @@ const unresolved = (reason: string, message: string, subject?: Subject): Unresol
   message,
 });
 
-/** `ownerKind` is the kind of the referring object. */
+/** Resolves the references of one object, whose kind is `ownerKind`. */
 export function createReferences(
   namespace: string,
   { grants, backends, filters, serviceFilters }: Tables,
@@ -209,8 +209,9 @@ const isListenerParent = (kind: RouteKindName | ListenerParentKind): kind is Lis
   kind === "Gateway" || kind === "ListenerSet";
 
 /**
- * For a TLSRoute, the listener decides between passthrough and termination. A policy applies to all other traffic, even
- * if that puts TLS inside TLS. https://gateway-api.sigs.k8s.io/geps/gep-1897/
+ * The transports that each kind of route uses to its backends. For a TLSRoute, the listener decides between passthrough
+ * and termination. A BackendTLSPolicy applies to all other traffic, even if that puts TLS inside TLS.
+ * https://gateway-api.sigs.k8s.io/geps/gep-1897/
  */
 const transportsOf: Readonly<Record<RouteKindName, readonly [BackendTransport, ...BackendTransport[]]>> = {
   HTTPRoute: ["http"],

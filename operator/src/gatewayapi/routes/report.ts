@@ -26,7 +26,7 @@ export type RuleReport = RuleProblems & {
 
 export type RejectionReason = "UnsupportedValue" | "IncompatibleFilters";
 
-/** A rule with `unread` fields is invalid. */
+/** Collects the problems of one rule. A rule with `unread` fields is invalid. */
 export function createRuleReport(index: number, unread: readonly UnreadField[] = []): RuleReport {
   const invalid = [...asProblems(unread)];
   const unresolved: Problem[] = [];

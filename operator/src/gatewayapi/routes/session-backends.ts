@@ -59,7 +59,7 @@ export function shareSessions(
   };
 }
 
-/** Without a usable CA there is no connection to a backend, and it has no endpoints. */
+/** Whether Envoy may connect to a backend. Without a usable CA it may not, and the cluster has no endpoints. */
 const isConnected = ({ endpoints }: Cluster): boolean => endpoints.kind !== "none";
 
 /** Why backends cannot share a cluster. */

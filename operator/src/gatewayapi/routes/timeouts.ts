@@ -5,7 +5,7 @@ import type { RuleReport } from "./report.ts";
 
 export type Timeouts = { readonly requestTimeoutMs?: number; readonly backendTimeoutMs?: number };
 
-/** https://gateway-api.sigs.k8s.io/geps/gep-1742/ */
+/** Translates a rule's `timeouts`: https://gateway-api.sigs.k8s.io/geps/gep-1742/ */
 export function translateTimeouts(timeouts: HTTPRouteTimeouts | undefined, report: RuleReport): Timeouts {
   const request = duration(timeouts?.request, "timeouts.request", report);
   const backend = duration(timeouts?.backendRequest, "timeouts.backendRequest", report);
@@ -21,7 +21,7 @@ const defaultAttempts = 1;
 /** Envoy rejects a base interval of zero. */
 const leastBackoffMs = 1;
 
-/** https://gateway-api.sigs.k8s.io/geps/gep-1731/ */
+/** Translates a rule's `retry`: https://gateway-api.sigs.k8s.io/geps/gep-1731/ */
 export function translateRetry(retry: HTTPRouteRetry | undefined, report: RuleReport): RetryPolicy | undefined {
   if (retry === undefined) return undefined;
   const { codes = [], attempts = defaultAttempts } = retry;

@@ -19,7 +19,7 @@ import { formatBackendName } from "../backend-objects.ts";
 export type PolicySources = {
   readonly telemetry: Table<TelemetryView>;
   readonly attachments: Table<AttachmentView>;
-  /** By `parentKey`. */
+  /** Keyed by `parentKey`. */
   readonly listenerGroups: Table<ListenerGroup>;
   readonly backendsOfRoute: Table<readonly string[]>;
   readonly tlsPolicies: Table<BackendTlsView>;
@@ -137,7 +137,7 @@ function securedService(key: string): readonly string[] {
   return isRaw && definitionOf(backend.kind).statusList === undefined ? [] : [formatBackendName(backend)];
 }
 
-/** Undefined if it affects none of our objects. */
+/** The status of a BackendTLSPolicy. Undefined if the policy affects none of our objects. */
 export function policyStatus(
   { metadata, status }: BackendTLSPolicy,
   { conditions, services }: BackendTlsView,

@@ -42,7 +42,10 @@ export const backendTrafficStatus = (
   around: Surroundings,
 ): Status => statusAtGateways(policy, services, () => [accepted], { ...around, list: "ancestors" });
 
-/** Undefined if the object reaches none of our Gateways, so that it may be meant for another controller. */
+/**
+ * The status of a backend or its policy, with an entry for each Gateway. Undefined if the object reaches none of our
+ * Gateways, so that it may be meant for another controller.
+ */
 function statusAtGateways(
   { metadata: { generation = 0 }, status }: StoredKinds[BackendKind] | XBackendTrafficPolicy,
   backends: readonly string[],

@@ -54,7 +54,10 @@ export function gatewayStatus(
   return { status, problems: [...problemsIn(conditions), ...listeners.problems] };
 }
 
-/** With a mistyped port, the intended listener would accept clients without a certificate. */
+/**
+ * Reports entries of `perPort` whose port has no listener. With a mistyped port, the intended listener would accept
+ * clients without a certificate.
+ */
 const unusedPorts = ({ tls, listeners }: Gateway["spec"], { ports }: GatewaySurroundings): readonly Problem[] =>
   (tls?.frontend?.perPort ?? []).flatMap(({ port }, index) =>
     listeners.some((each) => each.port === port) || ports().some((each) => each.port === port)

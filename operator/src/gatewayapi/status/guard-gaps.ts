@@ -16,7 +16,7 @@ import { asService } from "../backends/index.ts";
 
 type Sources = {
   readonly attachments: Table<AttachmentView>;
-  /** By `parentKey`. */
+  /** Keyed by `parentKey`. */
   readonly listenerGroups: Table<ListenerGroup>;
 };
 
@@ -26,7 +26,7 @@ export type GapsOf = (guard: HTTPFilter, gateway?: string) => readonly string[];
 export function createGuardGaps(graph: Graph, inputs: Inputs, sources: Sources, { sending }: Ancestors): GapsOf {
   const usersOf = createUsers(graph, inputs, sources);
 
-  /** Undefined if one of the Gateways has an Envoy. */
+  /** Why none of these Gateways has an Envoy; undefined if one has. */
   function gapAt(gateways: Iterable<string>, withoutAny: string): string | undefined {
     let gap = withoutAny;
     for (const gateway of gateways) {

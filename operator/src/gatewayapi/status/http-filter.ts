@@ -47,10 +47,10 @@ import type { SkipsOf } from "./skipped-guards.ts";
 
 export type FilterSources = {
   readonly classes: Table<ClassView>;
-  /** By Gateway key. */
+  /** Keyed by Gateway key. */
   readonly classFilters: Table<ClassFilters>;
   readonly filters: Table<FilterView>;
-  /** By Service key. */
+  /** Keyed by Service key. */
   readonly serviceFilters: Table<ServiceFilters>;
   readonly virtualHosts: Table<VirtualHost>;
 };
@@ -79,7 +79,7 @@ export function createFilterStatus(
   const lostPathsAt = createLostPaths(graph, virtualHosts);
   const orderGapsAt = createOrderGaps(graph, virtualHosts);
 
-  /** There is no verdict until a GatewayClass exists. */
+  /** Reports a filter that no class allows. There is no verdict until a GatewayClass exists. */
   function notAllowedAnywhere(key: string, view: FilterView & { kind: "valid" }): Problem | undefined {
     const need = needOf(key, view);
     const names = need ? [...(inEffect.get("any") ?? [])] : [];

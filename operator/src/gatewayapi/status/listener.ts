@@ -37,7 +37,7 @@ type ListenerReport = {
   readonly problems: readonly Problem[];
 };
 
-/** `listeners` are in the order of their object. */
+/** The statuses of listeners, which are given in the order of their object. */
 export function reportListeners(
   listeners: readonly ListenerView[],
   generation: number,

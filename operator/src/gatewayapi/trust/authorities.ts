@@ -80,7 +80,10 @@ export function authorityKey(ref: Omit<AuthorityRef, "field">): string {
   return `${kind} ${source === undefined ? ref.name : sourceKey(source, ref.namespace, ref.name)}`;
 }
 
-/** `named` indexes the referenced objects by `authorityKey`. Each is parsed once for all referrers. */
+/**
+ * Reads the CAs that objects refer to. `named` indexes their ConfigMaps, Secrets and bundles by `authorityKey`. Each is
+ * parsed once for all referrers.
+ */
 export function createAuthorities(
   graph: Graph,
   {
@@ -211,7 +214,10 @@ const listsOf = (view: AuthorityView | undefined): readonly RevocationList[] =>
 
 const known = [...sources.keys()].join(", ").replace(/, (?=[^,]*$)/, " or ");
 
-/** Certificates are encoded again, so that Envoy parses nothing that was not parsed here. */
+/**
+ * The CAs and revocation lists of one object. Certificates are encoded again, so that Envoy parses nothing that was not
+ * parsed here.
+ */
 function viewOf(reading: CertificatesReading, lists: string | undefined): AuthorityView {
   if (reading.kind === "unusable") return reading;
   const { certificates, hasPrivateKey, hasRevocationList } = reading;

@@ -49,7 +49,7 @@ const rows = [
   { kind: "ClusterTrustBundle", read: readClusterTrustBundle },
 ] as const satisfies readonly Pick<Source, "kind" | "read" | "readLists">[];
 
-/** By `group/kind`, as `formatKind` writes it. */
+/** Keyed by `group/kind`, as `formatKind` writes it. */
 export const sources: ReadonlyMap<string, Source> = new Map(
   rows.map((row) => {
     const { kind } = row;

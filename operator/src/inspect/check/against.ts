@@ -54,7 +54,7 @@ export async function askCluster({ objects, findings }: CheckResult, api: ApiSer
 
 const keyOf = ({ group, kind, namespace, name }: Identity): string => [group, kind, namespace, name].join(" ");
 
-/** Undefined: the server does not have the kind. */
+/** Sends an object to the server as a dry run. Returns undefined if the server does not have its kind. */
 async function ask(
   { value, namespace, name }: WrittenObject & Identity,
   api: ApiServer,

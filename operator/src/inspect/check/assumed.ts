@@ -104,7 +104,7 @@ type RouteChange = {
   readonly object: { readonly spec: { readonly parentRefs?: readonly ParentRef[] } };
 };
 
-/** The change has an object. */
+/** Whether a change concerns a route. The caller must know that it is not a removal. */
 const isRoute = (change: { readonly kind: StoredKind; readonly object: unknown }): change is RouteChange =>
   change.kind in protocols;
 

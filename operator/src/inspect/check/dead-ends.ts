@@ -6,7 +6,7 @@ import type { Translated } from "./translate.ts";
 
 type DeadEnd = Pick<Told, "field" | "rule" | "message" | "hint">;
 
-/** Routes that are accepted and still cannot work. */
+/** Reports routes that are accepted and still cannot work. */
 export function tellDeadEnds(translated: Translated, assumed: ReadonlySet<string>, reporter: Reporter): void {
   const { attachments, listenerGroups, rules, store } = translated;
   for (const routeKey of attachments.keys()) {

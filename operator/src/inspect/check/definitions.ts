@@ -16,7 +16,7 @@ export type Definition =
 
 const unusable = (field: string, message: string): Definition => ({ kind: "unusable", field, message });
 
-/** Undefined if the value is not a CRD. */
+/** Reads a CRD; undefined if the value is not one. */
 export function readDefinition(value: unknown): Definition | undefined {
   if (!isFields(value) || value["kind"] !== "CustomResourceDefinition") return undefined;
   const { apiVersion } = value;

@@ -28,7 +28,7 @@ export function createDocument(file: string, text: string, linesBefore: number):
   };
 }
 
-/** Objects in memory have no lines, so findings have only a field path. */
+/** The document for an object in memory. It has no lines, so its findings have only a field path. */
 export const unwritten = (file: string): Document => ({
   file,
   locate: () => ({ line: 1, column: 1, lineText: "" }),

@@ -2,7 +2,10 @@ import { type Problem, statusKey, unmetNeeds, unsupportedPatches, validateExtens
 import type { Reporter } from "./reporter.ts";
 import type { Translated } from "./translate.ts";
 
-/** The Gateway may be in other files, and the object may be meant for Istio. A missing target is checked like any missing object. */
+/**
+ * Whether a problem is only a warning, because the Gateway may be in other files, or the object may be meant for Istio.
+ * A missing target is checked like any missing object.
+ */
 const isMild = ({ reason, subject }: Problem): boolean =>
   subject === undefined && ["TargetNotFound", "NoMatchingListener", "UnsupportedValue"].includes(reason);
 

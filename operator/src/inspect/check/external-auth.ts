@@ -4,7 +4,10 @@ import type { Translated } from "./translate.ts";
 
 type Filters = readonly { readonly externalAuth?: HTTPExternalAuthFilter }[];
 
-/** Until Gateway API v1.7.0, a filter without `allowedResponseHeaders` copied all headers, and backends may rely on them. */
+/**
+ * Warns of an ExternalAuth without `allowedResponseHeaders`. Until Gateway API v1.7.0 it copied all headers, and
+ * backends may rely on them.
+ */
 export function tellUncopiedHeaders({ store: { objects } }: Translated, reporter: Reporter): void {
   function tell(kind: string, key: string, at: string, filters: Filters = []): void {
     for (const [index, { externalAuth }] of filters.entries())

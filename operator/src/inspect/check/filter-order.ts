@@ -14,7 +14,7 @@ import { filtersOfRule } from "../../xds/index.ts";
 import type { Reporter } from "./reporter.ts";
 import type { Translated } from "./translate.ts";
 
-/** `turn` is its position in the order in which filters run. */
+/** A filter as it is written in a rule. `turn` is its position in the order in which filters run. */
 type Written = Partial<HeaderUse> & {
   readonly title: string;
   readonly turn: number;

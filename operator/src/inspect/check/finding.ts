@@ -47,7 +47,7 @@ export function arrange(findings: readonly Finding[]): readonly Finding[] {
   return [...byText.values()].toSorted(compareFindings);
 }
 
-/** `HTTPRoute team-a/x`. */
+/** Names an object for messages, such as `HTTPRoute team-a/x`. */
 export const formatIdentity = ({ kind, namespace, name }: Identity): string =>
   [kind, [namespace, name].filter((part) => part !== "").join("/")].filter((part) => part !== "").join(" ");
 

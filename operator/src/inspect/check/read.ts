@@ -37,7 +37,7 @@ export type ReadObjects = {
   readonly objects: readonly (WrittenObject & Identity)[];
   /** The valid objects of translated kinds. */
   readonly changes: readonly Change[];
-  /** By `kind key`, as translation names them; refused ones too. */
+  /** Keyed by `kind key`, as translation names them; refused ones too. */
   readonly written: ReadonlyMap<string, WrittenObject & Identity>;
   /** The number of objects of unknown kinds. */
   readonly passedOver: number;
@@ -125,7 +125,10 @@ function createReader({ manifests, skipped, isKustomized }: Sorted, served: Serv
     }
   }
 
-  /** `base` is the object's path in the document; the problems' paths are relative to it. */
+  /**
+   * Reports a problem of an object. `base` is the object's path in the document; the problems' paths are relative to
+   * it.
+   */
   function reportAt(document: Document, identity: Identity, base: Path, problem: Problem, advice?: string): void {
     const { severity, rule, field = "", path, message } = strictly(problem);
     const place = isOpen(document.file) ? document.locate([...base, ...path]) : { line: 1, column: 1, lineText: "" };
@@ -274,11 +277,14 @@ function strictly(problem: Problem): Problem {
   };
 }
 
-/** A finding has a separate field for the path. */
+/** Removes the field's path from the start of a message, since a finding has it separately. */
 export const withoutField = (message: string, field: string): string =>
   field !== "" && message.startsWith(`${field}: `) ? message.slice(field.length + 2) : message;
 
-/** Third-party rules may use functions that only the API server has. Their result is unknown. */
+/**
+ * Downgrades a CEL rule that we cannot evaluate. Rules of other projects' CRDs may use functions that only the API
+ * server has, so their result is unknown.
+ */
 const softened = (problem: CustomProblem): CustomProblem | (Omit<CustomProblem, "rule"> & { readonly rule: RuleId }) =>
   problem.rule === "cel" &&
   / evaluating rule: /.test(problem.message) &&

@@ -24,7 +24,7 @@ export type Served = ServedKinds & {
 
 export type KnownKind = { readonly versions: ReadonlyMap<string, CustomKind> };
 
-/** `minor` is the minor version of Kubernetes. */
+/** Says which versions of each kind a cluster serves. `minor` is the minor version of Kubernetes. */
 export function createServed(channel: Channel, minor: number = kubernetesMinors.newest): Served {
   const versionsOf = (kind: StoredKind): readonly string[] => {
     const lives = builtinVersions[kind];

@@ -10,7 +10,7 @@ export type Tally = {
   readonly findings: () => readonly Finding[];
 };
 
-/** Findings in a file beyond `maxFindings` are only counted. */
+/** Collects findings. Those beyond `maxFindings` in one file are only counted. */
 export function createTally(maxFindings = 1_000): Tally {
   const told: Finding[] = [];
   const counts = new Map<string, number>();

@@ -68,7 +68,9 @@ export function translateOnce(changes: readonly Change[], options: TranslateOpti
   return { ...translation, store, settings, xds, add };
 }
 
-/** The mesh has listeners only for Services with an address, which manifests leave to the cluster. */
+/**
+ * Gives a Service a cluster IP, as a cluster would, because the mesh has listeners only for Services with an address.
+ */
 function withClusterIP(change: Change, index: number): Change {
   if (change.kind !== "Service" || change.object === undefined) return change;
   const { spec } = change.object;

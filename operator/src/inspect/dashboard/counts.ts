@@ -3,7 +3,7 @@ import type { Counts } from "./items.ts";
 
 export const noCounts: Counts = { requests: 0, clientErrors: 0, serverErrors: 0, durations: [] };
 
-/** With `sign` -1, it subtracts. */
+/** Adds two sets of counts, or subtracts the second if `sign` is -1. */
 export function addCounts(left: Counts, right: Counts, sign: 1 | -1 = 1): Counts {
   const [own = [], more = []] = [left.durations, right.durations];
   return {

@@ -73,7 +73,7 @@ const isHangUp = (error: unknown): boolean =>
   "code" in error &&
   ["ERR_STREAM_PREMATURE_CLOSE", "ERR_STREAM_UNABLE_TO_PIPE", "ECONNRESET"].includes(String(error.code));
 
-/** Empty if the header has none. */
+/** The bearer token in an `Authorization` header; empty if it has none. */
 export const bearerToken = (authorization: unknown): string => /^Bearer (\S+)$/i.exec(String(authorization))?.[1] ?? "";
 
 export function sendJson(response: ServerResponse, value: unknown): void {

@@ -4,7 +4,7 @@ export type ObjectName = { readonly kind: string; readonly namespace: string; re
 
 export type GatewayItem = {
   readonly type: "gateway";
-  /** `namespace/name`. */
+  /** In the form `namespace/name`. */
   readonly id: string;
   readonly object: ObjectName;
   readonly addresses: readonly string[];
@@ -57,7 +57,7 @@ export type Attachment = {
 export type FilterUse = {
   /** Such as `basicAuth`; empty if the viewer may not see it. */
   readonly name: string;
-  /** `guard` stands for those that are neither a login nor a limit. */
+  /** What the filter is for. `guard` stands for the guards that are neither a login nor a limit. */
   readonly role: "login" | "guard" | "limit" | "other";
   /** The HTTPFilter or TrafficExtension, if it comes from one. */
   readonly object?: ObjectName;
@@ -84,7 +84,7 @@ export type Rule = {
 export type RuleBackend = {
   /** `namespace/name:port`; empty if the viewer may not see it. */
   readonly id: string;
-  /** From 0 to 1. */
+  /** The backend's share of the rule's requests, from 0 to 1. */
   readonly share: number;
   /** Set for a standby, which takes the requests of another backend while that is down. */
   readonly isStandby?: true;
@@ -109,7 +109,7 @@ export type ProblemItem = {
   readonly field: string;
   readonly message: string;
   readonly hint?: string;
-  /** `file:line`. */
+  /** In the form `file:line`. */
   readonly place?: string;
 };
 
@@ -159,9 +159,9 @@ export type Counts = {
 
 /** The counts are since the Envoys started. */
 export type Traffic = Counts & {
-  /** In the last ten seconds. */
+  /** Requests a second, averaged over the last ten seconds. */
   readonly perSecond: number;
-  /** In the last minute, as far as a page was open. */
+  /** The counts of the last minute, as far as a page was open. */
   readonly recent?: Counts;
 };
 

@@ -12,7 +12,7 @@ export type DoctorOptions = {
   /** Whether the user plans to install the mesh. */
   readonly mesh: boolean;
   readonly kubernetesVersion: string;
-  /** For an operator that has no such flag. */
+  /** The controller name to assume if the operator has no flag for it. */
   readonly controllerName: string;
   readonly nowMs: number;
   /** Set if no request may go to the identity providers of logins. */

@@ -4,7 +4,7 @@ import type { Right } from "./reader.ts";
 
 type Resource = Omit<Right, "verb" | "namespace">;
 
-/** Each verb for each resource. Without a namespace: in all of them. */
+/** The rights to use each verb on each resource, in one namespace or else in all. */
 export const rightsTo = (
   verbs: readonly string[],
   resources: readonly Resource[],

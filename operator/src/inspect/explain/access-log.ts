@@ -25,7 +25,7 @@ const textLine =
 /** What kubectl logs, stern and container runtimes put before a line: names of pods, times and streams. */
 const prefix = /^(?:(?:\[pod\/\S+\]|\w[\w.:+-]*) ){1,4}(?=[[{])/;
 
-/** Undefined if the line is not that of an HTTP request. */
+/** Parses a line of an access log. Returns undefined if it is not that of an HTTP request. */
 export function parseLogLine(saved: string): Logged | undefined {
   const line = saved.replace(prefix, "");
   const groups = textLine.exec(line)?.groups;

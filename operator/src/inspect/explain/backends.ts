@@ -19,7 +19,7 @@ import { headersOf } from "../../filters/index.ts";
 export const shareLabel = (weight: number, total: number): string =>
   weight === total ? "backend" : `${weight} of ${total}`;
 
-/** `Service demo/app:80`. */
+/** Names a cluster for people, such as `Service demo/app:80`. */
 export function clusterTitle(context: Context, name: string): string {
   const { origin, endpoints } = context.ir.clusters.get(name) ?? {};
   if (origin === undefined) return "an unresolved backend";

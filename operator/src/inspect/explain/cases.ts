@@ -9,7 +9,7 @@ import { type Invalid, invalid } from "./target.ts";
 
 export type Case = {
   readonly kind: "case";
-  /** `file:line`. */
+  /** In the form `file:line`. */
   readonly place?: string;
   /** Several if a log does not say by which listener the request came. */
   readonly questions: readonly RequestQuestion[];

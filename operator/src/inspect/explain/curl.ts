@@ -66,7 +66,7 @@ export function parseCurl(line: string): CurlRequest | Invalid {
   };
 }
 
-/** curl resolves dot segments, and uploads into a folder under the name of the file. */
+/** The URL that curl requests. It resolves dot segments, and uploads into a folder under the name of the file. */
 function urlOf(stated: string, values: Values): string {
   const whole = stated.includes("://") ? stated : `http://${stated}`;
   const [, origin = "", path = "", rest = ""] = /^(.*?:\/\/[^/?#]*)([^?#]*)(.*)$/s.exec(whole) ?? [];
@@ -82,13 +82,18 @@ function urlOf(stated: string, values: Values): string {
   );
 }
 
-/** Envoy offers HTTP/2 in every handshake. */
+/**
+ * The version of HTTP that curl would use. Over TLS that is HTTP/2 by default, since Envoy offers it in every
+ * handshake.
+ */
 function versionOf(values: Values, url: string): CurlRequest["httpVersion"] {
   if (values("http1.1").length > 0) return "1.1";
   return /^https:/i.test(url) || values("http2-prior-knowledge").length > 0 ? "2" : "1.1";
 }
 
-/** Undefined without a body, and if it is chunked or comes from a file. */
+/**
+ * The `Content-Length` that curl would send. Undefined without a body, and if the body is chunked or comes from a file.
+ */
 function lengthOf(values: Values, data: readonly string[]): string | undefined {
   const parts = [...data, ...values("json")];
   const isChunked = values("header").some((header) => /^transfer-encoding:\s*chunked/i.test(header));

@@ -8,9 +8,9 @@ export type Explanation = RequestExplanation | ObjectExplanation;
 
 /** An object that a statement is about. Both fields are absent if the user may not read it. */
 export type Source = {
-  /** `HTTPRoute demo/shop`. */
+  /** In the form `HTTPRoute demo/shop`. */
   readonly object?: string;
-  /** `file:line`. */
+  /** In the form `file:line`. */
   readonly place?: string;
 };
 
@@ -37,9 +37,9 @@ type Common = Source & {
 /** `steps` say in sentences what `response`, `backends` and `branches` hold as data. */
 export type RequestExplanation = Common & {
   readonly kind: "request";
-  /** `GET http://shop.io/cart`. */
+  /** In the form `GET http://shop.io/cart`. */
   readonly request: string;
-  /** `namespace/name`. */
+  /** In the form `namespace/name`. */
   readonly gateway?: string;
   /** The listener's name in its Gateway or ListenerSet. */
   readonly listener?: string;
@@ -90,7 +90,7 @@ export type Branch = Source & {
 export type Lost = Source & {
   /** As in `RequestExplanation`; `namespace/name` if all rules lose for the same reason. */
   readonly route: string;
-  /** `demo/shop, rule user`. */
+  /** In the form `demo/shop, rule user`. */
   readonly label: string;
   readonly by: Criterion;
   readonly text: string;

@@ -41,7 +41,7 @@ function differenceOf(wanted: string, sent: string): number {
   return editDistance(left, right) / Math.max(left.length, right.length, 1);
 }
 
-/** A prefix is compared with as many segments as it has. */
+/** How far a request's path is from a route's match. A prefix is compared with as many segments as it has. */
 function pathLoss({ match: { path } }: Route, request: Request): Pick<Loss, "distance" | "difference"> {
   const segments = request.path.replace(/\?.*/, "").split("/");
   const compared = path.kind === "exact" ? segments : segments.slice(0, path.value.split("/").length);
@@ -65,7 +65,7 @@ export const mismatchOf = ({ match }: Route, request: Request) =>
 export const hostnamesOf = ({ store }: Context, ref: Ref): readonly string[] =>
   listOf(fieldOf(fieldOf(objectAt(store, ref), "spec"), "hostnames")).map(textOf);
 
-/** `demo/shop, rule cart` of `demo/shop/cart/0`. */
+/** Names a route for people: `demo/shop/cart/0` becomes `demo/shop, rule cart`. */
 export function labelOf(route: string): string {
   const [namespace, name, rule, match = "0"] = route.split("/");
   return `${namespace}/${name}${rule === undefined ? "" : `, rule ${rule}`}${match === "0" ? "" : `, match ${match}`}`;
@@ -118,7 +118,10 @@ const anyMatch = {
   match: 0,
 } as const;
 
-/** Undefined unless the route is attached to the request's listener for its host. */
+/**
+ * Why a route that is attached to the request's listener and host does not get the request. Undefined for any other
+ * route.
+ */
 function standingOf(context: Context, { listener, routeTable, host }: Position, ref: Ref): Candidate | undefined {
   const key = routeKeyOf(ref);
   const [statedHost] = (context.attachments.get(key)?.parents ?? [])

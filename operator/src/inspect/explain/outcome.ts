@@ -9,7 +9,9 @@ export const expectationProblem = (expected: string): string | undefined =>
     ? undefined
     : `cannot expect ${JSON.stringify(expected)}: use namespace/route[/rule], Service/namespace/name, a status that Envoy answers, or none`;
 
-/** A status or a Service must hold for all shares. */
+/**
+ * Whether an explanation meets an expectation. An expected status or Service must hold for all shares of the requests.
+ */
 export function meets({ route, response, backends }: RequestExplanation, expected: string): boolean {
   if (expected === "none") return route === undefined && backends.length === 0;
   if (expected.startsWith("Service/"))

@@ -7,7 +7,7 @@ import { CannotSay } from "./replay/index.ts";
 
 export const routeKinds: readonly RouteKindName[] = ["HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"];
 
-/** Empty for objects that are not routes. */
+/** The `routeKey` of an object; empty if it is not a route. */
 export function routeKeyOf({ kind, key }: Ref): string {
   const known = routeKinds.find((each) => each === kind);
   return known === undefined ? "" : routeKey(known, key);

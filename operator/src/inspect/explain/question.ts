@@ -10,7 +10,7 @@ export type RequestQuestion = {
   readonly kind: "request";
   readonly url: string;
   readonly method: string;
-  /** `name: value`. */
+  /** In the form `name: value`. */
   readonly headers: readonly string[];
   /** `1.1` or `2`. If it is set, as for a curl command, the query is sent as it is written. */
   readonly httpVersion?: string;
@@ -20,7 +20,7 @@ export type RequestQuestion = {
   readonly from?: string;
   /** The request goes from a pod of this namespace to a Service, and not to a Gateway. */
   readonly fromNamespace?: string;
-  /** `namespace/name`. */
+  /** In the form `namespace/name`. */
   readonly gateway?: string;
 };
 
@@ -33,7 +33,7 @@ export type ObjectQuestion = {
 };
 
 export type QuestionOptions = Partial<Omit<RequestQuestion, "kind" | "url">> & {
-  /** `package.Service/Method`. */
+  /** In the form `package.Service/Method`. */
   readonly grpc?: string;
   readonly namespace?: string;
 };
@@ -68,7 +68,7 @@ export function parseQuestion(line: string, options: QuestionOptions = {}): Ques
   return readQuestion({ kind: "object", objectKind: kindNamed(kind) ?? kind, namespace, name });
 }
 
-/** kubectl prints `httproute.gateway.networking.k8s.io/shop`. */
+/** Removes the API group from a kind, since kubectl prints `httproute.gateway.networking.k8s.io/shop`. */
 const withoutGroup = (text: string): string =>
   text.replace(/^([a-z]+)\.([a-z\d.-]+)/i, (whole, kind: string, stated) =>
     Object.values(storedKinds).some(({ group }) => group === stated) ? kind : whole,
@@ -157,7 +157,7 @@ function readRequest(fields: Fields): RequestQuestion | Invalid {
   return { kind: "request", url, method, headers, ...optional };
 }
 
-/** The name is in lower case, and empty if the line has no colon. */
+/** Splits a header line. The name is in lower case, and empty if the line has no colon. */
 export function splitHeader(line: string): readonly [name: string, value: string] {
   const colon = line.indexOf(":");
   return [line.slice(0, Math.max(colon, 0)).toLowerCase(), line.slice(colon + 1).trim()];

@@ -61,7 +61,7 @@ export async function sendRequest(
   }
 }
 
-/** Resolves with the client's port. */
+/** Sends the request, and resolves with the client's port. */
 function exchange(question: RequestQuestion, target: Target, { host, port }: Target): Promise<number | undefined> {
   const stated = question.headers.map(splitHeader).filter(([name]) => name !== "content-length");
   const headers = [...(stated.some(([name]) => name === "host") ? [] : ["host", target.authority]), ...stated.flat()];

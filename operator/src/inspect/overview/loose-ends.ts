@@ -238,7 +238,10 @@ export function createLooseEnds(
     });
   }
 
-  /** With a Gateway among its targets, the policy's status names those of other kinds. */
+  /**
+   * Finds what an XTelemetryPolicy lacks. If a Gateway is among its targets, its status already names those of other
+   * kinds.
+   */
   function telemetryEnds(key: string): readonly End[] {
     const { targetRefs = [] } = objects.XTelemetryPolicy.get(key)?.spec ?? {};
     const gateways = targetRefs.flatMap(({ group, kind, name }, index) =>

@@ -34,7 +34,7 @@ export type ListenerRow = {
 
 export type RouteRow = {
   readonly kind: "route";
-  /** `HTTPRoute namespace/name`. */
+  /** In the form `HTTPRoute namespace/name`. */
   readonly name: string;
   readonly gateways: readonly string[];
   readonly hostnames: readonly string[];
@@ -66,7 +66,7 @@ type ShownMember = {
     | {
         readonly kind: "placed";
         readonly address: string;
-        /** By the port that the Gateway states. */
+        /** Keyed by the port that the Gateway states. */
         readonly ports: ReadonlyMap<number, ShownPort>;
       }
     | { readonly kind: "unplaced"; readonly reason: string };

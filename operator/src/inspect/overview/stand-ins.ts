@@ -94,7 +94,7 @@ const entriesFor = (uses: readonly Reference[]): Fields =>
       }),
   );
 
-/** A bundle with a signer is named after it: `example.com:signer:name`. */
+/** The signer of a bundle, taken from its name, which has the form `example.com:signer:name` if there is one. */
 function signerOf(name: string): Fields {
   const parts = name.split(":").slice(0, -1);
   return parts.length === 0 ? {} : { signerName: parts.join("/") };

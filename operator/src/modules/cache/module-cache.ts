@@ -30,7 +30,7 @@ export type NewModule = CachedModule & {
  * disk must not be able to change the code that Envoy runs.
  */
 export type ModuleCache = {
-  /** By hash, digest or alias, all hex digits. A file that was changed is removed. */
+  /** Finds a module by its hash, digest or alias, each in hex digits. A file that was changed is removed. */
   readonly find: (key: string) => Promise<CachedModule | undefined>;
   /** The path of the file with this hash, unless it has changed since it was last hashed. */
   readonly intactPath: (sha256: string) => string | undefined;
@@ -47,7 +47,7 @@ export type ModuleCache = {
 
 const isKind = (text: string): text is FileKind => Object.hasOwn(suffixes, text);
 const isKey = (text: string): boolean => /^[a-f0-9]{64}$/.test(text);
-/** The folder may have other people's files too. */
+/** Whether the cache has created an entry of its folder, which may have other people's files too. */
 const isOwnEntry = (name: string): boolean => /^([a-f0-9]{64}\.(so|wasm|mmdb|json)|\.work-\w{6})$/.test(name);
 
 type KnownModule = Omit<CachedModule, "path"> & { readonly file: string };
@@ -171,7 +171,7 @@ export function parseRecord(text: string): KnownModule | undefined {
   return { sha256, digests, claim, file: `${sha256}${suffixes[kind]}`, ...(signers.length > 0 && { signers }) };
 }
 
-/** Undefined where it cannot be read. */
+/** The SHA-256 of a file; undefined if it cannot be read. */
 async function hashFile(path: string): Promise<string | undefined> {
   const hash = createHash("sha256");
   try {

@@ -110,7 +110,10 @@ export async function readSharedLibrary(file: FileHandle): Promise<SharedLibrary
 
 type Segment = { readonly type: number; readonly offset: number; readonly address: number; readonly bytes: number };
 
-/** An offset above JavaScript's safe integers is outside any file. */
+/**
+ * Reads a 64-bit number. Precision does not matter beyond JavaScript's safe integers, since such an offset is outside
+ * any file.
+ */
 const numberAt = (buffer: Buffer, at: number): number => Number(buffer.readBigUInt64LE(at));
 
 function parseSegments(list: Buffer): readonly Segment[] {

@@ -40,7 +40,7 @@ export type Get = {
   readonly headers?: Readonly<Record<string, string>>;
   /** Sent only to the URL's origin, and dropped on a redirect to another. */
   readonly authorization?: Sensitive | undefined;
-  /** For the origins that redirects lead to. */
+  /** The credentials for other origins, to which redirects may lead. */
   readonly authorizations?: ReadonlyMap<string, Sensitive>;
   /** The caller verifies the content by its hash. If the URL's server needs no TLS, neither do those that it redirects to. */
   readonly isPinned?: boolean;

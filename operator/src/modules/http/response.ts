@@ -25,7 +25,10 @@ function retryAfterMs({ status, headers: { "retry-after": after = "", date = "" 
   return status === 429 ? 30_000 : 0;
 }
 
-/** Only a registry's error reaches the status. https://github.com/opencontainers/distribution-spec/blob/v1.1.1/spec.md#error-codes */
+/**
+ * Reads the error in a response. Only a registry's own form of errors is passed on to the status:
+ * https://github.com/opencontainers/distribution-spec/blob/v1.1.1/spec.md#error-codes
+ */
 async function readError(response: HttpResponse): Promise<string> {
   const body = await readBody(response, 16 * 1024, "the error").catch(() => "");
   const { code, message } = fieldsOf(listOf(fieldOf(parseJson(body.toString()), "errors"))[0]);
@@ -50,7 +53,7 @@ export async function readBody({ body }: HttpResponse, maxBytes: number, what: s
   return Buffer.concat(pieces);
 }
 
-/** A network error in the middle of a body may be transient. */
+/** The fault for a download that broke off, which may be transient. */
 export const brokenOff = (error: unknown, what: string): ModuleFault =>
   error instanceof ModuleFault
     ? error

@@ -72,7 +72,7 @@ function withParameters(url: URL, parameters: URLSearchParams): URL {
   return full;
 }
 
-/** https://distribution.github.io/distribution/spec/auth/oauth/ */
+/** The form that exchanges a refresh token: https://distribution.github.io/distribution/spec/auth/oauth/ */
 function refreshForm(parameters: URLSearchParams, token: Sensitive): Sensitive {
   const form = new URLSearchParams(parameters);
   form.set("grant_type", "refresh_token");

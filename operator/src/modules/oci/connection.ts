@@ -6,7 +6,10 @@ import { formatReference, type ImageReference } from "./reference.ts";
 
 /** Requests to one repository of a registry, with one login. */
 export type Connection = {
-  /** `target` is relative to the repository, or a location that the registry has named. Returns the response whatever its status. */
+  /**
+   * Sends a request, and returns the response whatever its status. `target` is relative to the repository, or a
+   * location that the registry has named.
+   */
   readonly send: (target: string, request: Pick<Get, "method" | "headers" | "body">) => Promise<HttpResponse>;
 };
 
@@ -21,7 +24,7 @@ export function connect(
   const name = formatReference(reference);
   const scope = `repository:${repository}:${actions}`;
   let origin = new URL(`https://${registry}`);
-  /** By origin. */
+  /** Keyed by origin. */
   const authorizations = new Map<string, Sensitive>();
 
   /** Answers one challenge of each server: this is the first request, or its token has expired or lacks a right. */

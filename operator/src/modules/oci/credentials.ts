@@ -31,7 +31,7 @@ export function listCredentials(config: Sensitive, { registry, repository }: Ima
 export const findCredentials = (config: Sensitive, image: Image): Credentials | undefined =>
   listCredentials(config, image)[0];
 
-/** Go, and so the kubelet, ignores the letter case of JSON members. */
+/** Reads a member of a JSON object regardless of case, as Go, and so the kubelet, does. */
 const memberOf = (value: unknown, name: string): unknown =>
   Object.entries(fieldsOf(value)).findLast(([key]) => key.toLowerCase() === name)?.[1];
 
@@ -44,7 +44,10 @@ function parseJson(text: string): unknown {
   }
 }
 
-/** Docker writes some keys as URLs of an API's version. */
+/**
+ * The host and path that a key of Docker's configuration stands for. Docker writes some keys as URLs of an API's
+ * version.
+ */
 function placeOf(key: string): { readonly host: string; readonly path: string } {
   const [host = "", ...path] = key.replace(/^https?:\/\//, "").split("/");
   const isHub = ["docker.io", "index.docker.io"].includes(host);
@@ -54,7 +57,10 @@ function placeOf(key: string): { readonly host: string; readonly path: string } 
   };
 }
 
-/** `*` stands for any text within one label, as in `*-docker.pkg.dev`, but not for a port. */
+/**
+ * Whether a host matches a pattern. `*` stands for any text within one label, as in `*-docker.pkg.dev`, but not for a
+ * port.
+ */
 function matchesHost(pattern: string, host: string): boolean {
   const [wanted, has] = [pattern.split(/\.|(?=:)/), host.split(/\.|(?=:)/)];
   return wanted.length === has.length && wanted.every((part, at) => matchesLabel(part, has[at] ?? ""));

@@ -31,7 +31,7 @@ export async function findDockerLogin(image: ImageReference, env: NodeJS.Process
   return stored ?? (auths && findCredentials(auths, image));
 }
 
-/** https://github.com/docker/docker-credential-helpers#development */
+/** Asks a credential helper of Docker: https://github.com/docker/docker-credential-helpers#development */
 function askHelper(program: string, server: string, env: NodeJS.ProcessEnv): Promise<Credentials | undefined> {
   return new Promise((resolve, reject) => {
     const helper = execFile(program, ["get"], { env }, (error, stdout, stderr) => {

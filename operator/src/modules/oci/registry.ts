@@ -54,7 +54,9 @@ export const referrersTag = (digest: string): string => digest.replace(":", "-")
 
 const maxPages = 10;
 
-/** https://github.com/opencontainers/distribution-spec/blob/v1.1.1/spec.md */
+/**
+ * Opens a repository of a registry for reading: https://github.com/opencontainers/distribution-spec/blob/v1.1.1/spec.md
+ */
 export function openRepository(reference: ImageReference, options: RepositoryOptions): Repository {
   const { client, signal } = options;
   const name = formatReference(reference);

@@ -65,7 +65,7 @@ function decompressorFor(head: Buffer): Transform | undefined {
   return /^(28b52ffd|5.2a4d18)$/.test(magic) ? createZstdDecompress() : undefined;
 }
 
-/** The reader gets errors of both streams. */
+/** Pipes a stream through a transform, so that the reader gets the errors of both. */
 const through = (source: Readable, transform: Transform): Readable => pipeline(source, transform, () => undefined);
 
 async function* metered(source: AsyncIterable<Uint8Array>, budget: Budget): AsyncGenerator<Uint8Array> {

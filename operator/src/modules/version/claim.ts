@@ -53,8 +53,8 @@ export function envoyOfAbi(version: string): string | undefined {
 }
 
 /**
- * No module runs on every later Envoy. A range without an end gets that of the file's ABI, or else that of the ABI which
- * its oldest Envoy has.
+ * Gives an open range of versions an end, since no module runs on every later Envoy. It takes the end from the file's
+ * ABI, or else from the ABI of the range's oldest Envoy.
  */
 export function closeRange(claim: VersionClaim | undefined, ofAbi: VersionClaim | undefined): VersionClaim | undefined {
   if (claim?.kind !== "range" || claim.oldest === undefined || claim.newest !== undefined) return claim;

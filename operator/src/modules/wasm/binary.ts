@@ -48,7 +48,7 @@ export class Cursor {
     throw unreadable("an integer is too long");
   }
 
-  /** By default the length comes first. */
+  /** Reads bytes. Without a `length`, it first reads that from the input. */
   bytes(length = this.integer()): Buffer {
     if (this.#at + length > this.#bytes.length) throw unreadable("it is truncated");
     return this.#bytes.subarray(this.#at, (this.#at += length));

@@ -87,7 +87,10 @@ export function redirectInstruction(cursor: Cursor, redirects: Redirects): numbe
   return opcode;
 }
 
-/** A constant expression has no blocks, so its first `end` is its last. */
+/**
+ * Redirects the functions that a constant expression names. Such an expression has no blocks, so its first `end` is its
+ * last.
+ */
 export function redirectConstant(cursor: Cursor, redirects: Redirects): void {
   while (redirectInstruction(cursor, redirects) !== end);
 }

@@ -56,7 +56,10 @@ function requestIn(text: string): Fields | undefined {
 
 const answerOf = (response: object) => ({ apiVersion, kind: "AdmissionReview", response });
 
-/** Only creations and updates are reviewed; subresources such as status are not. */
+/**
+ * The kind of the object to validate, if any. Only creations and updates are reviewed; subresources such as status are
+ * not.
+ */
 function kindOf({ kind: stated, subResource, operation }: Fields): ValidatedKind | undefined {
   if (!isFields(stated) || (subResource ?? "") !== "" || (operation !== "CREATE" && operation !== "UPDATE"))
     return undefined;
@@ -64,7 +67,10 @@ function kindOf({ kind: stated, subResource, operation }: Fields): ValidatedKind
   return kind !== undefined && isValidated(kind) ? kind : undefined;
 }
 
-/** Labels and finalizers can always be changed, even if the stored spec is invalid. */
+/**
+ * Whether an update leaves the spec as it is. That is always allowed, so that labels and finalizers can be changed even
+ * if the stored spec is invalid.
+ */
 const leavesSpec = (object: Fields, oldObject: unknown): boolean =>
   isFields(oldObject) && !isDeep(oldObject["spec"]) && deepEqual(object["spec"], oldObject["spec"]);
 

@@ -82,7 +82,7 @@ function validateHttpFilter(filter: HTTPFilter, { chainFilters, allowedFilters }
   };
 }
 
-/** A new object has no creation time yet and sorts last. */
+/** Whether one HTTPFilter is older than another. A new object has no creation time yet and sorts last. */
 function isOlder({ metadata: left }: HTTPFilter, { metadata: right }: HTTPFilter): boolean {
   if (left.namespace === right.namespace && left.name === right.name) return false;
   return (

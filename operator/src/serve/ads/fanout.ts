@@ -25,7 +25,10 @@ export class Fanout {
     this.#clock = clock;
   }
 
-  /** `after` is the serial of the stream's last response, so that a stream never sees a nonce twice. */
+  /**
+   * Encodes a response, or reuses an equal one. `after` is the serial of the stream's last response, so that a stream
+   * never sees a nonce twice.
+   */
   encode(draft: Draft, after: number): Encoded {
     const key = `${draft.type} ${draft.form}`;
     const recent = this.#recent.get(key);

@@ -40,7 +40,7 @@ export class Outflow {
     return this.#slow.size;
   }
 
-  /** `onStuck` must close the connection. */
+  /** Starts to track what one client has not read yet. `onStuck` must close its connection. */
   open(onStuck: (unreadBytes: number) => void): Pipe {
     const { clock, slowMs, stuckMs } = this.#options;
     let unread = 0;

@@ -21,7 +21,7 @@ export class Publications {
     if (this.#readers > 0 && changes.length > 0) this.#entries.push({ changes, left: this.#readers });
   }
 
-  /** For a stream that starts with the current snapshot. */
+  /** Opens a reader for a stream that starts with the current snapshot. */
   open(): PublicationReader {
     this.#readers++;
     let next = this.#first + this.#entries.length;

@@ -63,7 +63,7 @@ const anySize = ({ typeUrl, body }: Resource): number => fieldSize(utf8Size(type
 
 const utf8Size = (text: string): number => Buffer.byteLength(text);
 
-/** All field numbers are below 16, so a tag takes one byte. */
+/** The encoded size of a field. All field numbers are below 16, so a tag takes one byte. */
 const fieldSize = (length: number): number => 1 + varintSize(length) + length;
 
 function varintSize(value: number): number {

@@ -102,7 +102,7 @@ export type AdsClient = {
   readonly nodeId: string;
   /** As in `Peer`. */
   readonly address: string;
-  /** It has answered every response, and none is pending. */
+  /** Whether the client has answered every response, and none is pending. */
   readonly isCurrent: boolean;
   /** The resources that this client does not get, because a client of its proxy has rejected them. */
   readonly rejected: readonly Rejection[];

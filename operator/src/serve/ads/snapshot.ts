@@ -88,7 +88,10 @@ export class Snapshot {
   }
 }
 
-/** Envoy takes the part before the last slash of a virtual host's resource name as the name of its route table. */
+/**
+ * The route table of a virtual host. Envoy takes its name from the part of the host's resource name before the last
+ * slash.
+ */
 export function routeTableOf(virtualHostName: string): string {
   return virtualHostName.slice(0, Math.max(0, virtualHostName.lastIndexOf("/")));
 }

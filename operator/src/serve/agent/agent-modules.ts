@@ -44,7 +44,7 @@ export function createAgentModules(store: RunningModuleStore, architecture = own
     }
     store.want(wanted);
   }
-  // It is the first listener, so Envoy never sees a failure that the copy makes up for.
+  // This listener is registered first, so Envoy never sees a failure that the operator's copy makes up for.
   store.onChange(want);
 
   return {

@@ -10,7 +10,10 @@ export type OperatorClient = {
 
 const same = (bytes: Buffer): Buffer => bytes;
 
-/** One connection, so that all its streams reach the same replica. `onEnd` is called for each stream that ends. */
+/**
+ * Connects to the operator. There is one connection, so that all its streams reach the same replica. `onEnd` is called
+ * for each stream that ends.
+ */
 export function connectToOperator(
   { address, servername, ca, key, cert }: OperatorAccess,
   onEnd: (reason: string) => void,

@@ -70,8 +70,8 @@ export function serveAgent(call: Call, { store, orders, roster, authorize, watch
 }
 
 /**
- * Only delivery `Agent` reveals a module's source and credentials. Otherwise, and for files on the operator's disk, the
- * agent downloads from the mirror. Undefined while the mirror is fetching.
+ * What an agent is told to fetch. Only the delivery `Agent` reveals a module's source and credentials. Otherwise, and
+ * for files on the operator's disk, the agent downloads from the mirror. Undefined while the mirror is fetching.
  */
 function orderFor({ id, wanted }: Order, envoyVersion: string, store: RunningModuleStore): AgentOrder | undefined {
   const { architecture = ownArchitecture, ...policy } = { ...wanted.policy, envoyVersion };

@@ -9,7 +9,7 @@ export type Candidate = (Omit<NativeCode, "file" | "kind"> | { readonly plugin: 
   readonly wanted: WantedModule;
   readonly use: Revision["use"];
   readonly sha256: string;
-  /** In the cache of this process. */
+  /** The module's file, in the cache of this process. */
   readonly path: string;
   readonly overrides?: readonly RouteSettings[];
 };

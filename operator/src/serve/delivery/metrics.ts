@@ -43,7 +43,7 @@ export const lifeMetrics = (lives: () => readonly Life[]): readonly MetricDefini
   },
 ];
 
-/** Operator and agent have the same metrics. */
+/** The metrics of modules, which operator and agent share. */
 export const moduleMetrics = (
   { counters, hashesInUse }: RunningModuleStore,
   conversions: ConversionCounters,

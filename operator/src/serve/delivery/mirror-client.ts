@@ -5,7 +5,7 @@ import { type HttpResponse, ModuleFault } from "../../modules/index.ts";
 
 /** The operator's xDS port, and what a client needs for mTLS with it. */
 export type OperatorAccess = {
-  /** `host:port`. */
+  /** In the form `host:port`. */
   readonly address: string;
   /** The name in the operator's certificate. */
   readonly servername: string;

@@ -23,7 +23,7 @@ const patienceMs = 3_000;
  * - What was rejected for a missing file is sent again, after growing pauses: nobody says when the file arrives.
  */
 export function createModuleOrder(stream: PolicyStream): Policy {
-  /** By type and name. */
+  /** Keyed by type and name. */
   const retries = new Map<string, Retry>();
   /** The modules in each filter that the client is known to run. */
   const running = new Map<string, readonly string[]>();

@@ -10,7 +10,10 @@ export type Sighting = {
   readonly failure?: OrderFailure;
 };
 
-/** `major.minor`. A client that reports no version counts as 0.0, which no native module is built for. */
+/**
+ * The version that a client reports, as `major.minor`. A client that reports none counts as 0.0, which no native module
+ * is built for.
+ */
 export function envoyVersionOf({ userAgentVersionType: agent }: Node): string {
   const version = agent.case === "userAgentBuildVersion" ? agent.value.version : undefined;
   return formatEnvoyVersion({ major: version?.majorNumber ?? 0, minor: version?.minorNumber ?? 0 });
@@ -25,7 +28,7 @@ type Entry = { readonly sighting: Sighting; readonly count: number };
 export class Roster {
   readonly #clock: Clock;
   readonly #onChange: (proxies: readonly string[]) => void;
-  /** By configuration, then by content. */
+  /** Keyed by configuration, then by content. */
   readonly #own = new Map<string, Map<string, Entry>>();
   readonly #byReplica = new Map<string, ReadonlyMap<string, readonly Sighting[]>>();
 

@@ -51,7 +51,7 @@ export type TrialRecord = {
   /** The latest is first, and serves. */
   readonly served: readonly Served[];
   readonly withdrawal?: Withdrawal | undefined;
-  /** By the id of a build with an override. */
+  /** Keyed by the id of a build with an override. */
   readonly verdicts?: Readonly<Record<string, Verdict>>;
 };
 

@@ -160,7 +160,7 @@ const lastLine = (output: string): string =>
 
 const seconds = (startedMs: number): string => ((performance.now() - startedMs) / 1000).toFixed(1);
 
-/** `code` is undefined if the program could not be started. */
+/** Runs a program. The result's `code` is undefined if it could not be started. */
 function run(
   command: string,
   args: readonly string[],

@@ -92,7 +92,7 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
     }
   }
 
-  /** For each start, since a cleaner of temporary files may have deleted them. */
+  /** Writes Envoy's files. That is done for each start, since a cleaner of temporary files may have deleted them. */
   async function writeFiles(): Promise<undefined> {
     await options.prepare?.();
     await mkdir(folder, { recursive: true, mode: 0o700 });

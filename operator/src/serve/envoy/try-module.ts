@@ -38,7 +38,10 @@ export type TrialOptions = {
 };
 
 const trialTimeoutMs = 20_000;
-/** Envoy compiles a plugin first, at about two seconds of CPU time for each MB. */
+/**
+ * The time limit of a trial. It is longer for a plugin, which Envoy compiles first, at about two seconds of CPU time
+ * for each MB.
+ */
 export function timeoutOf(module: TriedModule): number {
   const megabytes = "plugin" in module ? Math.floor(statSync(module.path).size / 2 ** 20) : 0;
   return Math.min(trialTimeoutMs * (1 + megabytes), 180_000);

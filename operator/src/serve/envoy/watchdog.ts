@@ -24,7 +24,7 @@ done
 rm -rf -- "$1"
 `;
 
-/** `folder` is removed if this process dies. */
+/** Starts the process that cleans up if this one dies. It then also removes `folder`. */
 export function createWatchdog(folder: string): Watchdog {
   const shell = spawn("/bin/sh", ["-c", script, "gatewright-watchdog", folder], {
     detached: true,

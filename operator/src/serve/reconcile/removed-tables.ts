@@ -16,7 +16,7 @@ import type { XdsTables } from "../../xds/index.ts";
 export type RemovedTable = { readonly chain: FilterChain | undefined };
 
 export type RemovedTables = {
-  /** By the table's name in Envoy. */
+  /** Keyed by the table's name in Envoy. */
   readonly table: Table<RemovedTable>;
   /** Call it when the graph has settled. Returns whether it must settle again. */
   readonly sync: () => boolean;

@@ -58,7 +58,10 @@ type Options = {
   readonly enqueue: (action: () => void) => void;
 };
 
-/** Only the first Envoy's answer is reported, so the others are polled. */
+/**
+ * How often we check whether all Envoys have applied an edit. Only the first one's answer is reported, so the others
+ * must be polled.
+ */
 const checkMs = 100;
 /** An Envoy that does not answer holds up the others for a minute at most. */
 const maxChecks = 600;

@@ -98,7 +98,7 @@ export function decodeResponse(protocol: Protocol, bytes: Uint8Array): Response 
   return { ...whole, resources, encode: () => toBinary(DiscoveryResponseSchema, whole) };
 }
 
-/** In the state-of-the-world protocol every request repeats the accepted version and the subscribed names. */
+/** What each request repeats in the state-of-the-world protocol: the accepted version and the subscribed names. */
 export type Subscription = { readonly versionInfo: string; readonly resourceNames: string[] };
 
 export function subscriptionOf(sotwRequest: Uint8Array): Subscription | undefined {

@@ -19,7 +19,7 @@ import { rewritten } from "./rewrite.ts";
 
 /** What the operator or an agent has for one Envoy. */
 export type ModuleSupply = {
-  /** By id. The later builds of an extension come first. */
+  /** Keyed by id. The later builds of an extension come first. */
   readonly orders: () => ReadonlyMap<string, Order>;
   readonly resolve: (order: string) => Resolution;
   /** A file that this process has lost, and that Envoy may still have. */
@@ -61,7 +61,7 @@ export class EnvoyModules {
   readonly #clock: Clock;
   readonly #onChange: () => void;
   readonly #openedMs: number;
-  /** Both are by order. */
+  /** This map and the next are keyed by the id of an order. */
   readonly #probed = new Map<string, Probed>();
   readonly #waits = new Map<string, Wait>();
   /** The orders that a starting Envoy has found. */
@@ -263,7 +263,10 @@ export class EnvoyModules {
     return supplied.kind === "ready" ? supplied : this.#supply.lost(id);
   }
 
-  /** Undefined for wasm. A starting Envoy must not load a replaced build either: that may be why it has restarted. */
+  /**
+   * The build that an order names; undefined for wasm. It is also undefined if a starting Envoy would load a replaced
+   * build, which may be why it has restarted.
+   */
   #buildOf(id: string): Build | undefined {
     const [order, file] = [this.#supply.orders().get(id), this.#fileOf(id)];
     if (file === undefined || order?.wanted.request.kind !== "native") return undefined;

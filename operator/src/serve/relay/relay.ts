@@ -31,7 +31,7 @@ export type ModuleRelay = {
 /** The Envoys of a configuration share their responses, and so the work of converting them. */
 const conversions = new WeakMap<Buffer, readonly Conversion[]>();
 
-/** With the server's growing pauses, a resource waits for about three seconds at most. */
+/** How often a resource is postponed at most. With the server's growing pauses, that makes about three seconds. */
 const maxPostponements = 6;
 
 /** Gives one Envoy the modules that it can load, and the fail strategy in place of the others. */
@@ -41,7 +41,7 @@ export function createModuleRelay(
   counters: ConversionCounters,
 ): ModuleRelay {
   const substitutes = new Map<string, Lookup>();
-  /** By type. */
+  /** Keyed by type. */
   const postponements = new Map<string, number>();
   let subscription: Subscription | undefined;
   const isCurrent = ({ reference, resolution }: Lookup) => deepEqual(resolve(reference), resolution);

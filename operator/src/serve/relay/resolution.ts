@@ -16,7 +16,7 @@ export type Resolution =
   | ReadyFile;
 
 export type ReadyFile = Pick<ReadyModule, "kind" | "sha256" | "acceptsRouteConfig" | "startsThreads"> & {
-  /** In the cache of this process. Empty for a file that only Envoy may have. */
+  /** The file's path in the cache of this process. Empty for a file that only Envoy may have. */
   readonly path: string;
   /** Where Envoy keeps what it downloads. Undefined if it reads `path` instead. */
   readonly downloadFolder: string | undefined;
@@ -43,7 +43,10 @@ export const readyFile = (
 export const usableOf = (state: ModuleState | undefined): ReadyModule | undefined =>
   state?.kind === "ready" ? state : state?.previous;
 
-/** An unknown order is pending: a newer resource or a newer list of orders is on its way. */
+/**
+ * What an Envoy gets for an order. An unknown order counts as pending, since a newer resource or a newer list of orders
+ * is on its way.
+ */
 export function resolveModule(
   store: RunningModuleStore,
   key: string,

@@ -14,7 +14,7 @@ export const typeUrls = {
   virtualHost: "type.googleapis.com/envoy.config.route.v3.VirtualHost",
 } as const;
 
-/** Both protocols have the same numbers for these fields. */
+/** Reads a field of a response, in either protocol: both have the same numbers for these fields. */
 export const readHead = (framed: Buffer, field: "typeUrl" | "nonce"): string =>
   textAt(unframeMessage(framed), DeltaDiscoveryResponseSchema.field[field].number);
 
@@ -26,7 +26,10 @@ const overrides = new Map<string, readonly number[]>([
   [typeUrls.virtualHost, [VirtualHostSchema.field.routes.number, RouteSchema.field.typedPerFilterConfig.number]],
 ]);
 
-/** A table with overrides has its own instances of modules; a virtual host has the overrides. */
+/**
+ * Whether a resource may name modules. Extensions do. A route table does if it has its own instances of modules, and a
+ * virtual host if it has overrides.
+ */
 export function mayHaveModules({ typeUrl, value }: Any): boolean {
   const path = overrides.get(typeUrl);
   if (path === undefined) return typeUrl === typeUrls.extension;

@@ -52,7 +52,9 @@ const registry = createRegistry(
   FilterConfigSchema,
 );
 
-/** `unusable`: a route's configuration for a module that this Envoy does not get. */
+/**
+ * What became of a use of a module. `unusable` is a route's configuration for a module that this Envoy does not get.
+ */
 type Outcome = "same" | "changed" | "unusable";
 
 /** Rewrites all modules in a resource, in place. Throws if it cannot be decoded, or names code that nobody has verified. */
@@ -106,7 +108,10 @@ const isSameFile = (left: ModuleReference, right: ModuleReference): boolean =>
   left.order === right.order || left.sha256 === right.sha256;
 
 type Use = {
-  /** `route`: an override. `table`: a route table's own instance of the filter. */
+  /**
+   * Where the module is used: as an HTTP or network filter, in a route's override, or as a route table's own instance
+   * of the filter.
+   */
   readonly place: "http" | "network" | "route" | "table";
   readonly plugin?: PluginConfig | undefined;
   readonly source: AsyncDataSource | undefined;
@@ -155,7 +160,7 @@ function rewritePrevious(use: Use, reference: ModuleReference, build: Build, fil
   return use.place === "route" ? rewriteUse(use, () => file) : rewritten(build, () => file, use.place === "table");
 }
 
-/** The file for this Envoy's version may differ from the one that the resource names. */
+/** Points a download at the file for this Envoy's version, which may differ from the one that the resource names. */
 function redirect(remote: RemoteDataSource, reference: ModuleReference, { sha256, variant }: ReadyFile): Outcome {
   if (remote.httpUri === undefined || (sha256 === reference.sha256 && variant === undefined)) return "same";
   if (remote.httpUri.timeout) remote.httpUri.timeout.nanos = variant ?? 0;
@@ -172,7 +177,7 @@ export function rewritten(build: Build, resolve: Resolve, isInRoutes = false): A
   return filter;
 }
 
-/** Undefined if Envoy downloads the module. */
+/** The local file or the bytes that Envoy gets in place of a URL. Undefined if Envoy downloads the module. */
 function localSource(
   { place, plugin }: Use,
   { sha256, path, downloadFolder }: ReadyFile,
@@ -194,7 +199,9 @@ function restrict(bytes: Buffer, { vm, capabilityRestrictionConfig }: PluginConf
   return restrictCalls(bytes, clusters, Object.keys(capabilityRestrictionConfig?.allowedCapabilities ?? {}));
 }
 
-/** RBAC without rules allows everything; with empty rules it denies everything. */
+/**
+ * The filter that applies a fail strategy. RBAC without rules allows everything; with empty rules it denies everything.
+ */
 function buildFallback(place: Use["place"], failOpen: boolean): Any {
   const rules = failOpen ? {} : { rules: {} };
   const prefix = failOpen ? "module-default-allow" : "module-default-deny";

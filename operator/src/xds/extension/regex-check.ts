@@ -11,8 +11,8 @@ import { checkEach, type MessageCheck, type Report } from "../../filters/index.t
 export type ReadRegex = (pattern: string) => Regex | undefined;
 
 /**
- * Compile time grows with program size, so the limit for all expressions of a configuration is not much higher than the
- * limit for one.
+ * Compiles the regular expressions of one configuration, within a budget. Compile time grows with program size, so the
+ * limit for all together is not much higher than the limit for one.
  */
 export function createRegexReader(): ReadRegex {
   const known = new Map<string, Regex>();
@@ -28,8 +28,8 @@ export function createRegexReader(): ReadRegex {
 }
 
 /**
- * Envoy accepts an invalid substitution and then leaves the value unchanged.
- * https://github.com/google/re2/blob/main/re2/re2.h (`CheckRewriteString`)
+ * Checks the substitution of a regular expression, since Envoy accepts an invalid one and then leaves the value
+ * unchanged. https://github.com/google/re2/blob/main/re2/re2.h (`CheckRewriteString`)
  */
 function substitutionProblem(text: string, groups: number): string | undefined {
   for (const [escape, after = ""] of text.matchAll(/\\(.?)/gs)) {

@@ -37,7 +37,7 @@ const caseOfRegex = "has no effect on safeRegex; write (?i) into the expression"
 /** What fits into 64 bits as nanoseconds. */
 const maxSeconds = 9_223_372_035n;
 
-/** Route authors must not read the proxy's files or environment, which contain its keys. */
+/** Rejects data sources that read the proxy's files or environment, which contain its keys. */
 const dataSourceCheck: MessageCheck = checkEach(DataSourceSchema, ({ specifier, watchedDirectory }, report) => {
   const message = "is not supported; give the content";
   if (specifier.case === "filename") report(["filename"], message, "NotSupported");

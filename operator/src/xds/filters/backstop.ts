@@ -63,7 +63,7 @@ const bucketOf = (tokens: number, seconds: number) => ({
   fillInterval: durationFromMs(seconds * 1000),
 });
 
-/** Only requests with a descriptor count. */
+/** Builds the rate limit filter of a backstop. It counts only requests that have a descriptor. */
 const limiter = (config: Init<typeof LocalRateLimitSchema>, name = backstopFilter): NamedFilter => ({
   name,
   typedConfig: packAny(LocalRateLimitSchema, {
@@ -74,7 +74,7 @@ const limiter = (config: Init<typeof LocalRateLimitSchema>, name = backstopFilte
   }),
 });
 
-/** Where a route leaves a charge in filter state, which HTTPFilters cannot write. */
+/** The key of the filter state in which a route tells a backstop what a request costs. HTTPFilters cannot write it. */
 const chargeKey = (section: string, backstop: string, index: number): string =>
   `${section}${backstop.slice(backstopFilter.length)}.${index}`;
 
@@ -106,7 +106,7 @@ const marking = (mode: Counting["mode"]) => ({
   ],
 });
 
-/** `id` changes with the limit, which then starts with full buckets. */
+/** A limit that a backstop counts. Its `id` changes with the limit, which then starts with full buckets. */
 type Counted = Counting & { readonly id: string };
 
 function countedOf({ limit, filters: [filter] }: Step): Counted | undefined {
@@ -189,7 +189,11 @@ function chargesOf(limit: Counted): readonly Charge[] {
   });
 }
 
-/** For an exempt client, `rbac` adds to the name of the pool, which then matches no descriptor. */
+/**
+ * Builds the filters that tell a backstop which bucket a request uses, and what it costs. For a client that is exempt
+ * from the limit, an `rbac` filter alters the bucket's descriptor, so that it matches none and the request is not
+ * counted.
+ */
 function announce(key: string, { limit, seconds, cost }: Charge): readonly NamedFilter[] {
   const { id, mode, keys, format, exempt } = limit;
   const policy = {

@@ -6,7 +6,7 @@ import { corsFilter } from "./names.ts";
 
 const typedConfig = packAny(CorsSchema, {});
 
-/** Disabled except on routes with a policy. */
+/** The chain's entry for CORS. It is disabled except on routes with a policy. */
 export const corsEntry: ChainBuilder = () => [disabledEntry(corsFilter, typedConfig)];
 
 /**

@@ -69,14 +69,20 @@ export function currentLayout(host: VirtualHost): Layout {
   };
 }
 
-/** The first route of a request may have no backend although its final one has. */
+/**
+ * Adds a step that selects the route again, before the steps that need a backend: a request's first route may have none
+ * although its final one has.
+ */
 const choosingRoute = (steps: readonly Step[]): readonly Step[] => [
   ...steps.filter(({ needsBackend }) => !needsBackend),
   { filters: [chooseRoute] },
   ...steps.filter(({ needsBackend }) => needsBackend),
 ];
 
-/** A filter of the listener can change the route by its path, or by headers and parameters that some route matches. */
+/**
+ * Whether a request can change its route on this host: by an early extension, or by a filter of the listener that
+ * changes the path, or headers and parameters that some route matches.
+ */
 const mayReroute = ({ rerouting, filters, routes }: VirtualHost): boolean =>
   rerouting === "early" ||
   (filters !== undefined &&

@@ -16,7 +16,7 @@ import { backendFiltersOf, hasOwnEntry } from "./steps.ts";
 
 /** How the routes of one virtual host carry their filters. */
 export type Layout = {
-  /** For the virtual host. */
+  /** Places the filters of the listener, in the virtual host. */
   readonly listener: (filters: readonly RequestFilter[]) => Placed;
   /**
    * Set if upgrades need other filters of the listener. It configures the temporary route that an upgrade has until
@@ -25,15 +25,15 @@ export type Layout = {
   readonly forUpgrades?: FilterConfigs;
   /** Set if requests need a temporary route to this cluster while a limit of the listener counts them. */
   readonly countingCluster?: string;
-  /** `first` runs before the filters of the rule. */
+  /** Places the filters of a route. `first` runs before the filters of the rule. */
   readonly route: (route: Route, first: readonly NamedFilter[]) => Placed;
-  /** For one share of a route whose backends are weighted. */
+  /** Places the filters for one backend of a route whose backends are weighted. */
   readonly share: (route: Route, first: readonly NamedFilter[], backend: BackendFilters | undefined) => Placed;
   /** Why Envoy cannot run all filters of the route, which then answers 500. */
   readonly excess?: (route: Route, first: readonly NamedFilter[]) => string | undefined;
   /** Whether a request may get another route before its filters run. */
   readonly reroutes: boolean;
-  /** It is for the filter chain of an earlier release. */
+  /** Set if the layout is for the filter chain of an earlier release. */
   readonly isEarlier?: true;
 };
 

@@ -41,7 +41,10 @@ const withSlots = (name: string, index: number): Part => ({
   slots: Array.from({ length: maxSlots }, (_, slot) => `gatewright.slot.${index * maxSlots + slot}`),
 });
 
-/** `first` is an entry of its own, so only requests with a limit pay for the rest. */
+/**
+ * The section for routes that use slots. Its first part is an entry of its own, so only requests with a limit pay for
+ * the rest.
+ */
 const routeSection: Section = {
   first: withSlots("gatewright.route", 0),
   middle: withSlots("gatewright.route.middle", 1),
@@ -113,7 +116,10 @@ function tierOf(entry: Part, tier: number): readonly NamedFilter[] {
   return [nested(tierName(entry, tier), [...slots, ...tierOf(entry, tier + 1)])];
 }
 
-/** Envoy rejects a `filter_chain` filter directly inside another. */
+/**
+ * Wraps filters in a container that can stand inside another. Envoy rejects a `filter_chain` filter directly inside
+ * another one.
+ */
 function nested(name: string, filters: readonly NamedFilter[]): NamedFilter {
   const extensionConfig = { name, typedConfig: containing(filters) };
   return { name, typedConfig: packAny(ExtensionWithMatcherSchema, { extensionConfig, xdsMatcher: {} }) };
@@ -147,7 +153,10 @@ function divide(section: Section, steps: readonly Step[]) {
   return { ...split, first, middle: rest.at(-2) ?? [], last: rest.at(-1) ?? [] };
 }
 
-/** Envoy takes a list from the route that it selects first. */
+/**
+ * Puts steps into a route's lists. This works only if requests keep their route, since Envoy takes a list from the
+ * route that it selects first.
+ */
 export const inLists = (steps: readonly Step[]): Placed => listsOf(routeLists, divide(routeLists, steps));
 
 export function inListsOfListener(steps: readonly Step[]): Placed {

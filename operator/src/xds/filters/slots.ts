@@ -31,7 +31,10 @@ export function groupsOf(steps: readonly Step[]): readonly Group[] {
   return groups;
 }
 
-/** `slots` has a name for each group. The first group must not wait if there are limits, because it selects them. */
+/**
+ * Puts groups of steps into slots. `slots` has a name for each group. The first group must not wait if there are
+ * limits, because it selects them.
+ */
 export function fillSlots(slots: readonly string[], groups: readonly Group[], earlySlot: string): Placed {
   const limits = slots.flatMap((place, index) =>
     (groups[index] ?? []).flatMap(({ limit, filters }) => (limit ? { ...limit, place, action: execute(filters) } : [])),

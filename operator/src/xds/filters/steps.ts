@@ -6,17 +6,17 @@ import { asksForKeys, buildFilter, type NamedFilter, traitsOf } from "../../filt
 /** Envoy's filters that run together, with what a list or a slot must know of them. */
 export type Step = {
   readonly filters: readonly NamedFilter[];
-  /** It may hold back a request or a response. */
+  /** Set if the step may hold back a request or a response. */
   readonly waits?: true;
   /** Envoy skips it unless the route has a backend. */
   readonly needsBackend?: true;
-  /** It verifies credentials. */
+  /** Set if the step verifies credentials. */
   readonly authenticates?: true;
   /** Runs instead for an upgrade, such as a WebSocket. */
   readonly forUpgrades?: readonly NamedFilter[];
   /** Runs instead of `filters` on a rule without a backend, whose buffer is smaller. */
   readonly withoutBackend?: readonly NamedFilter[];
-  /** It counts across routes, so the route table has its instance. */
+  /** Set for a limit that counts across routes, so that its instance is in the route table. */
   readonly limit?: { readonly counter: string; readonly origin: Origin };
   /** Set if it also runs before TrafficExtensions of phase AUTHZ: the HTTPFilter. */
   readonly early?: Origin;
@@ -26,7 +26,7 @@ export type Step = {
 export const stepsOf = (filters: readonly RequestFilter[]): readonly Step[] =>
   inRunningOrder(filters.filter((filter) => !hasOwnEntry(filter))).flatMap(stepsOfFilter);
 
-/** On a listener, CORS runs where it is written. */
+/** The steps for the filters of a listener. They include CORS, which there runs where it is written. */
 export const stepsOfListener = (
   filters: readonly RequestFilter[],
   adapt: (steps: readonly Step[], filter: RequestFilter) => readonly Step[] = (steps) => steps,

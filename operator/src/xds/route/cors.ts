@@ -55,18 +55,24 @@ export const removeCredentialsHeader: NamedFilter = {
   }),
 };
 
-/** With credentials, `*` would mean a header called `*`, so Gateway API requires omitting it. */
+/**
+ * The headers that CORS exposes. With credentials, `*` would mean a header of that name, so the Gateway API requires
+ * omitting it.
+ */
 export const exposedHeaders = ({ allowCredentials, exposeHeaders }: CorsPolicy): readonly string[] =>
   allowCredentials ? exposeHeaders.filter((name) => name !== "*") : exposeHeaders;
 
 /**
- * If credentials are allowed, Envoy echoes the requested headers for `*`. If none were requested it sends an empty
- * header, which Gateway API requires to be omitted.
+ * Whether Envoy echoes the requested headers, as it does for `*` if credentials are allowed. If none were requested it
+ * sends an empty header, which the Gateway API requires to be omitted.
  */
 export const echoesHeaders = ({ allowCredentials, allowHeaders }: CorsPolicy): boolean =>
   allowCredentials && allowHeaders.includes("*");
 
-/** `*` in a host stands for any number of labels. An origin without a port has the default one of its scheme. */
+/**
+ * The matcher for an allowed origin. `*` in a host stands for any number of labels. An origin without a port has the
+ * default one of its scheme.
+ */
 export function originMatch(origin: string): Init<typeof StringMatcherSchema> {
   if (origin === "*") return { matchPattern: { case: "safeRegex", value: { regex: ".*" } } };
   // Browsers do not name the default port.

@@ -4,8 +4,8 @@ import { maxPageBytes } from "../filters/index.ts";
 import type { RouteInit } from "./route-init.ts";
 
 /**
- * Envoy buffers a page that replaces an empty body. Routes that forward get a buffer for it. Those that answer by themselves cannot have
- * one, and get a body instead.
+ * Makes room for error pages. Envoy buffers a page that replaces an empty body, so routes that forward get a buffer.
+ * Those that answer by themselves cannot have one, and get a body instead.
  */
 export function withRoomForPages(host: VirtualHost, routes: readonly RouteInit[]): RouteInit[] {
   const hasPages = [host, ...host.routes].some(({ filters }) =>

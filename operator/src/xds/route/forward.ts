@@ -29,7 +29,10 @@ import type { Init } from "../../core/proto/index.ts";
 type ActionInit = Init<typeof RouteActionSchema>;
 type WeightInit = Init<typeof WeightedCluster_ClusterWeightSchema>;
 
-/** No cluster can have this name, because ours contain a `/`. Requests sent to it get a 500. */
+/**
+ * The cluster for an unresolved backend. No real cluster can have this name, because ours contain a `/`, so its
+ * requests get a 500.
+ */
 const nowhere = "unresolved-backend";
 
 /** Gives the configuration of filters for one share of the requests. */
@@ -116,7 +119,10 @@ function ownRequest(
 
 const noChange: HeaderChange = { set: [], add: [], remove: [] };
 
-/** `append_x_forwarded_host` works for rewrites of the route only. This is evaluated before the host is rewritten. */
+/**
+ * Sets `X-Forwarded-Host` before the host is rewritten. Envoy's `append_x_forwarded_host` would work only for rewrites
+ * of the whole route.
+ */
 const forwardedHost: Init<typeof HeaderValueOptionSchema> = {
   header: { key: "x-forwarded-host", value: "%REQ(:AUTHORITY)%" },
   appendAction: HeaderValueOption_HeaderAppendAction.APPEND_IF_EXISTS_OR_ADD,
@@ -128,7 +134,7 @@ function pathRewrite(match: Route["match"], change: NonNullable<ForwardAction["r
     case undefined:
       return {};
     case "replace":
-      // A format string.
+      // Envoy reads this field as a format string, so `%` must be doubled.
       return { pathRewrite: edit.path.replaceAll("%", "%%") };
     case "prefix":
       return { prefixRewrite: edit.prefix };
@@ -150,8 +156,8 @@ function timeouts({ requestTimeoutMs, idleTimeoutMs }: ForwardAction): ActionIni
 const million = 1_000_000;
 
 /**
- * No client cancels a mirrored request. Without a timeout, a mirror that hangs would keep a connection for each
- * request, and stall uploads forever.
+ * The default timeout of mirrored requests, which no client cancels. Without one, a mirror that hangs would keep a
+ * connection for each request, and stall uploads forever.
  */
 const mirrorTimeoutMs = 60_000;
 

@@ -23,7 +23,10 @@ const enforces = (given: readonly Guard[], wanted: Guard): boolean =>
     ? given.includes(wanted)
     : given.some((guard) => typeof guard === "number" && guard <= wanted);
 
-/** `overridden` names the extensions that any route of the host overrides. Each configuration of these may be the stricter one. */
+/**
+ * The guards of a route. `overridden` names the extensions that any route of the host overrides. Each configuration of
+ * these counts as a guard, since it may be the stricter one.
+ */
 export function guardsOf(route: Route, overridden: readonly string[]): Guards {
   const { action, overrides } = route;
   // A route that only answers errors counts as a guard: an invalid guard may be the cause, and a `directResponse` with

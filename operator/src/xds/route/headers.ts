@@ -60,7 +60,7 @@ export function composeChanges(rule: HeaderChange, backend: HeaderChange): Heade
   return { add: [...first.add, ...second.add], remove: [...new Set([...first.remove, ...second.remove])] };
 }
 
-/** Envoy reads header values as format strings; in Gateway API they are literal. */
+/** Escapes a header's value. Envoy reads it as a format string, but in the Gateway API it is literal. */
 export const literal = (value: string): string => value.replaceAll("%", "%%");
 
 const headerOption = (
@@ -74,7 +74,7 @@ const headerOption = (
 
 const isHost = ({ name }: Header) => name.toLowerCase() === "host";
 
-/** Envoy can change `Host` only by a host rewrite. Returns the new host, if any, and the other changes. */
+/** Separates a change of `Host`, which Envoy can make only by a host rewrite, from the other changes of headers. */
 export function splitHost(change: HeaderChange | undefined): {
   readonly host: string | undefined;
   readonly rest: HeaderChange | undefined;

@@ -21,7 +21,7 @@ export const ambiguousPathRoute = "ambiguous-path";
 
 type Build = (route: Route) => readonly RouteInit[];
 
-/** `start` is what all of its paths start with, once a slash is appended to them. */
+/** A route with its guards. `start` is what all of its paths start with, once a slash is appended to them. */
 type Candidate = { readonly route: Route; readonly guards: Guards; readonly start: string };
 
 /**
@@ -108,7 +108,10 @@ function mayMatchAsSent(rival: Candidate, own: Candidate): boolean {
   return own.route.match.path.kind === "regex" || rival.start.length < own.start.length;
 }
 
-/** Undefined if a user's pattern rewrites the path: it might not match, and let the request reach other paths of the backend. */
+/**
+ * The action for the route that takes a rule's paths with parameters. Undefined if a user's pattern rewrites the path:
+ * it might not match, and let the request reach other paths of the backend.
+ */
 function actionOfCompanion({ action, match }: Route): RouteAction | undefined {
   if (action.kind === "respond") return action;
   const change = action.kind === "forward" ? action.rewrite?.path : action.path;

@@ -22,7 +22,7 @@ const pinned = (how: "exact" | "prefix", value: string) => [
   { key, matcher: { case: "stringMatch", value: { matchPattern: { case: how, value } } } } as const,
 ];
 
-/** What runs before the filters of the rule. */
+/** The filters that pin a request to its route, if it needs that. They run before the filters of the rule. */
 export const pinFilters = (route: Route): readonly NamedFilter[] =>
   needsPin(route) ? [setFilterState(key, pinOf(route))] : [];
 

@@ -12,7 +12,7 @@ import type { RouteInit } from "./route-init.ts";
  */
 const retriesOfSafeMethods = `%CEL(request.method in ["GET", "HEAD", "OPTIONS", "TRACE"] ? "reset" : "")%`;
 
-/** Envoy omits a header without a value. */
+/** A header value that is empty for upgrades, so that Envoy omits the header for them. */
 const unlessUpgrade = (value: number): string => `%CEL("upgrade" in request.headers ? "" : "${value}")%`;
 
 /** The rule's retry policy, if it has one. Otherwise the cluster's applies. */

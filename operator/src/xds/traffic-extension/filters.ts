@@ -32,5 +32,8 @@ export function buildNetworkExtension(extension: TrafficExtension): Any {
   return packAny(NetworkRbacSchema, { ...rulesOf(extension), statPrefix: `module-default-${code.kind}` });
 }
 
-/** RBAC without rules allows everything; with empty rules it denies everything. */
+/**
+ * The rules of the RBAC filter that stands in for an extension. RBAC without rules allows everything; with empty rules
+ * it denies everything.
+ */
 const rulesOf = ({ code }: TrafficExtension) => (code.kind === "allow" ? {} : { rules: {} });

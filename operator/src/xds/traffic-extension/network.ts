@@ -48,7 +48,7 @@ const buildEntry = ({ name, failsOpen }: NetworkUse): Init<typeof FilterSchema> 
     value: {
       configSource: adsConfigSource(),
       typeUrls: [DynamicModuleNetworkFilterSchema, WasmSchema, RBACSchema].map(typeUrl),
-      // Without it Envoy closes new connections while it downloads the first version.
+      // Without this default, Envoy closes new connections while it downloads the first version.
       ...(failsOpen && { defaultConfig: packAny(RBACSchema, { statPrefix: "module-default-allow" }) }),
     },
   },

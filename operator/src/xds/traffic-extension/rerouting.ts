@@ -28,7 +28,7 @@ export function reroutingMetadata(host: VirtualHost, hostName: string, route: Ro
   return { [name]: { host: hostName, ...(hasFilters && { rule }), ...(isEarly && { early: rule }) } };
 }
 
-/** Envoy formats a missing value as `-`. */
+/** A format string that reads a field of the route's metadata. Envoy formats a missing value as `-`. */
 const ofRoute = (field: Field): string => `%METADATA(ROUTE:${name}:${field})%`;
 
 const record = (formats: Readonly<Record<string, string>>): NamedFilter => ({ ...formatFilterState(formats), name });

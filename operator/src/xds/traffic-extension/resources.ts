@@ -64,7 +64,9 @@ function groupOf({ name: listener, extensions = [] }: Listener, name: string): E
   };
 }
 
-/** Undefined while a module is pending, so that its new listener waits. */
+/**
+ * Builds the resource for a group of extensions. Undefined while a module is pending, so that its new listener waits.
+ */
 export function buildExtensionGroup(name: string, group: ExtensionGroup): Encoded | undefined {
   if (group.extensions.some(({ code }) => code.kind === "pending")) return undefined;
   const message = create(TypedExtensionConfigSchema, { name, typedConfig: configOf(group) });

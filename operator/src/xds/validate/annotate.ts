@@ -77,7 +77,9 @@ function requireByMessage({ parent, name }: DescField): void {
 /** Whether the rules apply to the messages in this field of an annotated type. */
 export const isEntered = (field: DescField): boolean => !skipped.has(field);
 
-/** Both spell most rules alike, so they are converted as JSON. */
+/**
+ * Converts rules from protoc-gen-validate to protovalidate. Both spell most rules alike, so they are converted as JSON.
+ */
 const convertRules = (rules: envoy.FieldRules): buf.FieldRules =>
   fromJson(buf.FieldRulesSchema, convertField(toJson(envoy.FieldRulesSchema, rules, { enumAsInteger: true })));
 

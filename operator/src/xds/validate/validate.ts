@@ -17,7 +17,10 @@ type Place = readonly Segment[];
 declare const bundledRules: (() => typeof Rules) | undefined;
 let loaded: typeof Rules | undefined;
 
-/** Only configurations with HTTPFilters pay for protovalidate. Translation is synchronous, so it cannot use `import()`. */
+/**
+ * Loads protovalidate on first use, so that only configurations with HTTPFilters pay for it. Translation is
+ * synchronous, so it cannot use `import()`.
+ */
 const rules = (): typeof Rules =>
   (loaded ??=
     typeof bundledRules === "function"
@@ -68,7 +71,7 @@ function inAny(any: Any, place: Place): readonly Violation[] {
 /** Some 10,000 years. */
 const maxSeconds = 315_576_000_000n;
 
-/** Envoy rejects durations that are out of protobuf's range wherever it reads one, with rules or without. */
+/** Whether a duration is within protobuf's range. Envoy rejects others wherever it reads one, with rules or without. */
 function isInRange({ seconds, nanos }: Duration): boolean {
   const hasOneSign = seconds === 0n || nanos === 0 || seconds > 0n === nanos > 0;
   return hasOneSign && seconds <= maxSeconds && seconds >= -maxSeconds && Math.abs(nanos) <= 999_999_999;

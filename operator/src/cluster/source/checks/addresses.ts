@@ -13,7 +13,7 @@ export function addressViolations(address: string, path: Path): readonly Violati
     : [];
 }
 
-/** URLs have the canonical form of RFC 5952: https://www.rfc-editor.org/rfc/rfc5952 */
+/** The canonical form of an IPv6 address, which URLs use: https://www.rfc-editor.org/rfc/rfc5952 */
 const canonical = (address: string): string => new URL(`http://[${address}]`).hostname.slice(1, -1);
 
 /**

@@ -10,7 +10,7 @@ export {
 const longest = (text: string, max: number): readonly string[] =>
   Buffer.byteLength(text) > max ? [`must be no more than ${max} bytes`] : [];
 
-/** Keys of ConfigMaps and Secrets, which can become file names. */
+/** Checks a key of a ConfigMap or Secret, which can become a file name. */
 export const dataKeyViolations = (text: string): readonly string[] => [
   ...longest(text, 253),
   ...(/^[-._a-zA-Z0-9]+$/.test(text)

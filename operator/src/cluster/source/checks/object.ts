@@ -16,7 +16,10 @@ import { serviceViolations } from "./service.ts";
 const withoutByteFormat = (schema: Schema): Schema =>
   JSON.parse(JSON.stringify(schema, (key, value) => (key === "format" && value === "byte" ? undefined : value)));
 
-/** In Go a missing name is an empty one, which zones may have. */
+/**
+ * Makes the name of a zone optional in a schema. To the API server, a missing name is an empty one, which zones may
+ * have.
+ */
 const withNamelessZones = (schema: Schema): Schema =>
   JSON.parse(
     JSON.stringify(schema, (key, value) =>

@@ -28,7 +28,7 @@ export type Catalog = {
 type Entry = { readonly object: ReadObject; readonly place: Place; readonly isInvalid: boolean };
 type File = {
   readonly content: FileContent;
-  /** By object name; a name has several entries if the file repeats it. */
+  /** Keyed by object name; a name has several entries if the file repeats it. */
   readonly entries: ReadonlyMap<string, readonly Entry[]>;
 };
 type Standing = { readonly object: ReadObject; readonly place: Place; readonly change: Change };

@@ -251,7 +251,7 @@ export function createFileSource(options: FileSourceOptions): FileSource {
   };
 }
 
-/** Pipes and devices do not count as files: reading one may block forever. */
+/** What a path leads to. Pipes and devices do not count as files: reading one may block forever. */
 async function kindOf(path: string): Promise<"file" | "folder" | "other" | "none"> {
   try {
     const found = await stat(path);

@@ -5,7 +5,7 @@ import { maxFileBytes } from "./limits.ts";
 
 export const isStdin = (path: string): boolean => path === "-" || path === "/dev/stdin";
 
-/** Reading a stream waits for its writer. */
+/** Whether a path is a stream, whose reader must wait for its writer. */
 export const isStream = (path: string): boolean => isStdin(path) || /^\/(?:dev|proc\/self)\/fd\/\d+$/.test(path);
 
 /** Why the paths cannot be read; undefined if they can. */
@@ -18,7 +18,7 @@ export function pathsProblem(paths: readonly string[]): string | undefined {
   }
 }
 
-/** Anything else, such as a device, may never end. */
+/** Whether a path is a regular file or a folder. Anything else, such as a device, may never end. */
 function isFileOrFolder(path: string): boolean {
   const found = statSync(path, { throwIfNoEntry: false });
   return found !== undefined && (found.isFile() || found.isDirectory());

@@ -8,7 +8,10 @@ const extensions = new Set([".yaml", ".yml", ".json"]);
 export const isManifestName = (name: string): boolean =>
   extensions.has(extname(name).toLowerCase()) && !name.startsWith(".") && !name.startsWith("#") && !name.endsWith("~");
 
-/** Hidden folders are skipped. `..data` is how Kubernetes mounts volumes; its files are visible through links. */
+/**
+ * Whether a name is not hidden. Kubernetes mounts a volume's files in the hidden folder `..data`, but they are also
+ * visible through links.
+ */
 export const isVisible = (name: string): boolean => !name.startsWith(".");
 
 export type Listing = {

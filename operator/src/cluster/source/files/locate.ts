@@ -52,7 +52,7 @@ function find(root: Spot, path: Path): Pick<Spot, "offset" | "source"> {
   return spot;
 }
 
-/** Istio's kinds and Envoy's messages may spell a field in snake_case. */
+/** The place of a field, also if it is spelled in snake_case, as it may be in Istio's kinds and Envoy's messages. */
 const fieldAt = ({ fields }: Spot, name: string): Spot | undefined =>
   fields?.get(name) ?? fields?.get(name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`));
 

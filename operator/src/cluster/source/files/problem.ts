@@ -8,7 +8,7 @@ export type SourceProblem = {
   /** Counted from 1. */
   readonly line?: number;
   readonly column?: number;
-  /** `HTTPRoute team-a/x`. */
+  /** In the form `HTTPRoute team-a/x`. */
   readonly object?: string;
   /** `spec.rules[0].matches`. */
   readonly field?: string;

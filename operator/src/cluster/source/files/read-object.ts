@@ -213,7 +213,7 @@ const isError = ({ isWarning }: Violation): boolean => isWarning !== true;
 const by = (rule: ObjectRule, violations: readonly Violation[]): readonly RuledViolation[] =>
   violations.map((violation) => ({ ...violation, rule }));
 
-/** Schema and built-in checks can report the same problem. */
+/** Removes duplicates, since the schema and the built-in checks can report the same problem. */
 const unique = (violations: readonly RuledViolation[]): RuledViolation[] => [
   ...new Map(violations.map((violation) => [violation.message, violation])).values(),
 ];
@@ -265,7 +265,7 @@ function place(kind: StoredKind, given: Fields): Fields {
   return { ...object, apiVersion, metadata: { ...metadata, namespace: namespace || "default" } };
 }
 
-/** Labels and annotations without a value have an empty one. */
+/** Gives labels and annotations without a value an empty one. */
 function completeMetadata(metadata: Fields): Fields {
   const complete = (texts: Fields) => Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, text ?? ""]));
   const { labels, annotations } = metadata;
@@ -276,7 +276,10 @@ function completeMetadata(metadata: Fields): Fields {
   };
 }
 
-/** All versions of a kind have the same fields here, so objects are stored in the version that translation reads. */
+/**
+ * The API version in which an object is stored: the one that translation reads. All versions of a kind have the same
+ * fields here.
+ */
 function heldVersion(kind: StoredKind, apiVersion: string): string {
   return findKindInGroup(storedKinds[kind].group, kind)?.apiVersion ?? apiVersion;
 }

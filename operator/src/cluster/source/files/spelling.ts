@@ -2,7 +2,10 @@ import { formatPath, type Schema } from "@gatewright/crd-types/schema";
 import { type Fields, isFields } from "../../../core/lib/index.ts";
 import type { Violation } from "../checks/index.ts";
 
-/** Istio's kinds are defined in protobuf, and examples spell their fields `filter_name`. Free-form configuration is left as it is. */
+/**
+ * Converts field names to camelCase. Istio's kinds are defined in protobuf, and examples spell their fields
+ * `filter_name`. Free-form configuration is left as it is.
+ */
 export function withCamelCase(
   object: Fields,
   root: Schema,

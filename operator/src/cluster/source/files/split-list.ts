@@ -1,7 +1,10 @@
 import { type Extent, itemsOfMember } from "./json-extents.ts";
 import { fieldsOf, isFields, textOf } from "../../../core/lib/index.ts";
 
-/** Undefined if the value is not a list. API servers omit the kind of the items of a `ServiceList`, and kubectl adds it. */
+/**
+ * The items of a list; undefined if the value is not one. API servers omit the kind of the items of a `ServiceList`, so
+ * we add it, as kubectl does.
+ */
 export function itemsOfList(value: unknown): readonly unknown[] | undefined {
   const { apiVersion, kind: listKind, items } = fieldsOf(value);
   const kind = /^(.*)List$/.exec(textOf(listKind))?.[1];

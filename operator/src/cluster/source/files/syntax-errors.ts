@@ -77,7 +77,10 @@ function conflictMark(context: Context): SyntaxProblem | undefined {
   return found && at(found.line, 1, "a merge conflict was left in the file");
 }
 
-/** kubectl splits files at `---`, which leaves a directive alone in its document. */
+/**
+ * Explains the error for a YAML directive. kubectl splits files at `---`, which leaves a directive alone in its
+ * document.
+ */
 function directive(context: Context): SyntaxProblem | undefined {
   const found = context.message.includes("directives end mark") ? findLine(context, /^%/) : undefined;
   return found && at(found.line, 1, "kubectl takes no directives such as %YAML: remove this line");
@@ -196,7 +199,10 @@ function innermost(tokens: readonly CST.Token[], offset: number): Open | undefin
   return found;
 }
 
-/** Text that spans lines where a key is expected: its first line lacks the colon, or the space after it. */
+/**
+ * Explains the error for text that spans lines where a key is expected: its first line lacks the colon, or the space
+ * after it.
+ */
 function missingColon(context: Context): SyntaxProblem | undefined {
   const { text, lines, line } = context;
   const counter = new LineCounter();

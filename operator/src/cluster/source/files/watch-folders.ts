@@ -14,8 +14,8 @@ export type FolderWatch = {
 };
 
 /**
- * `changed` gets the path of an entry in a watched folder, or of the folder itself if the entry is unknown. `failed` is
- * called if a folder cannot be watched, so that the caller polls it.
+ * Watches folders. `changed` gets the path of an entry in a watched folder, or of the folder itself if the entry is
+ * unknown. `failed` is called if a folder cannot be watched, so that the caller polls it.
  */
 export function watchFolders(
   changed: (path: string) => void,
@@ -66,7 +66,10 @@ export function watchFolders(
   };
 }
 
-/** A new folder can reuse the inode of a removed one; only the birth time differs. */
+/**
+ * Identifies a folder, so that we notice when it is replaced. A new folder can reuse the inode of a removed one; only
+ * the birth time differs.
+ */
 function identityOf(folder: string): string {
   const found = statSync(folder, { bigint: true, throwIfNoEntry: false });
   return found === undefined ? "" : `${found.dev}:${found.ino}:${found.birthtimeNs}`;

@@ -47,7 +47,7 @@ export type KubernetesSourceOptions = {
   /** Called when a kind has disappeared, which discovery may not have noticed yet. */
   readonly onMissing?: () => void;
   readonly clock?: Clock;
-  /** In [0, 1). */
+  /** A source of random numbers in [0, 1). */
   readonly random?: () => number;
   /** See `ListWatchOptions`. */
   readonly silenceMs?: number;

@@ -16,7 +16,7 @@ export type NamespaceGate = {
 export function createNamespaceGate(): NamespaceGate {
   const opened = new Set<string>();
   const namespaceObjects = new Map<string, Change>();
-  /** By namespace, then by kind and key. */
+  /** Keyed by namespace, then by kind and key. */
   const held = new Map<string, Map<string, Change>>();
 
   return {

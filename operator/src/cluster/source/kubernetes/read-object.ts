@@ -10,7 +10,7 @@ import { readPod } from "../checks/pod.ts";
 import { findUnreadFields, withTypesOf } from "./unread-fields.ts";
 
 export type ClusterReading =
-  /** `isPartial`: data of a Secret or ConfigMap was dropped. */
+  /** An object was read. `isPartial` means that some data of a Secret or ConfigMap was dropped. */
   | { readonly kind: "change"; readonly change: Change; readonly isPartial?: true }
   | { readonly kind: "problems"; readonly problems: readonly string[] };
 

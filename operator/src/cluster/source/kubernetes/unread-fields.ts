@@ -37,7 +37,7 @@ function relaxed(kind: StoredKind, schema: Schema): Schema {
   const relax = (key: string, value: unknown): unknown => {
     if (typeof value === "number") return key === "minItems" || key === "maxItems" ? undefined : value;
     if (value === headerValuePattern) return undefined;
-    // Optional before v1.
+    // A TLSRoute's hostnames were optional before v1.
     if (kind === "TLSRoute" && key === "required" && Array.isArray(value))
       return value.filter((name) => name !== "hostnames");
     return value;

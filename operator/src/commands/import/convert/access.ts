@@ -70,7 +70,10 @@ function client({ range }: AddressRule): object {
   return range === "all" ? any : { remoteIp: { addressPrefix, prefixLen: Number(bits) } };
 }
 
-/** A client is denied by a rule unless an earlier one allows it. */
+/**
+ * Converts nginx's address rules to the clients that they deny. A client is denied by a rule unless an earlier one
+ * allows it.
+ */
 const deniedClients = (rules: readonly AddressRule[]): readonly object[] =>
   rules.flatMap((rule, index) => {
     if (rule.allows) return [];

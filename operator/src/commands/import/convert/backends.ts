@@ -40,7 +40,7 @@ function policyTarget({ controller }: Conversion, backend: Backend) {
   };
 }
 
-/** As in the controller, the first setting for a Service counts. */
+/** Adds a ServicePolicy for a backend. As in the controller, the first setting for a Service counts. */
 export function addPolicy(
   conversion: Conversion,
   backend: Backend,

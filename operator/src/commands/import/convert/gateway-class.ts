@@ -64,7 +64,10 @@ export const ciphersOf = (list = "") =>
 /** The upgrade protocols of Tailscale and Docker. Envoy cannot allow all protocols, as nginx does. */
 const knownUpgrades = ["DERP", "tailscale-control-protocol", "tcp"];
 
-/** A Gateway has one setting for all cookies, so it gets what all Ingresses with sessions agree on. */
+/**
+ * The attributes of session cookies. A Gateway has one setting for all cookies, so it gets what all Ingresses with
+ * sessions agree on.
+ */
 function sessionCookiesOf({ servers }: Conversion): ClientPolicy {
   const sticky = [...servers.values()]
     .flatMap(({ locations }) => locations)
@@ -152,7 +155,10 @@ function noteDifferences({ notes, controller }: Conversion, keepsSlashes: boolea
     notes.confirm({ source, topic: "ssl-protocols" }, "versions below TLS 1.2 are left out");
 }
 
-/** The Gateway gets a load balancer of its own. Hosts behind an internal one must not become public unnoticed. */
+/**
+ * Asks the user before hosts change their exposure. The Gateway gets a load balancer of its own, and hosts behind an
+ * internal one must not become public unnoticed.
+ */
 function confirmExposure({ notes, controller: { service } }: Conversion): void {
   if (service === undefined) return;
   const { spec, metadata } = service.value;

@@ -108,7 +108,7 @@ function tlsOf(conversion: Conversion, server: Server) {
   const secret = server.tls?.secret ?? defaultCertificate(conversion, server);
   if (secret === undefined) return undefined;
   const client = clientAuthority(server);
-  // Otherwise the rules of the host are closed.
+  // If the Secret may not be read, there is no CA, and the rules of the host refuse all requests.
   const authority =
     client && mayRead(conversion, firstWith(server, "auth-tls-secret")?.ingress.namespace ?? "", client.secret)
       ? client.secret

@@ -20,7 +20,10 @@ export function clientAuthority(server: Server): { readonly secret: Reference; r
     : { secret: qualified(settings.get("auth-tls-secret") ?? "", settings.ingress.namespace), mode };
 }
 
-/** Since 1.12, the controller rejects references to Secrets of other namespaces by default. */
+/**
+ * Whether an Ingress may use a Secret. Since 1.12, the controller rejects references to Secrets of other namespaces by
+ * default.
+ */
 export const mayRead = ({ controller }: Pick<Scope, "controller">, from: string, secret: Reference): boolean =>
   isReference(secret) &&
   (secret.namespace === from || isOn(controller, "allow-cross-namespace-resources", controller.minor < 12));
@@ -108,7 +111,10 @@ function basicAuth(scope: Scope): readonly Filter[] {
   return [];
 }
 
-/** Envoy rejects a whole list if one hash is not SHA-1, so the users with such hashes get a Secret of their own. */
+/**
+ * The Secret with the users whose passwords Envoy can check. Envoy rejects a whole list if one hash is not SHA-1, so in
+ * that case the usable users are copied into a new Secret.
+ */
 function usableUsers(scope: Scope, reference: Reference): Reference | undefined {
   const { controller, location, notes, output } = scope;
   const topic = "auth-secret";

@@ -19,7 +19,7 @@ const regex = (value: string, start: string): Match => ({
 /** Whether the path has only one spelling after Envoy has normalized it. */
 const isPlain = (path: string): boolean => /^[\w/.~-]+$/.test(path) && !/\/\/|\/\.\.?(?:\/|$)/.test(path);
 
-/** nginx compares the decoded path, Envoy the encoded one. */
+/** A regular expression for a literal path. nginx compares the decoded path, but Envoy the encoded one. */
 const literal = (path: string): string =>
   path.replaceAll(/[^\w/~-]/gu, (char) => {
     const encoded = Buffer.from(char).toString("hex").toUpperCase().replaceAll(/../g, "%$&");

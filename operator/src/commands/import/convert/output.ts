@@ -31,7 +31,10 @@ export const manifest = (kind: string, metadata: Metadata, spec?: object): Manif
 
 export const shortHash = (value: unknown): string => hash("sha256", JSON.stringify(value)).slice(0, 8);
 
-/** Different parts give different names: a name that is too long or ambiguous ends with a hash. */
+/**
+ * Joins parts into an object's name. Different parts give different names: a name that is too long or ambiguous ends
+ * with a hash.
+ */
 export function nameOf(...parts: readonly string[]): string {
   const name = parts.join("--");
   if (name.length <= 63 && !parts.some((part) => /--|\*/.test(part))) return name;

@@ -61,7 +61,10 @@ const metadataOf = (ingress: Ingress, host: string, purpose: string) => ({
   annotations: { [sourceAnnotation]: `Ingress ${keyOf(ingress)}` },
 });
 
-/** external-dns reads `target` from the Gateway, and the other annotations from routes. */
+/**
+ * The metadata of a route, with the Ingress's annotations for external-dns. That reads `target` from the Gateway, and
+ * the others from routes.
+ */
 function routeMetadata(ingress: Ingress, host: string, purpose: string) {
   const metadata = metadataOf(ingress, host, purpose);
   const dns = [...ingress.annotations].filter(

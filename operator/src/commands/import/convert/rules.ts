@@ -76,7 +76,10 @@ function entriesOf(scope: Scope, arrival: Arrival): readonly Entry[] {
   return [...entries, { scope, match }];
 }
 
-/** nginx takes the first regular expression that matches, so one can hide later ones. */
+/**
+ * Drops the entries that no request reaches. nginx takes the first regular expression that matches, so one can hide
+ * later ones.
+ */
 function reachable(entries: readonly Entry[]): readonly Entry[] {
   const seen = new Set<string>();
   const prefixes: string[] = [];

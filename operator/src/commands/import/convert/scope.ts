@@ -64,7 +64,7 @@ export function block(
   return undefined;
 }
 
-/** A duration of the Gateway API has at most five digits for each unit. */
+/** Formats seconds as a duration of the Gateway API, which has at most five digits for each unit. */
 export const formatSeconds = (seconds: number): string =>
   seconds < 100_000 ? `${seconds}s` : `${Math.min(99_999, Math.ceil(seconds / 3600))}h`;
 

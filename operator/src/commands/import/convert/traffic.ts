@@ -166,7 +166,7 @@ function session(scope: Scope): Pick<Draft, "sessionPersistence"> {
   };
 }
 
-/** Without `retry`, Gatewright tries another pod if a request was not sent. */
+/** Converts `proxy-next-upstream`. Even without `retry`, Gatewright tries another pod if a request was not sent. */
 function retry(scope: Scope): Pick<Draft, "retry"> {
   const { get } = scope.location.settings;
   const topic = "proxy-next-upstream";

@@ -88,7 +88,10 @@ export function parseInputs(inputs: readonly Input[]): Sources {
   return { objects, unreadable };
 }
 
-/** Knative and OpenShift have kinds of their own that are called Service or Ingress. */
+/**
+ * Whether an object only has the name of a kind that we read. Knative and OpenShift have kinds of their own that are
+ * called Service or Ingress.
+ */
 const isNamesake = ({ apiVersion, kind }: Fields): boolean =>
   (kind === "Service" || kind === "Ingress") &&
   !["", "extensions", "networking.k8s.io"].includes(groupOf(textOf(apiVersion)));

@@ -10,7 +10,7 @@ const maxDepth = 16;
 const token = /\s+|#.*|[;{}]|"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^])*'|(?!["'])(?:\$\{|\\[^]|[^\s;{\\])+/y;
 const luaToken = /--.*|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|[^]/y;
 
-/** Undefined if the text has a syntax error. */
+/** Parses nginx's directives. Returns undefined if the text has a syntax error. */
 export function parseDirectives(text: string): readonly Directive[] | undefined {
   let at = 0;
 

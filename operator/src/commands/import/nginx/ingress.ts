@@ -24,7 +24,7 @@ export type Ingress = SourceObject & {
 /** The host of rules without one. */
 export const anyHost = "*";
 
-/** Also reads the fields of v1beta1. Returns a message if an API server would reject the Ingress. */
+/** Parses an Ingress, also one with the fields of v1beta1. Returns a message if an API server would reject it. */
 export function parseIngress(object: SourceObject): Ingress | string {
   const { spec, metadata } = object.value;
   const problems: string[] = [];

@@ -10,7 +10,10 @@ import { isHostname, isReference, parseList, qualified, type Reference } from ".
 
 export type Location = IngressPath & {
   readonly settings: Settings;
-  /** No Ingress has the path `/`. The controller adds it, with the annotations of the host's oldest Ingress. */
+  /**
+   * Set for the location `/` that the controller adds if no Ingress has that path. It has the annotations of the host's
+   * oldest Ingress.
+   */
   readonly isFallback?: true;
   readonly canary?: { readonly settings: Settings; readonly backend: Backend };
 };
@@ -21,7 +24,7 @@ export type Server = {
   readonly members: readonly [Settings, ...Settings[]];
   /** The longest path first. */
   readonly locations: readonly Location[];
-  /** One regular expression turns all paths of the host into regular expressions. */
+  /** Whether the paths of the host are regular expressions. If one is, all are. */
   readonly isRegex: boolean;
   /** Without a Secret, the host has the default certificate. */
   readonly tls: { readonly settings: Settings; readonly secret: Reference | undefined } | undefined;
@@ -32,7 +35,7 @@ export type Server = {
 /** Everything that one controller serves. */
 export type Site = { readonly controller: Controller; readonly servers: ReadonlyMap<string, Server> };
 
-/** For host-wide settings, the oldest Ingress wins. */
+/** The oldest Ingress of a host that has this annotation, which decides settings for the whole host. */
 export const firstWith = ({ members }: Pick<Server, "members">, name: string): Settings | undefined =>
   members.find(({ own }) => own.get(name));
 

@@ -209,7 +209,7 @@ function answerOf(directives: readonly Directive[], path = ""): Rewrite | undefi
   return { kind: "rewrite", pattern: "^", target: "", keepsQuery: false, status, content: { body, contentType } };
 }
 
-/** https://nginx.org/en/docs/http/ngx_http_rewrite_module.html#rewrite */
+/** Reads the directive `rewrite`: https://nginx.org/en/docs/http/ngx_http_rewrite_module.html#rewrite */
 export function rewriteOf(pattern: string, target: string, flag = "break"): Rewrite {
   const isRedirect = flag === "permanent" || flag === "redirect" || /^(?:https?:\/\/|\$scheme)/.test(target);
   return {

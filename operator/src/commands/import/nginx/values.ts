@@ -23,7 +23,7 @@ export function parseFlag(text = ""): boolean | undefined {
 
 export const parseCount = (text = ""): number | undefined => (/^\d{1,15}$/.test(text) ? Number(text) : undefined);
 
-/** https://nginx.org/en/docs/syntax.html */
+/** Parses a size as nginx writes it: https://nginx.org/en/docs/syntax.html */
 export function parseBytes(text = ""): number | undefined {
   const [, digits, unit = ""] = /^(\d{1,15})([kmg]?)$/.exec(text.toLowerCase()) ?? [];
   return digits === undefined ? undefined : Number(digits) * 1024 ** ["", "k", "m", "g"].indexOf(unit);

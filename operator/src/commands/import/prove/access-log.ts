@@ -76,7 +76,10 @@ export function createReplay(site: Site, servers: readonly Server[]): (entry: Lo
   };
 }
 
-/** nginx answered itself. The log has neither the scheme nor the login, so the model selects the variant that fits the status. */
+/**
+ * Handles a line of the log that nginx answered itself. The log has neither the scheme nor the login, so the model
+ * selects the variant that fits the status.
+ */
 function ownAnswer(site: Site, witnessed: Witnessed): Witnessed | string {
   const { probe, expected } = witnessed;
   const variants: readonly Probe[] = [

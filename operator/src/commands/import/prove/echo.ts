@@ -33,7 +33,7 @@ export async function listen(server: Server): Promise<number> {
   return typeof address === "object" && address !== null ? address.port : 0;
 }
 
-/** Each port accepts HTTP/1.1 and HTTP/2, with and without TLS. */
+/** Creates the echo servers that stand in for Services. Each port accepts HTTP/1.1 and HTTP/2, with and without TLS. */
 export function createEchoes(credentials: Credentials): Echoes {
   const ports = new Map<string, Promise<number>>();
   const services = new Map<number | undefined, string>();
@@ -93,7 +93,7 @@ function respond(service: string, request: Request, response: Response): void {
     headers: { host: headers[":authority"], ...headers },
   };
   response.statusCode = Number(/^[2-5]\d\d$/.exec(String(headers["x-code"] ?? headers["x-probe-status"]))?.[0] ?? 200);
-  // In a header, so that HEAD and compressed responses have it too.
+  // The description of the request goes into a header, so that HEAD and compressed responses have it too.
   const encoded = Buffer.from(JSON.stringify(seen)).toString("base64url");
   response.setHeader("x-probe-seen", encoded);
   // Of an error page's headers, clients get only those about its content.

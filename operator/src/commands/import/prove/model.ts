@@ -33,7 +33,7 @@ type Visit = {
 
 export const formatBackend = (backend: Backend): string => `${keyOf(backend)}:${backend.port}`;
 
-/** nginx selects locations by the decoded path, without dot segments and double slashes. */
+/** The path by which nginx selects a location: decoded, and without dot segments and double slashes. */
 export const normalizedPath = (path: string): string =>
   posix.normalize(
     path

@@ -61,7 +61,10 @@ export const login = {
   cookie: "probe-login",
 };
 
-/** If the status or the Service differs, the other aspects add nothing. */
+/**
+ * The aspects in which an outcome differs from the expected one. If the status or the Service differs, the others are
+ * left out.
+ */
 export function differingAspects(expected: Expectation, got: Outcome): readonly string[] {
   const all = Object.keys(expected).filter((aspect) => ![expected[aspect]].flat().includes(got[aspect] ?? ""));
   const main = ["status", "service"].find((aspect) => all.includes(aspect));

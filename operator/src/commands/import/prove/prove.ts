@@ -21,7 +21,10 @@ export type ProveOptions = Omit<RigOptions, "ports"> & {
 
 type Result = { readonly trial: Trial; readonly got: Outcome };
 
-/** `kept` are the trials for later runs. Where a difference is reported, they expect the new answer. */
+/**
+ * Runs the proof. It also returns the trials to keep for later runs, which expect the new answer wherever the report
+ * names a difference.
+ */
 export async function prove(
   objects: readonly SourceObject[],
   plan: Plan,
@@ -126,7 +129,10 @@ async function askOldController(
   return answers;
 }
 
-/** An application may answer anything. So a forwarded request is a mismatch only if the old controller denies it. */
+/**
+ * Compares an outcome with the old controller's. An application may answer anything, so a forwarded request is a
+ * mismatch only if the old controller denies it.
+ */
 function againstOld({ trial, got }: Result, old: Outcome | undefined): Mismatch | undefined {
   if (old === undefined || (got["service"] && !["401", "403"].includes(old["status"] ?? ""))) return undefined;
   const expected = { status: old["status"] ?? "", location: old["location"] ?? "" };

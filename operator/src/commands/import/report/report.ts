@@ -49,7 +49,9 @@ function placeOf({ source, topic }: Note): Place | undefined {
   return source?.locate?.(annotation === undefined ? ["spec", topic] : ["metadata", "annotations", annotation]);
 }
 
-/** `broken` are the hosts that refuse all requests, or whose proof has failed. */
+/**
+ * The state of each host for the report. `broken` are the hosts that refuse all requests, or whose proof has failed.
+ */
 export function hostStates(
   hosts: readonly string[],
   notes: readonly Entry[],

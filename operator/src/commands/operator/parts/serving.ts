@@ -30,7 +30,8 @@ export function startServing(
     await abortable(Promise.all([translated, applier.synced, nodes?.synced(), meshAuthority?.synced()]), signal);
     // The placements of proxies are known now, so apply them.
     await reconciler.settled();
-    // Otherwise Envoys that run a module would get its fail strategy while this replica downloads it. Trials need the mirror.
+    // Wait for the modules first, or Envoys that run one would get its fail strategy while this replica downloads it.
+    // Trials need the mirror.
     await abortable(modules.fetched(), signal);
     await reconciler.settled();
     if (signal.aborted) return;

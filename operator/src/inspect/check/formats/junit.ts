@@ -64,7 +64,7 @@ const entities: Readonly<Record<string, string>> = {
   "'": "&apos;",
 };
 
-/** XML cannot represent most control characters, lone surrogates and these two code points. */
+/** Escapes text for XML, which cannot represent most control characters, lone surrogates, U+FFFE and U+FFFF. */
 const escape = (text: string): string =>
   printable(text)
     .replaceAll(/[\uFFFE\uFFFF]/g, "\uFFFD")

@@ -3,7 +3,7 @@ import { isAbsolute } from "node:path";
 import { type Finding, formatIdentity, withHint } from "../finding.ts";
 import { describeRule } from "../rules.ts";
 
-/** https://docs.oasis-open.org/sarif/sarif/v2.1.0/sarif-v2.1.0.html */
+/** Formats findings as SARIF: https://docs.oasis-open.org/sarif/sarif/v2.1.0/sarif-v2.1.0.html */
 export function formatSarif(findings: readonly Finding[], version: string): string {
   const ids = [...new Set(findings.map(({ rule }) => rule))].toSorted();
   const log = {
@@ -49,6 +49,6 @@ function resultOf(finding: Finding, ruleIndex: number): object {
   };
 }
 
-/** Relative paths stay relative; the viewer resolves them. */
+/** The URI of a file. Relative paths stay relative; the viewer resolves them. */
 const uriOf = (file: string): string =>
   isAbsolute(file) ? pathToFileURL(file).href : file.split("/").map(encodeURIComponent).join("/");

@@ -6,7 +6,7 @@ const maxBytes = 64 * 1024 * 1024;
 export const responseTo = (request: ClientRequest): Promise<IncomingMessage> =>
   new Promise((resolve, reject) => request.on("response", resolve).on("error", reject));
 
-/** Rejects with the body unless the status is 200. */
+/** Reads the body of a response. Rejects with the body unless the status is 200. */
 export async function readBody(response: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
   let bytes = 0;

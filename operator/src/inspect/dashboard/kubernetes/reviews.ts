@@ -35,7 +35,10 @@ export function createAuthenticator(api: Api, nowMs: () => number = () => perfor
   };
 }
 
-/** https://kubernetes.io/docs/reference/kubernetes-api/authentication-resources/token-review-v1/ */
+/**
+ * Asks the API server whose token this is:
+ * https://kubernetes.io/docs/reference/kubernetes-api/authentication-resources/token-review-v1/
+ */
 async function userOf(api: Api, token: string): Promise<Fields | undefined> {
   const ask = (spec: Fields) => review(api, "authentication.k8s.io", "TokenReview", spec);
   const usual = await ask({ token });
@@ -47,7 +50,7 @@ async function userOf(api: Api, token: string): Promise<Fields | undefined> {
 }
 
 function createViewer(api: Api, { username, uid, groups, extra }: Fields): Viewer {
-  /** By `kind namespace`. */
+  /** Keyed by `kind namespace`. */
   const rights = new Map<string, boolean>();
 
   async function learn(right: string): Promise<void> {

@@ -12,7 +12,7 @@ export function parseName(text: string): ObjectName {
   return nameOf(kind, key);
 }
 
-/** `parent` is a `parentKey`. */
+/** The id of a listener. `parent` is a `parentKey`. */
 export const listenerId = (parent: string, listener: string): string => `${parent} ${listener}`;
 
 const salt = randomUUID();

@@ -15,7 +15,9 @@ const gateways = crdNameOf(kinds.Gateway);
 const ofIstio = new Set([kinds.EnvoyFilter, kinds.TrafficExtension].map(crdNameOf));
 const leaveThem = "install with the Helm value sharedCrds=false, or without gateway-api-crds.yaml";
 
-/** Gatewright shares these CRDs, and an installation must not replace another owner's. */
+/**
+ * Checks who owns the CRDs that Gatewright shares with others, since an installation must not replace another owner's.
+ */
 export const checkCrdOwners: Check = async (cluster) => {
   const crds = await cluster.crds();
   const [shared, istio] = [crds.filter(isOfGatewayApi), crds.filter(({ name }) => ofIstio.has(name))];

@@ -40,11 +40,16 @@ function problemOf(gateway: Gateway, waiting: readonly Service[]): Result {
   );
 }
 
-/** API servers before 1.31 cannot select by type. */
+/**
+ * Lists the Services of type LoadBalancer. We filter them here, because API servers before 1.31 cannot select by type.
+ */
 const loadBalancers = async (reader: Reader) =>
   (await reader.list<Service>(pathOf(kinds.Service))).filter(({ spec }) => spec?.type === "LoadBalancer");
 
-/** Before the installation, other Services show whether Gateways will get an address. */
+/**
+ * Checks whether other Services have got load balancers. Before the installation, that shows whether Gateways will get
+ * an address.
+ */
 async function checkLoadBalancers(reader: Reader): Promise<readonly Result[]> {
   const services = await loadBalancers(reader);
   if (services.length === 0 || !services.every(isWaiting)) return [];

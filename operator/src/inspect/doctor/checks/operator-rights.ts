@@ -71,7 +71,7 @@ export const checkOperatorRights: Check = async (cluster) => {
   ];
 };
 
-/** Beside its own. Undefined: all. */
+/** The namespaces that the operator watches besides its own. Undefined: it watches all. */
 async function watchedNamespaces(
   { reader }: ClusterFacts,
   { flag }: Installation,

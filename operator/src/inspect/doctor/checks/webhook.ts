@@ -18,7 +18,7 @@ const invalidFilter = {
   spec: { filter: "none", typedConfig: { "@type": "none" } },
 };
 
-/** Only the API server knows whether it reaches the webhook, so a dry run makes it call. */
+/** Checks that the API server reaches the webhook, by a dry run that makes it call. */
 export const checkWebhook: Check = async ({ reader, namespace, installation }) => {
   const name = `gatewright-operator-${namespace}`;
   const isRegistered = (await reader.get(pathOf(configurations, undefined, name))) !== undefined;

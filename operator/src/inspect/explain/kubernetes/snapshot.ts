@@ -29,7 +29,7 @@ const readByName: readonly StoredKind[] = ["Secret", "ConfigMap"];
 export async function readSnapshot(api: ApiServer, ownNamespaces: readonly string[]): Promise<Snapshot> {
   const served = await discover(api);
   const changes: Change[] = [];
-  /** By `kind namespace`, where the empty namespace stands for all. */
+  /** Keyed by `kind namespace`, where the empty namespace stands for all. */
   const permitted = new Map<string, boolean>();
 
   async function read(kind: StoredKind, namespace = "", name?: string): Promise<void> {
@@ -85,7 +85,7 @@ async function discover(api: ApiServer) {
   return discovery.served();
 }
 
-/** Undefined if it is forbidden. */
+/** Lists or gets objects. Returns undefined if that is forbidden. */
 async function readItems(api: ApiServer, at: ResourcePath): Promise<readonly unknown[] | undefined> {
   const items: unknown[] = [];
   let next = "";

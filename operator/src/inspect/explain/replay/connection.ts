@@ -58,7 +58,7 @@ export type Accepted = {
 const configOf = (filter: Filter | ListenerFilter | undefined): Any | undefined =>
   filter?.configType.case === "typedConfig" ? filter.configType.value : undefined;
 
-/** Undefined if no filter chain matches, so that Envoy closes the connection. */
+/** Follows a connection into a listener. Returns undefined if no filter chain matches, so that Envoy closes it. */
 export function acceptConnection(sent: Sent, listener: Listener, connection: Connection): Accepted | undefined {
   const filters = listener.listenerFilters.map(configOf);
   if (listener.udpListenerConfig !== undefined)
@@ -110,7 +110,10 @@ const sourceOf =
     return peer;
   };
 
-/** Each criterion keeps the most specific chains, and Envoy never goes back to less specific ones. */
+/**
+ * Selects a filter chain as Envoy does. Each criterion keeps the most specific chains, and Envoy never goes back to
+ * less specific ones.
+ */
 function selectChain(
   { filterChains, filterChainMatcher }: Listener,
   connection: Connection,

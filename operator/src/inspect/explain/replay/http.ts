@@ -57,7 +57,10 @@ export type Routing = Arrival & {
 
 type IsSecret = (filter: Any) => boolean;
 
-/** Filters of listeners end by selecting the route again. Later, only a program can change it. */
+/**
+ * The position in the chain at which the route is final. Filters of listeners end by selecting the route again. Later,
+ * only a program can change it.
+ */
 const routingPoint = ({ httpFilters }: HttpConnectionManager): number =>
   httpFilters.findLastIndex(({ name }) => name.startsWith("gatewright.listener")) + 1;
 
@@ -107,7 +110,10 @@ export type Outcome = {
   readonly response: LocalResponse | undefined;
 };
 
-/** Envoy draws the cluster together with the route, so each share passes filters of its own. */
+/**
+ * Follows a request along its route. Envoy draws the weighted cluster together with the route, so each share passes
+ * filters of its own.
+ */
 export function followRoute(routing: Routing, route: Route, isSecret: IsSecret): readonly Outcome[] {
   const { sent, manager, table, host } = routing;
   const to = route.action.case === "route" ? route.action.value.clusterSpecifier : undefined;

@@ -76,7 +76,10 @@ export function prepareRequest(
   return undefined;
 }
 
-/** Also evaluates the expression that reduces an entry of `x-forwarded-for` to its address. */
+/**
+ * Evaluates the format strings of early header mutations, including the expression that reduces an entry of
+ * `x-forwarded-for` to its address.
+ */
 const earlyFormatterOf =
   (request: Request): Formatter =>
   (format) =>
@@ -117,10 +120,10 @@ function cleanPath(manager: HttpConnectionManager, request: Request): LocalRespo
   return isGrpc(request) ? { status: 400, details } : { status: 307, details, location: request.path };
 }
 
-/** Envoy keeps a first and a last slash, even with nothing between them. */
+/** Merges slashes as Envoy does, which keeps a first and a last slash even with nothing between them. */
 const mergeSlashes = (path: string): string => (/^\/\/+$/.test(path) ? "//" : path.replaceAll(/\/+/g, "/"));
 
-/** RFC 3986, section 6, as Chromium's URL library does it for Envoy. */
+/** Normalizes a path by RFC 3986, section 6, as Chromium's URL library does it for Envoy. */
 function normalize(path: string): string {
   if (/%[\da-f]?%/i.test(path)) throw new CannotSay("a path with nested percent signs");
   const parts = path

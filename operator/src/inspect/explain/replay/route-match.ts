@@ -22,7 +22,7 @@ export type Mismatch = {
   readonly isOpen: boolean;
 };
 
-/** Undefined if the request matches. */
+/** Why a request does not match a route; undefined if it does. */
 export function findMismatch(match: RouteMatch, request: Request): Mismatch | undefined {
   const text = pathMismatch(match, splitPath(request.path).path);
   if (text !== undefined) return { by: "path", text, isOpen: false };

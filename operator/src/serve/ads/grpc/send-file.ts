@@ -35,7 +35,7 @@ function respond(stream: ServerHttp2Stream, status: number): void {
   if (!stream.destroyed) stream.respond({ ":status": status }, { endStream: true });
 }
 
-/** Also resolves if the client disconnects. */
+/** Writes a piece, and resolves when the network has taken it or the client has disconnected. */
 const taken = (stream: ServerHttp2Stream, piece: unknown): Promise<void> =>
   new Promise((resolve, reject) => {
     stream.once("close", resolve);

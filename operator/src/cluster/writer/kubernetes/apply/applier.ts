@@ -87,8 +87,8 @@ export type Wanted =
       readonly kind: "objects";
       readonly objects: readonly DesiredObject[];
       /**
-       * `requestKey` of a requested address by the name of its Service. If the cluster rejects that Service, only this
-       * address is missing.
+       * For the name of each Service that provides a requested address, the `requestKey` of that address. If the
+       * cluster rejects the Service, only this address is missing.
        */
       readonly addressServices?: ReadonlyMap<string, string>;
     }
@@ -257,7 +257,7 @@ export function createApplier(options: ApplierOptions): Applier {
       const asked = Math.max(0, ...failures.map(({ retryAfterMs = 0 }) => retryAfterMs));
       return Math.max(asked, queue.nextRetryMs(gateway, messages.length > 0));
     }
-    // The address may become free.
+    // Keep retrying, because the address may become free.
     if (steps.some(({ kind }) => kind === "unaddressed")) return queue.nextRetryMs(gateway, true);
     const waits = steps.flatMap((step) => (step.kind === "wait" ? [step.delayMs] : []));
     return waits.length === 0 ? undefined : Math.min(...waits);
@@ -503,7 +503,10 @@ export function createApplier(options: ApplierOptions): Applier {
   };
 }
 
-/** List items have no apiVersion and kind. */
+/**
+ * How a stored object differs from the desired one. `apiVersion` and `kind` are not compared, since the items of a list
+ * lack them.
+ */
 const changesOf = (desired: DesiredObject, object: unknown): readonly string[] =>
   differences({ ...desired, apiVersion: undefined, kind: undefined }, object);
 

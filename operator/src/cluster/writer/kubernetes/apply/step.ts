@@ -28,7 +28,7 @@ export function addressed(
   return request === undefined ? step : { kind: "unaddressed", request, message: step.message };
 }
 
-/** A failure without a message is the server's, not the user's. */
+/** The step for a write that has failed. A failure without a message is the server's fault, not the user's. */
 export function failed(what: string, outcome: Exclude<Outcome, { readonly kind: "done" }>): Step {
   switch (outcome.kind) {
     case "unavailable":

@@ -28,7 +28,10 @@ const protocolsOf = ({ spec }: Service): readonly string[] => [
   ...new Set((spec?.ports ?? []).map(({ protocol = "TCP" }) => protocol)),
 ];
 
-/** https://github.com/kubernetes/enhancements/tree/master/keps/sig-network/1435-mixed-protocol-lb */
+/**
+ * The errors that a load balancer reports in its Service's status:
+ * https://github.com/kubernetes/enhancements/tree/master/keps/sig-network/1435-mixed-protocol-lb
+ */
 function errorsOf({ status }: Service): readonly string[] {
   const ofConditions = (status?.conditions ?? [])
     .filter(({ type, status: isSo }) => type === "LoadBalancerPortsError" && isSo === "True")

@@ -76,12 +76,15 @@ const readyPodOf = ({ spec }: Pod): ReadyPod => ({
 const isReady = ({ status }: Pod): boolean =>
   status?.conditions?.some(({ type, status: isSo }) => type === "Ready" && isSo === "True") === true;
 
-/** `onChange` is called for each Gateway whose objects have changed. Objects of other controllers are ignored. */
+/**
+ * Keeps track of the objects of each Gateway. `onChange` is called for each Gateway whose objects have changed. Objects
+ * of other controllers are ignored.
+ */
 export function createObserved(controllerName: string, onChange: (gateway: string) => void): Observed {
   const objects = new Map<string, OwnObject>();
-  /** By Gateway. */
+  /** Keyed by Gateway. */
   const owned = new Map<string, Set<string>>();
-  /** By group and key. Pods are not owned by the Gateway, but share a label with its workload. */
+  /** Keyed by group and key. Pods are not owned by the Gateway, but share a label with its workload. */
   const pods = new Map<string, Map<string, PodFacts>>();
   const gatewayOfGroup = new Map<string, string>();
 
@@ -206,8 +209,8 @@ const groupOf = (object: OwnObject | Pod | undefined): string | undefined => {
 };
 
 /**
- * A watch may be behind a response. Versions are increasing numbers:
- * https://kubernetes.io/docs/reference/using-api/api-concepts/
+ * Whether an object is older than the one that we know, as when a watch lags behind a response. Versions are increasing
+ * numbers: https://kubernetes.io/docs/reference/using-api/api-concepts/
  */
 const isOlder = (object: OwnObject, known: OwnObject): boolean =>
   object.metadata.uid === known.metadata.uid &&

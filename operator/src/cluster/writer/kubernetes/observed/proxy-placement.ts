@@ -44,7 +44,10 @@ export function placementOf({ services, reservedPorts, hasHostPorts = false, ...
   };
 }
 
-/** In the host's network an Envoy may bind only ports that the scheduler has reserved for it: another Gateway may have the others. */
+/**
+ * The ports that all pods in the host's network have reserved. An Envoy there may bind only these, since another
+ * Gateway may have the others.
+ */
 function boundPortsOf(pods: readonly ReadyPod[]): readonly number[] | undefined {
   const lists = pods.filter(({ hostNetwork }) => hostNetwork).map(({ hostPorts }) => hostPorts);
   return lists[0]?.filter((port) => lists.every((list) => list.includes(port)));
@@ -88,7 +91,7 @@ function addressesOfNodes(
     .map((value) => ({ type: "IPAddress", value }));
 }
 
-/** Two Services may share the address of a load balancer. */
+/** Removes duplicates, since two Services may share the address of a load balancer. */
 const distinct = (addresses: readonly PlacedAddress[]): readonly PlacedAddress[] => [
   ...new Map(addresses.map((address) => [`${address.type} ${address.value}`, address])).values(),
 ];

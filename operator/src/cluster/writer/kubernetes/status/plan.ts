@@ -40,7 +40,10 @@ export function planStatus(desired: DesiredStatus | undefined, options: PlanOpti
   return patch === undefined ? { kind: "stands", status } : { kind: "write", base, status, patch };
 }
 
-/** Conditions do not name their controller, so they are reset only while no other controller can have written them. */
+/**
+ * The status of an object that is no longer ours. Conditions do not name their controller, so they are reset only while
+ * no other controller can have written them.
+ */
 function released({ base, former, controllerName, now }: PlanOptions): Status {
   const { status = {}, generation } = base;
   if (former === undefined) return withoutEntriesOf(controllerName, status);
