@@ -131,7 +131,7 @@ type Given = ReturnType<typeof parseArgs<{ options: typeof options }>>["values"]
 function release({ image, version, output = "release" }: Given): Arguments {
   if (image === undefined) return wrong("release needs --image");
   const tag = version ?? image.split("@")[0]?.split(":").at(-1) ?? "";
-  // https://semver.org, which Helm asks of charts.
+  // Helm requires a chart's version to follow https://semver.org.
   if (/^v?\d+\.\d+\.\d+([-+][0-9A-Za-z.+-]+)?$/.test(tag))
     return { kind: "release", image, version: tag.replace(/^v/, ""), output };
   return wrong(

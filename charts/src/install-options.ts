@@ -32,7 +32,10 @@ const schema: Schema = {
 };
 const defaults = Object.fromEntries(definitions.map(([name, value]) => [name, value.default]));
 
-/** Helm reads `yes` and `off` as booleans, dates as text, and the last of two equal keys. */
+/**
+ * Options that parse YAML as Helm does: `yes` and `off` are booleans, dates are text, and the last of two equal keys
+ * counts.
+ */
 const asHelm = {
   version: "1.1",
   uniqueKeys: false,
@@ -54,8 +57,8 @@ function merged(under: object, over: object): Readonly<Record<string, unknown>> 
 }
 
 /**
- * The values of the Helm chart, as in a file for Helm's `--values`: `given` over `text` over the defaults. Returns what is wrong with them
- * as a sentence.
+ * Reads the chart's values from `text`, a file as for Helm's `--values`. `given` takes precedence over it, and it over
+ * the defaults. If the values are wrong, it returns a sentence that says why.
  */
 export function readValues(text: string, given: object = {}): InstallOptions | string {
   let documents: readonly unknown[];
@@ -98,5 +101,5 @@ export function readValues(text: string, given: object = {}): InstallOptions | s
 
 type Values = Extras & InstallOptions["operator"] & { readonly sharedCrds?: boolean };
 
-/** The schema has validated the values that are set; the image has no default. */
+/** Whether the values include the image, which has no default. The schema has already validated those that are set. */
 const isComplete = (values: object): values is Values => "image" in values;

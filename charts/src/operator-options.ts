@@ -11,7 +11,7 @@ export type OperatorOptions = {
   /** The operator's namespace. It is also the root namespace, where MeshConfigs are read. */
   readonly namespace: string;
   readonly image: string;
-  /** Two or more: one writes, all serve proxies. */
+  /** The number of replicas. One of them writes, and all serve proxies. */
   readonly replicas: number;
   /** The `controllerName` in GatewayClasses. */
   readonly controllerName: string;
@@ -74,7 +74,10 @@ export const ports = { ads: 18_000, health: 8_081, metrics: 9_090, webhook: 9_44
 /** Selects the operator's pods. A Deployment's selector is immutable. */
 export const selectorLabels = { "app.kubernetes.io/name": name, "app.kubernetes.io/component": "operator" } as const;
 
-/** Omits `app.kubernetes.io/managed-by`, by which the operator finds the objects that it has created. */
+/**
+ * The labels of the chart's objects. They omit `app.kubernetes.io/managed-by`, by which the operator finds the objects
+ * that it has created.
+ */
 /**
  * The annotation that lets Cluster Autoscaler discard a pod's `emptyDir`. Without it, the pod's node is never removed:
  * https://github.com/kubernetes/autoscaler/blob/master/cluster-autoscaler/FAQ.md#what-types-of-pods-can-prevent-ca-from-removing-a-node

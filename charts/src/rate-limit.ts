@@ -8,7 +8,10 @@ export const rateLimitDefaults = {
   storeImage: "docker.io/valkey/valkey:8.1.12-alpine",
 } as const;
 
-/** Valkey's image runs as root unless the pod names a user or the platform assigns one. Both programs work with any. */
+/**
+ * The user of both pods. Valkey's image runs as root unless the pod names a user or the platform assigns one. Both
+ * programs work with any user.
+ */
 export const rateLimitUser = 65_532;
 
 /** The operator looks for this Service and port, unless a MeshConfig names others. */
@@ -22,7 +25,10 @@ const healthPort = 8080;
  */
 const password = { secretKeyRef: { name: `${product}-${store}`, key: "password" } };
 
-/** Limits come with each call. The service only needs their domain: it allows all requests of an unknown one. */
+/**
+ * The service's configuration. Limits come with each call, so it only declares their domain: the service allows all
+ * requests of an unknown one.
+ */
 export const rateLimitFiles = { "gatewright.yaml": "domain: gatewright\n" };
 
 /** The service reads its files from `config` in `root`. https://github.com/envoyproxy/ratelimit#readme */

@@ -40,7 +40,7 @@ export function writeRelease(folder: string, files: ReadonlyMap<string, string>)
   for (const chart of charts)
     if (existsSync(chart) && !existsSync(path.join(chart, "Chart.yaml")))
       throw new Error(`${chart} exists and is not a Helm chart; choose another folder`);
-  // Helm would install files that only the earlier release has.
+  // Remove the old files first, or Helm would install those that only the earlier release has.
   for (const chart of charts)
     for (const part of [...subcharts.map((name) => `charts/${name}`), "crds", "templates"])
       rmSync(path.join(chart, part), { recursive: true, force: true });

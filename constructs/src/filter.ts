@@ -62,7 +62,7 @@ export const Filter = {
   }),
 } as const;
 
-/** A weight means nothing for a mirror. */
+/** A backend's reference without its weight, which means nothing for a mirror. */
 function mirrored(backend: BackendRef): BackendObjectReference {
   const fields = ["group", "kind", "name", "namespace", "port", "weight"] as const;
   const { weight: _, ...reference } = knownOptions("the backend of Filter.mirror", backend, fields);

@@ -35,7 +35,8 @@ export class GatewayClass extends api.GatewayClass {
   constructor(scope: Construct, id: string, props: GatewayClassOptions | api.GatewayClassProps = {}) {
     requireKnown<GatewayClassOptions>(pathOf(scope, id), props, ["controllerName", "settings", "description"]);
     super(scope, id, objectOf(props, specOf));
-    // Released apps pass a spec, which has never switched the checks on.
+    // Apps of earlier releases pass a `spec`, and were never checked. They must keep working, so only options switch
+    // the checks on.
     if (props.spec === undefined) validateAtSynth(this);
   }
 }

@@ -30,7 +30,8 @@ export class ListenerSet extends api.ListenerSet {
     }));
     super(scope, id, object);
     this.#spec = object.spec;
-    // Released apps pass a spec, which has never switched the checks on.
+    // Apps of earlier releases pass a `spec`, and were never checked. They must keep working, so only options switch
+    // the checks on.
     if (props.spec === undefined) validateAtSynth(this);
   }
 

@@ -52,7 +52,7 @@ function digestOf(lock: LockFile, name: string): Digest {
   return { algorithm: "sha512", hex: Buffer.from(base64, "base64").toString("hex") };
 }
 
-/** Uses npm, which has the registry's address and credentials. */
+/** Downloads a package through npm, which has the registry's address and credentials. */
 async function pack(specifier: string): Promise<Uint8Array> {
   const work = await mkdtemp(path.join(tmpdir(), "gatewright-pack-"));
   try {

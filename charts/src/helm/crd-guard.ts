@@ -25,7 +25,8 @@ const loses = (field: string) =>
   `oldObject.metadata.?${field}.orValue({}).exists(key, object.metadata.?${field}[?key] != oldObject.metadata.${field}[?key])`;
 
 const conditions = {
-  // Helm checks `kubeVersion` only after it has installed the CRDs.
+  // The guard also checks the version of Kubernetes, because Helm checks `kubeVersion` only after it has installed the
+  // CRDs.
   [versionCondition.name]: versionCondition.expression,
   // Helm's client-side patches do not ask for validation.
   "applied-by-helm":

@@ -45,7 +45,7 @@ const layouts: Readonly<Record<string, (version: string, crds: ChartCrds) => rea
     ...shared.map((crd) => crdFile(guarded(crd), "charts/shared-crds/crds/")),
     ...own.map((crd) => crdFile(crd, "charts/crds/crds/")),
   ],
-  // Existing scripts use these paths.
+  // The earlier layout of the chart, which stays because existing scripts use its paths.
   gatewright: (version, { own, shared }) => [
     chartFile(version, { deprecated: true }),
     ["templates/channel-check.yaml", channelCheck],
@@ -66,7 +66,10 @@ const conditions: Readonly<Record<string, string>> = {
 const under = (condition: string | undefined, text: string) =>
   condition === undefined ? text : `{{- if ${condition} }}\n${text}{{- end }}\n`;
 
-/** A class that Gateways use has a finalizer. Without the operator, its deletion would never finish. */
+/**
+ * Marks the objects that must outlast an uninstall. A class that Gateways use has a finalizer, so without the operator
+ * its deletion would never finish.
+ */
 const lasting = (object: Synthesized): Synthesized =>
   object.kind === "GatewayClass"
     ? { ...object, metadata: { ...object.metadata, annotations: { "helm.sh/resource-policy": "keep" } } }

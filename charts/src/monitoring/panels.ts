@@ -14,7 +14,7 @@ export type Table = {
 export type Graph = {
   readonly kind: "graph";
   readonly title: string;
-  /** Grafana's name for it. */
+  /** The unit, by Grafana's name for it. */
   readonly unit: "reqps" | "percentunit" | "ms" | "s" | "bytes" | "Bps" | "ops" | "short";
   /** `OF` is replaced by a selector for the dashboard's variables. */
   readonly query: string;

@@ -101,5 +101,8 @@ export const unionOf = (values: readonly (string | number | boolean)[]): string 
 export const linesIn = (open: string, members: readonly string[], close: string): string =>
   [open, ...members.map((member) => `${member},`), close].join("\n");
 
-/** A single JSON string loads fastest: the compiler sees one token, and JSON.parse is faster than an object literal. */
+/**
+ * Source text that parses a value from one JSON string. That loads fastest: the compiler sees one token, and JSON.parse
+ * is faster than an object literal.
+ */
 export const parsedJson = (value: unknown): string => `JSON.parse(${literal(JSON.stringify(value))})`;

@@ -50,5 +50,5 @@ const runStep = async (step: Step, options: RunOptions): Promise<StepOutcome["ki
 
 const stateText = (inputs: string, outputs: string) => `inputs ${inputs}\noutputs ${outputs}\n`;
 
-// Tests and their data do not affect the output.
+// Whether a file is a test or its data, which do not affect the output.
 const isTest = (file: string) => /\.test\.ts$|_test\.go$|\/testdata\//.test(file);

@@ -7,7 +7,7 @@ export type Defaulter = (value: unknown) => unknown;
 type Member = {
   readonly apply: Defaulter;
   readonly isNullable: boolean;
-  /** Complete, frozen, and shared by all objects that use it. */
+  /** The default value. It is complete, frozen, and shared by all objects that use it. */
   readonly fallback: unknown;
 };
 

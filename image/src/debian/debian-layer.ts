@@ -33,7 +33,7 @@ export async function debianEntries(options: DebianOptions): Promise<readonly En
   return entries;
 }
 
-/** Mirrors remove a package version soon after it is superseded. */
+/** Downloads a pinned package. That can fail, since mirrors remove a version soon after it is superseded. */
 async function fetchPin(pin: Pin, { downloads, mirrors, offline, env, report }: DebianOptions): Promise<Uint8Array> {
   const what = `${pin.name} ${pin.version}`;
   return await kept(downloads, { algorithm: "sha256", hex: pin.sha256 }, what, async () => {
@@ -66,7 +66,7 @@ function isNeeded(name: string, path: string): boolean {
   if (Object.hasOwn(programs, name)) return path === programs[name];
   if (name === "ca-certificates") return path.startsWith("usr/share/ca-certificates/mozilla/");
   if (name === "base-files") return /^(etc\/(os-release|debian_version)|usr\/lib\/os-release)$/.test(path);
-  // Conversions between character sets: Node has its own.
+  // Files for converting character sets are left out, since Node has its own.
   return /^(usr\/)?lib/.test(path) && !path.includes("/gconv");
 }
 

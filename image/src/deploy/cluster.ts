@@ -31,7 +31,7 @@ export async function openCluster({ context, channel, namespace, values }: Insta
     const charts = [process.execPath, "--conditions=source", path.join(projectRoot, "charts/src/main.ts")];
     const common = ["install", `--namespace=${namespace}`, ...(values === undefined ? [] : [`--values=${values}`])];
     const text = await mustRun([...charts, ...common, ...args], cwd).catch((error: unknown) => {
-      // Between the command and its usage.
+      // Keep only the part of the message between the command and its usage.
       throw new ImageError(messageOf(error).replace(/^.*\n/, "").split("\n\nUsage:")[0]);
     });
     return parseAllDocuments(text).map((document): Manifest => document.toJS());

@@ -1,4 +1,5 @@
-// Filters have one shape in the IR now, and traits instead of lists of names.
+// The shapes that filters had in the IR of earlier releases. Today they have one shape, and traits instead of lists of
+// names.
 import type { RequestFilter } from "../core/ir/index.ts";
 import {
   type ExternalAuth as Auth,

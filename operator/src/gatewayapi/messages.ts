@@ -1,7 +1,7 @@
 /** The API allows 32,768 characters. A lower limit keeps messages readable, and users' text from filling etcd. */
 export const maxMessageLength = 1024;
 
-/** Cuts between characters, never within one. */
+/** Shortens a message to its limit, without cutting within a character. */
 export function cutMessage(message: string): string {
   if (message.length <= maxMessageLength) return message;
   let end = maxMessageLength - 1;

@@ -14,7 +14,7 @@ type State = {
   readonly others: Map<number, State>;
 };
 
-// Hostile text can create many states. The cache is cleared at this size.
+// The most states that are cached. Hostile text can create many, so the cache is cleared at this size.
 const maxStates = 1000;
 const maxPlaces = 1_000_000;
 const maxTransitions = 20_000;

@@ -10,7 +10,7 @@ export type Instruction =
 
 export type Program = { readonly instructions: readonly Instruction[]; readonly start: number };
 
-// Nested counts multiply: (((a{99}){99}){99}) must not fill the memory.
+// The most instructions of a pattern. Nested counts multiply, and (((a{99}){99}){99}) must not fill the memory.
 const maxInstructions = 50_000;
 
 /** Thompson's construction, built from the end, so that each step knows the next. */

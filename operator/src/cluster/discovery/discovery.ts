@@ -52,7 +52,7 @@ export type DiscoveryState = {
 /** How many consecutive probes must miss a kind before it may count as removed, and the short pauses between them. */
 const missesToGo = 3;
 const afterMissMs = [1_000, 4_000];
-/** Discovery lags behind changes of CRDs. */
+/** When to probe after a change of CRDs. We probe several times, because the server's discovery lags behind. */
 const afterChangeMs = [200, 1_000, 5_000];
 
 /**
@@ -151,7 +151,9 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
     return isGone ? undefined : before;
   }
 
-  /** A starting server lists fewer kinds than it has, so at first a kind is missing only if its path returns 404. */
+  /**
+   * Asks for a kind's own path to confirm that it is missing, since a starting server lists fewer kinds than it has.
+   */
   async function confirmMissing(name: KindName): Promise<ServedKind | string | undefined> {
     if (isBuiltIn(name)) return offeredBuiltIn(name);
     const { group, version, plural } = kinds[name];

@@ -16,7 +16,7 @@ export type OfferReading =
 export type GroupVersion = { readonly group: string; readonly version: string };
 
 /**
- * Aggregated discovery needs two requests. Servers before 1.27 do not support it:
+ * The media types of aggregated discovery, which needs only two requests. Servers before 1.27 do not support it:
  * https://kubernetes.io/docs/concepts/overview/kubernetes-api/#aggregated-discovery
  */
 const aggregated = [

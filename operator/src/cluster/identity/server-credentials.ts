@@ -16,7 +16,7 @@ export type ServerCredentials = {
 
 export type ReloadableCredentials = {
   readonly credentials: ServerCredentials;
-  /** New connections use this material. */
+  /** Sets the certificate and the CAs that new connections use. */
   readonly reload: (pair: KeyPair, bundle: string) => void;
 };
 

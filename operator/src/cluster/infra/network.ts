@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { Proxy } from "../../core/ir/index.ts";
 
-/** A Gateway that requests only cluster-internal addresses must not be exposed. */
+/** Whether a Gateway may be exposed. One that requests only cluster-internal addresses must not be. */
 export const isExposed = ({ addresses }: Proxy): boolean =>
   addresses === undefined || addresses.some(({ routability }) => routability === "");
 

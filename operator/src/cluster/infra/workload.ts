@@ -5,7 +5,7 @@ import { selectorLabels } from "./metadata.ts";
 import { networkOf } from "./network.ts";
 import { podTemplate } from "./pod.ts";
 
-/** Kubernetes' default. It rejects a deadline that is not above `minReadySeconds`. */
+/** Kubernetes' default deadline for a rollout. It rejects a deadline that is not above `minReadySeconds`. */
 const progressSeconds = 600;
 
 export function deploymentSpec(proxy: Proxy, settings: InfraSettings): DeploymentSpec {

@@ -26,7 +26,10 @@ export type Credentials = {
   readonly current: (refused?: Access) => Promise<Access>;
 };
 
-/** Tokens and certificates are rotated in their files while we run, long before the old ones expire. */
+/**
+ * How long credentials are cached. Tokens and certificates are rotated in their files while we run, long before the old
+ * ones expire.
+ */
 const maxAgeMs = 10_000;
 /** Rejected credentials are not reloaded more often than this, since that may run a plugin. */
 const renewalPauseMs = 2_000;

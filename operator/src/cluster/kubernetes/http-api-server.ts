@@ -18,7 +18,7 @@ export type HttpApiServerOptions = {
 };
 
 const defaultTimeoutMs = 30_000;
-/** Shorter than the idle timeouts of load balancers and API servers. */
+/** How long an idle connection is kept: less than the idle timeouts of load balancers and API servers. */
 const idleMs = 30_000;
 /** How long lines of a stream may be processed before the event loop runs other work. */
 const sliceMs = 4;

@@ -20,7 +20,7 @@ export type Chosen = {
   readonly user: User & UserFields;
 };
 
-/** Shorter than the idle timeouts of proxies. */
+/** How long an idle connection is kept: less than the idle timeouts of proxies. */
 const idleMs = 30_000;
 
 /** Returns a function that reads the files again. Credentials of plugins last until they expire. */

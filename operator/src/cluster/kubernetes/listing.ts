@@ -2,11 +2,14 @@ import { isFields } from "../../core/lib/index.ts";
 import type { ApiRequest, ApiResponse } from "./api-server.ts";
 import { isRawObject, keyOfRaw, type RawObject, resourceVersionOf } from "./raw-object.ts";
 
-/** Parsing a page of this size blocks the event loop for a few milliseconds. */
+/** The size that a page should have. Parsing it blocks the event loop for a few milliseconds. */
 const pageBytes = 500_000;
 const maxPage = 500;
 const minPage = 10;
-/** Small, since the size of the objects is not known yet: a ConfigMap can have a megabyte. */
+/**
+ * The number of objects on the first page. It is small, since their size is not known yet: a ConfigMap can have a
+ * megabyte.
+ */
 const firstPage = 50;
 
 /** Adapts the number of objects on a page to their size. */

@@ -42,7 +42,10 @@ export type SomeNamespacesOptions = {
   readonly clock?: Clock;
 };
 
-/** A starting API server forbids everything until it has read its roles. After this time, the start goes on without the namespace. */
+/**
+ * How long the start waits for a namespace that we may not read. A starting API server forbids everything until it has
+ * read its roles. After this time, the start goes on without the namespace.
+ */
 const forbiddenGraceMs = 5_000;
 export const lingerMs = 60_000;
 

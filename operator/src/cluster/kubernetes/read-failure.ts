@@ -15,7 +15,7 @@ export type ReadFailure = {
 export type ReadFailures = {
   readonly current: () => ReadFailure | undefined;
   readonly note: (kind: ReadFailure["kind"], message: string) => void;
-  /** Reading works again. */
+  /** Call it when reading works again. */
   readonly settled: () => void;
 };
 

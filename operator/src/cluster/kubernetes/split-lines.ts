@@ -1,7 +1,7 @@
 import { GrowingBuffer } from "../../core/lib/index.ts";
 
 const lineFeed = 0x0a;
-/** Far larger than any object that an API server stores. */
+/** The longest line that we accept, far larger than any object that an API server stores. */
 const maxLineMiB = 64;
 
 /**

@@ -33,7 +33,10 @@ export const namespacesOf = ({ metadata }: Lease): readonly string[] | undefined
 export const isOf = ({ metadata }: Lease, controllerName: string): boolean =>
   metadata.annotations?.[controllerAnnotation] === controllerName;
 
-/** A Lease without the annotation was written by release 0.1, and belongs to the operator in its namespace. */
+/**
+ * Whether a Lease belongs to another controller. One without the annotation was written by release 0.1, and belongs to
+ * the operator in its namespace.
+ */
 export const isOfAnother = (lease: Lease, controllerName: string): boolean =>
   lease.metadata.annotations?.[controllerAnnotation] !== undefined && !isOf(lease, controllerName);
 

@@ -150,5 +150,5 @@ export function createOtherOperators(options: OtherOperatorsOptions): OtherOpera
   };
 }
 
-// The API server has validated its objects.
+// Only narrows the type: the API server has already validated its objects.
 const isLease = (object: RawObject): object is RawObject & Lease => "spec" in object;

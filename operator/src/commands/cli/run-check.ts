@@ -23,7 +23,7 @@ export type CheckCommandOptions = {
   readonly strict: boolean;
   readonly complete: boolean;
   readonly channel: Channel;
-  /** Minor release. */
+  /** The minor release of Kubernetes, such as 37. */
   readonly kubernetesVersion: number;
   readonly envoy: boolean;
   readonly against?: string;

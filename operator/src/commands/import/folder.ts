@@ -34,7 +34,7 @@ export function readIndex(folder: string): Index {
   }
 }
 
-/** Readers see the old content or the new, never a part. */
+/** Replaces a file in one step, so that readers see the old content or the new, never a part. */
 export function replaceFile(file: string, text: string): void {
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(`${file}.tmp`, text, { mode: file.endsWith("_secrets.yaml") ? 0o600 : 0o666 });

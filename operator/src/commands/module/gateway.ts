@@ -46,7 +46,7 @@ export async function withGateway<T>(
     place: () => undefined,
   });
 
-  /** A status without problems is not enough: a slow module is still loading then. */
+  /** Whether the extension runs. A status without problems is not enough, since a slow module may still be loading. */
   async function serves(port: number): Promise<boolean> {
     const key = statusKey("TrafficExtension", `${rootNamespace}/${textOf(extension.metadata["name"])}`);
     const conditions = listOf(fieldOf(session.reconciler.statuses.get(key)?.status, "conditions"));

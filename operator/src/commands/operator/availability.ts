@@ -25,7 +25,10 @@ export type Availability = {
   readonly close: () => void;
 };
 
-/** A starting API server denies requests until it has loaded its roles. Cached objects stay in effect for this long. */
+/**
+ * How long cached objects stay in effect while their kind is forbidden. A starting API server denies requests until it
+ * has loaded its roles.
+ */
 const forbiddenGraceMs = 10_000;
 
 /** Tracks whether the cluster has these kinds and lets us read them. */

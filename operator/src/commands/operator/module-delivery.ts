@@ -84,7 +84,10 @@ export function createPeerCache(
 
 const peerAttempts = 12;
 
-/** Replicas share the versions of their Envoys, the failures of their agents and withdrawn modules together with rejected resources. */
+/**
+ * Extends what replicas share about rejected resources by the versions of their Envoys, the failures of their agents,
+ * and withdrawn modules.
+ */
 export const withSightings = (
   reconciler: Pick<Reconciler, "refusals" | "adopt" | "inherit">,
   delivery: Pick<Delivery, "sightings" | "adopt"> & {

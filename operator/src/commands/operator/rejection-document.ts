@@ -14,7 +14,10 @@ export const versionAnnotation = "gatewright.dev/version";
 
 /** The maximum number of shared entries: about 200 kB. */
 const maxRejections = 200;
-/** Longer than any name or message that a replica writes, but below the size at which the source drops ConfigMap values. */
+/**
+ * The longest text of an entry. It exceeds any name or message that a replica writes, but is below the size at which
+ * the source drops ConfigMap values.
+ */
 const maxLength = 2_048;
 
 /** The name of a replica's ConfigMap. Not every hostname is a valid object name. */

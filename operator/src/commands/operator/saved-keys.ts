@@ -11,7 +11,10 @@ export type SavedKeys = ProviderMemory & {
   readonly close: () => void;
 };
 
-/** Keys that nothing wants at two sweeps are deleted, so they outlast a reinstallation of their filter. */
+/**
+ * The time between two sweeps. Keys are deleted only if nothing wants them at two sweeps, so they outlast a
+ * reinstallation of their filter.
+ */
 const sweepMs = 600_000;
 
 /** Keeps the last good keys of each provider in a ConfigMap, which the leader writes, restores if it is lost, and all replicas read. */

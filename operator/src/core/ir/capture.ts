@@ -12,7 +12,10 @@ export type CapturedConnections = {
   readonly consumers: readonly string[];
   /** The name of the filter chain of all other clients. Undefined: their connections are not captured. */
   readonly others?: string;
-  /** Filters apply to all clients, so connections that bypass Envoy may send no further request. */
+  /**
+   * Set if filters apply to all clients of the port, so that connections which bypass Envoy may send no further
+   * request.
+   */
   readonly isFiltered?: true;
   /** What happens to connections while Envoy is not running: they go to the Service directly, or they are refused. */
   readonly failureMode: "open" | "closed";
@@ -22,7 +25,7 @@ export type CapturedConnections = {
 export type PodAddress = {
   readonly address: string;
   readonly namespace: string;
-  /** Changes whenever the address may have moved to another network interface. */
+  /** A mark that changes whenever the address may have moved to another network interface. */
   readonly incarnation: string;
 };
 

@@ -27,7 +27,10 @@ export type Listener = {
   readonly quic?: { readonly beside: string };
   readonly accessLog?: AccessLog;
   readonly clients?: ClientSettings;
-  /** Nothing is bound: another listener of the same Envoy hands over connections that were on their way to `bind`. */
+  /**
+   * Set if the listener binds nothing: another listener of the same Envoy hands over the connections that were on their
+   * way to `bind`.
+   */
   readonly captures?: CapturedConnections;
   /** Set if the listener receives the mTLS connections to `meshPort` of the node's pods. */
   readonly receives?: Pick<MeshTrust, "trustDomain">;

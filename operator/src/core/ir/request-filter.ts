@@ -12,7 +12,10 @@ export type RequestFilter<Config = unknown> = {
   readonly keySources?: readonly KeySource[];
   /** Set for limits: those with the same counter count together. */
   readonly counter?: string;
-  /** Set for a rate limit: the filters of the logins that are written after it. */
+  /**
+   * Set for a rate limit: the names of the login filters that are written after it, and that it must therefore run
+   * before.
+   */
   readonly precedes?: readonly string[];
   /**
    * Set for a filter that may change any header: the headers that it must leave alone, because guards of the same
@@ -71,9 +74,9 @@ export type SessionPersistence = { readonly kind: "session"; readonly name: stri
 
 /** Filters for requests to one backend, in addition to the rule's. */
 export type BackendFilters = {
-  /** Run before the rule's filters, which therefore cannot change their input. */
+  /** The filters that run before the rule's, which therefore cannot change their input. */
   readonly first: readonly RequestFilter[];
-  /** Run after the rule's filters, which therefore cannot undo their changes. */
+  /** The filters that run after the rule's, which therefore cannot undo their changes. */
   readonly last: readonly RequestFilter[];
 };
 

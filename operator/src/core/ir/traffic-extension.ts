@@ -35,7 +35,7 @@ export type WasmCode = {
   readonly kind: "wasm";
   readonly file: ModuleFile;
   readonly rootId: string;
-  /** JSON, or empty. */
+  /** The plugin's configuration as JSON, or empty. */
   readonly config: string;
   readonly failStrategy: "FAIL_CLOSE" | "FAIL_OPEN" | "FAIL_RELOAD";
   readonly env: Readonly<Record<string, string>>;
@@ -49,7 +49,7 @@ export type NativeCode = {
   readonly kind: "native";
   readonly file: ModuleFile;
   readonly filterName: string;
-  /** JSON, or empty. */
+  /** The module's configuration as JSON, or empty. */
   readonly config: string;
   readonly doNotClose: boolean;
   readonly loadGlobally: boolean;
@@ -64,7 +64,7 @@ export type ModuleOverride = {
   readonly config: string;
   /** Default: that of the extension. */
   readonly filterName?: string;
-  /** Each build gets the configuration. Empty where the module does not run. */
+  /** The builds of the module that get this configuration. Empty where the module does not run. */
   readonly builds: readonly NativeCode[];
 };
 

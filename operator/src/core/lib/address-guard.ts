@@ -58,7 +58,7 @@ function sixToFour(address: string): string {
   return `2002:${((a << 8) | b).toString(16)}:${((c << 8) | d).toString(16)}::`;
 }
 
-/** An address alone means that one address. */
+/** Parses a range of addresses. An address without a prefix means that one address. */
 function parseCidr(cidr: string): { readonly address: string; readonly prefix: number; readonly family: 4 | 6 } {
   const [address = "", length, ...rest] = cidr.split("/");
   const family = isIP(address);

@@ -4,7 +4,7 @@
 /** Whether a text is a token of HTTP, as a header's name must be: https://www.rfc-editor.org/rfc/rfc9110#name-tokens */
 export const isToken = (text: string): boolean => /^[A-Za-z0-9!#$%&'*+\-.^_`|~]{1,256}$/.test(text);
 
-/** Allows tabs but no other control characters, which Envoy rejects. */
+/** Whether Envoy accepts a header's value. It may have tabs, but no other control characters. */
 export const isHeaderValue = (text: string): boolean =>
   // oxlint-disable-next-line no-control-regex -- control characters are the point
   Buffer.byteLength(text) <= 16_384 && !/[\x00-\x08\x0a-\x1f\x7f]/.test(text);

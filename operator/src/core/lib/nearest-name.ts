@@ -1,4 +1,4 @@
-/** Longer than any name that we suggest. It bounds the work. */
+/** The longest text for which we suggest a name. No name is longer, and the limit bounds the work. */
 const maxLength = 100;
 
 /** The name that `given` most likely means: one that ends with it, or differs in at most three characters. */

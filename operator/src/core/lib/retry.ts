@@ -30,7 +30,7 @@ export function createBackoff({ firstMs, maxMs, random = Math.random }: BackoffO
   };
 }
 
-/** Unlike the timers of `systemClock`, these keep the process alive: a caller awaits them. */
+/** A clock whose timers keep the process alive, unlike those of `systemClock`, because a caller awaits them. */
 const timers: Clock = {
   after: (delayMs, action) => {
     const timer = setTimeout(action, delayMs);

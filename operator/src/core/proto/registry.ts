@@ -6,7 +6,10 @@ import { createLazyRegistry } from "./lazy-registry.ts";
 let loaded: Registry | undefined;
 const generated = new Map<string, DescMessage>();
 
-/** Spares the registry from building a second descriptor of this type, and of all files that it imports. */
+/**
+ * Registers a generated schema, which spares the registry from building a second descriptor of this type and of all
+ * files that it imports.
+ */
 export const registerSchema = (schema: DescMessage): void => void generated.set(schema.typeName, schema);
 
 /** Like `protoRegistry().getMessage`, but does not read the descriptors for a registered schema. */

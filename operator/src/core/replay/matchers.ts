@@ -19,7 +19,7 @@ export const every = (values: readonly Maybe[]): Maybe => not(some(values.map(no
 /** A text with one character for each byte, because Envoy matches bytes, not characters. */
 const bytesOf = (text: string): string => Buffer.from(text).toString("latin1");
 
-/** Some patterns are matched against every header of every request. */
+/** Caches compiled patterns, since some are matched against every header of every request. */
 const compiled = new Map<string, RE2JS>();
 const maxCompiled = 100;
 

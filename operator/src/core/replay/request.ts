@@ -21,7 +21,7 @@ export type Request = {
   readonly unsettled: Set<string>;
 };
 
-/** Something that happens to a request. With `on`, it only may happen. */
+/** Something that happens to a request. If `on` is set, it may or may not happen, depending on that. */
 export type Event = {
   readonly label: string;
   readonly text: string;

@@ -26,8 +26,9 @@ export type Metrics = {
 };
 
 /**
- * prom-client measures event loop lag with a timer that fires a hundred times a second, which would be most of the work
- * of an idle operator. The event loop's own counters are enough for an average.
+ * The longest interval of a timer. We give it to prom-client, whose timer for event loop lag would otherwise fire a
+ * hundred times a second: most of the work of an idle operator. The event loop's own counters are enough for an
+ * average.
  */
 const maxTimerMs = 2 ** 31 - 1;
 

@@ -30,7 +30,7 @@ export type YamlDocument =
   | { readonly kind: "value"; readonly value: unknown; readonly remarks: readonly Remark[]; readonly spot?: Spot }
   | ({ readonly kind: "problem" } & Remark);
 
-/** Far deeper than any object; it protects recursive readers of the result. */
+/** The deepest nesting that we accept, far deeper than any object. It protects recursive readers of the result. */
 const maxDepth = 100;
 
 /** At most this many duplicate keys of a document are reported. */

@@ -41,7 +41,10 @@ export const wordOf = (source: string): null | boolean | undefined => words.get(
 
 export type Scalar = null | boolean | number | string;
 
-/** Words that begin with another character are always text, which saves the lookup for most values. */
+/**
+ * Matches the words that may mean something other than text. All others are text, which saves the lookup for most
+ * values.
+ */
 const mayMeanMore = /^(?:[-+.0-9~yYnNtTfFoO]|$)/;
 
 /** The value of an unquoted word without a tag. */

@@ -2,7 +2,7 @@ import type { ParentReference } from "@gatewright/crd-types/gateway/v1";
 import type { RouteKindName } from "../route-objects.ts";
 import type { ParentView } from "../views.ts";
 
-/** Routes written for other meshes call the group `core`. */
+/** Whether a route's parent is a Service. Routes that were written for other meshes call its group `core`. */
 export const isServiceParent = ({ group, kind }: ParentReference): boolean =>
   (group === "" || group === "core") && kind === "Service";
 

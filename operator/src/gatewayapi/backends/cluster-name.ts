@@ -25,7 +25,7 @@ export function tlsUseOf(cluster: string): TlsUse {
   return ([true, "server", "mutual"] as const).find((use) => marks.includes(markOfTls(use) ?? "")) ?? false;
 }
 
-/** Follows all other marks. */
+/** The mark of a cluster for rules with their own retries. It follows all other marks. */
 const ruleRetriesMark = "rule-retries";
 
 /** Names the cluster of a backend. `mark` stands for the protocol, and is undefined for HTTP/1.1. */

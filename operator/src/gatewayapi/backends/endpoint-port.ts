@@ -15,7 +15,10 @@ export function portSource(port: ServicePort | undefined, protocol: PortSource["
   return { portName: port?.name ?? "", protocol, targetPort: typeof target === "number" ? target : undefined };
 }
 
-/** Ports match by the name of the Service port. A handwritten slice often has no name; then they match by number. */
+/**
+ * Finds the port of a slice by the name of the Service's port. A handwritten slice often has no names; then it goes by
+ * number.
+ */
 export function findPort(
   ports: readonly EndpointPort[],
   { portName, targetPort, protocol: wanted }: PortSource,

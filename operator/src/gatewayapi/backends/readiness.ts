@@ -1,8 +1,8 @@
 import type { Endpoint } from "@gatewright/crd-types/discovery/v1";
 
 /**
- * An unknown state counts as ready. A terminating endpoint is also ready if the Service sets `publishNotReadyAddresses`.
- * https://kubernetes.io/docs/concepts/services-networking/endpoint-slices/#ready
+ * Whether an endpoint is ready. An unknown state counts as ready. A terminating endpoint is also ready if the Service
+ * sets `publishNotReadyAddresses`. https://kubernetes.io/docs/concepts/services-networking/endpoint-slices/#ready
  */
 export const isReady = ({ conditions }: Endpoint): boolean => conditions?.ready !== false;
 

@@ -1,7 +1,10 @@
 import type { EndpointAddress } from "../../core/ir/index.ts";
 import type { WeightedCluster } from "../views.ts";
 
-/** Limits rounding errors when many endpoints share a backend's weight. 16 maximal weights still fit in 32 bits. */
+/**
+ * Weights are multiplied by this, to limit rounding errors when many endpoints share a backend's weight. 16 maximal
+ * weights still fit in 32 bits.
+ */
 const scale = 100;
 
 /** The discard port of the proxy itself, on which nothing listens: requests to it fail. */

@@ -62,7 +62,10 @@ export function createHostExtender(
   };
 }
 
-/** An EnvoyFilter wins over the rule's HTTPFilter: it belongs to the owner of the proxy. */
+/**
+ * Gives a route its overrides of modules. An EnvoyFilter wins over the rule's HTTPFilter, since it belongs to the owner
+ * of the proxy.
+ */
 function withOverrides(route: Route, extensions: readonly HttpExtension[], patches: readonly RoutePatch[]): Route {
   const candidates = [
     ...(route.overrides ?? []).map((override) => ({ override, isBlocking: false })),

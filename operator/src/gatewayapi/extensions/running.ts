@@ -15,7 +15,10 @@ import { codeOf } from "./wanted-module.ts";
 /** An extension at a site. */
 export type Running = {
   readonly extension: TrafficExtension;
-  /** During the `first` download, `extension` has the fail strategy; during a `later` one, the previous code. */
+  /**
+   * Set while the code is being downloaded. During the `first` download, `extension` has the fail strategy; during a
+   * `later` one, the previous code.
+   */
   readonly download: "first" | "later" | undefined;
   readonly isGuard: boolean;
   /** Whether the extension's class requires signatures. */

@@ -55,7 +55,7 @@ export const specWarnings = (object: TrafficExtension): readonly Problem[] => [
     : []),
 ];
 
-/** The message does not quote the URL, which may contain credentials. */
+/** Checks a module's URL. The message does not quote it, since it may contain credentials. */
 function urlProblem(url: string | undefined, field: string): Problem | undefined {
   if (url === undefined) return undefined;
   const isValid = /^(https?|file):\/\//.test(url) ? URL.canParse(url) : /^(oci:\/\/)?(?!.*:\/\/)\S+$/.test(url);

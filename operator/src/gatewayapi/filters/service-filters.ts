@@ -20,7 +20,7 @@ export type ServiceFilter = {
   readonly key: string;
   /** The ports that it is for; undefined: all. */
   readonly ports?: readonly number[];
-  /** If it is unusable, requests must not be served without it. */
+  /** Whether the filter is a guard: if it is unusable, requests must not be served without it. */
   readonly isGuard: boolean;
   /**
    * Set for a credential, which runs in the backend's cluster. As with a guard, requests must not be served without it.

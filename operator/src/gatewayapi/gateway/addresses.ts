@@ -73,7 +73,7 @@ export function addressOutcome(
 
 const allAssigned = isTrue(GatewayConditionAddressesAssigned, GatewayReasonAddressesAssigned);
 
-/** A Gateway that requests no address gets all default addresses. */
+/** The outcome for a Gateway that requests no address: it gets all default addresses. */
 const usualOutcome = ({ addresses }: Placement): AddressOutcome => ({
   addresses: addresses.map((address) => statusAddress(address)),
   ...(addresses.length > 0 && { condition: allAssigned }),

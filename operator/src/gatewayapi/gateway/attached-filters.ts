@@ -8,7 +8,7 @@ import { type ParentKey, parentKey } from "../listener-parents.ts";
 export type AttachedFilter = {
   /** The key of the HTTPFilter. */
   readonly key: string;
-  /** If it is unusable, requests must not be served without it. */
+  /** Whether the filter is a guard: if it is unusable, requests must not be served without it. */
   readonly isGuard: boolean;
   /** The target as a text. All its requests count together in a limit. */
   readonly target: string;

@@ -160,7 +160,7 @@ type GatewaySettings = {
   readonly statedClass: string | undefined;
 };
 
-/** A served Gateway keeps its last valid parameters if they become invalid. */
+/** Decides whether a Gateway is accepted. A served Gateway keeps its last valid parameters if they become invalid. */
 function validateGateway(
   { spec }: Gateway,
   { gatewayClass, parameters, before, statedClass }: GatewaySettings,

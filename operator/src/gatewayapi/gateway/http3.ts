@@ -1,4 +1,4 @@
-// docs/adr/0061-http3-is-a-second-listener.md
+// Decides which listeners serve HTTP/3: docs/adr/0061-http3-is-a-second-listener.md
 import { ListenerReasonPortUnavailable, ListenerReasonProtocolConflict } from "@gatewright/crd-types/gateway/v1";
 import {
   ed25519Mark,
@@ -36,7 +36,10 @@ const refused = (reason: string, message: string): Http3View => ({
 
 const isHttps = ({ http, tls }: FilterChain): boolean => http !== undefined && tls !== undefined;
 
-/** Puts a QUIC listener beside each of `tcp` that has HTTPS chains, where nothing that guards them would be missing. */
+/**
+ * Adds a QUIC listener beside each listener of `tcp` that has HTTPS chains, unless QUIC would bypass something that
+ * guards them.
+ */
 export function createHttp3(
   graph: Graph,
   { placements, refusedListeners }: Inputs,

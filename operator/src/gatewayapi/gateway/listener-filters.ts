@@ -201,7 +201,10 @@ function checkAttached(attached: AttachedFilter, context: Context): CheckedAttac
   return "reason" in filter ? { ...attached, problem: filter } : { ...attached, filter };
 }
 
-/** An unusable guard closes the listener, and other unusable filters are left out. Their own status has the details. */
+/**
+ * The attached filters that a listener runs. An unusable guard closes the listener, and other unusable filters are left
+ * out. Their own status has the details.
+ */
 const servedAttached = (list: readonly CheckedAttached[], { allowed }: Context): readonly Checked[] => [
   ...inUnwrittenOrder(
     list.flatMap(({ filter }) => filter ?? []),

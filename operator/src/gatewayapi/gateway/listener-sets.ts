@@ -95,7 +95,10 @@ function problemOf({ spec }: ListenerSet, gateway: string, refused: DesiredCondi
   return doubled === undefined ? undefined : { reason: ListenerSetReasonInvalid, message: doubled };
 }
 
-/** A set without a listener that can be served is not accepted, whatever the reason. */
+/**
+ * The condition `Accepted` of a ListenerSet. A set without a listener that can be served is not accepted, whatever the
+ * reason.
+ */
 function acceptedCondition(problem: Problem | undefined, listeners: readonly ListenerView[]): DesiredCondition {
   if (problem !== undefined) return isFalse(ListenerSetConditionAccepted, problem);
   const idle = listeners.filter((listener) => !isServing(listener));

@@ -60,7 +60,10 @@ export function viewListener(checked: CheckedListener, around: Surroundings): Li
   };
 }
 
-/** A listener that has lost its port to another protocol does not affect the hosts of that port. */
+/**
+ * Whether a listener that cannot be served keeps its host from wider listeners. One that has lost its port to another
+ * protocol does not.
+ */
 const closesHost = ({ isGuarded, claims, hostname }: CheckedListener, { serves, conflict }: Surroundings): boolean =>
   isGuarded && claims && serves && hostname !== anyHost && conflict?.reason !== ListenerReasonProtocolConflict;
 

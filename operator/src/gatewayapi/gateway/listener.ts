@@ -49,7 +49,7 @@ export type CheckedListener = {
   readonly clients?: ClientValidation;
   readonly tlsParameters?: TlsParameters;
   readonly passthrough?: true;
-  /** If they are invalid, the listener is not accepted but still reserves its hosts. */
+  /** The listener's filters. If they are invalid, the listener is not accepted but still reserves its hosts. */
   readonly filters: CheckedFilters;
   /** Why it is not accepted. */
   readonly refusal?: Problem;
@@ -135,7 +135,10 @@ const isGuarded = (
 ): boolean =>
   filtersOf(listener).length > 0 || invalid !== undefined || clients !== frontendOf(listener, owner)?.clients;
 
-/** An HTTPS listener with invalid options keeps its hosts and answers 500. Otherwise a wider listener would serve them without the options. */
+/**
+ * The problem of a listener's TLS settings. An HTTPS listener with invalid options keeps its hosts and answers 500, or
+ * a wider listener would serve them without the options.
+ */
 const tlsProblem = ({ refusal, invalid }: ListenerTls, protocol: string): Problem | undefined =>
   refusal ?? (isHttp(protocol) ? undefined : invalid);
 

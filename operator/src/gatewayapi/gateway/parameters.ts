@@ -108,7 +108,10 @@ export function ignoredParameters(
   return [{ reason: "no-effect", field: "spec.infrastructure.parametersRef", message }];
 }
 
-/** A Gateway's settings replace those of its class. `replicas` and `autoscaling` are one setting, and mean a Deployment. */
+/**
+ * Merges the settings for a deployment. A Gateway's replace those of its class. `replicas` and `autoscaling` count as
+ * one setting, and imply a Deployment.
+ */
 export function mergeDeployments(ofClass: ProxyDeployment, own: ProxyDeployment = {}): ProxyDeployment {
   const { autoscaling: _, ...fixed } = ofClass;
   const isCounted = ofClass.kind === "DaemonSet" && (own.replicas ?? own.autoscaling) !== undefined;

@@ -4,7 +4,7 @@ import type { Resolve } from "../backends/index.ts";
 import { serverAt } from "../filters/index.ts";
 import type { Problem } from "../problem.ts";
 
-/** Either it or the problem is set. */
+/** The result of resolving a collector: either the collector or a problem. */
 export type ResolvedCollector = { readonly collector?: Collector; readonly problem?: Problem };
 
 export function resolveCollector(

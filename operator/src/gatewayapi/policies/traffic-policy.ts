@@ -27,7 +27,10 @@ export function clusterSettings(
   };
 }
 
-/** All requests of an NTLM handshake must reach one endpoint. */
+/**
+ * The default balancing with a connection for each client: by the client's address, since all requests of an NTLM
+ * handshake must reach one endpoint.
+ */
 const byClient: api.LoadBalancing = { algorithm: "RingHash", hashBy: [{ type: "ClientAddress" }] };
 
 const algorithms = { RoundRobin: "round-robin", Random: "random", RingHash: "ring-hash" } as const;

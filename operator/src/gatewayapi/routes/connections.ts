@@ -101,7 +101,7 @@ function datagrams(
   };
 }
 
-/** A route that Envoy rejected keeps its hosts, and connections to them are closed. */
+/** Translates a route that Envoy has rejected. It keeps its hosts, and connections to them are closed. */
 export const failConnections = ({ kind, object }: ConnectionRoute, rejection: string): RulesView => ({
   createdAt: createdAt(object),
   rules: [],

@@ -97,7 +97,10 @@ export function translateForward(rule: HTTPRouteRule, filters: Filters, context:
   return { action, needs: taken.flatMap(({ needs = [] }) => needs), ...(kept && { weighted: kept.weighted }) };
 }
 
-/** A cookie or header holds one endpoint, so each backend would replace the session of the other. */
+/**
+ * Warns if several backends of a rule have sessions. A cookie or header holds one endpoint, so each backend would
+ * replace the session of the other.
+ */
 function tellSharedSessions(backends: readonly WeightedBackend[], { report }: RuleContext): void {
   const names = [...new Map(backends.map((each) => [each.cluster, sessionOf(each)?.name])).values()];
   const shared = names.find((name, index) => name !== undefined && names.indexOf(name) < index);

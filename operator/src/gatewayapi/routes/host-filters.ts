@@ -9,7 +9,10 @@ import { keepingGatewayHeaders } from "./owned-headers.ts";
 /** Returns the listener filters that run before route selection for a host of a route table; undefined if there are none. */
 export type HostFilters = (routeTable: string, host: string) => readonly RequestFilter[] | undefined;
 
-/** Listeners share a route table. A host belongs to the listener with the most specific hostname. */
+/**
+ * Finds the listener's filters for each host. Listeners can share a route table, and a host belongs to the one with the
+ * most specific hostname.
+ */
 export function createHostFilters(
   graph: Graph,
   { listenerGroups, clientCertificates }: Pick<GatewaySide, "listenerGroups" | "clientCertificates">,

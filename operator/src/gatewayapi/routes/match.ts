@@ -35,7 +35,7 @@ const methods: ReadonlySet<string> = new Set([
   "PATCH",
 ]);
 
-/** Excludes the rule and match indexes, which the caller adds. */
+/** The rank of a match, without the indexes of rule and match, which the caller adds. */
 export const rankOf = ({ path, method, headers, queryParams }: RouteMatch): Omit<MatchRank, "rule" | "match"> => ({
   path: path.kind,
   pathLength: path.kind === "exact" ? 0 : path.value.length,

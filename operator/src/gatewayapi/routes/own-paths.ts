@@ -6,7 +6,10 @@ import { pathsOf } from "../../filters/index.ts";
 import { compareSpecificity } from "../attach/index.ts";
 import type { Contender } from "./precedence.ts";
 
-/** The owner of a Service does not own the hosts that send it requests, so its filters get routes only below this path. */
+/**
+ * A Service's filters get routes for their own paths only below this prefix, because its owner does not own the hosts
+ * that send it requests.
+ */
 const sharedPrefix = "/oauth2/";
 
 const keyOf = ({ origin }: RequestFilter): string => objectKey(origin?.namespace ?? "", origin?.name ?? "");

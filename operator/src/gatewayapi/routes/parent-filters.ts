@@ -6,8 +6,8 @@ import { brokenGuard, translateBackendFilters } from "./backend-filters.ts";
 import { type HttpRouteKind, unavailableTo } from "./unavailable.ts";
 
 /**
- * The filters of the Service whose producer routes a table holds. Consumer routes get none: they choose their own backends, which must
- * not receive what the Service's filters add to requests.
+ * The filters of the Service whose own (producer) routes a table holds. Routes from other namespaces (consumer routes)
+ * get none: they choose their own backends, which must not receive what the Service's filters add to requests.
  */
 export function parentFiltersOf(routeTable: string, serviceFilters: Table<ServiceFilters>): readonly ServiceFilter[] {
   const parent = producerPortOf(routeTable);

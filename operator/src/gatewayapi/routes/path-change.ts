@@ -39,7 +39,7 @@ export function translatePathChange(
   }
 }
 
-/** An empty path means the root. */
+/** Validates a path. An empty one means the root. */
 function absolute(text: string, field: string, report: RuleReport): string | undefined {
   const path = text === "" ? "/" : text;
   if (isAbsolutePath(path)) return path;

@@ -16,8 +16,8 @@ export type KeptTogether = {
 };
 
 /**
- * A session stays with its endpoint when weights change, but Envoy keeps sessions only within a cluster. So this merges
- * the endpoints of all backends into one cluster. Undefined if they cannot share one.
+ * Merges the endpoints of a rule's backends into one cluster, or returns undefined if they cannot share one. A session
+ * must stay with its endpoint when weights change, but Envoy keeps sessions only within a cluster.
  * https://gateway-api.sigs.k8s.io/geps/gep-1619/
  */
 export function shareSessions(

@@ -63,7 +63,7 @@ export function createAncestors(
 
   const exportersOf = graph.index("exportersOfService", telemetry, ({ backends }) => backends.flatMap(securedService));
 
-  /** Connections that are passed through get no further TLS. */
+  /** Whether a TLS policy applies to a route at this parent. Connections that are passed through get no further TLS. */
   function isSecured(route: string, { parent, listeners }: ParentView): boolean {
     if (listeners.length === 0) return false;
     if (parseRouteKey(route).kind !== "TLSRoute") return true;

@@ -71,7 +71,9 @@ const unusedPorts = ({ tls, listeners }: Gateway["spec"], { ports }: GatewaySurr
         ],
   );
 
-/** Covers only the Gateway's own listeners; ListenerSets have their own status. */
+/**
+ * A Gateway's condition `Programmed`. It covers only the Gateway's own listeners; ListenerSets have their own status.
+ */
 function programmedCondition(
   { conditions, listeners, served }: GatewayView,
   { placement, state, refusal }: GatewaySurroundings,

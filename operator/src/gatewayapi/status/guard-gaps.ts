@@ -1,4 +1,5 @@
-// A valid guard may still protect nothing. Its status says so, but not as a warning: its routes and Envoys may come later.
+// Finds valid guards that protect nothing. Their status says so, but not as a warning: their routes and Envoys may come
+// later.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { Gateway, HTTPRouteFilter, ListenerSet } from "@gatewright/crd-types/gateway/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";

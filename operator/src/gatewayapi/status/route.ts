@@ -28,7 +28,9 @@ export function parentConditions(
     .map((parent) => ({ ...parent, conditions: conditionsOf(parent.accepted, rulesAt(parent.gateway, parent)) }));
 }
 
-/** A cluster that Envoy rejected counts as an unresolved backend. Its requests get 503. */
+/**
+ * Adds a problem for each cluster that Envoy has rejected, which counts as an unresolved backend. Its requests get 503.
+ */
 export function withRefusedClusters(rules: RulesView, refused: Table<string> | undefined): RulesView {
   if (refused === undefined || rules.resolvedRefs.kind !== "ok") return rules;
   for (const { name, origin } of rules.clusters) {
@@ -40,7 +42,7 @@ export function withRefusedClusters(rules: RulesView, refused: Table<string> | u
   return rules;
 }
 
-/** A rule that cannot be built for Envoy counts as invalid. */
+/** Marks the rules that cannot be built for Envoy as invalid. */
 export function withUnservedRules(view: RulesView, unserved: readonly UnservedRule[]): RulesView {
   if (unserved.length === 0 || view.accepted.kind === "problem") return view;
   const earlier = view.accepted.kind === "partial" ? [view.accepted.message] : [];

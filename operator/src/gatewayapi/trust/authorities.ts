@@ -157,7 +157,7 @@ export function createAuthorities(
     return isOfClients && typeof view.lists === "string" ? invalid(view.lists) : view;
   }
 
-  /** Cached objects are not trusted once their kind becomes unreadable. */
+  /** Why a kind of CA cannot be used. Cached objects are not trusted once their kind becomes unreadable. */
   function unavailability({ kind }: Source, ref: AuthorityRef): AuthorityProblem | undefined {
     const state = unavailable?.get(kind);
     switch (state?.kind) {

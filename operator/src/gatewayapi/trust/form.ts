@@ -20,7 +20,7 @@ export function formProblem({ raw }: X509Certificate): string | undefined {
 
 const versionTag = 0xa0;
 const extensionsTag = 0xa3;
-/** After the serial number, the algorithm and the issuer. */
+/** The position of the validity in a certificate: after the serial number, the algorithm and the issuer. */
 const validityIndex = 3;
 
 /** The one-based X.509 version. */

@@ -62,7 +62,10 @@ function identityOf(object: string): Identity {
   return { group, kind, namespace: key.slice(0, Math.max(slash, 0)), name: key.slice(slash + 1) };
 }
 
-/** A source keeps only the line of each object, so its file is read again when a field is asked for. */
+/**
+ * Finds the places of fields. The source keeps only the line of each object, so its file is read again when a field is
+ * asked for.
+ */
 function createFinder({ place }: ServedFiles): (kind: string, key: string) => Document | undefined {
   const placeOf = createFieldLocator(place);
   return (kind, key) => {

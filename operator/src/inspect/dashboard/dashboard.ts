@@ -11,7 +11,7 @@ export type DashboardOptions = ModelOptions & { readonly authenticate: Authentic
 
 export type Dashboard = { readonly handle: Handler; readonly filesChanged: () => void };
 
-/** Each open page has a stream, which holds a table of what it has sent. */
+/** The most streams in all, and for one user. Each open page has one, which holds a table of what it has sent. */
 const maxStreams = { all: 64, user: 16 };
 
 /** Serves the page and its data. Create it before the first round. */

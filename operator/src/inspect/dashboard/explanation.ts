@@ -28,7 +28,7 @@ export async function answerQuestion(
   return answer;
 }
 
-/** Programs send a `question` as JSON; the page sends the fields of its form. */
+/** Reads the question from a request. Programs send a `question` as JSON; the page sends the fields of its form. */
 function questionIn(query: URLSearchParams): Question | Invalid {
   const { question, line = "", method, gateway } = Object.fromEntries(query);
   if (question !== undefined) return readQuestion(parseJson(question));

@@ -86,7 +86,10 @@ function redactRoute(route: RouteItem, mayName: MayName): RouteItem {
   };
 }
 
-/** A resource that is not attributed to one object may contain the routes of any namespace. */
+/**
+ * Hides the details of an Envoy's rejections. A resource that is not attributed to one object may contain the routes of
+ * any namespace.
+ */
 const redactEnvoy = (envoy: EnvoyItem, mayRead: MayRead): EnvoyItem => ({
   ...envoy,
   rejected: envoy.rejected.map((rejection) => {

@@ -18,7 +18,10 @@ export type Right = Pick<ResourcePath, "group" | "plural" | "subresource" | "nam
 };
 export type Subject = { readonly user: string; readonly groups: readonly string[] };
 
-/** All that checks can do with a cluster. Nothing of it is stored. Objects are not validated: they have the API server's schema. */
+/**
+ * The only way in which checks reach a cluster. It changes nothing there. It does not validate objects, since the API
+ * server has.
+ */
 export type Reader = {
   /** Undefined if the object or its kind does not exist. */
   readonly get: <T>(path: ResourcePath) => Promise<T | undefined>;

@@ -11,7 +11,10 @@ export type Tables = Inspected & { readonly store: Store; readonly xds: XdsTable
 export type ExplainOptions = {
   /** `file:line` of an object or one of its fields. */
   readonly place?: (kind: string, key: string, field?: string) => string | undefined;
-  /** Other objects appear without names or settings. The namespace is empty for cluster-scoped kinds. */
+  /**
+   * Whether the viewer may see such objects. Others appear without names or settings. The namespace is empty for
+   * cluster-scoped kinds.
+   */
   readonly mayRead?: (kind: string, namespace: string) => boolean;
   /** Objects that the tables lack because they could not be read. */
   readonly isUnread?: (kind: string, namespace: string) => boolean;

@@ -30,7 +30,10 @@ type Loss = {
 };
 type Loser = Loss & { readonly ref: Ref; readonly route: string };
 
-/** Routes that the author most likely expected come first. */
+/**
+ * How far a losing route is from the request, by the reason. The routes that the author most likely expected come
+ * first.
+ */
 const distances = { detached: 0, typo: 1, preceded: 2, condition: 3, path: 4, elsewhere: 5, otherHost: 6 };
 
 /** Longer texts are compared by their beginning. */
@@ -118,10 +121,7 @@ const anyMatch = {
   match: 0,
 } as const;
 
-/**
- * Why a route that is attached to the request's listener and host does not get the request. Undefined for any other
- * route.
- */
+/** What decides a route's precedence; undefined unless it is attached to the request's listener for its host. */
 function standingOf(context: Context, { listener, routeTable, host }: Position, ref: Ref): Candidate | undefined {
   const key = routeKeyOf(ref);
   const [statedHost] = (context.attachments.get(key)?.parents ?? [])

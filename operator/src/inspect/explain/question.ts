@@ -38,7 +38,7 @@ export type QuestionOptions = Partial<Omit<RequestQuestion, "kind" | "url">> & {
   readonly namespace?: string;
 };
 
-/** Below Envoy's default limits for the size and number of headers. */
+/** The longest request that can be explained. It is below Envoy's default limits for the size and number of headers. */
 const maxRequestLength = 60_000;
 const maxHeaders = 500;
 

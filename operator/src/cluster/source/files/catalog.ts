@@ -124,8 +124,8 @@ export function createCatalog(): Catalog {
   }
 
   /**
-   * Increases when anything but metadata changes, as in the API server. It continues after a removal, so that a new
-   * object does not match the status of an old one.
+   * The `metadata.generation` of an object. As in the API server, it increases when anything but metadata changes. It
+   * continues after a removal, so that a new object does not match the status of an old one.
    */
   function generationOf(name: string, before: Standing | undefined, { object }: ReadObject): number {
     const last = generations.get(name) ?? 0;
@@ -194,7 +194,7 @@ function explain({ object, severity, message }: Omit<SourceProblem, "file">, ent
   return isOpen ? `${message} (it protects no target until this is fixed)` : message;
 }
 
-/** Problems name objects as written, possibly without a namespace. */
+/** Adds the default namespace to an object's name, since problems name objects as they are written. */
 function withNamespace(name: string): string {
   const [kind = "", key = ""] = name.split(" ");
   const isNamespaced = !isStoredKind(kind) || storedKinds[kind].namespaced;

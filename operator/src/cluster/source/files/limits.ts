@@ -10,7 +10,10 @@ export const maxFileBytes = 64 * MiB;
 
 const maxObjects = 200_000;
 
-/** More than the API server accepts for one object, so the limit rejects nothing that could be applied. */
+/**
+ * The longest text of an object. It is more than the API server accepts, so the limit rejects nothing that could be
+ * applied.
+ */
 const maxObjectLength = 4 * MiB;
 
 export const sizeProblem = (text: string): string | undefined =>

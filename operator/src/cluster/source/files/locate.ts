@@ -66,7 +66,7 @@ export function lineOfFirstContent(text: string): number {
 
 export type LineTable = (offset: number) => { readonly line: number; readonly column: number };
 
-/** Uses binary search, since a document may have a million lines. */
+/** Maps offsets to lines by binary search, since a document may have a million lines. */
 export function createLineTable(text: string): LineTable {
   const starts = [0];
   for (let next = text.indexOf("\n"); next !== -1; next = text.indexOf("\n", next + 1)) starts.push(next + 1);

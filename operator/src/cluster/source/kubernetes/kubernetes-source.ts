@@ -30,7 +30,10 @@ import { selectorsOf } from "./selectors.ts";
 
 export type KubernetesSourceOptions = {
   readonly api: ApiServer;
-  /** Must have completed discovery: kinds missing at `start` count as not served. */
+  /**
+   * The kinds that the cluster serves. Their discovery must be complete: kinds that are missing at `start` count as not
+   * served.
+   */
   readonly served: ServedKinds;
   /** Default: all. */
   readonly namespaces?: Namespaces;

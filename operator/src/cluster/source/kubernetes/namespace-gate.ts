@@ -9,7 +9,10 @@ export type NamespaceGate = {
   readonly pass: (change: Change) => readonly Change[];
   /** Returns the changes that have waited. */
   readonly open: (namespace: string) => readonly Change[];
-  /** Call it after the objects have been reported as gone. Returns the removal of the Namespace. */
+  /**
+   * Closes the gate for a namespace, and returns the removal of its Namespace object. Call it after its objects have
+   * been reported as gone.
+   */
   readonly close: (namespace: string) => readonly Change[];
 };
 

@@ -18,7 +18,10 @@ type Fields = Readonly<Record<string, unknown>>;
 
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
 const maxProblems = 5;
-/** Enough for some CAs. A bundle of all public ones has over 200 KB, and may be in every namespace. */
+/**
+ * Values above this size are dropped unless something refers to them. It is enough for some CAs; a bundle of all public
+ * ones has over 200 KB, and may be in every namespace.
+ */
 const largeValue = 16 * 1024;
 
 /**
@@ -98,7 +101,7 @@ function slim(kind: StoredKind, object: Fields): Fields {
   return slimmed;
 }
 
-/** Schema problems quote values, which must not happen for Secrets. */
+/** Words a schema problem. It must not quote the value, as it usually does, if the object is a Secret. */
 const wordsOf =
   (kind: StoredKind) =>
   ({ path, message }: SchemaProblem): string =>

@@ -132,7 +132,7 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
     await removeOwn(path);
   }
 
-  /** The folder may contain users' files, even their manifests. */
+  /** Removes a file only if we have written it, since the folder may contain users' files, even their manifests. */
   async function removeOwn(path: string): Promise<void> {
     if (typeof (await readStored(directory, path)) === "object") await rm(path, { force: true });
   }
@@ -147,8 +147,8 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
   };
 
   /**
-   * Cluster-scoped kinds have no folder for the namespace. Undefined if the name would lead out of the folder, since
-   * anybody may have written it.
+   * The path of an object's status file; cluster-scoped kinds have no folder for the namespace. Undefined if the name
+   * would lead out of the folder, since anybody may have written it.
    */
   const pathOf = (key: string): string | undefined => {
     const segments = key.split(/[ /]/);

@@ -9,7 +9,7 @@ import { expand, headerOf, hostVariables, isHostname, isReference, parseCount, q
 import { manifest, nameOf, shortHash } from "./output.ts";
 import { about, block, type Conversion, formatSeconds, type Scope } from "./scope.ts";
 
-/** A route needs the number of a port. */
+/** A reference to a Service, with the number of its port, which a route needs. */
 export function backendRef(scope: Scope, backend: Backend, kind = "HTTPRoute") {
   const { name, port } = backend;
   const why = `the input has no Service ${keyOf(backend)} with the port "${port}": add it, or state the number`;

@@ -69,7 +69,7 @@ const isGuarded = ({ server, location }: Scope): boolean =>
   ["auth-url", "auth-type", "configuration-snippet", "enable-modsecurity"].some(location.settings.get) ||
   addressRulesAt(server, location).length > 0;
 
-/** A pattern that can match `@` does not match `%40` in Envoy. */
+/** Notes it in the report if a pattern can match `@`, since in Envoy it does not match `%40`. */
 function noteEncoding(scope: Scope): void {
   const {
     location: { path },

@@ -61,7 +61,7 @@ export function createLookup(objects: readonly SourceObject[]): Lookup {
 const templateAction = /\{\{-?\s*(?:\.[A-Z]|\$|(?:if|range|with|include|template|toYaml|end)\b)/;
 const renderFirst = "this is a chart template: render first, with helm template";
 
-/** A document that cannot be parsed does not affect the others. */
+/** Parses the input's documents. One that cannot be parsed does not affect the others. */
 export function parseInputs(inputs: readonly Input[]): Sources {
   const objects: SourceObject[] = [];
   const unreadable: Unreadable[] = [];
@@ -96,7 +96,7 @@ const isNamesake = ({ apiVersion, kind }: Fields): boolean =>
   (kind === "Service" || kind === "Ingress") &&
   !["", "extensions", "networking.k8s.io"].includes(groupOf(textOf(apiVersion)));
 
-/** A template whose actions are all in quotes is valid YAML. */
+/** Whether a value is an unrendered Helm template, which is valid YAML if all its actions are in quotes. */
 const isTemplate = (value: unknown): boolean =>
   fieldOf(value, "kind") === "Ingress" &&
   /\{\{[^}]*(?:\.Values|\.Release|\.Chart|include )/.test(JSON.stringify(value));

@@ -11,7 +11,7 @@ export type HeaderEdit = {
   readonly kind: "header";
   readonly of: "request" | "response";
   readonly name: string;
-  /** May have variables. Empty removes the header. */
+  /** The header's value, which may have variables. An empty one removes the header. */
   readonly value: string;
   readonly isAdded?: boolean;
 };
@@ -50,7 +50,8 @@ export function parseSnippet(topic: string, text: string | undefined): readonly 
   const directives = parseDirectives(text) ?? [{ name: "", args: [], text }];
   const answer = /^(?:configuration|server)-/.test(topic) ? answerOf(directives) : undefined;
   if (answer !== undefined) return [{ ...answer, topic }];
-  // Every location of the controller sets headers, and therefore inherits none.
+  // Whether a header directive of an outer block has no effect. Every location of the controller sets headers, and
+  // therefore inherits none.
   const isOverridden = ({ name }: Directive) => /^(?:server|http)-/.test(topic) && name.endsWith("_set_header");
   return directives
     .filter((each) => !isOverridden(each))
@@ -123,7 +124,7 @@ export function patternOf(operator: string, operand: string): string {
   return `^${escapeRegex(operand)}${operator === "=" ? "$" : ""}`;
 }
 
-/** A block that answers CORS preflights means the same as the annotations for CORS. */
+/** Reads a block that answers CORS preflights, which means the same as the annotations for CORS. */
 function preflight(block: readonly Directive[]): Meanings {
   const edits = all(block.slice(0, -1).map(recognize));
   if (!/^return\s+20[04]\b/.test(block.at(-1)?.text ?? "") || edits?.every(({ kind }) => kind === "header") !== true)

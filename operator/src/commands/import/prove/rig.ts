@@ -81,7 +81,7 @@ export async function withRig<T>(
     return socketPath && (await askAdmin({ socketPath }, "GET", path, maxWaitMs))?.body;
   }
 
-  /** Envoy applies what is published a moment later. Its admin interface shows when. */
+  /** Waits until Envoy's admin interface shows a change, since Envoy applies what is published a moment later. */
   async function untilEnvoyShows(gateway: string, path: string, isApplied: (text: string) => boolean): Promise<void> {
     const deadline = Date.now() + maxWaitMs;
     for (;;) {

@@ -27,7 +27,7 @@ export type DashboardClientOptions = ConnectOptions & {
 };
 
 export type DashboardClient = {
-  /** Whose rights apply. */
+  /** The user whose rights apply. */
   readonly user: string;
   /** The operator's version. */
   readonly version: string;

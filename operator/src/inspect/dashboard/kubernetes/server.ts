@@ -85,7 +85,7 @@ export async function createDashboardServer(options: DashboardServerOptions): Pr
 const isFromReplica = ({ socket }: IncomingMessage): boolean =>
   socket instanceof TLSSocket && socket.authorized && isReplica(socket.getPeerCertificate().subjectaltname);
 
-/** The address is the one that the Envoy's authenticated xDS connection comes from. */
+/** Reads a path of an Envoy, at the address that its authenticated xDS connection comes from. */
 function scrape({ address }: AdsClient, port: number, path: string): Promise<string | undefined> {
   const host = address.slice(0, address.lastIndexOf(":")).replace(/^::ffff:/, "");
   return responseTo(get({ host, port, path, signal: AbortSignal.timeout(5_000) }))

@@ -21,7 +21,7 @@ export const addTraffic = (left: Traffic, right: Traffic): Traffic => ({
 /** https://opentelemetry.io/docs/specs/semconv/rpc/grpc/#grpc-status */
 const serverFault = /^(UNKNOWN|DEADLINE_EXCEEDED|UNIMPLEMENTED|INTERNAL|UNAVAILABLE|DATA_LOSS)$/;
 
-/** A gRPC call that fails has the HTTP status 200. */
+/** Who is to blame for a response, if it is a failure. A gRPC call that fails has the HTTP status 200. */
 export function faultOf(status: number, grpcStatus = ""): "client" | "server" | undefined {
   if (status >= 400) return status >= 500 ? "server" : "client";
   if (["", "-", "OK"].includes(grpcStatus)) return undefined;
@@ -98,7 +98,7 @@ export function createMeter(): (
   };
 }
 
-/** A lower count means a restart. */
+/** How much the counts have grown. A lower count means a restart. */
 function growth(before: Counts | undefined, now: Counts): Counts {
   const more = addCounts(now, before ?? noCounts, -1);
   const all = [more.requests, more.clientErrors, more.serverErrors, ...(more.durations ?? [])];

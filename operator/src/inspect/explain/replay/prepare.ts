@@ -87,7 +87,10 @@ const earlyFormatterOf =
       ? headerOf(request, "x-forwarded-for").replace(new RegExp(decoratedAddress), "$1$2$3$4$5")
       : formatterOf(request)(format);
 
-/** Clients add headers of their own, and versions of HTTP count differently. */
+/**
+ * How close to Envoy's limit of size a request may come before we cannot tell: clients add headers of their own, and
+ * versions of HTTP count differently.
+ */
 const sizeMarginBytes = 256;
 
 function parseHeaders(

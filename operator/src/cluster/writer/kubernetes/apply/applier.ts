@@ -366,7 +366,7 @@ export function createApplier(options: ApplierOptions): Applier {
     return done;
   }
 
-  /** The object has changed since the watch last reported it. */
+  /** Reads an object again that has changed since the watch last reported it. */
   async function lookAgain(ref: string, desired: DesiredObject): Promise<void> {
     const found = await find(desired);
     if (found === undefined) observed.forget(ref);
@@ -393,7 +393,9 @@ export function createApplier(options: ApplierOptions): Applier {
     return done;
   }
 
-  /** An object without the annotation belongs to the controller of its class. */
+  /**
+   * Whether an object belongs to this controller. One without the annotation belongs to the controller of its class.
+   */
   function isOfController(object: OwnObject): boolean {
     const controller = controllerOf(object);
     return controller === undefined ? options.isOwnClass(classLabelOf(object) ?? "") : controller === controllerName;

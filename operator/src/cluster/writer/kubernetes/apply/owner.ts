@@ -11,8 +11,8 @@ export type OwnerState =
   | Extract<Outcome, { readonly kind: "unavailable" }>;
 
 /**
- * Asks the API server, because the garbage collector may delete the objects of a Gateway before the watch reports that
- * the Gateway was deleted. Such objects must not be created again.
+ * Finds out whether an object's Gateway still exists. It asks the API server, because the garbage collector may delete
+ * the Gateway's objects before the watch reports that the Gateway was deleted. Such objects must not be created again.
  */
 export async function ownerState(api: ApiServer, { metadata }: DesiredObject): Promise<OwnerState> {
   const { namespace, ownerReferences }: ObjectMeta = metadata;

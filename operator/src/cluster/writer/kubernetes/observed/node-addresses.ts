@@ -72,7 +72,7 @@ function addressesOf(nodes: ReadonlyMap<string, NodeFacts>): ReadonlyMap<string,
 
 const nothing: NodeFacts = { isReady: false, addresses: [] };
 
-// The API server has validated its objects.
+// Only narrows the type: the API server has already validated its objects.
 const isNode = (object: RawObject): object is RawObject & Node => "status" in object;
 
 /** Prefers external addresses, which clients outside of the network can reach. */

@@ -195,7 +195,7 @@ function removeFrom(
   if (members?.size === 0) groups.delete(group);
 }
 
-// The API server has validated its objects, and their path determines the kind.
+// Only narrows the type: the API server has already validated its objects, and their path determines the kind.
 const isService = (object: OwnObject | undefined): object is OwnObject & Service => object !== undefined;
 const isDeployment = (object: OwnObject | undefined): object is OwnObject & Deployment => object !== undefined;
 const isDaemonSet = (object: OwnObject | undefined): object is OwnObject & DaemonSet => object !== undefined;

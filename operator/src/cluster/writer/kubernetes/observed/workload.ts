@@ -8,7 +8,7 @@ export type Workload = {
   /** The number of pods. Undefined until a DaemonSet's controller has counted the nodes. */
   readonly wanted: number | undefined;
   readonly ready: number;
-  /** Ready for `minReadySeconds`. */
+  /** The number of pods that have been ready for `minReadySeconds`. */
   readonly available: number;
   /** Why it has no pods, such as a quota or a policy. */
   readonly failures: readonly string[];

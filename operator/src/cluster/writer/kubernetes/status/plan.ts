@@ -25,7 +25,7 @@ export type PlanOptions = {
   /** The newest known state, which the write is based on. */
   readonly base: Observed;
   readonly controllerName: string;
-  /** RFC 3339. */
+  /** The current time, in RFC 3339. */
   readonly now: string;
   /** For a Gateway or ListenerSet that is no longer ours: the last status that we wanted. */
   readonly former?: DesiredStatus | undefined;

@@ -18,7 +18,7 @@ export type Track = {
   failed?: unknown;
   /** The effect of a write that the server accepted but dropped: repeating it is useless. */
   ineffective?: string | undefined;
-  /** Entries of others leave no room for ours, which was logged. */
+  /** Set once we have logged that the entries of others leave no room for ours. */
   crowded?: boolean;
   /** Cancels the scheduled action. */
   wait?: (() => void) | undefined;
