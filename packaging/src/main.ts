@@ -26,7 +26,7 @@ await buildPackages();
 if (command === "installed") for (const name of packages) writePublished(name, path.join(root, name));
 if (command === "tarballs") pack(path.resolve(destination));
 
-/** Types come from Go sources, but users who install the git URL may not have Go. */
+/** Whether Go is installed. The types come from Go sources, but users who install the git URL may not have it. */
 function hasGo(): boolean {
   return spawnSync("go", ["version"]).status === 0;
 }

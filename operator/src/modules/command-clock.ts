@@ -1,6 +1,9 @@
 import type { Clock } from "../core/lib/index.ts";
 
-/** Unlike the system clock it keeps the process alive: a command has nothing else that does so between retries. */
+/**
+ * A clock whose timers keep the process alive, unlike the system clock's: a command has nothing else that does so
+ * between retries.
+ */
 export const commandClock: Clock = {
   after: (delayMs, action) => {
     const timer = setTimeout(action, delayMs);

@@ -239,7 +239,10 @@ function claimInManifest(text: string): VersionClaim | undefined {
 
 type Choosing = { readonly request: FileRequest; readonly name: string; readonly digests: readonly string[] };
 
-/** The hash may be that of the file, or of the image as a whole: then every link down to the file was checked. */
+/**
+ * Chooses the module among an image's files. The stated hash may be that of the file, or that of the whole image, in
+ * which case every link down to the file has been checked.
+ */
 function choose(collector: ReturnType<typeof createCollector>, { request, name, digests }: Choosing) {
   const { path, sha256 } = chooseCandidate(collector.candidates(), {
     kind: request.kind,

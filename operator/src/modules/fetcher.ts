@@ -50,7 +50,9 @@ export function createFetcher(cache: ModuleCache, clock: Clock, options: Fetcher
   const turnstiles = new Map<string, Turnstile>();
   let recent: { readonly key: string; readonly client: HttpClient } | undefined;
 
-  /** Loading the CAs is slow, and most installations have one policy. */
+  /**
+   * The HTTP client for a policy. It is reused, since loading the CAs is slow, and most installations have one policy.
+   */
   function clientOf(policy: FetchPolicy = {}): HttpClient {
     const key = JSON.stringify(policy);
     if (recent?.key === key) return recent.client;

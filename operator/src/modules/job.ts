@@ -48,7 +48,7 @@ export class Job {
     return this.#progress;
   }
 
-  /** Does nothing while an attempt is under way. */
+  /** Starts an attempt, unless one is under way. */
   start(failures = 0): void {
     if (this.#isBusy) return;
     this.#isBusy = true;

@@ -10,7 +10,7 @@ export type ModuleRequest = {
   readonly use: "http" | "network";
   /** `oci://`, `http://`, `https://` or `file://`. `{ENVOY_VERSION}` stands for the proxy's version, as `1.40`. */
   readonly url: string;
-  /** 64 lower-case hex digits. Always present for a native module. */
+  /** The expected hash, as 64 lower-case hex digits. Always present for a native module. */
   readonly sha256?: string;
   /** Undefined: `Always` for an OCI image with tag `latest`, else `IfNotPresent`. */
   readonly pullPolicy?: "IfNotPresent" | "Always";
@@ -54,7 +54,7 @@ export type WantedModule = {
   readonly isGuard?: boolean;
   /** Keys of the configurations that use the module. Only their Envoys may download it. */
   readonly proxies?: readonly string[];
-  /** Changes with each edit of the extension. */
+  /** A value that changes with each edit of the extension. */
   readonly edition?: string;
   /** How the class runs Envoy. A trial of the module does the same. */
   readonly envoy?: {
@@ -76,7 +76,7 @@ export type WantedModule = {
 /** The content of an override. The default `filterName` is that of the extension. */
 export type RouteSettings = { readonly config: string; readonly filterName?: string };
 
-/** Envoys must not get it. Without a failure, it is still on trial. */
+/** An override that Envoys must not get: it has failed its trial, or, without a `failure`, is still on trial. */
 export type WithheldOverride = RouteSettings & { readonly failure?: ModuleFailure };
 
 /** The administrator's settings for modules, from a MeshConfig. */
@@ -121,7 +121,7 @@ export type ModuleFailure = {
   readonly message: string;
   /** An Envoy or its agent cannot get the module, and Envoy runs an earlier build. */
   readonly keepsPrevious?: boolean;
-  /** Envoy serves without the module. */
+  /** Set if Envoy serves without the module. */
   readonly isLeftOut?: boolean;
 };
 
@@ -160,7 +160,10 @@ export type ReadyModule = {
   readonly source: ModuleSource;
   /** Whether a native module takes configuration of single routes. Without it Envoy rejects the whole route table. */
   readonly acceptsRouteConfig: boolean;
-  /** Envoy must not unload it: a thread that still runs its code would crash the process. */
+  /**
+   * Set if the module starts threads. Envoy must then not unload it: a thread that still runs its code would crash the
+   * process.
+   */
   readonly startsThreads?: boolean;
   /** The id of the signature policy that it has passed, if any. */
   readonly verifiedUnder?: string;

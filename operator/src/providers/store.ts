@@ -1,4 +1,4 @@
-// docs/adr/0050-the-operator-fetches-keys.md
+// Fetches the keys of identity providers, and keeps them fresh: docs/adr/0050-the-operator-fetches-keys.md
 import { setImmediate as nextTick } from "node:timers/promises";
 import type { ProviderOrder, ProviderState } from "../core/ir/index.ts";
 import {

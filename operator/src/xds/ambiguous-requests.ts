@@ -15,10 +15,13 @@ function refusing(name: string, header: string, regex: string) {
 
 const slash = `(?:/|${escapedSlash})`;
 
-/** A backend that decodes `/a/..%2Fb` serves `/b`. Envoy has resolved the dot segments between plain slashes by now. */
+/**
+ * Refuses dot segments beside an escaped slash, since a backend that decodes `/a/..%2Fb` serves `/b`. Envoy has
+ * resolved those between plain slashes by now.
+ */
 const escapedDots = refusing(escapedDotsFilter, ":path", String.raw`[^?]*${slash}\.\.?(?:(?:${slash}|[;?]).*)?`);
 
-/** Django and Flask read `delete` as `DELETE`, and guards do not. */
+/** Refuses methods with lower-case letters. Django and Flask read `delete` as `DELETE`, and guards do not. */
 const methodCase = refusing(methodCaseFilter, ":method", ".*[a-z].*");
 
 export const refuseAmbiguous = ({ keepsEscapedSlashes }: KeptSlashes, { allowsCustomMethods }: ClientSettings) => [

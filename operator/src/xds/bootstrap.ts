@@ -40,7 +40,7 @@ export type BootstrapOptions = {
   readonly probeAddress?: string;
   /** The pod's first address, at which probes arrive, and that of the operator's Service are IPv6. */
   readonly prefersIPv6?: boolean;
-  /** Served on the probe port. If absent, the caller must drain Envoy in another way. */
+  /** A path on the probe port that drains Envoy. If it is absent, the caller must drain Envoy in another way. */
   readonly drain?: DrainHook;
   /** Where a node hands over connections that it captures on their way to Services. Default: nowhere. */
   readonly capture?: CapturePoint;

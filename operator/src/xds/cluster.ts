@@ -194,8 +194,8 @@ function idleTimeoutOf({ mtls, isPerClient }: Cluster): number {
 const mtlsIdleTimeoutMs = 60_000;
 
 /**
- * Some servers close idle connections after one second. A request in flight is then lost, and may or may not have been
- * processed. So Envoy closes the connection first.
+ * How long idle connections to backends are kept. Some servers close them after one second, which loses a request in
+ * flight that may or may not have been processed. So Envoy closes them first.
  */
 const defaultIdleTimeoutMs = 900;
 

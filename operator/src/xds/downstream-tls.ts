@@ -66,7 +66,10 @@ function tlsParams(own: TlsParameters = {}, defaults: TlsParameters = {}) {
   };
 }
 
-/** A resumed session presents no certificate, and each connection must present one. */
+/**
+ * The TLS settings that demand client certificates. Sessions are not resumed, because a resumed session presents no
+ * certificate.
+ */
 const clientRules = ({ accept }: ClientValidation): ContextInit =>
   accept === "any"
     ? {}

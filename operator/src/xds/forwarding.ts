@@ -23,8 +23,8 @@ const removeMatching = (regex: `^x${string}`): Mutation => ({
 });
 
 /**
- * Many applications read `_` in a header name as `-`, as CGI does. No proxy uses these spellings, so a client forged
- * them, even if a trusted proxy passes them on.
+ * Removes forwarding headers that are spelled with `_`, which many applications read as `-`. No proxy uses these
+ * spellings, so a client has forged them, even if a trusted proxy passes them on.
  */
 const madeUp = removeMatching("^x(?:(?:-forwarded_|_forwarded[-_]).*|-real_ip|_real[-_]ip)");
 

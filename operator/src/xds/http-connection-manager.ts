@@ -122,7 +122,10 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
   });
 }
 
-/** Clients such as Apache HttpClient offer these with ordinary requests, which Envoy would answer 403. */
+/**
+ * Offers of upgrades that Envoy ignores. Clients such as Apache HttpClient send them with ordinary requests, which
+ * Envoy would otherwise answer 403.
+ */
 const optionalUpgrades = ["TLS/", "HTTP/", "h2"].map((value) => ({
   matchPattern: { case: "prefix", value } as const,
   ignoreCase: true,

@@ -53,7 +53,9 @@ function envoy_on_request(handle)
 end
 `;
 
-/** kube-proxy falls back to terminating pods only while they are ready. */
+/**
+ * A script that keeps a draining Envoy ready, because kube-proxy falls back to terminating pods only while they are.
+ */
 const stayReady = `
 function envoy_on_response(handle)
   local body = handle:body(true)

@@ -26,7 +26,10 @@ export function buildRequestLogs({ observation, routeTable }: HttpConnectionMana
   ];
 }
 
-/** Healthy traffic causes the operator no work, and a flood of failures only a few calls. */
+/**
+ * The log that Envoys send to the operator. Healthy traffic causes it no work, and a flood of failures only a few
+ * calls.
+ */
 const toOperator = {
   path: "",
   collector: { cluster: adsCluster, authority: adsCluster, headers: [] },

@@ -47,7 +47,9 @@ export const statedRetryPolicy = ({ attempts, statusCodes, backoffMs }: RetryPol
   }),
 });
 
-/** A server that speaks only HTTP/2 closes a connection with HTTP/1.1, or answers 400 or 505. */
+/**
+ * The retries of an upgrade. A server that speaks only HTTP/2 closes a connection with HTTP/1.1, or answers 400 or 505.
+ */
 export const upgradeRetryPolicy = (attempts: number): PolicyInit => ({
   retryOn: [...unseen, "reset", "retriable-status-codes"].join(","),
   retriableStatusCodes: [400, 505],

@@ -9,7 +9,7 @@ import { type RequestQuestion, sniOf, splitHeader, targetOf } from "./question.t
 import { type Invalid, invalid, isHttp, parseTarget, type Target } from "./target.ts";
 
 const responseTimeoutMs = 30_000;
-/** Envoy flushes its log five times a second in standalone mode. */
+/** How long we wait for a request's line in the log, which Envoy flushes five times a second in standalone mode. */
 const logTimeoutMs = 5_000;
 
 const isLoopback = (host: string): boolean => host === "::1" || (isIPv4(host) && host.startsWith("127."));

@@ -18,7 +18,9 @@ const schemes = ["http", "https", "tls", "tcp", "udp"] as const;
 const defaultPorts: Partial<Record<Target["scheme"], number>> = { http: 80, https: 443, tls: 443 };
 const urlPattern = /^([a-z]+):(?:\/\/)?(\[[\da-f:.]+\]|[\w.-]*)(?::(\d+))?([/?][^#]*)?(?:#.*)?$/i;
 
-/** Browsers percent-encode the whole URL. curl sends the query as it is written. */
+/**
+ * Parses a URL. Browsers percent-encode all of it; with `isQueryRaw`, the query stays as it is written, as with curl.
+ */
 export function parseTarget(url: string, isQueryRaw = false): Target | Invalid {
   if (/[\s\p{Cc}]/u.test(url)) return invalid("the URL contains a space or control character; write a space as %20");
   const [, stated, host = "", statedPort, rest = ""] = urlPattern.exec(url) ?? [];

@@ -40,7 +40,7 @@ type End = {
   readonly field?: string;
   readonly message: string;
   readonly subject?: Subject;
-  /** Something that the author relies on has no effect. */
+  /** Set if something that the author relies on has no effect. */
   readonly isError?: true;
 };
 
@@ -308,7 +308,10 @@ export function createLooseEnds(
 
 const isRouteKind = (kind: string): kind is (typeof routeKinds)[number] => routeKinds.some((one) => one === kind);
 
-/** A filter with targets or scope `chain` reports its problems in its status. */
+/**
+ * Finds out whether an HTTPFilter is unused. One with targets or scope `chain` reports its problems in its status
+ * instead.
+ */
 function filterEnds(filter: HTTPFilter | undefined, isUsed: boolean): readonly End[] {
   if (filter === undefined || isUsed) return [];
   const { scope = "", targetRefs = [] } = filter.spec;

@@ -17,7 +17,7 @@ export const invalidObjects = (problems: readonly Problem[]): ReadonlySet<string
     problems.flatMap(({ object, isWarning }) => (object === undefined || isWarning ? [] : withNamespace(object))),
   );
 
-/** Problems name objects as their authors did. */
+/** Adds the default namespace to an object's name, since problems name objects as their authors did. */
 function withNamespace(object: string): string {
   const [kind = "", key = ""] = object.split(" ");
   return key.includes("/") || !isStoredKind(kind) || !storedKinds[kind].namespaced ? object : `${kind} default/${key}`;

@@ -7,7 +7,7 @@ import { type BackendKind, type Change, isBackendKind, isStoredKind, storedKinds
 import { definitionOf } from "../../gatewayapi/index.ts";
 import { type Ref, type Reference, referencesOf } from "./references.ts";
 
-/** Self-signed, a CA, and valid from 1970 to 9999. Its private key is the number 1. */
+/** The certificate of stand-ins: a self-signed CA, valid from 1970 to 9999. Its private key is the number 1. */
 const certificate = `-----BEGIN CERTIFICATE-----
 MIIBKjCB0KADAgECAgEBMAoGCCqGSM49BAMCMBMxETAPBgNVBAMMCHN0YW5kLWlu
 MCAXDTcwMDEwMTAwMDAwMFoYDzk5OTkxMjMxMDAwMDAwWjATMREwDwYDVQQDDAhz

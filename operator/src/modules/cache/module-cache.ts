@@ -102,7 +102,10 @@ export function createModuleCache(folder: string): ModuleCache {
     return undefined;
   }
 
-  /** An entry that belongs to no module, such as a work folder, has its name in place of a hash. */
+  /**
+   * Describes an entry of the cache's folder. One that belongs to no module, such as a work folder, has its name in
+   * place of a hash.
+   */
   async function describeEntry(name: string) {
     const path = join(folder, name);
     const key = name.split(".")[0] || name;
@@ -154,7 +157,7 @@ export function createModuleCache(folder: string): ModuleCache {
   };
 }
 
-/** Changes whenever the content does, because ctime cannot be set. */
+/** A mark that changes whenever a file's content does. It includes the ctime, which nobody can set. */
 function markOf(path: string): string {
   const stats = statSync(path, { throwIfNoEntry: false });
   return stats === undefined ? "" : `${stats.ino} ${stats.size} ${stats.ctimeMs}`;

@@ -1,7 +1,7 @@
 import type { FileHandle } from "node:fs/promises";
 
 const chunkBytes = 1024 * 1024;
-/** Longer than the version string. */
+/** How far the chunks that we search overlap. It must be longer than the version string. */
 const overlap = 32;
 
 /** The Envoy ABI version that a module returns when it is loaded, such as `v0.2.0`. Undefined if it is missing or ambiguous. */

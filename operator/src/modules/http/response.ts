@@ -18,7 +18,7 @@ export async function expectOk(response: HttpResponse, what: string, expected = 
   });
 }
 
-/** A rate limit that names no time is rarely over within seconds. */
+/** How long to wait before another attempt. A rate limit that names no time is rarely over within seconds. */
 function retryAfterMs({ status, headers: { "retry-after": after = "", date = "" } }: HttpResponse): number {
   const delayMs = /^\d+$/.test(after) ? Number(after) * 1_000 : Date.parse(after) - Date.parse(date);
   if (!Number.isNaN(delayMs)) return delayMs;

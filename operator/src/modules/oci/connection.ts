@@ -27,7 +27,10 @@ export function connect(
   /** Keyed by origin. */
   const authorizations = new Map<string, Sensitive>();
 
-  /** Answers one challenge of each server: this is the first request, or its token has expired or lacks a right. */
+  /**
+   * Sends a request, and answers one challenge of each server. A server challenges the first request, or one whose
+   * token has expired or lacks a right.
+   */
   const send: Connection["send"] = async (target, request) => {
     function ask(at: URL): Promise<HttpResponse> {
       const url = new URL(target, new URL(`/v2/${repository}/`, at));
@@ -58,7 +61,7 @@ export function connect(
     }
   };
 
-  /** Tries TLS first. The client decides whether the registry may do without. */
+  /** Reaches the registry, with TLS if it can. The client decides whether the registry may do without. */
   async function reach(ask: (at: URL) => Promise<HttpResponse>): Promise<HttpResponse> {
     try {
       return await ask(origin);

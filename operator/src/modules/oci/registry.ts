@@ -37,7 +37,7 @@ export type RepositoryOptions = Retrying & {
   readonly moreCredentials?: readonly Credentials[];
 };
 
-/** Registries reject larger manifests. */
+/** The largest manifest that we read. Registries reject larger ones. */
 const maxManifestBytes = 4 * 1024 * 1024;
 
 const manifestTypes = [

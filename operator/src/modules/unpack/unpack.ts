@@ -75,7 +75,7 @@ async function* metered(source: AsyncIterable<Uint8Array>, budget: Budget): Asyn
   }
 }
 
-/** Enough to include tar's magic bytes. */
+/** How much of a file we read to recognize its type: enough to include tar's magic bytes. */
 const headBytes = 512;
 
 async function peek(source: AsyncIterable<Uint8Array>): Promise<{ readonly head: Buffer; readonly whole: Readable }> {

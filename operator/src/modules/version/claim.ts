@@ -41,7 +41,7 @@ const envoysOfAbi: Readonly<Record<string, VersionClaim>> = {
   "v0.2": { kind: "range", oldest: { major: 1, minor: 40 }, newest: { major: 1, minor: 41 } },
 };
 
-/** Takes a version such as `v0.2.0`. Undefined for an unknown ABI. */
+/** The versions of Envoy that have an ABI, given as `v0.2.0` for example. Undefined for an unknown ABI. */
 export const fromAbi = (version: string): VersionClaim | undefined =>
   envoysOfAbi[version.split(".").slice(0, 2).join(".")];
 

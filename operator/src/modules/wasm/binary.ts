@@ -37,7 +37,7 @@ export class Cursor {
     return byte;
   }
 
-  /** Unsigned LEB128. It also skips a signed one. */
+  /** Reads an unsigned LEB128 number. It can also be used to skip a signed one. */
   integer(): number {
     let value = 0;
     for (let weight = 1; weight < 2 ** 70; weight *= 128) {

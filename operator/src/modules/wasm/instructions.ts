@@ -59,7 +59,10 @@ function tryTable(cursor: Cursor, redirects: Redirects): void {
 
 const [end, call, returnCall, functionReference] = [0x0b, 0x10, 0x12, 0xd2];
 
-/** WebAssembly 2.0 with tail calls, atomics and exceptions. An unknown instruction could hide a call, so it is an error. */
+/**
+ * The instructions that we know: WebAssembly 2.0 with tail calls, atomics and exceptions. An unknown one could hide a
+ * call, so it is an error.
+ */
 const instructions = byOpcode(
   [(cursor, redirects) => cursor.replaceIndex(redirects), [call, returnCall, functionReference]],
   [none, [0x00, 0x01, 0x05, 0x0a, end, 0x0f, 0x19, 0x1a, 0x1b, ...range(0x45, 0xc4), 0xd1]],

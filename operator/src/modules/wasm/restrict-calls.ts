@@ -55,7 +55,10 @@ const loadByte = (offset: number) => [0x2d, 0, ...encodeInteger(offset)];
 const leaveUnless = (value: number) => [...constant(value), 0x47, 0x0d, 0];
 const callAndReturn = (index: number) => [0x10, ...encodeInteger(index), 0x0f];
 
-/** The targets are constants in the code, which a plugin cannot overwrite as it can its memory. */
+/**
+ * Builds the code that checks the target of a call. The permitted targets are constants in that code, which a plugin
+ * cannot overwrite as it can its memory.
+ */
 function buildCheck({ parameters, targets, status }: Restriction, hostFunction: number): Buffer {
   const checks = targets.flatMap((target) =>
     block(

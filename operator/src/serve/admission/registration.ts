@@ -61,7 +61,7 @@ export type Registration = {
 const group = { group: "admissionregistration.k8s.io", version: "v1", plural: "validatingwebhookconfigurations" };
 /** The nodes learn of a new endpoint of the Service a moment later than we do. */
 const spreadMs = 2_000;
-/** Between two writes. */
+/** The pause between two writes. */
 const pauseMs = 1_000;
 const retryMs = 5_000;
 /** How often to check whether the CA bundle has changed. */

@@ -18,7 +18,10 @@ export type Reviewer = {
   readonly close: () => Promise<void>;
 };
 
-/** Smaller reviews take a few milliseconds, 50 at worst. Most HTTPFilters are far smaller. */
+/**
+ * The largest review that runs on the main thread. These take a few milliseconds, 50 at worst. Most HTTPFilters are far
+ * smaller.
+ */
 const maxInlineBytes = 8 * 1024;
 /** The API server's timeout, which includes time in the queue. */
 const deadlineMs = 10_000;
@@ -68,7 +71,7 @@ export function createReviewer({ surroundings, clock }: ReviewerOptions): Review
     return started;
   }
 
-  /** The thread is unusable; waiting reviews get a new one. */
+  /** Gives up a thread that has become unusable. Waiting reviews get a new one. */
   function fail(error: Error): void {
     if (current !== undefined) refuse(current, error);
     void stop().then(() => {

@@ -31,8 +31,8 @@ const maxBodyBytes = 8 * 1024 * 1024;
 const maxHeldBytes = 32 * 1024 * 1024;
 const maxConnections = 256;
 /**
- * Longer than the API server's idle timeout of 90 seconds. If we closed first, a request could be in flight.
- * https://github.com/kubernetes/apimachinery/blob/v0.37.2/pkg/util/net/http.go
+ * How long we keep idle connections: longer than the API server's 90 seconds. If we closed first, a request could be in
+ * flight. https://github.com/kubernetes/apimachinery/blob/v0.37.2/pkg/util/net/http.go
  */
 const keepAliveMs = 150_000;
 const requestTimeoutMs = 15_000;

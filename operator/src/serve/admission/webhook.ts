@@ -12,7 +12,7 @@ export const service = { name: "gatewright", port: 9443, portName: "webhook" } a
 /** The name that clients verify in the server's certificate. */
 export const serverNameIn = (namespace: string): string => `${service.name}.${namespace}.svc`;
 
-/** Users see it in each refusal. */
+/** The webhook's name, which users see in each refusal. */
 const name = "admission.gatewright.dev";
 
 const byName = { key: "kubernetes.io/metadata.name", operator: "In" } as const;

@@ -45,14 +45,14 @@ export class HostDiscovery {
     return drains ? "leave" : desired;
   }
 
-  /** Envoy subscribes to all virtual hosts and lists those that it has. */
+  /** Call it when Envoy subscribes to all virtual hosts, and lists those that it has. */
   asked(claims: ReadonlyMap<string, string>): void {
     this.#claims = new Map(claims);
     if (this.#routes.asked) this.#settleClaims();
     this.#fill(this.#held, claims);
   }
 
-  /** Envoy's first request for route tables; `tables` are those that it has. */
+  /** Call it with Envoy's first request for route tables; `tables` are those that it has. */
   claimed(tables: Iterable<string>): void {
     for (const table of tables) this.#held.add(table);
     const claims = this.#claims;
@@ -60,19 +60,22 @@ export class HostDiscovery {
     if (this.#hosts.asked) this.#fill(this.#held, claims);
   }
 
-  /** Envoy accepted these route tables. */
+  /** Call it when Envoy has accepted these route tables. */
   delivered(tables: readonly string[]): void {
     const added = new Set(tables.filter((table) => !this.#held.has(table)));
     for (const table of added) this.#held.add(table);
     if (this.#hosts.asked && added.size > 0) this.#fill(added, new Map());
   }
 
-  /** Envoy subscribes again to a route table: it has dropped the table and its virtual hosts. */
+  /**
+   * Call it when Envoy subscribes again to a route table, which means that it has dropped the table and its virtual
+   * hosts.
+   */
   forgotten(table: string): void {
     this.#held.delete(table);
   }
 
-  /** Envoy unsubscribed from a route table. */
+  /** Call it when Envoy has unsubscribed from a route table. */
   released(table: string): void {
     if (!this.#held.delete(table) || !this.#hosts.asked) return;
     const names = this.#hostsToSee(new Set([table]));

@@ -1,7 +1,7 @@
 import type { Resource } from "./resource.ts";
 import type { ResourceType } from "./resource-types.ts";
 
-/** Far more than a working proxy rejects. The oldest entries are dropped first. */
+/** The most rejections that we remember, far more than a working proxy has. The oldest are dropped first. */
 const maxRejections = 4096;
 
 export type Rejection = {

@@ -147,7 +147,10 @@ export type AdsServer = {
   };
 };
 
-/** Envoy lists everything that it has when it reconnects: 640 kB for 10,000 clusters. gRPC's usual limit is 4 MiB. */
+/**
+ * The largest request that we accept. Envoy lists everything that it has when it reconnects: 640 kB for 10,000
+ * clusters. gRPC's usual limit is 4 MiB.
+ */
 const maxReceiveBytes = 64 * 1024 * 1024;
 
 /** Serves resources to Envoy over ADS, in the delta and the state-of-the-world protocol. */
@@ -195,7 +198,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
     return proxy;
   }
 
-  /** Listeners run asynchronously: they may publish, which must not happen while a stream is working. */
+  /** Notifies listeners asynchronously, because they may publish, which must not happen while a stream is working. */
   function tell<T>(listeners: ReadonlySet<(event: T) => void>, event: T): void {
     if (listeners.size === 0) return;
     queueMicrotask(() => {

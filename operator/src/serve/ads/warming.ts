@@ -28,7 +28,7 @@ export class Warming {
     return this.#names.has(name);
   }
 
-  /** Clusters were sent to the client. */
+  /** Call it when clusters were sent to the client. */
   sent(clusters: readonly Resource[]): void {
     for (const { name } of clusters) {
       if (this.#view.shown("endpoint", name) === "nothing") continue;

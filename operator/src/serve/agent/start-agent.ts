@@ -14,7 +14,7 @@ import { openSession } from "./session.ts";
 export type AgentOptions = AccessOptions & {
   /** The Unix socket on which Envoy connects. */
   readonly socket: string;
-  /** Envoy must see it under the same path. */
+  /** The folder for modules, which Envoy must see under the same path. */
   readonly cacheFolder: string;
   readonly architecture?: string;
   readonly metricsPort?: number;

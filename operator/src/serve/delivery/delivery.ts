@@ -35,7 +35,10 @@ export type DeliveryOptions = ModuleStoreOptions &
     readonly authorize?: DeliveryParts["authorize"];
     /** Whether a client may copy the whole cache. Default: none may. */
     readonly isReplica?: DeliveryParts["isReplica"];
-    /** Envoys can read this process's cache, so it acts as their agent. A download would crash an Envoy whose `TMPDIR` was deleted. */
+    /**
+     * Set if Envoys can read this process's cache, which then acts as their agent. That is safer than a download, which
+     * would crash an Envoy whose `TMPDIR` was deleted.
+     */
     readonly sharesDisk?: boolean;
   };
 

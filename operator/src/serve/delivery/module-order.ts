@@ -39,7 +39,11 @@ export function createModuleOrder(stream: PolicyStream): Policy {
   const isOverridden = (build: string) =>
     stream.published("route").some(({ facts }) => facts?.modules?.includes(build));
 
-  /** Other changes precede the routes: a new guard may replace one of theirs. What it replaces in its stage stays until they have arrived. */
+  /**
+   * Whether a stage must wait for the routes, as one with a new build does. Its other changes go before the routes,
+   * since a new guard may replace one of theirs. What that guard replaces in its stage stays until the routes have
+   * arrived.
+   */
   function followsRoutes({ name, version, facts }: Resource): boolean {
     const before = running.get(name);
     const isNewBuild = (build: string) =>
@@ -65,7 +69,10 @@ export function createModuleOrder(stream: PolicyStream): Policy {
       stream.lacking(type).every(({ name }) => stream.awaits(type, name)),
     );
 
-  /** A removed listener that returns opens at once, so its filters must not wait for its routes. */
+  /**
+   * Forgets the listeners that were removed. If one returns, it opens at once, so its filters must not wait for its
+   * routes.
+   */
   function forgetRemoved(): void {
     const published = new Set(stream.published("extension").map(({ name }) => name));
     for (const name of running.keys()) if (!published.has(name)) running.set(name, []);

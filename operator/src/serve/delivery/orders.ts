@@ -39,7 +39,7 @@ type Slot = {
    * in.
    */
   lastGood?: readonly Order[] | undefined;
-  /** Served until a short while ago; some Envoys may still run them. The latest is first. */
+  /** The orders that served until a short while ago, the latest first. Some Envoys may still run them. */
   replaced: readonly Order[];
   /**
    * Cancels the timer that drops this order. Undefined until Envoys can switch to the current order, when that timer

@@ -43,7 +43,7 @@ export async function* judgeOverrides(
   }
 }
 
-/** A build whose file is lost cannot be tried, which blocks nothing. */
+/** The overrides that Envoys must not get. A build whose file is lost cannot be tried, and withholds none. */
 export const withheldOverrides = (life: Judged, builds: readonly ReadyModule[]): readonly WithheldOverride[] =>
   builds.flatMap((build) =>
     pairsOf(life, build).flatMap(({ override, verdict }): readonly WithheldOverride[] => {

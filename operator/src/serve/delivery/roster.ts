@@ -3,7 +3,10 @@ import { type Clock, compareText } from "../../core/lib/index.ts";
 import { formatEnvoyVersion } from "../../modules/index.ts";
 import type { OrderFailure } from "../relay/index.ts";
 
-/** Envoys of this configuration and version are connected. With `failure`, one of them or its agent cannot get a module. */
+/**
+ * A note that Envoys of this configuration and version are connected. With `failure`, one of them or its agent cannot
+ * get a module.
+ */
 export type Sighting = {
   readonly proxy: string;
   readonly envoyVersion: string;
@@ -19,7 +22,10 @@ export function envoyVersionOf({ userAgentVersionType: agent }: Node): string {
   return formatEnvoyVersion({ major: version?.majorNumber ?? 0, minor: version?.minorNumber ?? 0 });
 }
 
-/** Envoy reconnects within two seconds; statuses must not change meanwhile. */
+/**
+ * How long an Envoy still counts as connected after its stream has ended. It reconnects within two seconds, and
+ * statuses must not change meanwhile.
+ */
 const lingerMs = 3_000;
 
 type Entry = { readonly sighting: Sighting; readonly count: number };
@@ -84,5 +90,5 @@ export class Roster {
   }
 }
 
-/** Each version can cost a download, and a client can claim any. */
+/** The most versions of Envoy that we track. Each can cost a download, and a client can claim any. */
 const maxVersions = 8;

@@ -31,7 +31,10 @@ type Suspect = Pick<Served, "sinceMs" | "first"> & {
   readonly runtime: Runtime;
 };
 
-/** Envoys that have not heard of a withdrawal yet can still crash. */
+/**
+ * For this long after a withdrawal, Envoys that have not heard of it yet can still crash because of the withdrawn
+ * module.
+ */
 const graceMs = 5_000;
 /**
  * How much later than a withdrawal an Envoy may still crash because of the withdrawn module: if it hangs, its watchdog

@@ -3,7 +3,7 @@ import { rejectionMessage } from "../../core/lib/index.ts";
 
 /** What a process gets for its own faults. Envoy's watchdog aborts it if a thread hangs. */
 const faults = ["SIGSEGV", "SIGABRT", "SIGBUS", "SIGILL", "SIGFPE", "SIGTRAP"] as const;
-/** Go's runtime exits with it after a panic. */
+/** The exit code of Go's runtime after a panic. */
 const panicCode = 2;
 
 /** The exit code as shells and Kubernetes report it: 128 plus the number of the signal. */

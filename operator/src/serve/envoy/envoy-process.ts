@@ -46,7 +46,7 @@ export type EnvoyProcess = {
   readonly kill: () => void;
 };
 
-/** Enough for a backtrace and the state of a request. */
+/** How much of Envoy's log we keep for a crash: enough for a backtrace and the state of a request. */
 const crashLogLength = 32_768;
 const readyPollMs = 40;
 const drainPollMs = 50;

@@ -19,7 +19,7 @@ type Native = {
   readonly config: string;
   readonly doNotClose?: boolean;
   readonly loadGlobally?: boolean;
-  /** Each is given to a route. */
+  /** The overrides to try. Each is given to a route. */
   readonly overrides?: readonly { readonly config: string; readonly filterName?: string }[];
 };
 

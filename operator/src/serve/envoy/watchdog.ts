@@ -8,8 +8,9 @@ export type Watchdog = {
   readonly close: () => void;
 };
 
-// Node cannot request a signal when the parent dies (PR_SET_PDEATHSIG), and macOS does not have it. So this shell reads
-// from a pipe that ends when we die. It runs in a separate session, since Ctrl-C in the terminal must not end it.
+// The watchdog's script. Node cannot request a signal when the parent dies (PR_SET_PDEATHSIG), and macOS does not have
+// it. So this shell reads from a pipe that ends when we die. It runs in a separate session, since Ctrl-C in the
+// terminal must not end it.
 const script = `
 trap '' HUP INT TERM
 pids=

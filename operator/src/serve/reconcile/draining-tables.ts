@@ -81,7 +81,10 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
     return buildRouteTable({ name, discovery: discoveryOf(name) }, encoded, limits, xds.modulesIn(table));
   }
 
-  /** Consumers fall back to the producer's routes. */
+  /**
+   * Builds a removed route table of the mesh. Clients that had consumer routes fall back to the routes of the Service's
+   * own namespace.
+   */
   function buildForNodes(name: string) {
     const own = routeTableKeyOf(name);
     const table = [own, capturedRouteTable(parseCapturedRouteTable(own))].find((key) => ir.routeTables.get(key));

@@ -8,7 +8,7 @@ export type Edit = {
   /** What was published last. */
   readonly before: Extensions;
   readonly next: Extensions;
-  /** Nothing else is on its way to the listener's Envoys. */
+  /** Whether nothing else is on its way to the listener's Envoys. */
   readonly isAlone: boolean;
   /** When routes configure the extension. `throughout`: their table owns its instances, so two versions cannot overlap. */
   readonly overridden: (extension: TrafficExtension) => "never" | "before" | "after" | "throughout";

@@ -70,8 +70,8 @@ export function createListenerAnswers(options: ListenerAnswersOptions): Listener
   }
 
   /**
-   * A log file that cannot be opened would block all listeners of the class, so its MeshConfig is quarantined until it
-   * changes.
+   * Quarantines the MeshConfig whose log file cannot be opened, until it changes. That file would otherwise block all
+   * listeners of the class.
    */
   function holdLog({ accessLog }: Listener, message: string): void {
     if (accessLog?.origin === undefined || !isAboutFile(message, accessLog.path)) return;

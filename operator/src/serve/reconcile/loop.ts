@@ -48,7 +48,7 @@ export function createLoop(
     if (timer === undefined) setImmediate(() => void run());
   }
 
-  /** The fast lane has priority, but cannot starve the other one. */
+  /** Chooses the lane of the next round. The fast lane has priority, but cannot starve the other one. */
   function nextLane(): Lane {
     const isOverdue = due.has("whole") && last === "fast" && pace.delayMs() === 0;
     return due.has("fast") && !isOverdue ? "fast" : "whole";

@@ -25,7 +25,7 @@ export type ReconcilerOptions = {
   readonly checkExtension: ExtensionCheck;
   /** Undefined if nothing is served, as in `translate`. */
   readonly publisher?: Publisher;
-  /** If nothing is served: the virtual hosts that are worth building. Default: all. */
+  /** For commands that serve nothing, such as `explain`: says which virtual hosts must be built. Default: all. */
   readonly needsHost?: ((host: string) => boolean) | undefined;
   /** Fetches the code of TrafficExtensions. Without it their fail strategies apply. It may also fetch the databases of classes. */
   readonly modules?: ModuleStore & { readonly databases?: DatabaseStore };

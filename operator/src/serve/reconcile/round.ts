@@ -15,7 +15,7 @@ export type Round = {
   readonly wanted: ReadonlySet<GatewayKey>;
   /** Changed and removed keys of `statuses`. */
   readonly statuses: ReadonlySet<string>;
-  /** During the start of `startsFast`, when a missing status means nothing. */
+  /** Set for the first rounds with `startsFast`, which compute no statuses. A missing status then means nothing. */
   readonly lacksStatuses?: true;
   /** Changed and removed keys of `xds.problems`. */
   readonly problems: ReadonlySet<string>;

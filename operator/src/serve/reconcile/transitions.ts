@@ -178,7 +178,10 @@ export function createTransitions(
     return true;
   }
 
-  /** A later round ends them, because a rejection may be on its way to the quarantine. */
+  /**
+   * Looks for overlaps whose edit the Envoys have applied. They are ended only in a later round, because a rejection
+   * may be on its way to the quarantine.
+   */
   function check(): void {
     for (const [key, transition] of running) {
       const { isApplied, checks, coming } = transition;

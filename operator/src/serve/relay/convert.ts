@@ -27,7 +27,10 @@ export type Conversion = { readonly lookups: readonly Lookup[] } & (
   | {
       readonly kind: "converted";
       readonly framed: Buffer;
-      /** A module is not known yet, or no longer. Routes lack their configuration for it, and its filter denies all traffic. */
+      /**
+       * Set if a module is not known yet, or no longer. Routes then lack their configuration for it, and its filter
+       * denies all traffic.
+       */
       readonly pending?: Rejection;
     }
   | Rejection

@@ -41,7 +41,10 @@ type Probed = {
 
 type Wait = { state: "holding" | "late" | "overdue"; readonly hold: Promise<void>; wake: () => void };
 
-/** A serving Envoy gets no listeners, filters or routes while it waits for a file. A starting one loses nothing by waiting. */
+/**
+ * How long a serving Envoy waits for a file, since it gets no listeners, filters or routes meanwhile. A starting one
+ * loses nothing by waiting.
+ */
 const lateMs = 2_000;
 const overdueMs = 10_000;
 

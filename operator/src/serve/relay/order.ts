@@ -4,7 +4,7 @@ import type { ModuleFailure, WantedModule } from "../../modules/index.ts";
 export type Order = {
   readonly id: string;
   readonly wanted: WantedModule;
-  /** Envoys are switching away from it. */
+  /** Set while Envoys are switching away from this order. */
   readonly isReplaced?: boolean;
   /** Set if this is not one of the last good revisions, so that it must not stand in for another. */
   readonly isWithdrawn?: boolean;

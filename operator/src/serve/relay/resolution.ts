@@ -4,7 +4,7 @@ import type { Build } from "./build.ts";
 /** What one Envoy gets for a module. */
 export type Resolution =
   | { readonly kind: "pending" }
-  /** Routes lose their configuration for it; a filter waits for its next version. */
+  /** The module is no longer wanted. Routes lose their configuration for it; a filter waits for its next version. */
   | { readonly kind: "obsolete" }
   /**
    * The module cannot be used. With `isPassing`, its source does not answer or this Envoy cannot load it, so an earlier
@@ -22,7 +22,10 @@ export type ReadyFile = Pick<ReadyModule, "kind" | "sha256" | "acceptsRouteConfi
   readonly downloadFolder: string | undefined;
   /** @deprecated Resolve to `previous`. With it, a route table's own instance keeps the settings that it has accepted, if any. */
   readonly rejectsSettings?: { readonly accepted: Build | undefined };
-  /** Changes the filter's bytes: Envoy 1.40 accepts a filter unchecked if it equals the last one, even if it rejected that for a download. */
+  /**
+   * A number that changes the filter's bytes. Envoy 1.40 accepts a filter unchecked if it equals the last one, even if
+   * it rejected that for a download.
+   */
   readonly variant?: number;
 };
 

@@ -98,7 +98,7 @@ function codeFindings({ perRoute, checks, nested, formatsBodies }: KnownFilter, 
   return findings;
 }
 
-/** More than a user will read, and few enough to fit in a status. */
+/** The most problems that we report: more than a user will read, and few enough to fit in a status. */
 const maxProblems = 50;
 
 function refuse(findings: readonly Finding[], typedConfig: unknown): ExtensionResult {

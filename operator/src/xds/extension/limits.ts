@@ -6,7 +6,7 @@ import { isPlainObject } from "./json.ts";
  */
 export const maxTextLength = 256 * 1024;
 export const maxValues = 20_000;
-/** Envoy's own parsers stop at 100. */
+/** The deepest nesting that we accept. Envoy's own parsers stop at 100. */
 export const maxDepth = 50;
 
 /** Says why a value is too large to be looked at further. Does not recurse, since the depth is not yet known to be small. */

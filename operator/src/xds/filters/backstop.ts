@@ -20,7 +20,7 @@ export const backstopFilter = "gatewright.backstop";
  */
 const fillTimes = [0.1, 1, 2, 5, 10, 30, 60, 120, 300, 600, 900, 1800, 3600, 21_600, 86_400, 604_800];
 
-/** Envoy takes no cost above this. */
+/** The tokens in a backstop's bucket. Envoy accepts no cost above this. */
 const capacity = 1_000_000_000;
 
 /** The number of buckets of one backstop in which a request can count. Each takes memory in every filter chain. */
@@ -156,7 +156,7 @@ export function splitAtBackstops(section: string, steps: readonly Step[]): Split
   return { parts: [...parts, [...answers, ...own.slice(start)]], used, fits };
 }
 
-/** A limit that only audits marks requests as its backstop does, so that `answerMarked` counts each once. */
+/** Makes a limit in mode `AUDIT` only mark requests, as its backstop does, so that `answerMarked` counts each once. */
 const onlyMarking = (step: Step, limit: Counted | undefined): Step =>
   limit?.mode === "audit"
     ? {

@@ -65,7 +65,10 @@ export const ownEntries = (filters: readonly RequestFilter[], isIncluded = hasOw
   limits: [],
 });
 
-/** Envoy selects a route when the request arrives, and keeps it unless a filter clears the route cache. */
+/**
+ * A filter that makes Envoy select the route again. Envoy selects one when the request arrives, and keeps it unless a
+ * filter clears the route cache.
+ */
 export const chooseRoute: NamedFilter = {
   name: "envoy.filters.http.set_filter_state",
   typedConfig: packAny(ConfigSchema, { clearRouteCache: true }),

@@ -57,7 +57,10 @@ const routeSection: Section = {
  */
 const routeLists: Section = { ...routeSection, first: { name: "gatewright.route.list", slots: [] } };
 
-/** The host of a request does not change, so a listener needs no slots. `first` is inside `last`, since every request pays for an entry. */
+/**
+ * The section for the filters of listeners. It needs no slots, since the host of a request does not change. `first` is
+ * inside `last`, since every request pays for each entry.
+ */
 const listenerSection: Section = {
   first: { name: "gatewright.listener.first", slots: [] },
   middle: { name: "gatewright.listener.middle", slots: [] },

@@ -8,7 +8,7 @@ export type Step = {
   readonly filters: readonly NamedFilter[];
   /** Set if the step may hold back a request or a response. */
   readonly waits?: true;
-  /** Envoy skips it unless the route has a backend. */
+  /** Set if Envoy skips the step unless the route has a backend. */
   readonly needsBackend?: true;
   /** Set if the step verifies credentials. */
   readonly authenticates?: true;
@@ -18,7 +18,7 @@ export type Step = {
   readonly withoutBackend?: readonly NamedFilter[];
   /** Set for a limit that counts across routes, so that its instance is in the route table. */
   readonly limit?: { readonly counter: string; readonly origin: Origin };
-  /** Set if it also runs before TrafficExtensions of phase AUTHZ: the HTTPFilter. */
+  /** The step's HTTPFilter, if the step also runs before TrafficExtensions of phase AUTHZ. */
   readonly early?: Origin;
 };
 

@@ -3,7 +3,10 @@ import { HttpRequestHeaderMatchInputSchema } from "@gatewright/crd-types/proto/e
 import type { MatcherSchema } from "@gatewright/crd-types/proto/xds/type/matcher/v3/matcher_pb";
 import { type Init, packAny } from "../../core/proto/index.ts";
 
-/** Clients of Kubernetes use SPDY for exec, attach and port-forward. Envoy answers 403 to upgrades that the Gateway does not add to these. */
+/**
+ * The upgrades that are always allowed; clients of Kubernetes use SPDY for exec, attach and port-forward. Envoy answers
+ * 403 to others, unless the Gateway adds them.
+ */
 export const upgradeTypes = ["websocket", "spdy/3.1"];
 
 /**

@@ -27,7 +27,7 @@ export function corsConfig(policy: CorsPolicy): Any {
 }
 
 /**
- * Responses depend on the request's origin, and Envoy does not tell caches so.
+ * Tells caches that responses depend on the request's origin, which Envoy does not do itself.
  * https://fetch.spec.whatwg.org/#cors-protocol-and-http-caches
  */
 export const varyByOrigin = { header: { key: "vary", value: "Origin" } };

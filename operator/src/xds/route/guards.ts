@@ -53,7 +53,7 @@ function identify(filter: RequestFilter): readonly Guard[] {
   return [origin ? `${origin.namespace}/${origin.name}` : JSON.stringify(filter)];
 }
 
-/** A quick test that spares most hosts the others. */
+/** A quick test for whether a route may have guards, which spares most hosts the full comparison. */
 export const mayHaveGuards = ({ action, filters, extensions, overrides }: Route): boolean =>
   isClosed(action) ||
   (filters ?? overrides ?? extensions[0]) !== undefined ||

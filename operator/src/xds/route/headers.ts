@@ -23,7 +23,10 @@ export function headerEdit(change: HeaderChange | undefined): HeaderEdit {
   };
 }
 
-/** A header that is set also replaces the client's other spellings of it: many backends read `_` in a name as `-`. */
+/**
+ * Builds the changes of request headers. Setting a header also removes the client's other spellings of it, since many
+ * backends read `_` in a name as `-`.
+ */
 export function requestEdit(change: HeaderChange | undefined): HeaderEdit {
   const { add, remove } = headerEdit(change);
   return { add, remove: [...new Set([...remove, ...(change?.set ?? []).flatMap(({ name }) => otherSpellings(name))])] };

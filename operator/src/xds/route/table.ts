@@ -10,7 +10,10 @@ import { type Encoded, encodedBody } from "../resource.ts";
 /** The number of `virtual_hosts` in RouteConfiguration. */
 const virtualHostsField = RouteConfigurationSchema.field.virtualHosts.number;
 
-/** Clients remember it for an hour. The header of a rule or a backend takes precedence. https://www.rfc-editor.org/rfc/rfc7838 */
+/**
+ * The header `alt-svc`, which announces HTTP/3 for an hour. The header of a rule or a backend takes precedence.
+ * https://www.rfc-editor.org/rfc/rfc7838
+ */
 const announcing = (authority: string) => ({
   header: { key: "alt-svc", value: `h3="${authority}"; ma=3600` },
   appendAction: HeaderValueOption_HeaderAppendAction.ADD_IF_ABSENT,

@@ -4,7 +4,10 @@ import { buildSuffix, type NativeCode, type Route } from "../../core/ir/index.ts
 import { buildNative } from "../native/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 
-/** A module finds a route's configuration by its filter's name. With the hash in it, no build gets a pointer that another one made. */
+/**
+ * The name of a dynamic module's filter, by which it finds a route's configuration. It contains the file's hash, so
+ * that no build gets a pointer that another one made.
+ */
 export const nativeName = (extension: string, { file }: NativeCode): string => extension + buildSuffix(file);
 
 export const buildOverrides = ({ overrides }: Route): Readonly<Record<string, Any>> | undefined =>

@@ -30,7 +30,10 @@ type NetworkEntries = {
   readonly metadata?: { readonly filterMetadata: Record<string, Record<string, string>> };
 };
 
-/** A connection keeps its network filters. So the chain's metadata changes with each guard, and Envoy drains the old chain. */
+/**
+ * Builds the network filters of a chain. A connection keeps these, so the chain's metadata changes with each guard,
+ * which makes Envoy drain the old chain.
+ */
 export function buildNetworkEntries(uses: readonly NetworkUse[]): NetworkEntries {
   const guards = uses.flatMap(({ name, guardVersion }) =>
     guardVersion === undefined ? [] : [[guardKey(name), guardVersion] as const],

@@ -26,7 +26,7 @@ export type ExtensionGroup =
   | {
       readonly stage: HttpStage;
       readonly extensions: readonly TrafficExtension[];
-      /** Some stage of the listener has extensions. */
+      /** Whether some stage of the listener has extensions, which may select another route. */
       readonly mayReroute: boolean;
     };
 

@@ -41,7 +41,7 @@ const violationsAt = (place: Place, desc: DescMessage, message: Message): readon
   ...beyondRules(reflect(desc, message), place),
 ];
 
-/** protovalidate does not unpack an Any, and does not know the range of a duration. */
+/** Checks what protovalidate does not: the content of an Any, and the range of a duration. */
 function* beyondRules(node: ReflectMessage, place: Place): Generator<Violation> {
   if (isMessage(node.message, AnySchema)) yield* inAny(node.message, place);
   if (isMessage(node.message, DurationSchema) && !isInRange(node.message))
@@ -59,7 +59,10 @@ function* beyondRules(node: ReflectMessage, place: Place): Generator<Violation> 
   }
 }
 
-/** An unknown type passes: whether Envoy needs to know it depends on the field, and metadata may hold anything. */
+/**
+ * Validates the content of an Any. An unknown type passes: whether Envoy needs to know it depends on the field, and
+ * metadata may hold anything.
+ */
 function inAny(any: Any, place: Place): readonly Violation[] {
   const unpacked = unpackAny(any);
   if (unpacked.kind === "unknown-type") return [];
@@ -68,7 +71,7 @@ function inAny(any: Any, place: Place): readonly Violation[] {
     : [createViolation(place, "any.value", `is no ${unpacked.typeName}: ${unpacked.message}`)];
 }
 
-/** Some 10,000 years. */
+/** The longest duration that protobuf allows, some 10,000 years. */
 const maxSeconds = 315_576_000_000n;
 
 /** Whether a duration is within protobuf's range. Envoy rejects others wherever it reads one, with rules or without. */

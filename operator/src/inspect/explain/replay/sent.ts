@@ -38,7 +38,10 @@ export function readRouteTable(sent: Sent, { routeSpecifier }: HttpConnectionMan
   return table;
 }
 
-/** A file of requests asks for the same hosts again and again. The garbage collector may take them between questions. */
+/**
+ * Caches decoded hosts, since a file of requests asks for the same ones again and again. The garbage collector may take
+ * them between questions.
+ */
 const decodedHosts = new WeakMap<Uint8Array, WeakRef<VirtualHost>>();
 
 export function readVirtualHost(sent: Sent, table: RouteConfiguration, domain: string): VirtualHost | undefined {

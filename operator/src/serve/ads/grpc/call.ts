@@ -39,7 +39,8 @@ export type CallHandlers = {
 };
 
 /**
- * Messages are written in pieces, because TLS keeps a buffer for each connection that is as large as its largest write.
+ * The size of the pieces in which messages are written. TLS keeps a buffer for each connection that is as large as its
+ * largest write.
  */
 const pieceBytes = 16 * 1024;
 
