@@ -1,10 +1,15 @@
 // Whatever one team writes, it passes no guard of another, learns none of its Secrets, and changes none of its answers: SECURITY.md.
 import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
 import { runCli } from "../../operator/src/commands/cli/program.ts";
 import { captureIo } from "../support/capture-io.ts";
+import { type Certificate, makeRevocationList } from "../support/certificates.ts";
+import { freePort } from "../support/free-port.ts";
 import { fuzzSettings } from "../support/fuzz.ts";
 import { send } from "../support/http-client.ts";
+import { askByTls } from "../support/tls-client.ts";
 import type { Manifest } from "../support/translation.ts";
+import { clientsOfA, clientsOfB, listenerWith, listsOfB } from "./support/tenant-lists.ts";
 import { randomFrom, tenantObjects } from "./support/tenant-objects.ts";
 import {
   type Arrival,
@@ -206,5 +211,41 @@ describe("random objects of another team", function () {
     const reached = teams.arrivals.filter(({ service }) => /^(?:login|session|script)$/.test(service));
     assert.deepEqual(reached, [], `FUZZ_SEED=${seed}`);
     assert.ok(refusals > 0, "no request has reached the guard");
+  });
+
+  it("neither lock out nor admit the owner's clients by their revocation lists, and hold up none of its own", async () => {
+    const port = await freePort();
+    const admits = async (name: string, shows: Certificate) =>
+      (await askByTls({ port, host: `${name}.test`, shows })).answer === "200";
+    async function untilAdmitted(name: string, shows: Certificate): Promise<void> {
+      for (const deadline = Date.now() + 120_000; !(await admits(name, shows)); await sleep(50))
+        assert.ok(Date.now() < deadline, `${name} does not admit ${shows.commonName}; FUZZ_SEED=${seed}`);
+    }
+    const { authority, ann, bob } = clientsOfA;
+    for (let round = 0; round < Math.max(2, numRuns / 100); round++) {
+      // A's list changes together with B's, on the same port.
+      const [admitted, revoked] = round % 2 === 0 ? [ann, bob] : [bob, ann];
+      const ofB = listsOfB(randomFrom(Math.imul(seed, 1_000_003) + round));
+      await teams.write([
+        ...ofB.flatMap((each) => listenerWith(`team-b/${each.kind}`, port, "own", each.authority, each.lists)),
+        ...listenerWith("team-a/staff", port, "paid", authority, makeRevocationList(authority, [revoked])),
+      ]);
+      await untilAdmitted("staff", admitted);
+      const about = `round ${round} of FUZZ_SEED=${seed}`;
+      for (const { kind, admitsAnn } of ofB) {
+        if (admitsAnn) await untilAdmitted(kind, clientsOfB.ann);
+        const refused = admitsAnn === false ? [clientsOfB.bob, clientsOfB.ann] : [clientsOfB.bob];
+        for (const client of refused)
+          assert.ok(!(await admits(kind, client)), `${kind} admits ${client.commonName}; ${about}`);
+      }
+      await untilAdmitted("staff", admitted);
+      for (const client of [revoked, clientsOfB.ann, clientsOfB.bob])
+        assert.ok(!(await admits("staff", client)), about);
+      assert.equal((await teams.ask("a.test", "/paid")).body, "paid", about);
+      const status = await teams.status("ListenerSet team-a/staff");
+      assert.match(status, /"ResolvedRefs"/);
+      assert.doesNotMatch(status + (await teams.status("Gateway team-a/gw")), /ca\.crl|Envoy rejected/, about);
+      assert.match(await teams.status("ListenerSet team-b/expired"), /list 1 of ca.crl expired/);
+    }
   });
 });

@@ -178,7 +178,7 @@ function tagged(tag: number, ...content: readonly Buffer[]): Buffer {
   const body = Buffer.concat(content);
   const length = body.length;
   if (length < 128) return Buffer.concat([Buffer.from([tag, length]), body]);
-  const bytes = length < 256 ? [length] : [length >> 8, length & 255];
+  const bytes = [16, 8, 0].filter((bits) => length >> bits > 0).map((bits) => (length >> bits) & 255);
   return Buffer.concat([Buffer.from([tag, 128 + bytes.length, ...bytes]), body]);
 }
 
