@@ -2,7 +2,7 @@ import { type CelEnv, celEnv, celFunc, celMethod, CelScalar, listType } from "@b
 import { strings } from "@bufbuild/cel/ext";
 import { compilePattern, type Matcher } from "../schema/index.ts";
 import { addressFunctions } from "./addresses.ts";
-import { labelViolations, labelValueViolations, qualifiedNameViolations, subdomainViolations } from "./names.ts";
+import { labelViolations, labelValueViolations, qualifiedNameViolations, subdomainViolations } from "../names.ts";
 
 const { BOOL, DYN, STRING } = CelScalar;
 const texts = listType(STRING);

@@ -1,4 +1,4 @@
-export { labelViolations, labelValueViolations, qualifiedNameViolations, subdomainViolations } from "./names.ts";
+export { labelViolations, labelValueViolations, qualifiedNameViolations, subdomainViolations } from "../names.ts";
 export { completeObject, type ObjectOptions, type ObjectProblem, objectProblems } from "./object.ts";
 export { type RuleProblem, ruleProblems, type UncheckedRule, uncheckedRules } from "./rules.ts";
 // The names that earlier releases had.
@@ -7,4 +7,4 @@ export {
   labelViolations as labelFaults,
   qualifiedNameViolations as qualifiedNameFaults,
   subdomainViolations as subdomainFaults,
-} from "./names.ts";
+} from "../names.ts";

@@ -1,5 +1,5 @@
 import { applyDefaults, type Path, prune, type Schema, unknownFields, validate } from "../schema/index.ts";
-import { labelViolations, subdomainViolations } from "./names.ts";
+import { labelViolations, subdomainViolations } from "../names.ts";
 import { problemAt, ruleProblems } from "./rules.ts";
 import { isFields } from "./values.ts";
 

@@ -1,5 +1,6 @@
 // Settings of `spec.proxy` that the CRD admits, but that Kubernetes rejects in a Gateway's objects, or that we replace.
 import { type MeshConfig, MeshConfigReasonInvalid, type Proxy } from "@gatewright/crd-types/config/v1";
+import { labelValueViolations, qualifiedNameViolations } from "@gatewright/crd-types/schema";
 import { ownFolders, ownLabels } from "../core/ir/index.ts";
 import type { Problem } from "./problem.ts";
 
@@ -37,14 +38,6 @@ const annotationsOf = ({ podAnnotations, service, serviceAccount }: Proxy) =>
 
 // https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/#syntax-and-character-set
 const nameRule = "at most 63 letters, digits, -, _ and ., with a letter or digit at both ends";
-const isName = (text: string): boolean => /^[a-z\d]([\w.-]{0,61}[a-z\d])?$/i.test(text);
-const isDomain = (text: string): boolean =>
-  text.length <= 253 && text.split(".").every((part) => /^[a-z\d]([a-z\d-]*[a-z\d])?$/.test(part));
-
-function isKey(text: string): boolean {
-  const slash = text.indexOf("/");
-  return isName(text.slice(slash + 1)) && (slash < 0 || isDomain(text.slice(0, slash)));
-}
 
 function metadataProblems(proxy: Proxy): readonly Problem[] {
   const labels = labelsOf(proxy);
@@ -52,10 +45,10 @@ function metadataProblems(proxy: Proxy): readonly Problem[] {
   const annotations = annotationsOf(proxy).map(({ field, key }) => ({ field, key: key.toLowerCase() }));
   return [
     ...[...labels, ...annotations]
-      .filter(({ key }) => !isKey(key))
+      .filter(({ key }) => qualifiedNameViolations(key).length > 0)
       .map(({ field }) => invalid(field, `the key must have ${nameRule}; a DNS name and / may come before them`)),
     ...labels
-      .filter(({ value }) => value !== "" && !isName(value))
+      .filter(({ value }) => labelValueViolations(value).length > 0)
       .map(({ field }) => invalid(field, `the value must have ${nameRule}`)),
   ];
 }

@@ -1,6 +1,5 @@
 import type { Container } from "@gatewright/crd-types/core/v1";
 import { ownFolders, ownPorts } from "../../core/ir/index.ts";
-import { secretFolder } from "./bootstrap-needs.ts";
 
 export type AgentSettings = {
   readonly image: string;
@@ -32,7 +31,7 @@ export const agentContainer = (
     "agent",
     `--socket=${agentSocket}`,
     `--cache-folder=${agentMount.mountPath}/modules`,
-    `--identity-folder=${secretFolder}`,
+    `--identity-folder=${ownFolders.identity}`,
     `--ads-name=${adsName}`,
     ...(adsHost === undefined ? [] : [`--ads-host=${adsHost}`]),
     `--ads-port=${adsPort}`,
@@ -40,5 +39,5 @@ export const agentContainer = (
   ],
   ...(servesMetrics && { ports: [{ name: "agent-metrics", containerPort: metricsPort, protocol: "TCP" }] }),
   resources: { requests: { cpu: "10m", memory: "128Mi" } },
-  volumeMounts: [agentMount, { name: "identity", mountPath: secretFolder, readOnly: true }],
+  volumeMounts: [agentMount, { name: "identity", mountPath: ownFolders.identity, readOnly: true }],
 });

@@ -19,10 +19,6 @@ export const reservedPorts: ReadonlyMap<number, string> = new Map([
 ]);
 
 export const bootstrapFile = "bootstrap.json";
-export const configFolder = ownFolders.config;
-export const secretFolder = ownFolders.identity;
-/** The only folder that Envoy can write to. */
-export const workFolder = ownFolders.work;
 
 const defaultDrainSeconds = 30;
 
@@ -42,7 +38,7 @@ export type BootstrapNeeds = {
 };
 
 /** Where the proxy's ConfigMap and its Secret (`ca.crt`, `tls.crt`, `tls.key`, updated at run time) are mounted. */
-export const proxyFolders = { configFolder, secretFolder } as const;
+export const proxyFolders = { configFolder: ownFolders.config, secretFolder: ownFolders.identity } as const;
 
 /** The part of the memory limit for Envoy's heap; it needs memory beyond that. */
 const heapShare = 0.85;
@@ -67,7 +63,7 @@ export function bootstrapNeeds(proxy: Proxy): BootstrapNeeds {
   const path = `/drain/${createHash("sha256").update(uid).digest("hex").slice(0, 32)}`;
   return {
     nodeCluster: configurationKey({ namespace, name }),
-    admin: { path: `${workFolder}/admin.sock` },
+    admin: { path: `${ownFolders.work}/admin.sock` },
     management: {
       ...(networkOf(proxy) === "Host" && { address: loopbackOf(proxy) }),
       port: managementPort,

@@ -7,18 +7,10 @@ import type {
   ResourceRequirements,
   TopologySpreadConstraint,
 } from "@gatewright/crd-types/core/v1";
-import type { Proxy } from "../../core/ir/index.ts";
+import { ownFolders, type Proxy } from "../../core/ir/index.ts";
 import { parseQuantity } from "../../core/lib/index.ts";
 import { agentContainer, agentMount } from "./agent.ts";
-import {
-  bootstrapFile,
-  bootstrapNeeds,
-  configFolder,
-  containerMemory,
-  reservedPorts,
-  secretFolder,
-  workFolder,
-} from "./bootstrap-needs.ts";
+import { bootstrapFile, bootstrapNeeds, containerMemory, reservedPorts } from "./bootstrap-needs.ts";
 import { furtherContainers } from "./further-containers.ts";
 import type { InfraSettings } from "./infra-settings.ts";
 import { labelsOf, selectorLabels } from "./metadata.ts";
@@ -115,7 +107,7 @@ function envoy(proxy: Proxy, { agent }: PodSettings): Container {
     name: "envoy",
     args: [
       ...Object.entries({
-        "--config-path": `${configFolder}/${bootstrapFile}`,
+        "--config-path": `${ownFolders.config}/${bootstrapFile}`,
         "--config-yaml": memoryLimitLayer("$(GATEWRIGHT_MEMORY_LIMIT)"),
         "--service-node": "$(POD_NAMESPACE)/$(POD_NAME)",
         "--concurrency": String(concurrencyOf(proxy)),
@@ -153,10 +145,10 @@ function envoy(proxy: Proxy, { agent }: PodSettings): Container {
     // bootstrap end it if it hangs.
     ...(drain && { lifecycle: { preStop: get(drain.path) } }),
     volumeMounts: [
-      { name: "config", mountPath: configFolder, readOnly: true },
+      { name: "config", mountPath: ownFolders.config, readOnly: true },
       // With an agent, code in Envoy can neither read the key for xDS nor change the cached modules.
-      { ...(agent ? agentMount : { name: "identity", mountPath: secretFolder }), readOnly: true },
-      { name: "work", mountPath: workFolder },
+      { ...(agent ? agentMount : { name: "identity", mountPath: ownFolders.identity }), readOnly: true },
+      { name: "work", mountPath: ownFolders.work },
       ...(deployment.volumeMounts ?? []),
     ],
   };

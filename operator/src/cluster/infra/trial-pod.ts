@@ -1,7 +1,6 @@
 import type { Container, PodSpec } from "@gatewright/crd-types/core/v1";
-import type { ProxyDeployment, Toleration } from "../../core/ir/index.ts";
+import { ownFolders, type ProxyDeployment, type Toleration } from "../../core/ir/index.ts";
 import type { AgentSettings } from "./agent.ts";
-import { secretFolder } from "./bootstrap-needs.ts";
 import { defaultImage } from "./pod.ts";
 import { imageUser, unprivileged } from "./security.ts";
 
@@ -36,7 +35,7 @@ export function trialPodSpec({ secretName, sha256, architecture, operator, envoy
   const download = {
     sha256,
     output: trialFiles.module,
-    "identity-folder": secretFolder,
+    "identity-folder": ownFolders.identity,
     "ads-name": operator.adsName,
     "ads-host": operator.adsHost ?? operator.adsName,
     "ads-port": operator.adsPort,
@@ -60,7 +59,7 @@ export function trialPodSpec({ secretName, sha256, architecture, operator, envoy
     },
     initContainers: [
       {
-        ...container("download", { module: "/module", identity: secretFolder, work: "/tmp" }),
+        ...container("download", { module: "/module", identity: ownFolders.identity, work: "/tmp" }),
         image: operator.image,
         args: ["fetch-module", ...Object.entries(download).map(([name, value]) => `--${name}=${value}`)],
       },

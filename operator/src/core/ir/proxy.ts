@@ -153,6 +153,7 @@ export const ownPorts = { management: 19_001, agentMetrics: 19_002 } as const;
 export const ownFolders = {
   config: "/etc/envoy",
   identity: "/etc/gatewright/identity",
+  /** The only folder that Envoy can write to. */
   work: "/tmp",
   agent: "/var/lib/gatewright",
 } as const;
