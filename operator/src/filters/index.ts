@@ -1,6 +1,4 @@
 export { buildTokenCheck } from "./backend-credential/index.ts";
-export { buildCacheScript, cacheScriptName } from "./cache/index.ts";
-export * from "./direct-response/index.ts";
 export { maxPageBytes } from "./error-pages/index.ts";
 export type { ExternalAuth } from "./external-auth/index.ts";
 export { endpointPicker, pickedEndpoint, pickerHeaderFilter } from "./external-processor/index.ts";

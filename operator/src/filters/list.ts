@@ -13,6 +13,7 @@ export { cors } from "./cors/index.ts";
 export { csrf } from "./csrf/index.ts";
 export { customResponse } from "./custom-response/index.ts";
 export { decompressor } from "./decompressor/index.ts";
+export { directResponse } from "./direct-response/index.ts";
 export { errorPages } from "./error-pages/index.ts";
 export { extAuthz, externalAuth } from "./external-auth/index.ts";
 export { endpointPicker, externalProcessor, extProc } from "./external-processor/index.ts";

@@ -1,20 +1,22 @@
-import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
-import type { ExtensionConfig, RequestFilter } from "../core/ir/index.ts";
+import type { HTTPFilterSpec, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
+import type { ExtensionConfig, RequestFilter, VirtualHost } from "../core/ir/index.ts";
 import { compareText, type DatabaseKind } from "../core/lib/index.ts";
 import type { FilterReplay } from "../core/replay/index.ts";
-import * as caching from "./cache/caching.ts";
-import * as cacheContext from "./cache/context.ts";
 import {
   type Built,
   claimsKey,
+  type ClassSettings,
   type Filter,
   type FilterSecret,
+  type FinalScript,
   type HeaderUse,
   helperReplays,
   type KnownFilter,
   type NamedFilter,
   type OtherFilters,
   type OwnPath,
+  type Passage,
+  type Remark,
   type ServerUrl,
   type StatedForm,
   type TokenCluster,
@@ -122,6 +124,8 @@ export const typedForms = (spec: HTTPFilterSpec): readonly StatedForm[] =>
 
 export const typedFormFields: readonly string[] = all.flatMap(({ form }) => form?.field ?? []).toSorted();
 
+export const answeringFilters: readonly Filter[] = all.filter((filter) => filter.answerIn !== undefined);
+
 /** By the package of a filter's configuration, below `envoy.extensions.filters.http`, or by the name of our script. */
 export const knownReplays: ReadonlyMap<string, FilterReplay> = new Map(
   [helperReplays, ...all.map(({ replays }) => replays)].flatMap((each) => Object.entries(each)),
@@ -131,7 +135,30 @@ export const knownReplays: ReadonlyMap<string, FilterReplay> = new Map(
 export const isLoginServer = (filter: RequestFilter): boolean =>
   filter.servers !== undefined && traitsOf(filter).authenticates === true;
 
-const others: OtherFilters = { traitsOf, headersOf, buildFilter };
+const withSettings = all.filter((filter) => filter.settingsIn !== undefined);
 
-export const cachingOf = caching.cachingOf.bind(undefined, others);
-export const cacheContextOf = cacheContext.cacheContextOf.bind(undefined, others);
+/** The settings are by the name of the filter. */
+export const filterSettingsIn = (spec: MeshConfigSpec = {}): ClassSettings<Readonly<Record<string, unknown>>> => ({
+  settings: Object.fromEntries(withSettings.map((filter) => [filter.name, filter.settingsIn?.(spec).settings])),
+  problems: withSettings.flatMap((filter) => filter.settingsIn?.(spec).problems ?? []),
+});
+
+export const hasSettings = ({ filter }: RequestFilter): boolean => byName.get(filter)?.settingsIn !== undefined;
+
+const others: OtherFilters = { traitsOf, headersOf, shortNameOf, buildFilter };
+
+export const remarkOn = (filter: RequestFilter, passage: Passage): Remark | undefined =>
+  byName.get(filter.filter)?.remarkOn?.(filter, passage, others);
+
+/** The name has a slash, so that no virtual host takes it for an entry of the chain. */
+export const finalScriptName = (filter: string): string => `gatewright.${filter}/script`;
+
+export const finalScriptNames: readonly string[] = all
+  .filter((each) => each.finalScriptOf !== undefined)
+  .map(({ name }) => finalScriptName(name));
+
+export const finalScriptsOf = (host: VirtualHost): readonly (FinalScript & { readonly filter: string })[] =>
+  Object.entries(host.filterSettings ?? {}).flatMap(([filter, settings]) => {
+    const script = byName.get(filter)?.finalScriptOf?.(host, settings, others);
+    return script ? { ...script, filter } : [];
+  });

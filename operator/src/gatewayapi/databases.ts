@@ -1,5 +1,10 @@
 // The databases that a class names, in which filters look up clients.
-import { type GeoIPDatabase, type MeshConfig, MeshConfigReasonInvalid } from "@gatewright/crd-types/config/v1";
+import {
+  type GeoIPDatabase,
+  HTTPFilterReasonDatabaseUnavailable,
+  type MeshConfig,
+  MeshConfigReasonInvalid,
+} from "@gatewright/crd-types/config/v1";
 import {
   type DatabaseKind,
   databaseKinds,
@@ -12,8 +17,9 @@ import {
 import { objectKey, type Store } from "../core/store/index.ts";
 import type { DatabaseOrder, DatabaseSource } from "../modules/index.ts";
 import { entryText } from "./entry-text.ts";
+import { describeClass } from "./messages.ts";
 import type { Problem } from "./problem.ts";
-import type { ClassFilters, ClassView } from "./views.ts";
+import type { ClassFilters, ClassView, FilterNeed } from "./views.ts";
 
 export const databaseField = (kind: DatabaseKind): string => `spec.geoIP.${kind}Database`;
 
@@ -22,6 +28,17 @@ export const databasesNamedBy = (mesh: MeshConfig | undefined): readonly (readon
     const stated = mesh?.spec?.geoIP?.[`${kind}Database`];
     return stated ? [[kind, stated] as const] : [];
   });
+
+export const namesDatabases = (mesh: MeshConfig | undefined): boolean => mesh?.spec?.geoIP !== undefined;
+
+/** Why the Envoys of a class cannot look up what a filter needs. */
+export function missingDatabase({ databases = [] }: FilterNeed, filters: ClassFilters): string | undefined {
+  if (databases.length > 0 && filters.isOfNodes) return "the Envoys of the mesh have no GeoIP databases";
+  const kind = databases.find((each) => !filters.databases?.includes(each));
+  return (
+    kind && `${describeClass(filters.className)} has no ${kind} database; set ${databaseField(kind)} in its MeshConfig`
+  );
+}
 
 const defaultRefreshMs = 24 * 3_600_000;
 /** A timer cannot wait for much longer. */
@@ -41,6 +58,11 @@ export const databaseProblems = (mesh: MeshConfig): readonly Problem[] =>
       field: `${databaseField(kind)}.refreshInterval`,
       message: `${refreshInterval} is not a time from 1s to 504h; the default applies`,
     }));
+
+export const databaseSecretProblems = (mesh: MeshConfig, store: Store): readonly Problem[] =>
+  databasesNamedBy(mesh)
+    .map(([kind, stated]) => credentialsOf(kind, stated, mesh, store))
+    .filter((credentials) => "message" in credentials);
 
 /** What to fetch, by the name of the class. */
 export function createDatabaseOrders(
@@ -62,29 +84,46 @@ export function createDatabaseOrders(
         className,
         kind,
         gateways,
-        source: sourceOf(stated, mesh, store),
+        source: sourceOf(kind, stated, mesh, store),
       }));
     },
     equal: deepEqual,
   });
 }
 
-function sourceOf(stated: GeoIPDatabase, { metadata, spec }: MeshConfig, { objects }: Store): DatabaseSource | string {
-  const { url, sha256, credentialsSecret } = stated;
-  const { fetch } = spec?.modules ?? {};
+function sourceOf(kind: DatabaseKind, stated: GeoIPDatabase, mesh: MeshConfig, store: Store): DatabaseSource | string {
+  const credentials = credentialsOf(kind, stated, mesh, store);
+  if ("message" in credentials) return credentials.message;
+  const { url, sha256 } = stated;
+  const { fetch } = mesh.spec?.modules ?? {};
   const refreshMs = refreshMsOf(stated) ?? defaultRefreshMs;
-  const source = { url, refreshMs, ...(sha256 !== undefined && { sha256 }), ...(fetch && { fetch }) };
-  if (credentialsSecret === undefined) return source;
+  return { url, refreshMs, ...(sha256 !== undefined && { sha256 }), ...(fetch && { fetch }), ...credentials };
+}
+
+/** What the Secret of a database gives its source, or why it cannot. */
+function credentialsOf(
+  kind: DatabaseKind,
+  { url, credentialsSecret }: GeoIPDatabase,
+  { metadata }: MeshConfig,
+  { objects }: Store,
+): Pick<DatabaseSource, "authorization" | "pullSecret"> | Problem {
+  if (credentialsSecret === undefined) return {};
   const key = objectKey(metadata.namespace ?? "", credentialsSecret);
+  const problem = (trouble: "missing" | "invalid", why: string): Problem => ({
+    reason: HTTPFilterReasonDatabaseUnavailable,
+    field: `${databaseField(kind)}.credentialsSecret`,
+    message: `Secret ${key} ${why}`,
+    subject: { kind: "Secret", key, trouble },
+  });
   const secret = objects.Secret.get(key);
-  if (secret === undefined) return `Secret ${key} does not exist`;
+  if (secret === undefined) return problem("missing", "does not exist");
   const isHttp = /^https?:\/\//.test(url);
   const names = isHttp ? ["username", "password"] : [".dockerconfigjson"];
   const missing = names.find((name) => entryText(secret, name) === undefined);
-  if (missing !== undefined) return `Secret ${key} has no entry ${JSON.stringify(missing)}`;
+  if (missing !== undefined) return problem("invalid", `has no entry ${JSON.stringify(missing)}`);
   // An entry that was a file often ends with a line break.
   const text = names.map((name) => entryText(secret, name)?.trim()).join(":");
   return isHttp
-    ? { ...source, authorization: new Sensitive(`Basic ${Buffer.from(text).toString("base64")}`) }
-    : { ...source, pullSecret: new Sensitive(text) };
+    ? { authorization: new Sensitive(`Basic ${Buffer.from(text).toString("base64")}`) }
+    : { pullSecret: new Sensitive(text) };
 }

@@ -93,5 +93,5 @@ export { type DeclaredModule, declaredModules } from "./extensions/index.ts";
 export { providersOf } from "./filters/index.ts";
 export { listed } from "./messages.ts";
 export { entryText } from "./entry-text.ts";
-export { databaseField, databasesNamedBy } from "./databases.ts";
+export { databaseField, databaseSecretProblems, databasesNamedBy } from "./databases.ts";
 export type { EnrolledPort, Enrolment } from "./enrolment.ts";

@@ -1,8 +1,7 @@
 import { type AccessLog, type MeshConfig, MeshConfigReasonInvalid } from "@gatewright/crd-types/config/v1";
 import { formatProblem, type Table } from "../core/lib/index.ts";
-import { extensionFilterNames } from "../filters/index.ts";
+import { extensionFilterNames, filterSettingsIn } from "../filters/index.ts";
 import { signaturePolicyProblems } from "../modules/index.ts";
-import { translateCacheLimits } from "./cache-limits.ts";
 import { databaseProblems } from "./databases.ts";
 import type { Rejection } from "./inputs.ts";
 import { listed } from "./messages.ts";
@@ -122,13 +121,7 @@ export function validateMeshConfig(
 ): { readonly problems: readonly Problem[]; readonly warnings: readonly Problem[] } {
   const misplaced = meshConfigProblem(mesh, rootNamespace);
   return {
-    problems: [
-      accessLogProblem(mesh) ?? [],
-      signerProblems(mesh),
-      translateCacheLimits(mesh).problems,
-      databaseProblems(mesh),
-      proxyProblems(mesh),
-    ].flat(),
+    problems: [accessLogProblem(mesh) ?? [], wrongValues(mesh)].flat(),
     warnings: misplaced === undefined ? [...strangeFilters(mesh), ...overriddenFields(mesh)] : [misplaced],
   };
 }
@@ -144,16 +137,19 @@ export function effectivePart(mesh: MeshConfig, quarantine: Table<Rejection>): M
 
 /** The part of a MeshConfig that is not in effect, although the rest is; undefined if all of it is. */
 export const neglectedPart = (mesh: MeshConfig, quarantine: Table<Rejection>): Problem | undefined =>
-  joinProblems(
-    [
-      neglectedLog(mesh, quarantine) ?? [],
-      strangeFilters(mesh),
-      signerProblems(mesh),
-      translateCacheLimits(mesh).problems,
-      databaseProblems(mesh),
-      proxyProblems(mesh),
-    ].flat(),
-  );
+  joinProblems([neglectedLog(mesh, quarantine) ?? [], strangeFilters(mesh), wrongValues(mesh)].flat());
+
+/** The values that the CRD admits, but that no operator can use. */
+const wrongValues = (mesh: MeshConfig): readonly Problem[] => [
+  ...signerProblems(mesh),
+  ...filterSettingsIn(mesh.spec).problems.map(({ field, message }) => ({
+    reason: MeshConfigReasonInvalid,
+    field: `spec.${field}`,
+    message,
+  })),
+  ...databaseProblems(mesh),
+  ...proxyProblems(mesh),
+];
 
 function neglectedLog(mesh: MeshConfig, quarantine: Table<Rejection>): Problem | undefined {
   const problem = accessLogProblem(mesh);

@@ -4,7 +4,6 @@ import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { HTTPRouteRule, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import type { Condition, LabelSelector } from "@gatewright/crd-types/meta/v1";
 import type {
-  CacheLimits,
   ClientSettings,
   ClientValidation,
   Cluster,
@@ -22,7 +21,7 @@ import type {
   Telemetry,
 } from "../core/ir/index.ts";
 import type { DatabaseKind, Table } from "../core/lib/index.ts";
-import type { DirectAnswer } from "../filters/index.ts";
+import type { Answer } from "../filters/index.ts";
 import type { Problem } from "./problem.ts";
 import type { RouteKindName } from "./route-objects.ts";
 
@@ -270,8 +269,8 @@ export type ClassFilters = {
   readonly order: readonly string[];
   /** The namespaces that may have scripts, or `*`. Default: none. */
   readonly luaNamespaces?: readonly string[];
-  /** Set if the class states any. */
-  readonly cacheLimits?: CacheLimits;
+  /** By the name of the filter. Undefined: the defaults. */
+  readonly settings?: Readonly<Record<string, unknown>>;
   /** Set if the class names any. */
   readonly databases?: readonly DatabaseKind[];
   /** Set for the Envoys of the mesh, which cannot get databases. */
@@ -293,7 +292,7 @@ export type FilterNeed = {
 /** A typed form that is no filter in the chain, but a setting of the route. */
 export type RuleSetting =
   | { readonly form: "moduleOverride"; readonly name: string; readonly namespace?: string; readonly config: string }
-  | DirectAnswer
+  | ({ readonly form: "answer"; readonly filter: string } & Answer)
   | { readonly form: "pathRewrite"; readonly path: PathChange }
   | { readonly form: "idleTimeout"; readonly timeoutMs: number };
 

@@ -1,6 +1,5 @@
-import { open, readFile, stat } from "node:fs/promises";
-import type { DatabaseKind } from "../core/lib/index.ts";
-import { verifyDatabase } from "./databases/verify.ts";
+import { open, stat } from "node:fs/promises";
+import { expectDatabase } from "./databases/verify.ts";
 import { ModuleFault } from "./fault.ts";
 import { expectHooks, readNativeModule, takesRouteConfig } from "./native.ts";
 import type { FileRequest, ModulePolicy, ReadyModule } from "./types.ts";
@@ -62,14 +61,6 @@ async function checkNative(
   if (problem === undefined) return checked;
   if (enforceEnvoyVersion) throw new ModuleFault("IncompatibleVersion", problem);
   return { ...checked, warning: `${problem}; it is loaded all the same, since versions are not enforced` };
-}
-
-/** Each fetch checks its file several times, and a large database takes seconds. */
-const verified = new Set<string>();
-
-async function expectDatabase({ path, sha256 }: ModuleFile, kind: DatabaseKind): Promise<void> {
-  if (!verified.has(`${kind} ${sha256}`)) await verifyDatabase(await readFile(path), kind);
-  verified.add(`${kind} ${sha256}`);
 }
 
 const wasmMark = Buffer.from("0061736d01000000", "hex");

@@ -10,7 +10,6 @@ export type ConfigurationTraits = {
   readonly hasForwardingClients: boolean;
   /** Whether clients connect from outside of the cluster. */
   readonly isAtEdge: boolean;
-  readonly hasCache: boolean;
   /** Whether Envoy may get virtual hosts one by one (VHDS). */
   readonly discoversHosts: boolean;
   /** Whether the dashboard counts and shows the requests. */
@@ -27,7 +26,6 @@ const traits: Readonly<Record<ConfigurationOwner["kind"], ConfigurationTraits>> 
     hasEarlierTraffic: false,
     hasForwardingClients: false,
     isAtEdge: true,
-    hasCache: true,
     discoversHosts: true,
     isInDashboard: true,
     hasAgent: true,
@@ -38,8 +36,6 @@ const traits: Readonly<Record<ConfigurationOwner["kind"], ConfigurationTraits>> 
     hasEarlierTraffic: true,
     hasForwardingClients: true,
     isAtEdge: false,
-    // It would answer pods that a NetworkPolicy keeps away from the backend.
-    hasCache: false,
     // A table has one virtual host for all names. Clients know a Service by many names, and Envoy would ask for each.
     discoversHosts: false,
     isInDashboard: false,

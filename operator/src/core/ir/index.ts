@@ -80,7 +80,7 @@ export {
   type Toleration,
 } from "./proxy.ts";
 export type { ExtensionConfig } from "./extension-config.ts";
-export type { CacheLimits, Route, RouteExtension, RouteTable, VirtualHost } from "./route.ts";
+export type { Route, RouteExtension, RouteTable, VirtualHost } from "./route.ts";
 export type {
   ForwardAction,
   Mirror,

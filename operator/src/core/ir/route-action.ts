@@ -10,7 +10,7 @@ export type RouteAction =
       readonly kind: "respond";
       readonly status: number;
       /** Set if an HTTPFilter states the response. Its headers are the route's. */
-      readonly answer?: { readonly origin: Origin; readonly body: string };
+      readonly answer?: { readonly filter: string; readonly origin: Origin; readonly body: string };
     };
 
 /** It answers in place of a rule, and runs none of its filters. */

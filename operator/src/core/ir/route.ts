@@ -35,14 +35,11 @@ export type VirtualHost = {
   readonly rerouting?: "early" | "late";
   /** The dynamic modules that its routes override. Never empty. */
   readonly modules?: readonly Pick<ModuleOverride, "extension" | "builds">[];
-  /** Set if it has a `cache`, and is of a Gateway. */
-  readonly cacheLimits?: CacheLimits;
+  /** What the class sets for those of its filters that have settings there, by their names. Never empty. */
+  readonly filterSettings?: Readonly<Record<string, unknown>>;
   /** Set for the host of a receiver. Others get 403. */
   readonly callers?: AdmittedCallers;
 };
-
-/** For each worker thread of an Envoy: all its entries together, and the body of one. */
-export type CacheLimits = { readonly maxBytes: number; readonly maxBodyBytes: number };
 
 export type Route = {
   /** For logs and metrics: `namespace/name/rule-or-index/match-index`. */

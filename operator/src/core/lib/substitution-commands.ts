@@ -235,7 +235,7 @@ export const formatCommands: ReadonlyMap<string, CommandForm> = new Map<string, 
   ],
 ]);
 
-/** The commands that read a body. Only the filter `transform` has them, and it would ignore a maximum length. */
+/** The commands that read a body. Only a filter that `formatsBodies` has them, and Envoy would ignore a maximum length. */
 export const bodyCommands: ReadonlyMap<string, CommandForm> = new Map(
   ["REQUEST_BODY", "RESPONSE_BODY"].map((name): [string, CommandForm] => [
     name,

@@ -2,7 +2,6 @@
 import { hash } from "node:crypto";
 import type { JsonObject } from "@bufbuild/protobuf";
 import {
-  type CacheLimits,
   filtersOnWay,
   isGuardedLater,
   type RequestFilter,
@@ -12,6 +11,7 @@ import {
 } from "../../core/ir/index.ts";
 import { type OtherFilters, routeBufferBytes } from "../kit/index.ts";
 import { cachingOf } from "./caching.ts";
+import type { CacheLimits } from "./limits.ts";
 
 type CacheContext = JsonObject & {
   /** The key of the HTTPFilter, for `explain`. */
@@ -43,6 +43,7 @@ export function cacheContextOf(
   backend: WeightedBackend,
   limits: CacheLimits,
 ): CacheContext | undefined {
+  if (route.origin.kind === "GRPCRoute") return undefined;
   const filters = filtersOnWay(host, route, backend);
   const caching = cachingOf(others, filters);
   // A stored response would skip the guards of the receiver.

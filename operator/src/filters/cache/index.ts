@@ -2,14 +2,11 @@
 // stores what the router brings: docs/adr/0099-the-cache-is-a-script-before-the-router.md
 import type { Cache } from "@gatewright/crd-types/config/v1";
 import { parseDurationMs } from "../../core/lib/index.ts";
-import { buildScript, type Filter, luaFiles, type NamedFilter, typedForm } from "../kit/index.ts";
+import { type Filter, luaFiles, typedForm } from "../kit/index.ts";
+import { type CacheSettings, mayCache, whyIdle } from "./caching.ts";
+import { cacheContextOf } from "./context.ts";
+import { type CacheLimits, limitsIn } from "./limits.ts";
 import { replay } from "./replay.ts";
-
-export type CacheSettings = {
-  readonly sharesAfterLogin: boolean;
-  readonly version: string;
-  readonly defaultTtlMs?: number;
-};
 
 const settingsOf = ({ defaultTTL, afterLogin, version = "" }: Cache): CacheSettings => ({
   sharesAfterLogin: afterLogin === "SharePublic",
@@ -19,17 +16,17 @@ const settingsOf = ({ defaultTTL, afterLogin, version = "" }: Cache): CacheSetti
 
 const source = luaFiles("cache/fields.lua", "cache/rules.lua", "cache/store.lua", "cache/exchange.lua");
 
-/** The name has a slash, so that no virtual host takes it for an entry of the chain. */
-export const cacheScriptName = "gatewright.cache/script";
-
-/** The script does nothing unless the request's current route gives it a context. */
-export const buildCacheScript = (): NamedFilter => ({ ...buildScript("cache", source), name: cacheScriptName });
-
-export const cache: Filter<CacheSettings> = {
+export const cache: Filter<CacheSettings, CacheLimits> = {
   name: "cache",
   traits: { isInstant: true, storesResponses: true },
   form: typedForm({ field: "cache", config: settingsOf }),
-  // It has no place in the list of its owner. `xds/route/cache.ts` puts the script after the last stage.
+  settingsIn: limitsIn,
+  // It has no place in the list of its owner.
   build: () => ({ filters: [] }),
+  finalScriptOf: (host, limits, others) =>
+    mayCache(host)
+      ? { source, contextOf: (route, backend) => cacheContextOf(others, host, route, backend, limits) }
+      : undefined,
+  remarkOn: whyIdle,
   replays: { cache: replay },
 };

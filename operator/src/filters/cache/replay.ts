@@ -4,10 +4,8 @@ import { contextOf } from "../kit/index.ts";
 const backendOnly = ["range", "if-match", "if-unmodified-since", "upgrade"];
 export const credentials = ["authorization", "cookie", "x-forwarded-client-cert"];
 
-const bypasses: ReadonlyMap<unknown, string> = new Map([
-  ["login", "the request has passed a login"],
-  ["transform", "transform would not change a stored response"],
-]);
+export const describeBypass = (reason: string): string =>
+  reason === "login" ? "the request has passed a login" : `${reason} would not change a stored response`;
 
 function reasonToBypass({ method, headers }: Request): string | undefined {
   if (method !== "GET" && method !== "HEAD") return `the method is ${method}`;
@@ -19,7 +17,7 @@ function reasonToBypass({ method, headers }: Request): string | undefined {
 export const replay: FilterReplay = (config, request) => {
   const { owner, bypass, mayHaveLogin } = contextOf(config);
   if (owner === undefined) return {};
-  const reason = bypasses.get(bypass) ?? reasonToBypass(request);
+  const reason = typeof bypass === "string" ? describeBypass(bypass) : reasonToBypass(request);
   if (reason !== undefined) return { text: `is not used, because ${reason}` };
   const isPersonal = mayHaveLogin === true || credentials.some((name) => request.headers.has(name));
   return {

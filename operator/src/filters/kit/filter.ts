@@ -1,10 +1,13 @@
+import type { JsonObject } from "@bufbuild/protobuf";
+import type { HTTPFilterSpec, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
-import type { RequestFilter, Server } from "../../core/ir/index.ts";
+import type { RequestFilter, Route, Server, VirtualHost, WeightedBackend } from "../../core/ir/index.ts";
 import type { DatabaseKind, Sensitive } from "../../core/lib/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 import type { FilterReplay } from "../../core/replay/index.ts";
+import type { Answer } from "./answer.ts";
 import type { Traits } from "./traits.ts";
-import type { Form } from "./typed-form.ts";
+import type { Form, FormProblem, ValueReader } from "./typed-form.ts";
 
 /** A filter with its name in Envoy, for a list or a slot. */
 export type NamedFilter = Init<typeof TypedExtensionConfigSchema>;
@@ -54,8 +57,27 @@ export type TokenCluster = {
   readonly filters?: () => readonly NamedFilter[];
 };
 
+/** Defaults take the place of values that are absent or wrong. The field of a problem is relative to the spec. */
+export type ClassSettings<Settings> = { readonly settings: Settings; readonly problems: readonly FormProblem[] };
+
+/** A script that runs after all filters and extensions, for the backends that have a context. Its `filter` is the key of the HTTPFilter. */
+export type FinalScript = {
+  readonly source: () => string;
+  readonly contextOf: (route: Route, backend: WeightedBackend) => JsonObject | undefined;
+};
+
+/** The lists of filters that the requests to one backend of a route pass, in order. */
+export type Passage = {
+  readonly host: VirtualHost;
+  readonly route: Route;
+  readonly lists: readonly (readonly RequestFilter[])[];
+};
+
+/** A warning for the status of an HTTPFilter, which has only the first of each kind. */
+export type Remark = readonly [kind: string, message: string];
+
 /** What a folder of `filters` exports. The functions are methods, so that filters with different configurations fit into one list. */
-export type Filter<Config = unknown> = {
+export type Filter<Config = unknown, Settings = unknown> = {
   /** `filter` in the IR. */
   readonly name: string;
   /** The traits that hold for every configuration. They also say what an invalid HTTPFilter was meant to do. */
@@ -64,7 +86,15 @@ export type Filter<Config = unknown> = {
   traitsFor?(config: Config): Traits;
   /** Its typed form in an HTTPFilter, if it has one. */
   readonly form?: Form;
+  /** In place of `form`, if it answers for a rule without a backend. Its `name` is then its field, and it joins no list of filters. */
+  answerIn?(spec: HTTPFilterSpec, values: ValueReader): Answer | FormProblem | undefined;
+  /** Its settings in the MeshConfig of a class. */
+  settingsIn?(spec: MeshConfigSpec): ClassSettings<Settings>;
   build(filter: RequestFilter<Config>): Built;
+  /** With `settingsIn`: its script for a host that has the filter. */
+  finalScriptOf?(host: VirtualHost, settings: Settings, others: OtherFilters): FinalScript | undefined;
+  /** Why it does not do its job for these requests. */
+  remarkOn?(filter: RequestFilter<Config>, passage: Passage, others: OtherFilters): Remark | undefined;
   /** With the trait `runsInCluster`: the filter of the backend's cluster. */
   buildInCluster?(filter: RequestFilter<Config>): NamedFilter;
   /** The secrets that `build` and `buildInCluster` name. */
@@ -97,6 +127,7 @@ export type Filter<Config = unknown> = {
 export type OtherFilters = {
   readonly traitsOf: (filter: RequestFilter) => Traits;
   readonly headersOf: (filter: RequestFilter) => HeaderUse | undefined;
+  readonly shortNameOf: (name: string) => string;
   readonly buildFilter: (filter: RequestFilter) => Built;
 };
 

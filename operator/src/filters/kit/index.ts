@@ -1,4 +1,5 @@
 // What filters are made of.
+export * from "./answer.ts";
 export { normalizeSchemes } from "./auth-scheme.ts";
 export * from "./body.ts";
 export * from "./calling-filter.ts";

@@ -1,22 +1,28 @@
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { configText, sizeProblem } from "../../core/ir/index.ts";
-import { parseDurationMs } from "../../core/lib/index.ts";
+import { fieldOf, parseDurationMs } from "../../core/lib/index.ts";
 import type { RuleSetting } from "../views.ts";
 import { translatePathRewrite } from "./path-rewrite.ts";
-import { type FormProblem, translateDirectResponse, type ValueReader } from "../../filters/index.ts";
+import { answeringFilters, type FormProblem, type ValueReader } from "../../filters/index.ts";
 
-export const builtInFields = ["directResponse", "idleTimeout", "moduleOverride", "pathRewrite"] as const;
+export const builtInFields = [
+  ...answeringFilters.map(({ name }) => name),
+  "idleTimeout",
+  "moduleOverride",
+  "pathRewrite",
+];
 
 export const builtInFieldsOf = (spec: HTTPFilterSpec): readonly string[] =>
-  builtInFields.filter((field) => spec[field] !== undefined);
+  builtInFields.filter((field) => fieldOf(spec, field) !== undefined);
 
 /** The field of a problem is relative to the spec. Undefined: the spec has another form. */
 export function translateBuiltIn(spec: HTTPFilterSpec, values: ValueReader): RuleSetting | FormProblem | undefined {
-  const { directResponse, idleTimeout, pathRewrite } = spec;
-  if (directResponse !== undefined) {
-    const answer = translateDirectResponse(directResponse, values);
-    return "message" in answer ? within("directResponse", answer) : answer;
+  for (const filter of answeringFilters) {
+    const answer = filter.answerIn?.(spec, values);
+    if (answer)
+      return "message" in answer ? within(filter.name, answer) : { form: "answer", filter: filter.name, ...answer };
   }
+  const { idleTimeout, pathRewrite } = spec;
   if (idleTimeout !== undefined) return { form: "idleTimeout", timeoutMs: parseDurationMs(idleTimeout) ?? 0 };
   if (spec.moduleOverride !== undefined) {
     const { filterConfig, ...target } = spec.moduleOverride;

@@ -1,8 +1,13 @@
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
-import { databasesOf, defaultExtensionFilters, extensionFilterNames, traitsOfName } from "../../filters/index.ts";
-import { translateCacheLimits } from "../cache-limits.ts";
-import { databaseField, databasesNamedBy } from "../databases.ts";
+import {
+  databasesOf,
+  defaultExtensionFilters,
+  extensionFilterNames,
+  filterSettingsIn,
+  traitsOfName,
+} from "../../filters/index.ts";
+import { databasesNamedBy, missingDatabase } from "../databases.ts";
 import { describeClass } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import type { ClassFilters, ClassView, FilterNeed, FilterView } from "../views.ts";
@@ -12,14 +17,14 @@ export function classFiltersOf(className: string, mesh: ClassView["mesh"], root?
   const { extensionFilters: { allowed, order } = {}, rootNamespace = root, trafficExtensions } = mesh?.spec ?? {};
   const luaNamespaces = [rootNamespace ?? [], trafficExtensions?.luaNamespaces ?? []].flat();
   const databases = databasesNamedBy(mesh).map(([kind]) => kind);
-  const filters = {
+  return {
     className,
     allowed: allowed ?? defaultExtensionFilters,
     order: order ?? [],
     luaNamespaces,
+    settings: filterSettingsIn(mesh?.spec).settings,
     ...(databases.length > 0 && { databases }),
   };
-  return mesh?.spec?.cache ? { ...filters, cacheLimits: translateCacheLimits(mesh).limits } : filters;
 }
 
 /** By Gateway key. */
@@ -61,14 +66,6 @@ export function disallowance(need: FilterNeed, filters: ClassFilters | undefined
   if (why === undefined) return undefined;
   const message = `HTTPFilter ${key} cannot be used: ${why}`;
   return { reason: "NotAllowed", subject: { kind: "HTTPFilter", key, trouble: "not-allowed" }, message };
-}
-
-function missingDatabase({ databases = [] }: FilterNeed, filters: ClassFilters): string | undefined {
-  if (databases.length > 0 && filters.isOfNodes) return "the Envoys of the mesh have no GeoIP databases";
-  const kind = databases.find((each) => !filters.databases?.includes(each));
-  return (
-    kind && `${describeClass(filters.className)} has no ${kind} database; set ${databaseField(kind)} in its MeshConfig`
-  );
 }
 
 function deniedFilter({ filter }: FilterNeed, { allowed }: ClassFilters): string | undefined {

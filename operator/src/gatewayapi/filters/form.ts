@@ -98,7 +98,7 @@ function parseBuiltIn(stated: HTTPFilterSpec, values: ValueReader): Form | undef
   if (builtIn === undefined) return undefined;
   if ("message" in builtIn) return problem(`spec.${builtIn.field}`, builtIn.message);
   return (stated.targetRefs ?? []).length > 0
-    ? problem("spec.targetRefs", `${builtIn.form} cannot have targets; refer to the filter from a rule`)
+    ? problem("spec.targetRefs", `${filterNameOf(stated)} cannot have targets; refer to the filter from a rule`)
     : { kind: "built-in", builtIn };
 }
 

@@ -14,6 +14,7 @@ import {
   useKey,
 } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
+import { namesDatabases } from "../databases.ts";
 import type { Inputs } from "../inputs.ts";
 import { deliveryOf } from "../module-policy.ts";
 import type { ClassView, GatewayView } from "../views.ts";
@@ -73,8 +74,7 @@ export function createProxies(
 }
 
 /** Only an agent can give Envoy a database as a file. */
-const needsAgent = (mesh: MeshConfig | undefined): boolean =>
-  deliveryOf(mesh) === "Agent" || mesh?.spec?.geoIP !== undefined;
+const needsAgent = (mesh: MeshConfig | undefined): boolean => deliveryOf(mesh) === "Agent" || namesDatabases(mesh);
 
 function backendIdleTimeout(mesh: MeshConfig | undefined): Pick<Proxy, "backendIdleTimeoutMs"> {
   const backendIdleTimeoutMs = parseDurationMs(mesh?.spec?.backends?.idleTimeout ?? "");

@@ -10,7 +10,7 @@ import {
   type ModuleOverride,
   type RouteExtension,
 } from "../../core/ir/index.ts";
-import { isLoginServer, isRateLimit, needsForwarding, traitsOf } from "../../filters/index.ts";
+import { isLoginServer, isRateLimit, traitsOf } from "../../filters/index.ts";
 import { countedFor } from "../filters/index.ts";
 import type { RuleNeed } from "../views.ts";
 import { translateCors } from "./cors.ts";
@@ -23,7 +23,7 @@ import { translateRedirect } from "./redirect.ts";
 import type { FoundSetting, References } from "./references.ts";
 import type { RuleReport } from "./report.ts";
 
-type DirectResponse = FoundSetting & { readonly form: "directResponse" };
+type Answer = FoundSetting & { readonly form: "answer" };
 
 /** The translated filters of a rule or backend. They run in Envoy's order, not as they are written. */
 export type Filters = {
@@ -31,7 +31,7 @@ export type Filters = {
   readonly responseHeaders?: HeaderChange;
   readonly cors?: CorsPolicy;
   readonly redirect?: RedirectAction;
-  readonly answer?: DirectResponse;
+  readonly answer?: Answer;
   /** The new host, from URLRewrite or from setting the `Host` request header. */
   readonly host?: string;
   readonly path?: PathChange;
@@ -70,6 +70,8 @@ const types: Readonly<Record<FilterType, TypeRow>> = {
   ExternalAuth: { payload: "externalAuth" },
   ExtensionRef: { payload: "extensionRef", isRepeatable: true, isForBackends: true },
 };
+
+const isForwarding = (type: FilterType): boolean => Object.hasOwn(types, type) && types[type].isForwarding === true;
 
 export type FilterContext = {
   readonly level: "rule" | "backend";
@@ -110,20 +112,22 @@ export function translateFilters(filters: readonly HTTPRouteFilter[], field: str
     report.refuse(field, "RequestRedirect and URLRewrite cannot be combined", "IncompatibleFilters");
   if (seen.has("RequestRedirect"))
     for (const [index, { type }] of filters.entries())
-      if (Object.hasOwn(types, type) && types[type].isForwarding)
+      if (isForwarding(type))
         report.remark(`${field}[${index}]`, `${type} has no effect beside RequestRedirect: no request is forwarded`);
-  if (draft.answer !== undefined) checkBesideAnswer(filters, field, draft, report);
+  checkBesideAnswer(filters, field, draft, report);
   return withRedirectPath(draft, field, report);
 }
 
 function checkBesideAnswer(filters: readonly HTTPRouteFilter[], field: string, draft: Draft, report: RuleReport): void {
-  if (draft.redirect !== undefined)
-    report.refuse(field, "RequestRedirect and directResponse cannot be combined", "IncompatibleFilters");
+  const { answer, redirect, path } = draft;
+  if (answer === undefined) return;
+  if (redirect !== undefined)
+    report.refuse(field, `RequestRedirect and ${answer.filter} cannot be combined`, "IncompatibleFilters");
   const remark = (at: string, what: string) =>
-    report.remark(at, `${what} has no effect beside directResponse: no request is forwarded`);
-  for (const [index, filter] of filters.entries())
-    if (needsForwarding(filter)) remark(`${field}[${index}]`, filter.type);
-  if (draft.path?.kind === "regex") remark(field, "pathRewrite");
+    report.remark(at, `${what} has no effect beside ${answer.filter}: no request is forwarded`);
+  for (const [index, { type }] of filters.entries())
+    if (isForwarding(type) || type === "URLRewrite") remark(`${field}[${index}]`, type);
+  if (path?.kind === "regex") remark(field, "pathRewrite");
 }
 
 /** A filter must set the field for its type and no other. */
@@ -219,16 +223,17 @@ function askServer(draft: Draft, login: RequestFilter): void {
 }
 
 function applySetting(target: FoundSetting, at: string, draft: Draft, { report, level }: FilterContext): void {
-  if (level === "backend") report.refuse(at, `${target.form} is supported on rules, not on backends`);
+  const name = target.form === "answer" ? target.filter : target.form;
+  if (level === "backend") report.refuse(at, `${name} is supported on rules, not on backends`);
   else if (target.form === "pathRewrite") setPath(draft, target.path, at, report);
   else if (target.form === "moduleOverride") addOverride(draft, target, at, report);
-  else if (target.form === "directResponse") setAnswer(draft, target, at, report);
+  else if (target.form === "answer") setAnswer(draft, target, at, report);
   else if (draft.idleTimeoutMs === undefined) draft.idleTimeoutMs = target.timeoutMs;
   else report.refuse(at, "idleTimeout cannot be repeated", "IncompatibleFilters");
 }
 
-function setAnswer(draft: Draft, answer: DirectResponse, at: string, report: RuleReport): void {
-  if (draft.answer !== undefined) report.refuse(at, "directResponse cannot be repeated", "IncompatibleFilters");
+function setAnswer(draft: Draft, answer: Answer, at: string, report: RuleReport): void {
+  if (draft.answer !== undefined) report.refuse(at, `${answer.filter} cannot be repeated`, "IncompatibleFilters");
   draft.answer = answer;
 }
 

@@ -1,7 +1,7 @@
 import type { HTTPRouteMatch, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import type { Origin, Route, RouteAction, SessionPersistence } from "../../core/ir/index.ts";
 import { trimmed } from "../../core/lib/index.ts";
-import { actionOfAnswer, headersOfAnswer, sessionPersistence } from "../../filters/index.ts";
+import { headersOfAnswer, sessionPersistence } from "../../filters/index.ts";
 import type { RankedRoute, RuleView, WeightedCluster } from "../views.ts";
 import { type Filters, translateFilters } from "./filters.ts";
 import { translateForward } from "./forward.ts";
@@ -86,7 +86,7 @@ export function translateRule(
   };
 }
 
-/** The action of a rule that answers by itself. Beside `directResponse` the backends may stay, as for the time of a maintenance. */
+/** The action of a rule that answers by itself. Beside an answer the backends may stay, as for the time of a maintenance. */
 function ownActionOf(
   { backendRefs = [] }: HTTPRouteRule,
   { redirect, answer }: Filters,
@@ -94,9 +94,10 @@ function ownActionOf(
 ): RouteAction | undefined {
   if (backendRefs.length > 0 && redirect)
     report.refuse("filters", "RequestRedirect cannot be combined with backendRefs");
-  if (backendRefs.length > 0 && answer)
-    report.remark("backendRefs", "has no effect beside directResponse: no request is forwarded");
-  return redirect ?? (answer && actionOfAnswer(answer));
+  if (answer === undefined) return redirect;
+  const { filter, origin, status, body } = answer;
+  if (backendRefs.length > 0) report.remark("backendRefs", `has no effect beside ${filter}: no request is forwarded`);
+  return redirect ?? { kind: "respond", status, answer: { filter, origin, body } };
 }
 
 function translateSession(rule: HTTPRouteRule, owner: string, report: RuleReport): SessionPersistence | undefined {

@@ -16,9 +16,9 @@ import type { ServiceFilters } from "../filters/index.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import type { AttachmentView, GatewaySide, RulesView } from "../views.ts";
 import { dependsOnClass, routeWhere } from "./allowance.ts";
-import { withCacheLimits } from "./cache.ts";
 import { createCertificateForwarders } from "./certificate-header.ts";
 import { withKnownClaims } from "./claims.ts";
+import { withFilterSettings } from "./filter-settings.ts";
 import { withGuardedHeaders } from "./guarded-headers.ts";
 import { createHostFilters } from "./host-filters.ts";
 import { presentingRoute } from "./client-certificate.ts";
@@ -133,7 +133,7 @@ export function createVirtualHosts(
       const routes = inOrder(withOwnPaths(contenders, filterCreatedAt)).map(settle);
       const own = { ...place, routes, ...(filters && { filters }), ...(received && { callers: received.callers }) };
       const served = withGuardedHeaders(withKnownClaims(own), forwarders.get(gatewayOf(proxy)) === true);
-      return extend(withCacheLimits(served, classFilters));
+      return extend(withFilterSettings(served, classFilters));
     },
     equal: deepEqual,
   });

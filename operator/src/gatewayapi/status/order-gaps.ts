@@ -17,6 +17,8 @@ import {
   databasesOf,
   headersOf,
   isRateLimit,
+  type Remark,
+  remarkOn,
   restrictsAccess,
   traitsOf,
 } from "../../filters/index.ts";
@@ -24,7 +26,6 @@ import type { Problem } from "../problem.ts";
 import { routeKey } from "../route-objects.ts";
 import { lacksClaims, settlesClaims } from "../routes/index.ts";
 import type { RulesView } from "../views.ts";
-import { whyIdle } from "./idle-caches.ts";
 
 /** `filter` is the key of the HTTPFilter. Of its gaps of one `kind`, its status names only the first. */
 type Gap = { readonly filter: string; readonly kind: string; readonly problem: Problem };
@@ -76,10 +77,11 @@ function gapsOnPassage(lists: readonly (readonly RequestFilter[])[], route: Rout
       const earlier = lists.slice(0, place).flat();
       const later = lists.slice(place + 1).flat();
       const position = { earlier, list, index, later, isOfListener: place === 0 };
+      const own = remarkOn(filter, { host, route, lists });
       return [
         ...missingInput(filter, position, route),
         ...missedCounts(filter, position, route),
-        ...idleCache(filter, lists, route, host),
+        ...(own ? [own] : []),
       ].map(
         ([kind, message]): Gap => ({
           filter: keyOfOrigin(origin),
@@ -116,7 +118,7 @@ type Position = {
   readonly isOfListener: boolean;
 };
 
-type Remarks = Generator<readonly [kind: string, message: string]>;
+type Remarks = Generator<Remark>;
 
 /** The kind of login without which a limit cannot tell its clients apart. */
 function missingLogin(limit: RequestFilter, others: readonly RequestFilter[]): string | undefined {
@@ -168,16 +170,6 @@ function* missedCounts(filter: RequestFilter, position: Position, { action, orig
   const logins = [...rest, ...later].filter(authenticates);
   if (!isOfListener && isRateLimit(traits) && logins.some(({ isEarly }) => isEarly))
     yield ["guesses", `it does not count the failed logins of ${nameOf(origin)}, ${movedLogin}`];
-}
-
-function* idleCache(
-  filter: RequestFilter,
-  lists: readonly (readonly RequestFilter[])[],
-  route: Route,
-  host: VirtualHost,
-): Remarks {
-  const idle = traitsOf(filter).storesResponses && whyIdle(filter, lists.flat(), host, route);
-  if (idle) yield [idle[0], `it stores nothing for ${nameOf(route.origin)}: ${idle[1]}`];
 }
 
 const movedLogin = "because a TrafficExtension of phase AUTHZ moves the login ahead";

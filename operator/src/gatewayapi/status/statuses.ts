@@ -10,6 +10,7 @@ import { databaseKinds, deepEqual, type Graph, type Table } from "../../core/lib
 import { isFalse, isTrue, observedAt, problemsIn } from "../conditions.ts";
 import { type BackendLimits, type Http3View, listenerKeyOf, type OverlapsOf, rulesWithin } from "../gateway/index.ts";
 import { keyOf, type OptionalField, type StoredKind } from "../../core/store/index.ts";
+import { namesDatabases } from "../databases.ts";
 import { contentOf, type Inputs } from "../inputs.ts";
 import { type RateLimitService, unusedServiceProblem } from "../filters/index.ts";
 import { meshSettingsOf, type MeshView, type XMeshView } from "../mesh/index.ts";
@@ -433,7 +434,7 @@ function createMeshConfigStatuses(
   { classes, mesh, telemetry, rateLimitService }: StatusSources,
 ): Table<DesiredStatus> {
   const fetching = graph.index("classesWithDatabases", classes, (view) =>
-    view.mesh?.spec?.geoIP ? [keyOf(view.mesh)] : [],
+    view.mesh && namesDatabases(view.mesh) ? [keyOf(view.mesh)] : [],
   );
   const affected = graph.index("telemetryWithProblems", telemetry, ({ problems }) =>
     problems.map(({ object }) => object),

@@ -37,7 +37,7 @@ export function tellConditions(translated: Translated, options: ConditionOptions
   tellPolicies(translated, options);
   tellExtensions(translated, options.reporter, options.isComplete);
   tellModuleSources(translated, options.reporter);
-  tellDatabaseSecrets(translated, options.reporter);
+  tellDatabaseSecrets(translated, options.reporter, options.assumed);
   tellStatuses(translated, options);
   tellEnvoy(translated, options);
 }

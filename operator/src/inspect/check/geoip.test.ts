@@ -10,7 +10,7 @@ const ours = (kind: string, namespace: string, spec: object) => ({
 });
 
 /** What `check` says of a class with these databases, and of an HTTPFilter. */
-function findingsOf(geoIP: object | undefined, filter: object): string {
+function findingsOf(geoIP: object | undefined, filter: object, ...more: readonly object[]): string {
   const parametersRef = { group: "config.aether.io", kind: "MeshConfig", name: "a", namespace: "gatewright-system" };
   const spec = { controllerName: "gatewright.dev/gateway-controller", parametersRef };
   const objects = [
@@ -24,6 +24,7 @@ function findingsOf(geoIP: object | undefined, filter: object): string {
       }),
       apiVersion: `${api}/v1`,
     },
+    ...more,
   ];
   const bytes = Buffer.from(objects.map((each) => `---\n${JSON.stringify(each)}\n`).join(""));
   const { findings } = check([{ name: "a.yaml", bytes }], {
@@ -67,4 +68,17 @@ describe("check of countries and networks", () => {
   ];
   for (const [name, geoIP, filter, message] of mistakes)
     it(`reports ${name}`, () => assert.match(findingsOf(geoIP, filter), message));
+
+  for (const [source, stringData, missing] of [
+    [url, { username: "a" }, "password"],
+    [url, { username: "a", password: "b" }, undefined],
+    ["oci://geo.example.com/countries:1", { username: "a", password: "b" }, ".dockerconfigjson"],
+  ] as const)
+    it(`finds ${missing ?? "nothing"} missing in the Secret of a database`, () => {
+      const metadata = { name: "maxmind", namespace: "gatewright-system" };
+      const geoIP = { countryDatabase: { url: source, credentialsSecret: "maxmind" } };
+      const findings = findingsOf(geoIP, headers, { apiVersion: "v1", kind: "Secret", metadata, stringData });
+      assert.equal(/gatewright-system\/maxmind has no entry \\"([.\w]+)/.exec(findings)?.[1], missing);
+      assert.equal(findings.includes('"severity":"error"'), missing !== undefined);
+    });
 });

@@ -1,7 +1,6 @@
-import { HTTPFilterReasonDatabaseUnavailable, type MeshConfigSpec } from "@gatewright/crd-types/config/v1";
-import { allowsPlainHttp, namespaceOf } from "../../core/lib/index.ts";
-import { objectKey } from "../../core/store/index.ts";
-import { databaseField, databasesNamedBy, providersOf } from "../../gatewayapi/index.ts";
+import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
+import { allowsPlainHttp } from "../../core/lib/index.ts";
+import { databaseField, databaseSecretProblems, databasesNamedBy, providersOf } from "../../gatewayapi/index.ts";
 import type { Reporter } from "./reporter.ts";
 import type { Translated } from "./translate.ts";
 
@@ -47,19 +46,13 @@ export function tellModuleSources({ store: { objects }, filters }: Translated, r
     }
 }
 
-/** Reports the Secrets that the databases of a MeshConfig name, and that do not exist. */
-export function tellDatabaseSecrets({ store: { objects } }: Translated, reporter: Reporter): void {
-  for (const key of objects.MeshConfig.keys())
-    for (const [kind, { credentialsSecret }] of databasesNamedBy(objects.MeshConfig.get(key))) {
-      const secret = credentialsSecret && objectKey(namespaceOf(key), credentialsSecret);
-      if (!secret || objects.Secret.get(secret) !== undefined) continue;
-      reporter.tellProblem("MeshConfig", key, {
-        reason: HTTPFilterReasonDatabaseUnavailable,
-        field: `${databaseField(kind)}.credentialsSecret`,
-        message: `Secret ${secret} does not exist`,
-        subject: { kind: "Secret", key: secret, trouble: "missing" },
-      });
-    }
+/** Reports the Secrets of databases that are missing or lack an entry. `assumed` objects are stand-ins for other references. */
+export function tellDatabaseSecrets({ store }: Translated, reporter: Reporter, assumed: ReadonlySet<string>): void {
+  for (const key of store.objects.MeshConfig.keys()) {
+    const mesh = store.objects.MeshConfig.get(key);
+    for (const problem of mesh ? databaseSecretProblems(mesh, store) : [])
+      if (!assumed.has(`Secret ${problem.subject?.key}`)) reporter.tellProblem("MeshConfig", key, problem);
+  }
 }
 
 function keysConcernOf(text: string, policies: readonly Fetch[]): string | undefined {

@@ -1,6 +1,6 @@
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { parseExtensionName, type RequestFilter } from "../../core/ir/index.ts";
-import { cacheScriptName, contextOf, pickerHeaderFilter, respond } from "../../filters/index.ts";
+import { contextOf, finalScriptNames, pickerHeaderFilter, respond } from "../../filters/index.ts";
 import { buildRequestFilter } from "../../xds/index.ts";
 import { clusterTitle } from "./backends.ts";
 import { type Context, isVisible, nameOf, type Ref, refOf, sourceOf } from "./context.ts";
@@ -19,9 +19,9 @@ export type FilterSources = {
 const isAuxiliary = (name: string, source: RequestFilter | undefined): boolean =>
   name === "set_filter_state" && source?.filter.endsWith(name) !== true;
 
-/** All caches have the same script, so its context names the HTTPFilter. */
-function cacheOf(name: string | undefined, config: Any): Ref | undefined {
-  const key = name === cacheScriptName ? contextOf(config)["filter"] : undefined;
+/** All HTTPFilters of a form have the same final script, so its context names the HTTPFilter. */
+function ownerOfScript(config: Any, name = ""): Ref | undefined {
+  const key = finalScriptNames.includes(name) ? contextOf(config)["filter"] : undefined;
   return typeof key === "string" ? { kind: "HTTPFilter", key } : undefined;
 }
 
@@ -50,7 +50,7 @@ export function traceFilters(context: Context, filters: readonly RequestFilter[]
       const extension = parseExtensionName(event.name?.replace(/@.*/, "") ?? "");
       const ref =
         extension === undefined
-          ? (cacheOf(event.name, event.filter) ?? objectOf(filter))
+          ? (ownerOfScript(event.filter, event.name) ?? objectOf(filter))
           : { kind: "TrafficExtension", key: extension };
       if (!isVisible(context, ref))
         return addEvent(draft, {

@@ -188,16 +188,16 @@ type Told = Omit<Backend, "share"> & { readonly text: string };
 const isFailure = ({ status, details }: LocalResponse): boolean =>
   details === "cluster_not_found" || (details === "direct_response" && status >= 500);
 
-/** Undefined unless the response is the rule's `directResponse`. */
+/** Undefined unless the response is the one that an HTTPFilter of the rule states. */
 function toAnswer(scene: HttpScene, response: LocalResponse, { action, responseHeaders }: Route): Told | undefined {
   const isStated = action.kind === "respond" && action.status === response.status;
   if (!isStated || action.answer === undefined || response.details !== "direct_response") return undefined;
-  const { origin, body } = action.answer;
+  const { filter, origin, body } = action.answer;
   const type = responseHeaders?.set.find(({ name }) => name === "content-type")?.value ?? "text";
   const content = body === "" ? "no body" : `${Buffer.byteLength(body)} bytes of ${type}`;
   return {
     ...response,
-    text: `${statusText(scene, response)} with ${content}, by directResponse; no backend is asked`,
+    text: `${statusText(scene, response)} with ${content}, by ${filter}; no backend is asked`,
     ...sourceOf(scene.context, refOf(origin)),
   };
 }

@@ -1,7 +1,9 @@
 // Envoy rejects a route table whose database it cannot open, and takes an address in a damaged part for an unknown one, which a list of
 // denied countries lets through. So every node and record is read before any Envoy gets the file.
+import { readFile } from "node:fs/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { DatabaseKind } from "../../core/lib/index.ts";
+import type { CachedModule } from "../cache/module-cache.ts";
 import { ModuleFault } from "../fault.ts";
 import { Decoder, type Field, invalidDatabase, types } from "./decoder.ts";
 
@@ -24,6 +26,17 @@ const results: {
   },
   asn: { path: ["autonomous_system_number"], isValid: (_, { type }) => type === types.uint32 },
 };
+
+/** Each fetch checks its file several times, and a large database takes seconds. */
+const verified = new Set<string>();
+
+export async function expectDatabase(
+  { path, sha256 }: Pick<CachedModule, "path" | "sha256">,
+  kind: DatabaseKind,
+): Promise<void> {
+  if (!verified.has(`${kind} ${sha256}`)) await verifyDatabase(await readFile(path), kind);
+  verified.add(`${kind} ${sha256}`);
+}
 
 /** Throws a `ModuleFault` unless the file is a whole database of this kind. */
 export async function verifyDatabase(file: Buffer, kind: DatabaseKind): Promise<void> {

@@ -1,5 +1,5 @@
 import { type BackendFilters, type HeaderChange, isStandIn, type Route } from "../../core/ir/index.ts";
-import { buildDirectResponse, canBuild } from "../../filters/index.ts";
+import { buildAnswer, canBuild } from "../../filters/index.ts";
 import { corsFilter, type FilterConfigs, filtersOfRoute, type Layout } from "../filters/index.ts";
 import type { ProblemDetail } from "../resource.ts";
 import { buildOverrides } from "../traffic-extension/index.ts";
@@ -115,7 +115,7 @@ function buildAction(route: Route, ofShare: ShareConfigs): NonNullable<RouteInit
     case "redirect":
       return { case: "redirect", value: buildRedirect(action, match) };
     case "respond":
-      return { case: "directResponse", value: buildDirectResponse(action) };
+      return { case: "directResponse", value: buildAnswer(action) };
   }
 }
 

@@ -3,11 +3,11 @@ import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/rout
 import { type Route, type VirtualHost, virtualHostName } from "../../core/ir/index.ts";
 import { currentLayout, earlierLayout, type Layout, withoutUnusedSlots } from "../filters/index.ts";
 import { admitting } from "../mesh/index.ts";
-import { cacheOfHost, withCache } from "./cache.ts";
 import { variesByOrigin, varyByOrigin } from "./cors.ts";
 import { type Build, encodeResource, type ProblemDetail, type XdsProblem } from "../resource.ts";
 import { dotSegmentsCheck } from "./dot-segments.ts";
 import { withRoomForPages } from "./error-pages.ts";
+import { finalScriptsOfHost, withFinalScripts } from "./final-scripts.ts";
 import { reroutingMetadata } from "../traffic-extension/index.ts";
 import { entriesOf, filterHost } from "./listener-filters.ts";
 import { methodCaseRoutes } from "./method-case.ts";
@@ -35,7 +35,7 @@ export function buildVirtualHost(
 }
 
 function buildChecked(host: VirtualHost, name: string, route: Route, layout: Layout): readonly RouteInit[] {
-  const built = withCache(buildRoute(route, layout), route, host, layout);
+  const built = withFinalScripts(buildRoute(route, layout), route, host, layout);
   if (host.rerouting === undefined) return built;
   const filterMetadata = reroutingMetadata(host, name, route, layout.isEarlier);
   return filterMetadata ? built.map((each) => ({ ...each, metadata: { filterMetadata } })) : built;
@@ -56,7 +56,7 @@ function assemble(name: string, host: VirtualHost, ofRules: readonly RouteInit[]
     ...ofCallers,
     ...check.configs,
     ...withoutUnusedSlots(entriesOf(routes)),
-    ...cacheOfHost(host, layout),
+    ...finalScriptsOfHost(host, layout),
   };
   const init = { name, domains: [host.host], typedPerFilterConfig, ...ofReceiver };
   if (host.filters === undefined && host.rerouting !== "early")

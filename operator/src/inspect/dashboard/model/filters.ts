@@ -68,9 +68,10 @@ const describeReceiver = ({ policy, filters = [] }: BackendReceiver): readonly F
 /** The filters of a rule and of its backends, each once. */
 export function describeFilters(route: Route): readonly FilterUse[] {
   const forward = route.action.kind === "forward" ? route.action : undefined;
+  const answer = route.action.kind === "respond" && route.action.answer;
   const plain = {
     cors: route.cors,
-    directResponse: route.action.kind === "respond" && route.action.answer,
+    ...(answer && { [answer.filter]: answer }),
     rewrite: forward?.rewrite,
     mirror: forward?.mirrors[0],
     headers: route.requestHeaders ?? route.responseHeaders,

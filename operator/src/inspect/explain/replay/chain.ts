@@ -14,7 +14,7 @@ import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/
 import type { HttpFilter } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { FilterStateInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
 import { HttpRequestHeaderMatchInputSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/http_inputs_pb";
-import { apiKeyClient, cacheScriptName, knownReplays, withContextOf } from "../../../filters/index.ts";
+import { apiKeyClient, finalScriptNames, knownReplays, withContextOf } from "../../../filters/index.ts";
 import {
   backstopFilter,
   dotSegmentsFilter,
@@ -121,12 +121,12 @@ const filtersOfEntry = (entry: HttpFilter, run: ChainRun): Iterable<Filter> =>
         entry.configType.case === "configDiscovery" && !entry.disabled ? inStage(entry.name, run) : run,
       );
 
-/** Routes add the cache to a stage. Otherwise they only override modules there, whose effect is not known anyway. */
+/** Routes add final scripts to a stage. Otherwise they only override modules there, whose effect is not known anyway. */
 const inStage = (stage: string, run: ChainRun): ChainRun => ({
   ...run,
   levels: run.levels.map(({ typedPerFilterConfig: all }) => ({
     typedPerFilterConfig: Object.fromEntries(
-      [stage, cacheScriptName].flatMap((name) => (all[name] ? [[name, all[name]]] : [])),
+      [stage, ...finalScriptNames].flatMap((name) => (all[name] ? [[name, all[name]]] : [])),
     ),
   })),
 });
@@ -154,7 +154,7 @@ function* filtersOf({ name, typedConfig: own }: Filter, run: ChainRun): Generato
   if (inner !== undefined) for (const filter of inner) yield* filtersOf(filter, run);
   else if (holds(CompositeSchema, own)) yield* filtersOfSlot(perRoute, run).filter((each) => !isUnexplained(each.name));
   else if (filterNameOf(own) === "cors") yield* run.isForwarded ? [{ name, typedConfig: perRoute }] : [];
-  else if (perRoute !== undefined && name === cacheScriptName)
+  else if (perRoute !== undefined && finalScriptNames.includes(name))
     yield { name, typedConfig: withContextOf(own, perRoute) };
   else if (perRoute !== undefined && perRoute.typeUrl !== own.typeUrl)
     throw new CannotSay(`a per-route configuration of ${filterNameOf(own)}`);

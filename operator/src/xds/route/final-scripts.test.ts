@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import type { Route, VirtualHost } from "../../core/ir/index.ts";
+import { nodesConfiguration, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { currentLayout, earlierLayout } from "../filters/index.ts";
-import { cacheOfHost, withCache } from "./cache.ts";
+import { finalScriptsOfHost, withFinalScripts } from "./final-scripts.ts";
 import { buildRoute } from "./route.ts";
 
 const origin = { kind: "HTTPRoute", namespace: "shop", name: "app" } as const;
@@ -19,17 +19,23 @@ const cached: Route = {
   extensions: [{ filter: "cache", config: { sharesAfterLogin: false, version: "" }, origin }],
 };
 
-const withoutLimits: VirtualHost = { proxy: "shop/web", routeTable: "shop/web|80", host: "*", routes: [cached, plain] };
-const host: VirtualHost = { ...withoutLimits, cacheLimits: { maxBytes: 2, maxBodyBytes: 1 } };
+const host: VirtualHost = {
+  proxy: "shop/web",
+  routeTable: "shop/web|80",
+  host: "*",
+  routes: [cached, plain],
+  filterSettings: { cache: { maxBytes: 2, maxBodyBytes: 1 } },
+};
 
 function entriesOf(route: Route, of = host, layout = currentLayout(of)): readonly string[] {
-  const routes = withCache(buildRoute(route, layout), route, of, layout);
-  return [cacheOfHost(of, layout), ...routes.map(({ typedPerFilterConfig = {} }) => typedPerFilterConfig)].flatMap(
-    Object.keys,
-  );
+  const routes = withFinalScripts(buildRoute(route, layout), route, of, layout);
+  return [
+    finalScriptsOfHost(of, layout),
+    ...routes.map(({ typedPerFilterConfig = {} }) => typedPerFilterConfig),
+  ].flatMap(Object.keys);
 }
 
-describe("withCache()", () => {
+describe("withFinalScripts()", () => {
   it("configures only the last stage, and only for the route with a cache", () =>
     assert.deepEqual(
       [entriesOf(cached), entriesOf(plain)],
@@ -39,6 +45,6 @@ describe("withCache()", () => {
   it("gives the filter chain of an earlier release the route without it", () =>
     assert.deepEqual(entriesOf(cached, host, earlierLayout), entriesOf(plain, host, earlierLayout)));
 
-  it("does nothing on a host without limits, such as one of the mesh", () =>
-    assert.deepEqual(entriesOf(cached, withoutLimits), []));
+  it("does nothing on a host for which the filter has no script, as a cache in the mesh", () =>
+    assert.deepEqual(entriesOf(cached, { ...host, proxy: nodesConfiguration }), []));
 });

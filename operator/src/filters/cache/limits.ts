@@ -1,0 +1,27 @@
+import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
+import { parseQuantity } from "../../core/lib/index.ts";
+import type { ClassSettings, FormProblem } from "../kit/index.ts";
+
+/** For each worker thread of an Envoy: all its entries together, and the body of one. */
+export type CacheLimits = { readonly maxBytes: number; readonly maxBodyBytes: number };
+
+const mebibyte = 1024 ** 2;
+
+/** A quantity may be written as a number. */
+const sizeOf = (quantity: string | number): number => parseQuantity(String(quantity)) ?? 0;
+
+export function limitsIn({ cache }: MeshConfigSpec): ClassSettings<CacheLimits> {
+  const problems: FormProblem[] = [];
+  function bytesOf(field: "maxSize" | "maxResponseSize", byDefault: number, max: number, range: string): number {
+    const stated = cache?.[field];
+    const bytes = stated === undefined ? byDefault : sizeOf(stated);
+    if (stated === undefined || (bytes >= (field === "maxSize" ? mebibyte : 1024) && bytes <= max))
+      return Math.floor(bytes);
+    problems.push({ field: `cache.${field}`, message: `${stated} is not a size from ${range}; the default applies` });
+    return byDefault;
+  }
+  const maxBytes = bytesOf("maxSize", 32 * mebibyte, 1024 * mebibyte, "1Mi to 1Gi");
+  const half = maxBytes / 2;
+  const maxBodyBytes = bytesOf("maxResponseSize", Math.min(mebibyte, half), half, "1Ki to half of maxSize");
+  return { settings: { maxBytes, maxBodyBytes }, problems };
+}

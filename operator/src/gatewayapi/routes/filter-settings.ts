@@ -1,0 +1,12 @@
+import { filtersOfRoute, gatewayOf, type VirtualHost } from "../../core/ir/index.ts";
+import type { Table } from "../../core/lib/index.ts";
+import { filterSettingsIn, hasSettings } from "../../filters/index.ts";
+import type { ClassFilters } from "../views.ts";
+
+/** A host gets only the settings of its own filters, so that an edit of others leaves it alone. */
+export function withFilterSettings(host: VirtualHost, classFilters: Table<ClassFilters>): VirtualHost {
+  const filters = [...(host.filters ?? []), ...host.routes.flatMap(filtersOfRoute)].filter(hasSettings);
+  if (filters.length === 0) return host;
+  const settings = classFilters.get(gatewayOf(host.proxy))?.settings ?? filterSettingsIn().settings;
+  return { ...host, filterSettings: Object.fromEntries(filters.map(({ filter }) => [filter, settings[filter]])) };
+}

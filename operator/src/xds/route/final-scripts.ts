@@ -1,0 +1,72 @@
+// Adds the final scripts of filters to routes. A route's list of filters runs after what an entry of the chain contains.
+// So a list for the entry of the last stage of extensions runs after every guard, without a change of the chain.
+// docs/adr/0099-the-cache-is-a-script-before-the-router.md
+import { FilterChainConfigPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
+import { LuaPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
+import { listenerName, parseRouteTableKey, type Route, type VirtualHost } from "../../core/ir/index.ts";
+import { type Init, packAny } from "../../core/proto/index.ts";
+import { buildScript, finalScriptName, finalScriptsOf } from "../../filters/index.ts";
+import { type FilterConfigs, type Layout, stageName } from "../filters/index.ts";
+import type { RouteInit } from "./route-init.ts";
+
+type Scripts = ReturnType<typeof finalScriptsOf>;
+
+/** Filter chains of earlier releases get no scripts, since they may lack the entry that these run in. */
+const scriptsOf = (host: VirtualHost, layout: Layout): Scripts => (layout.isEarlier ? [] : finalScriptsOf(host));
+
+function listOf({ routeTable }: VirtualHost, scripts: Scripts): FilterConfigs {
+  if (scripts.length === 0) return {};
+  const { port, httpsListener } = parseRouteTableKey(routeTable);
+  const entry = stageName("last", listenerName(httpsListener === undefined ? "http" : "tls", port));
+  const filters = scripts.map(({ filter, source }) => ({
+    ...buildScript(filter, source),
+    name: finalScriptName(filter),
+  }));
+  return { [entry]: packAny(FilterChainConfigPerRouteSchema, { filterChain: { filters } }) };
+}
+
+const settingOf = (filter: string, setting: Init<typeof LuaPerRouteSchema>) =>
+  [finalScriptName(filter), packAny(LuaPerRouteSchema, setting)] as const;
+
+/**
+ * Puts the scripts, disabled, on a host whose requests can change their route. Envoy takes the list of filters from a
+ * request's first route, so a script must already be there for a later route to enable it.
+ */
+export function finalScriptsOfHost(host: VirtualHost, layout: Layout): FilterConfigs {
+  const scripts = layout.reroutes ? scriptsOf(host, layout) : [];
+  const disabled = scripts.map(({ filter }) => settingOf(filter, { override: { case: "disabled", value: true } }));
+  return { ...listOf(host, scripts), ...Object.fromEntries(disabled) };
+}
+
+/** Adds the scripts to those Envoy routes, built for `route`, whose backend gives them a context. */
+export function withFinalScripts(
+  built: readonly RouteInit[],
+  route: Route,
+  host: VirtualHost,
+  layout: Layout,
+): readonly RouteInit[] {
+  const scripts = scriptsOf(host, layout);
+  const { action } = route;
+  if (scripts.length === 0 || action.kind !== "forward") return built;
+  const configs = action.backends.map((backend): FilterConfigs => {
+    const used = scripts.flatMap((script) => {
+      const filterContext = script.contextOf(route, backend);
+      return filterContext ? { ...script, setting: settingOf(script.filter, { filterContext }) } : [];
+    });
+    return { ...(!layout.reroutes && listOf(host, used)), ...Object.fromEntries(used.map(({ setting }) => setting)) };
+  });
+  // Routes for upgrades and preflights have other clusters.
+  const adding = <T extends Pick<RouteInit, "typedPerFilterConfig">>(to: T, cluster: unknown, index: number): T =>
+    action.backends[index]?.cluster === cluster
+      ? { ...to, typedPerFilterConfig: { ...to.typedPerFilterConfig, ...configs[index] } }
+      : to;
+  return built.map((each) => {
+    if (each.action?.case !== "route") return each;
+    const { $typeName: _, ...forward } = each.action.value;
+    const to = forward.clusterSpecifier;
+    if (to?.case !== "weightedClusters") return adding(each, to?.value, 0);
+    const clusters = (to.value.clusters ?? []).map((share, index) => adding(share, share.name, index));
+    const clusterSpecifier = { case: to.case, value: { clusters } };
+    return { ...each, action: { case: "route", value: { ...forward, clusterSpecifier } } };
+  });
+}

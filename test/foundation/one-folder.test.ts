@@ -1,0 +1,50 @@
+// docs/adr/0041-a-filter-is-one-folder.md
+import assert from "node:assert/strict";
+import { filesOf, read } from "../docs/repository.ts";
+
+const base = "operator/src/";
+
+/** `import` writes HTTPFilters as any user does. */
+const leftOut = /\.test\.ts$|\/testing\/|\/commands\/import\//;
+
+/** By folder: how code can name the filter, and the files outside of that folder and `list.ts` that do, each with the reason. */
+const filters: Readonly<Record<string, readonly [RegExp, Readonly<Record<string, string>>]>> = {
+  "direct-response": [
+    // Envoy's action of a route has the same name.
+    /(?<!case(?::| ===| !==) ")\b[dD]irectResponse\b(?!: \{ status)|direct-response\//,
+    {},
+  ],
+  cache: [
+    /"cache"|form cache|spec\??\.cache\b|Cache(Limits|Policy|Settings)|\/cache\/(index|caching|context|limits)/,
+    {
+      "serve/envoy/envoy-binary.ts": "the folder of downloads",
+      "xds/extension/unavailable-filters.ts": "advises it in place of Envoy's filter",
+      "xds/provider-calls.ts": "Envoy's own cache, for the calls of logins",
+    },
+  ],
+  transform: [/["`]transform\b|http\.transform|TransformConfig|\/transform\//, {}],
+  "geo-ip": [
+    /\bgeoIP\b|\/geo-ip\//,
+    {
+      "commands/operator/proxies.ts": "the field of the MeshConfig, in a warning",
+      "gatewayapi/databases.ts": "reads that field",
+      "gatewayapi/status/databases.ts": "tells what a missing database means",
+      "xds/extension/unavailable-filters.ts": "advises it in place of Envoy's filter",
+    },
+  ],
+};
+
+describe("a filter is one folder", () => {
+  let sources: readonly (readonly [file: string, code: string])[];
+  before(() => {
+    sources = filesOf(`${base}*.ts`)
+      .filter((file) => !leftOut.test(file))
+      .map((file) => [file.slice(base.length), read(file).replaceAll(/^ *(\/\/|\/?\*).*/gm, "")]);
+  });
+
+  for (const [folder, [name, others]] of Object.entries(filters))
+    it(`so no other code knows ${folder}`, () => {
+      const naming = sources.filter(([file, code]) => !file.startsWith(`filters/${folder}/`) && name.test(code));
+      assert.deepEqual(naming.map(([file]) => file).toSorted(), ["filters/list.ts", ...Object.keys(others)].toSorted());
+    });
+});
