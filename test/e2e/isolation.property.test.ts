@@ -232,12 +232,13 @@ describe("random objects of another team", function () {
       ]);
       await untilAdmitted("staff", admitted);
       const about = `round ${round} of FUZZ_SEED=${seed}`;
-      for (const { kind, admitsAnn } of ofB) {
+      const probes = ofB.map(async ({ kind, admitsAnn }) => {
         if (admitsAnn) await untilAdmitted(kind, clientsOfB.ann);
         const refused = admitsAnn === false ? [clientsOfB.bob, clientsOfB.ann] : [clientsOfB.bob];
         for (const client of refused)
           assert.ok(!(await admits(kind, client)), `${kind} admits ${client.commonName}; ${about}`);
-      }
+      });
+      await Promise.all(probes);
       await untilAdmitted("staff", admitted);
       for (const client of [revoked, clientsOfB.ann, clientsOfB.bob])
         assert.ok(!(await admits("staff", client)), about);
