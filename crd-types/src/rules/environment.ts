@@ -35,7 +35,7 @@ const functions = [
 
 const matchers = new Map<string, Matcher>();
 
-/** Patterns are compiled once and match in linear time. */
+/** The matcher for a pattern. Each is compiled once, and matches in linear time. */
 function matcherOf(pattern: string): Matcher {
   const known = matchers.get(pattern);
   if (known !== undefined) return known;

@@ -8,7 +8,7 @@ export type Pin = {
   readonly name: string;
   readonly version: string;
   readonly archive: Archive;
-  /** Within the archive. */
+  /** The path of the file within the archive. */
   readonly path: string;
   readonly sha256: string;
 };

@@ -36,6 +36,7 @@ const annotationsOf = ({ podAnnotations, service, serviceAccount }: Proxy) =>
     "serviceAccount.annotations": serviceAccount?.annotations,
   });
 
+// Kubernetes' rule for the names in labels, for messages:
 // https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/#syntax-and-character-set
 const nameRule = "at most 63 letters, digits, -, _ and ., with a letter or digit at both ends";
 
@@ -53,7 +54,10 @@ function metadataProblems(proxy: Proxy): readonly Problem[] {
   ];
 }
 
-/** A mount below the folder for temporary files hides nothing. The others are read-only, so they can take none. */
+/**
+ * Reports mounts that collide with Envoy's own folders. A mount below the folder for temporary files is fine. The other
+ * folders are read-only, so nothing can be mounted below them.
+ */
 const mountProblems = ({ volumeMounts = [] }: Proxy): readonly Problem[] =>
   volumeMounts.flatMap(({ mountPath }, index) =>
     Object.values(ownFolders)

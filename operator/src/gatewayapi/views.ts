@@ -87,7 +87,7 @@ export type ListenerGroup = Pick<GatewayView, "proxy" | "namespace" | "listeners
 
 export type ListenerView = {
   readonly name: string;
-  /** Unique within the Gateway, although ListenerSets may reuse names. */
+  /** An id that is unique within the Gateway, although ListenerSets may reuse names. */
   readonly id: string;
   readonly port: number;
   /** The value from the spec, even if it is unsupported. */
@@ -165,16 +165,16 @@ export type AttachedListener = {
 
 /** The results of Gateway translation that route translation needs. */
 export type GatewaySide = {
-  /** By class name. */
+  /** Keyed by class name. */
   readonly classes: Table<ClassView>;
   readonly classFilters: Table<ClassFilters, GatewayKey>;
   readonly gateways: Table<GatewayView, GatewayKey>;
-  /** By `parentKey`. */
+  /** Keyed by `parentKey`. */
   readonly listenerGroups: Table<ListenerGroup>;
   /** The certificate that a Gateway presents to backends: its name in the IR's `secrets` table. */
   readonly clientCertificates: Table<string, GatewayKey>;
   readonly clientSettings: Table<ClientSettings, GatewayKey>;
-  /** By `routeKey`. */
+  /** Keyed by `routeKey`. */
   readonly attachments: Table<AttachmentView>;
   /**
    * Hosts that listeners state, by `virtualHostKey`; the members are `parentKey`s. Such a virtual host exists even
@@ -182,9 +182,9 @@ export type GatewaySide = {
    */
   readonly reservedHosts: Table<ReadonlySet<string>>;
   /**
-   * Hosts that other HTTPS listeners of the port own, by `virtualHostKey` in the table of a listener that does not; the members are
-   * unspecified. A request for one came over the wrong connection: the virtual host answers 421, so that the client opens another.
-   * https://gateway-api.sigs.k8s.io/geps/gep-3567/
+   * The hosts that other HTTPS listeners of a port own, keyed by `virtualHostKey` in the route table of a listener that
+   * does not own them. Only the keys matter. A request for such a host came over the wrong connection, so it is
+   * answered 421, and the client opens another. https://gateway-api.sigs.k8s.io/geps/gep-3567/
    */
   readonly misdirectedHosts: Table<ReadonlySet<string>>;
 };
@@ -271,7 +271,7 @@ export type ClassFilters = {
   readonly luaNamespaces?: readonly string[];
   /** By the name of the filter. Undefined: the defaults. */
   readonly settings?: Readonly<Record<string, unknown>>;
-  /** Set if the class names any. */
+  /** The kinds of GeoIP databases that the class names, if any. */
   readonly databases?: readonly DatabaseKind[];
   /** Set for the Envoys of the mesh, which cannot get databases. */
   readonly isOfNodes?: true;
@@ -285,7 +285,7 @@ export type FilterNeed = {
   readonly key: string;
   /** The databases that the class must name. Never empty. */
   readonly databases?: readonly DatabaseKind[];
-  /** It needs nothing else. */
+  /** Set if every class allows the filter itself. */
   readonly isAlwaysAllowed?: true;
 };
 
@@ -322,13 +322,13 @@ export type FilterView =
 /** A provider whose keys an HTTPFilter needs. The order lacks the servers of its backend. */
 export type ProviderUse = {
   readonly field: string;
-  /** Its name in a filter that has several. */
+  /** The provider's name, in a filter that has several providers. */
   readonly name?: string | undefined;
   readonly order: ProviderOrder;
   readonly backend?: { readonly key: string; readonly cluster: Cluster };
   /** Where Envoy itself fetches the keys while no operator answers: at `backend`, or else at the host of the URL. */
   readonly fallback?: { readonly key: string; readonly cluster: Cluster; readonly url: string };
-  /** Why Envoy may not do that. */
+  /** Why Envoy may not fetch the keys itself, if there is no `fallback`. */
   readonly noFallback?: string;
 };
 

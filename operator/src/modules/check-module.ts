@@ -8,7 +8,7 @@ import { builtFor, closeRange, fromAbi, claimProblem, parseEnvoyVersion, type Ve
 export type ModuleFile = {
   readonly path: string;
   readonly sha256: string;
-  /** Its metadata from outside the file. */
+  /** The version of Envoy that the module's metadata claims, outside of the file itself. */
   readonly claim: VersionClaim | undefined;
 };
 
@@ -65,7 +65,10 @@ async function checkNative(
 
 const wasmMark = Buffer.from("0061736d01000000", "hex");
 
-/** https://webassembly.github.io/spec/core/binary/modules.html#binary-module */
+/**
+ * Throws unless the file starts as a wasm module does:
+ * https://webassembly.github.io/spec/core/binary/modules.html#binary-module
+ */
 export async function expectWasm(path: string): Promise<void> {
   const file = await open(path);
   try {

@@ -27,7 +27,7 @@ export type ProxyResource = Encoded & {
   readonly name: string;
 };
 
-/** Something that Envoy would reject, and the fallback. */
+/** Something that Envoy would reject, and what is served in its place. */
 export type XdsProblem = {
   readonly type: ResourceType;
   /** The name of the affected resource. */

@@ -16,8 +16,8 @@ export const agentSocket = `${agentMount.mountPath}/xds.sock`;
 const metricsPort = ownPorts.agentMetrics;
 
 /**
- * The agent has no probes. Envoy keeps serving without it, and Envoy does not become ready before the agent has passed
- * on a configuration.
+ * The container of the agent. It needs no probes: Envoy keeps serving without it, and does not become ready before the
+ * agent has passed on a configuration.
  */
 export const agentContainer = (
   { image, adsName, adsHost, adsPort }: AgentSettings,

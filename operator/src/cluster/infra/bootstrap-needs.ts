@@ -49,7 +49,10 @@ const heapShare = 0.85;
  */
 export const containerMemory = { runtimeKey: "gatewright.container_memory_bytes", heapShare } as const;
 
-/** Without a memory limit the heap may grow to twice the request, to leave room for bursts. */
+/**
+ * The limit of Envoy's heap: a share of its memory limit. Without such a limit, the heap may grow to twice the memory
+ * request, to leave room for bursts.
+ */
 function maxHeapBytes({ resources }: Proxy["deployment"]): number {
   const limit = parseQuantity(resources?.limits?.["memory"] ?? "") ?? 0;
   if (limit > 0) return Math.floor(limit * heapShare);

@@ -21,7 +21,7 @@ import { needsRoot, securityOf } from "./security.ts";
 /** The image has no shell and runs as a non-root user. CRI-O rejects names without a registry. */
 export const defaultImage = "docker.io/envoyproxy/envoy:distroless-v1.40.2";
 
-/** Enough for 1,000 routes and 5,000 connections: docs/reference/proxies.md. */
+/** The default requests of Envoy, enough for 1,000 routes and 5,000 connections: docs/reference/proxies.md. */
 const defaultRequests: Readonly<Record<string, string>> = { cpu: "100m", memory: "256Mi" };
 const defaultConcurrency = 2;
 
@@ -31,14 +31,17 @@ const minDrainSeconds = 30;
 /** Time for Envoy to exit after draining. */
 const graceSeconds = 10;
 
-/** A change of it replaces all pods, so only ports of nodes may depend on listeners. */
+/**
+ * The template of Envoy's pods. Any change of it replaces all pods, so it depends on the listeners only where they need
+ * ports of nodes.
+ */
 export const podTemplate = (proxy: Proxy, settings: InfraSettings): PodTemplateSpec => ({
   metadata: { labels: labelsOf(proxy, proxy.deployment.podLabels), annotations: podAnnotations(proxy, settings) },
   spec: podSpec(proxy, settings),
 });
 
 const podAnnotations = (proxy: Proxy, { files, agent }: InfraSettings) => ({
-  // Otherwise an `emptyDir` keeps Cluster Autoscaler from removing the node.
+  // Without this annotation, an `emptyDir` keeps Cluster Autoscaler from removing the node.
   "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes": [
     "work",
     ...(agent ? [agentMount.name] : []),
@@ -80,7 +83,9 @@ export function podSpec(proxy: Proxy, settings: PodSettings): PodSpec {
     ...(imagePullSecrets.length > 0 && { imagePullSecrets: imagePullSecrets.map((secret) => ({ name: secret })) }),
     terminationGracePeriodSeconds: (drain?.seconds ?? 0) + graceSeconds,
     securityContext: security.pod,
-    // A container's first process ignores its own SIGABRT, and ends with SIGSEGV instead. But code in Envoy must not see a sidecar's files.
+    // A container's first process ignores its own SIGABRT, and ends with SIGSEGV instead. In a shared namespace, Envoy
+    // is not the first process. Pods with sidecars do without this, because code in Envoy could then read a sidecar's
+    // files.
     ...(settings.agent === undefined && sidecars.length === 0 && { shareProcessNamespace: true }),
     ...(initContainers.length > 0 && { initContainers }),
     containers: [{ ...envoy(proxy, settings), image, securityContext: security.envoy }],
@@ -125,7 +130,7 @@ function envoy(proxy: Proxy, { agent }: PodSettings): Container {
     env: [
       field("POD_NAME", "metadata.name"),
       field("POD_NAMESPACE", "metadata.namespace"),
-      // Without a limit it is the node's memory.
+      // If the container has no limit, this gives the node's memory.
       { name: "GATEWRIGHT_MEMORY_LIMIT", valueFrom: { resourceFieldRef: { resource: "limits.memory" } } },
       // Started as root, the entrypoint of Envoy's other images would try to change to another user.
       ...Object.entries({ ...(needsRoot(proxy) && { ENVOY_UID: "0" }), ...deployment.env }).map(([name, value]) => ({
@@ -154,7 +159,7 @@ function envoy(proxy: Proxy, { agent }: PodSettings): Container {
   };
 }
 
-/** Envoy merges it into its bootstrap configuration. */
+/** A piece of bootstrap configuration with the container's memory limit, which Envoy merges into its own. */
 const memoryLimitLayer = (bytes: string): string =>
   JSON.stringify({
     layered_runtime: { layers: [{ name: "container", static_layer: { [containerMemory.runtimeKey]: bytes } }] },

@@ -5,7 +5,7 @@ import { defaultImage } from "./pod.ts";
 import { imageUser, unprivileged } from "./security.ts";
 
 export type TrialPod = {
-  /** Has the bootstrap, and the certificate for the download. */
+  /** The Secret with the bootstrap, and the certificate for the download. */
   readonly secretName: string;
   readonly sha256: string;
   readonly architecture: string;
@@ -47,7 +47,8 @@ export function trialPodSpec({ secretName, sha256, architecture, operator, envoy
     terminationGracePeriodSeconds: 0,
     automountServiceAccountToken: false,
     enableServiceLinks: false,
-    // For the true signal of a crash, as in `podSpec`. The download has ended before Envoy starts.
+    // Lets the kubelet report the true signal of a crash, as in `podSpec`. Envoy cannot see the download's files this
+    // way, because that container has ended before Envoy starts.
     shareProcessNamespace: true,
     nodeSelector: { "kubernetes.io/arch": architecture },
     tolerations,

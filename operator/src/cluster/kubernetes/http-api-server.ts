@@ -241,7 +241,10 @@ function parseBody(text: string, parse: ApiRequest["parse"] = JSON.parse): unkno
   }
 }
 
-/** A number of seconds or a date: https://www.rfc-editor.org/rfc/rfc9110#field.retry-after */
+/**
+ * Reads a `Retry-After` header, which is a number of seconds or a date:
+ * https://www.rfc-editor.org/rfc/rfc9110#field.retry-after
+ */
 function parseRetryAfter(value: string | undefined): number | undefined {
   if (value === undefined) return undefined;
   const ms = /^\d+$/.test(value) ? Number(value) * 1_000 : Date.parse(value) - Date.now();

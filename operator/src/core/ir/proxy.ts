@@ -30,7 +30,7 @@ export type Proxy = {
 export type ProxyPort = {
   readonly port: number;
   readonly protocol: "TCP" | "UDP";
-  /** No listener names this UDP port: it accompanies the TCP port of an HTTPS listener. */
+  /** Set for a UDP port that no listener names, and that serves HTTP/3 beside the TCP port of an HTTPS listener. */
   readonly isForHttp3?: true;
 };
 
@@ -88,9 +88,9 @@ export type ProxyDeployment = {
     readonly labels?: Readonly<Record<string, string>>;
     readonly annotations?: Readonly<Record<string, string>>;
   };
-  /** As in a pod, with any source. */
+  /** Volumes as in a pod's spec. They may have any source, but only `emptyDir` matters to us. */
   readonly volumes?: readonly { readonly name: string; readonly emptyDir?: object }[];
-  /** Those of Envoy. */
+  /** The mounts of Envoy's container. */
   readonly volumeMounts?: readonly VolumeMount[];
   readonly initContainers?: readonly FurtherContainer[];
   readonly sidecars?: readonly FurtherContainer[];
@@ -129,7 +129,7 @@ type VolumeMount = { readonly name: string; readonly mountPath: string };
 
 type Quantities = Readonly<Record<string, string | number>>;
 
-/** A container as in a pod. It keeps the further fields that it has. */
+/** A container as in a pod's spec. The type lists only the fields that we read; the others are passed on. */
 export type FurtherContainer = {
   readonly name: string;
   readonly image: string;

@@ -13,23 +13,25 @@ export type RouteAction =
       readonly answer?: { readonly filter: string; readonly origin: Origin; readonly body: string };
     };
 
-/** It answers in place of a rule, and runs none of its filters. */
+/** Whether the action answers in place of a rule, without running any of the rule's filters. */
 export const isStandIn = (action: RouteAction): boolean => action.kind === "respond" && action.answer === undefined;
 
-/** It answers every request with an error. */
+/** Whether the action answers every request with an error. */
 export const isClosed = (action: RouteAction): boolean => action.kind === "respond" && action.status >= 400;
 
 export type ForwardAction = {
   readonly kind: "forward";
   /** Never empty. Weights are > 0, except for a backend that only keeps the sessions that it has. */
   readonly backends: readonly WeightedBackend[];
-  /** Share of the requests answered 500, or `status`, since some backends are invalid: `weight` of `total`. */
+  /**
+   * Set if some backends are invalid: their share of the requests (`weight` of `total`) is answered 500, or `status`.
+   */
   readonly failing?: { readonly weight: number; readonly total: number; readonly status?: number };
   readonly rewrite?: Rewrite;
   readonly mirrors: readonly Mirror[];
-  /** Covers the whole request. 0 and undefined disable it, because the Gateway API has no default. */
+  /** The timeout of the whole request. 0 and undefined disable it, because the Gateway API has no default. */
   readonly requestTimeoutMs?: number;
-  /** Covers one attempt, until its response is complete. 0 disables it. */
+  /** The timeout of one attempt, until its response is complete. 0 disables it. */
   readonly backendTimeoutMs?: number;
   /** Limits silence in both directions. 0 disables it; undefined uses the listener's. */
   readonly idleTimeoutMs?: number;
@@ -52,15 +54,24 @@ export type WeightedBackend = {
   readonly receiver?: BackendReceiver;
 };
 
-/** The node of an enrolled backend's pod, which checks the caller and runs the filters of the Service. */
+/**
+ * The receiving side of a backend with mTLS: the Envoy on the pod's node, which checks the caller and runs the
+ * Service's filters.
+ */
 export type BackendReceiver = {
   /** The key of the ServicePolicy. */
   readonly policy: string;
-  /** By the keys of their HTTPFilters. Undefined for a ServiceImport: only the clusters that export it know them. */
+  /**
+   * The filters that the receiver runs, with the keys of their HTTPFilters. Undefined for a ServiceImport: only the
+   * clusters that export it know them.
+   */
   readonly filters?: readonly { readonly key: string; readonly isGuard: boolean }[];
 };
 
-/** Whether a request may meet guards after it has left the proxy. A standby may have more than its primary. */
+/**
+ * Whether a request may still meet guards after it has left this proxy, at the receiver. With standbys we assume so,
+ * since a standby may have more guards than its primary.
+ */
 export const isGuardedLater = ({ receiver, members }: WeightedBackend): boolean =>
   receiver !== undefined && (members !== undefined || (receiver.filters?.some(({ isGuard }) => isGuard) ?? true));
 

@@ -17,7 +17,7 @@ export type RouteTable = {
   readonly name: string;
   /** Where its responses say that HTTP/3 is served: `:443`, or with another host. */
   readonly http3Authority?: string;
-  /** As in `Tracing`. */
+  /** The attributes of spans that each route must set: see `Tracing`. */
   readonly routeAttributes?: readonly string[];
 };
 
@@ -31,13 +31,16 @@ export type VirtualHost = {
   readonly routes: readonly Route[];
   /** The listener's filters, which run in this order before route selection. Never empty. */
   readonly filters?: readonly RequestFilter[];
-  /** Its listener has TrafficExtensions, which may select another route. `early`: some run before the filters of rules. */
+  /**
+   * Set if the host's listener has TrafficExtensions, which may select another route. `early` means that some of them
+   * run before the filters of rules.
+   */
   readonly rerouting?: "early" | "late";
   /** The dynamic modules that its routes override. Never empty. */
   readonly modules?: readonly Pick<ModuleOverride, "extension" | "builds">[];
   /** What the class sets for those of its filters that have settings there, by their names. Never empty. */
   readonly filterSettings?: Readonly<Record<string, unknown>>;
-  /** Set for the host of a receiver. Others get 403. */
+  /** Set for a host that receives mTLS: the callers that it admits. Others get 403. */
   readonly callers?: AdmittedCallers;
 };
 
@@ -61,7 +64,7 @@ export type Route = {
 /** The filter of an HTTPFilter. */
 export type RouteExtension = RequestFilter & { readonly origin: Origin };
 
-/** Those of the rule and of all its backends. */
+/** The filters of a rule and of all its backends. */
 export const filtersOfRoute = ({ filters = [], extensions, action }: Route): readonly RequestFilter[] => [
   ...filters,
   ...extensions,
@@ -70,7 +73,7 @@ export const filtersOfRoute = ({ filters = [], extensions, action }: Route): rea
   ),
 ];
 
-/** Those that the requests to one backend pass, in order. */
+/** The filters that the requests to one backend pass, in order. */
 export const filtersOnWay = (
   host: VirtualHost,
   { filters = [], extensions }: Route,

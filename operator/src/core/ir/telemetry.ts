@@ -14,7 +14,7 @@ export type Collector = Server & { readonly headers: readonly { readonly name: s
 export type AccessLog = {
   /** A file's path, or `stdout`. */
   readonly path: string;
-  /** Gets the lines in place of `path`. */
+  /** The collector that gets the log's lines. With one, nothing is written to `path`. */
   readonly collector?: Collector;
   /** The `service.name` of the lines that the collector gets. */
   readonly serviceName?: string;

@@ -15,7 +15,10 @@ export const builtInFields = [
 export const builtInFieldsOf = (spec: HTTPFilterSpec): readonly string[] =>
   builtInFields.filter((field) => fieldOf(spec, field) !== undefined);
 
-/** The field of a problem is relative to the spec. Undefined: the spec has another form. */
+/**
+ * Translates the forms that are settings of a rule rather than filters. Returns undefined if the spec has another form.
+ * The field of a problem is relative to the spec.
+ */
 export function translateBuiltIn(spec: HTTPFilterSpec, values: ValueReader): RuleSetting | FormProblem | undefined {
   for (const filter of answeringFilters) {
     const answer = filter.answerIn?.(spec, values);

@@ -12,7 +12,7 @@ import { describeClass } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import type { ClassFilters, ClassView, FilterNeed, FilterView } from "../views.ts";
 
-/** `root` is the operator's namespace. */
+/** What a class allows of filters, and their order. `root` is the operator's namespace. */
 export function classFiltersOf(className: string, mesh: ClassView["mesh"], root?: string): ClassFilters {
   const { extensionFilters: { allowed, order } = {}, rootNamespace = root, trafficExtensions } = mesh?.spec ?? {};
   const luaNamespaces = [rootNamespace ?? [], trafficExtensions?.luaNamespaces ?? []].flat();
@@ -27,7 +27,7 @@ export function classFiltersOf(className: string, mesh: ClassView["mesh"], root?
   };
 }
 
-/** By Gateway key. */
+/** What each Gateway's class allows of filters, by the Gateway's key. */
 export const createClassFilters = (
   graph: Graph,
   own: Table<Gateway>,

@@ -20,7 +20,10 @@ export type Form =
       readonly kind: "form";
       readonly spec: ExtensionSpec;
       readonly scope: "route" | "chain";
-      /** Typed forms cannot express anything unsafe, so the allow-list does not apply to them. */
+      /**
+       * Whether the filter has a typed form. These cannot express anything unsafe, so the allow-list does not apply to
+       * them.
+       */
       readonly typed: boolean;
       /** Maps a path in `spec` to the field that the user wrote. */
       readonly authorsPath: (path: string) => string;
@@ -44,7 +47,7 @@ const problem = (field: string, message: string): Form => ({ kind: "problem", fi
 export const backendOf = (ref: TargetRef, namespace: string): string | undefined =>
   targetedBackend(ref.group === "core" ? { ...ref, group: "" } : ref, namespace);
 
-/** Undefined for an unknown scope, which a file may contain. */
+/** The scope of an HTTPFilter. Undefined for an unknown one, which a file may contain. */
 export const scopeOf = ({ scope = "route" }: HTTPFilterSpec): "route" | "chain" | undefined => scopes.get(scope);
 
 /** The filter that it configures, valid or not, or the name of its setting. */

@@ -30,7 +30,7 @@ export type ProxySources = {
   readonly parameters: Table<GatewayParameters>;
   readonly clientSettings: Table<ClientSettings>;
   readonly gateways: Table<GatewayView>;
-  /** By Gateway key, those of its ListenerSets included. */
+  /** Keyed by Gateway key, those of its ListenerSets included. */
   readonly ports: Table<readonly ProxyPort[]>;
 };
 
@@ -92,7 +92,7 @@ export function createListenerNeeds(
   listeners: Table<Listener>,
   certificates: Table<CertificateView>,
   clientCertificates: Table<string>,
-  /** `createBackendSecretUses`. */
+  /** The table from `createBackendSecretUses`. */
   ofBackends: Table<string> = graph.source("noBackendSecretUses"),
 ): ListenerNeeds {
   const certificatesOf = ({ filterChains }: Listener) => filterChains.flatMap(({ tls }) => tls?.certificates ?? []);
@@ -123,8 +123,8 @@ export function createListenerNeeds(
 }
 
 /**
- * For each proxy that uses a cluster with a client certificate of its own, the proxy's use of that certificate. Only
- * these proxies get its key.
+ * Records which proxies use a cluster that has a client certificate of its own. Only these proxies get that
+ * certificate's key.
  */
 export const createBackendSecretUses = (graph: Graph, uses: Table<unknown>, clusters: Table<Cluster>): Table<string> =>
   graph.derive<string>("secretsOfClusterUses", {

@@ -54,9 +54,9 @@ type Payload = Exclude<keyof HTTPRouteFilter, "type">;
 type TypeRow = {
   readonly payload: Payload;
   readonly isRepeatable?: true;
-  /** Envoy can apply this type of filter to a single backend too. */
+  /** Set if Envoy can apply this type of filter to a single backend too. */
   readonly isForBackends?: true;
-  /** It applies to requests that are forwarded to a backend. */
+  /** Set if this type of filter applies only to requests that are forwarded to a backend. */
   readonly isForwarding?: true;
 };
 
@@ -130,7 +130,7 @@ function checkBesideAnswer(filters: readonly HTTPRouteFilter[], field: string, d
   if (path?.kind === "regex") remark(field, "pathRewrite");
 }
 
-/** A filter must set the field for its type and no other. */
+/** Whether a filter sets the field for its type and no other. Reports it if not. */
 function isWellFormed(filter: HTTPRouteFilter, at: string, report: RuleReport): boolean {
   const { type } = filter;
   if (!Object.hasOwn(types, type)) {
@@ -216,7 +216,10 @@ function extend(
   draft.extensions.push(countedFor(`${context.rule} ${at}`, extension));
 }
 
-/** Servers are asked before extensions run. A rate limit that is written before a login stays before it, and so counts failed attempts. */
+/**
+ * Adds a login that asks a server. Such logins run before the rule's other HTTPFilters, but a rate limit that is
+ * written before one stays before it, and so counts failed attempts.
+ */
 function askServer(draft: Draft, login: RequestFilter): void {
   draft.requests.push(...draft.extensions.filter((each) => isRateLimit(traitsOf(each))), login);
   draft.extensions = draft.extensions.filter((each) => !isRateLimit(traitsOf(each)));
@@ -258,7 +261,7 @@ function setPath(draft: Draft, path: PathChange, field: string, report: RuleRepo
 
 const pathChangedTwice = "the path is changed twice: by pathRewrite and by another filter";
 
-/** Beside RequestRedirect, `pathRewrite` makes the path of `Location`. */
+/** Moves a `pathRewrite` into the rule's RequestRedirect, if it has one, where it sets the path of `Location`. */
 function withRedirectPath(draft: Draft, field: string, report: RuleReport): Filters {
   const { redirect, path } = draft;
   if (redirect === undefined || path?.kind !== "regex") return draft;
@@ -274,7 +277,7 @@ function applyToBackend(filter: HTTPRouteFilter, at: string, draft: Draft, conte
   else report.refuse(at, `${filter.type} is supported on rules, not on backends`);
 }
 
-/** Header modifiers and URLRewrite, which work on both levels. */
+/** Translates header modifiers and URLRewrite, which work both on a rule and on a backendRef. */
 function rewrite(filter: HTTPRouteFilter, at: string, draft: Draft, { report, matches }: FilterContext): void {
   const { requestHeaderModifier, responseHeaderModifier, urlRewrite } = filter;
   if (requestHeaderModifier !== undefined) {

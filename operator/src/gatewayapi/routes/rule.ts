@@ -36,7 +36,7 @@ const matchAll: HTTPRouteMatch = {};
 const matchesOf = ({ matches = [] }: HTTPRouteRule): readonly HTTPRouteMatch[] =>
   matches.length === 0 ? [matchAll] : matches;
 
-/** An invalid rule, or one with a missing filter, must not let requests pass: it answers 500. */
+/** Translates a rule. An invalid one, or one with a missing filter, must not let requests pass, so it answers 500. */
 export function translateRule(
   rule: HTTPRouteRule,
   place: RulePlace,

@@ -46,7 +46,7 @@ export function createVirtualHosts(
     | "reservedHosts"
   > & {
     readonly serviceFilters: Table<ServiceFilters>;
-    /** By the key of a route table. */
+    /** Keyed by the key of a route table. */
     readonly receivedRules?: Table<ReceivedRule>;
   },
   live: Table<unknown>,

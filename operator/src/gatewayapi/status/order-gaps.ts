@@ -1,4 +1,5 @@
-// Valid filters that cannot do their job at their place in the order: docs/adr/0077-guards-get-what-they-decide-by.md
+// Reports valid filters that cannot do their job at their place in the order:
+// docs/adr/0077-guards-get-what-they-decide-by.md
 import { HTTPFilterReasonClaimsUnknown } from "@gatewright/crd-types/config/v1";
 import {
   filtersOfRoute,
@@ -27,7 +28,10 @@ import { routeKey } from "../route-objects.ts";
 import { lacksClaims, settlesClaims } from "../routes/index.ts";
 import type { RulesView } from "../views.ts";
 
-/** `filter` is the key of the HTTPFilter. Of its gaps of one `kind`, its status names only the first. */
+/**
+ * A problem that the HTTPFilter with the key `filter` has because of its place in the order. Its status names only the
+ * first of each `kind`.
+ */
 type Gap = { readonly filter: string; readonly kind: string; readonly problem: Problem };
 
 const keyOfOrigin = ({ namespace, name }: Origin): string => objectKey(namespace, name);
@@ -148,7 +152,7 @@ function* missingInput(filter: RequestFilter, position: Position, { origin }: Ro
   if (!restrictsAccess(traits) || !decidesItself || traits.authenticates) return;
   const setBy = (filters: readonly RequestFilter[]) =>
     filters.filter(authenticates).flatMap((login) => headersOf(login)?.writes ?? []);
-  // `check` reports the order within a rule.
+  // Within a rule, `check` already reports a wrong order, so later filters of the same list count only for a listener.
   const late = setBy([...(isOfListener ? list.slice(index + 1) : []), ...later]);
   const early = late.length === 0 ? [] : setBy([...earlier, ...list.slice(0, index)]);
   const header = late.find((name) => !early.includes(name) && headersOf(filter)?.reads(name));

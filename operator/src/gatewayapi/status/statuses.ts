@@ -67,7 +67,7 @@ export type StatusSources = PolicySources &
     readonly listenerSets: Table<ListenerSetView>;
     readonly proxies: Table<Proxy>;
     readonly listeners: Table<Listener>;
-    /** By the key of a route table. */
+    /** Keyed by the key of a route table. */
     readonly http3: Table<Http3View>;
     readonly mesh: Table<MeshView>;
     readonly xmeshes: Table<XMeshView>;
@@ -90,7 +90,7 @@ export type StatusSources = PolicySources &
 
 export const statusKey = (kind: DesiredStatus["kind"], key: string): string => `${kind} ${key}`;
 
-/** Those of backends are added by their list. */
+/** The tables of statuses, by kind. Those for backends are missing here, and are added from the list of their kinds. */
 type StatusTables = { readonly [K in Exclude<DesiredStatus["kind"], ReportedBackendKind>]: Table<DesiredStatus> };
 
 /** The statuses that we want, of all kinds, by `statusKey`. */
@@ -441,7 +441,7 @@ function createMeshConfigStatuses(
   );
   function telemetryProblems(name: string) {
     const all = [...(affected.get(name) ?? [])].toSorted().flatMap((key) => telemetry.get(key)?.problems ?? []);
-    // Each Gateway of a class has the same ones.
+    // These problems are the same at each Gateway of a class.
     const own = all.flatMap(({ object, problem }) => (object === name ? problem : []));
     return [...Map.groupBy(own, ({ field }) => field).values()].flatMap((same) => same.slice(0, 1));
   }

@@ -161,7 +161,7 @@ function tellPolicies({ tlsPolicies }: Translated, { reporter }: ConditionOption
   }
 }
 
-/** Routes and policies are reported from their translation instead. */
+/** Reports the problems in statuses, except those of routes and policies, which are reported from their translation. */
 function tellStatuses({ statuses, filters, store }: Translated, options: ConditionOptions): void {
   // The rules that refer to the filter already report that it is not allowed.
   const isToldElsewhere = (key: string, { subject }: Problem) =>

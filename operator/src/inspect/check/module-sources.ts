@@ -7,7 +7,10 @@ import type { Translated } from "./translate.ts";
 type Source = { readonly url?: string; readonly sha256?: string };
 type Fetch = NonNullable<NonNullable<MeshConfigSpec["modules"]>["fetch"]>;
 
-/** No public CA issues certificates for these names and addresses, and these ports rarely have TLS. */
+/**
+ * Matches hosts that probably have no TLS: no public CA issues certificates for such names and addresses, and these
+ * ports rarely have it.
+ */
 const likelyPlain = /^([^.]+|[\d.]+|.*\.(svc|local|internal|lan|localhost|test))(:\d+)?$|:(80|5000)$/;
 
 /** Warns of code, databases or keys that seem to come over plain HTTP, which no MeshConfig in the files allows. */

@@ -15,7 +15,7 @@ export type FilterSources = {
   readonly tell: (draft: Draft, event: Event) => void;
 };
 
-/** Gatewright adds it in support of other filters. */
+/** Whether Gatewright has added a filter only in support of others. */
 const isAuxiliary = (name: string, source: RequestFilter | undefined): boolean =>
   name === "set_filter_state" && source?.filter.endsWith(name) !== true;
 

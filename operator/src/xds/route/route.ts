@@ -70,8 +70,8 @@ export function buildRoute(route: Route, layout: Layout): readonly RouteInit[] {
 }
 
 /**
- * A route that cannot be served as specified answers 500 instead of falling through. Undefined if even its match is
- * invalid for Envoy.
+ * Builds a route that answers 500 in place of one that cannot be served, so that its requests do not fall through.
+ * Undefined if even its match is invalid for Envoy.
  */
 export function buildFailing({ name, match }: Route): RouteInit | undefined {
   const route: RouteInit = {

@@ -16,7 +16,10 @@ import { pinnedFirst } from "./pin.ts";
 import { buildFailing, buildRoute, codeViolations } from "./route.ts";
 import type { RouteInit } from "./route-init.ts";
 
-/** One host with all its routes. `tableName` is the name in Envoy of its route table. `isEarlier`: for the filter chain of an earlier release. */
+/**
+ * Builds one host with all its routes. `tableName` is the name of its route table in Envoy. With `isEarlier`, it is
+ * built for the filter chain of an earlier release.
+ */
 export function buildVirtualHost(
   host: VirtualHost,
   tableName: string,

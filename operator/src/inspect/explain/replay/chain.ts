@@ -49,7 +49,7 @@ export type ChainRun = {
   readonly isForwarded: boolean;
 };
 
-/** Undefined for other filters and for users' scripts. */
+/** The name of one of our own scripts. Undefined for other filters and for users' scripts. */
 function scriptNameOf(config: Any): string | undefined {
   const lua = holds(LuaSchema, config) ? unpack(LuaSchema, config) : undefined;
   return lua?.sharedVmId === "gatewright" ? lua.statPrefix : undefined;
@@ -132,8 +132,9 @@ const inStage = (stage: string, run: ChainRun): ChainRun => ({
 });
 
 /**
- * These filters need no step of their own: their refusals are explained with the cause, which is an address, a program
- * that moves the request to another route, a limit, or a key. A filter that only marks a request refuses nothing.
+ * Whether a filter of our own gets no step in the explanation. Its refusals are explained at their cause instead: an
+ * unreadable address, a program that moves the request to another route, a limit, or a key. A filter that only marks a
+ * request refuses nothing.
  */
 const isUnexplained = (name: string): boolean =>
   [unreadableAddress, "gatewright.rerouting", "gatewright.passed", apiKeyClient.namespace].includes(name) ||
@@ -161,7 +162,7 @@ function* filtersOf({ name, typedConfig: own }: Filter, run: ChainRun): Generato
   else if (filterNameOf(own) !== "router") yield { name, typedConfig: perRoute ?? own };
 }
 
-/** Undefined unless the filter contains others. */
+/** The filters that a filter contains; undefined if it is no container. */
 function contentsOf(own: Any, perRoute: readonly Any[]): readonly Filter[] | undefined {
   if (holds(ExtensionWithMatcherSchema, own))
     return [unpack(ExtensionWithMatcherSchema, own).extensionConfig ?? []].flat();
