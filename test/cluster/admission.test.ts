@@ -11,7 +11,7 @@ import { type AskedProgram, startAskedProgram } from "./support/asked-program.ts
 import type { MoverOptions, MoverOrder, MoverReport } from "./support/endpoint-mover.ts";
 import type { WriterOptions, WriterOrder, WriterReport } from "./support/filter-writer.ts";
 import { backend, gateway, meshConfig, route, secret, systemNamespace } from "./support/manifests.ts";
-import { ownLab } from "./support/own-lab.ts";
+import { ownLab } from "../lab/testing/own-lab.ts";
 
 describeInLab("admission in a cluster", function () {
   this.timeout(30 * 60_000);

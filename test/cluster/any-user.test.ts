@@ -17,7 +17,7 @@ import {
   secret,
   systemNamespace,
 } from "./support/manifests.ts";
-import { ownLab } from "./support/own-lab.ts";
+import { ownLab } from "../lab/testing/own-lab.ts";
 import { startSteadyLoad, type SteadyLoad } from "./support/steady-load.ts";
 
 describeInLab("a platform that assigns users", function () {

@@ -18,7 +18,7 @@ import {
   secret,
   systemNamespace,
 } from "./support/manifests.ts";
-import { ownLab } from "./support/own-lab.ts";
+import { ownLab } from "../lab/testing/own-lab.ts";
 
 describeInLab("ClusterTrustBundles of a cluster", function () {
   this.timeout(600_000);

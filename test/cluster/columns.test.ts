@@ -1,8 +1,8 @@
 // What `kubectl get` shows of our kinds.
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { openLab } from "../lab/index.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
+import { ownLab } from "../lab/testing/own-lab.ts";
 
 const targetRefs = ["cart", "shop"].map((name) => ({ group: "", kind: "Service", name }));
 const lua = { inlineCode: "function envoy_on_request() end" };
@@ -26,18 +26,17 @@ describeInLab("kubectl get", function () {
 });
 
 function describeColumns(): void {
-  const lab = openLab({ name: "columns" });
+  const { lab, startLab, removeLab } = ownLab("columns");
 
   before(async () => {
-    await lab.down();
-    await lab.up();
+    await startLab();
     for (const folder of ["gatewright", "istio"]) {
       const path = fileURLToPath(new URL(".", import.meta.resolve(`@gatewright/crd-types/crds/${folder}/any`)));
       await lab.kubectl(["create", "--filename", path]);
     }
     await lab.kubectl(["wait", "--for=condition=Established", "crd", "--all"]);
   });
-  after(() => lab.down());
+  after(removeLab);
 
   for (const object of kinds)
     it(`shows the target of a ${object.kind}, and the reason of the condition that is not true`, async () => {

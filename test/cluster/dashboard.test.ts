@@ -15,7 +15,7 @@ import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { backend, gateway, httpListener, meshConfig, route, systemNamespace } from "./support/manifests.ts";
 import path from "node:path";
-import { ownLab } from "./support/own-lab.ts";
+import { ownLab } from "../lab/testing/own-lab.ts";
 
 describeInLab("the dashboard in a cluster", function () {
   this.timeout(15 * 60_000);

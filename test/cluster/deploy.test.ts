@@ -12,7 +12,7 @@ import { until } from "../lab/testing/until.ts";
 import { type Registry, startRegistry } from "../support/registry.ts";
 import { makePlace } from "./support/case-places.ts";
 import { gateway, route, systemNamespace } from "./support/manifests.ts";
-import { ownLab } from "./support/own-lab.ts";
+import { ownLab } from "../lab/testing/own-lab.ts";
 
 describeInLab("one command to a cluster", function () {
   this.timeout(20 * 60_000);

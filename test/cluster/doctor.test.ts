@@ -8,7 +8,7 @@ import { installGatewright } from "../conformance/installation.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { systemNamespace } from "./support/manifests.ts";
-import { ownLab } from "./support/own-lab.ts";
+import { ownLab } from "../lab/testing/own-lab.ts";
 
 const main = path.join(import.meta.dirname, "../../operator/src/main.ts");
 

@@ -9,7 +9,7 @@ import { addonPrograms, buildPrograms, mustRun } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
-import { ownLab } from "./support/own-lab.ts";
+import { ownLab } from "../lab/testing/own-lab.ts";
 import { followInferenceGuide } from "./support/inference-guide.ts";
 import { followFlaggerGuide } from "./support/flagger-guide.ts";
 

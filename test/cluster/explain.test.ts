@@ -10,7 +10,7 @@ import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { backend, gateway, httpListener, meshConfig, route } from "./support/manifests.ts";
 import path from "node:path";
-import { ownLab } from "./support/own-lab.ts";
+import { ownLab } from "../lab/testing/own-lab.ts";
 
 describeInLab("explain in a cluster", function () {
   this.timeout(10 * 60_000);

@@ -4,14 +4,14 @@ import { fileURLToPath } from "node:url";
 import { examples, users } from "../import/support/examples.ts";
 import { configMap, deployment, objectsOf, secret, toYaml, withSnippets } from "../import/support/ingresses.ts";
 import { gatewright } from "../import/support/workspace.ts";
-import { openLab } from "../lab/index.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
+import { ownLab } from "../lab/testing/own-lab.ts";
 
 describeInLab("import from a cluster", function () {
   this.timeout(10 * 60_000);
-  const lab = openLab({ name: "import" });
-  before(() => lab.up());
-  after(() => lab.down());
+  const { lab, startLab, removeLab } = ownLab("import");
+  before(() => startLab());
+  after(removeLab);
 
   it("gives the same bytes as from kubectl get, and changes nothing", async () => {
     for (const name of ["shop", "ingress-nginx"]) await lab.kubectl(["create", "namespace", name]);

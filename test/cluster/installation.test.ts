@@ -1,14 +1,14 @@
 // Installs a release as docs/guides/install.md says, by kubectl and by Helm, into clusters that are empty or have definitions of the Gateway API from
 // upstream, and uninstalls it again.
 import assert from "node:assert/strict";
-import { cp, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { cp, mkdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { release, writeRelease } from "../../charts/src/release.ts";
 import { imageName, loadImage } from "../conformance/installation.ts";
 import { envoyGateway } from "../bench/cluster/sides/envoy-gateway.ts";
-import { buildPrograms, gatewayApiFolder, helmProgram, type Lab, mustRun, openLab, runCommand } from "../lab/index.ts";
+import { buildPrograms, gatewayApiFolder, helmProgram, mustRun, runCommand } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
+import { ownLab } from "../lab/testing/own-lab.ts";
 import { until } from "../lab/testing/until.ts";
 import { backend, gateway, meshConfig, route, systemNamespace } from "./support/manifests.ts";
 
@@ -21,22 +21,18 @@ const report = () => undefined;
 const standardCrds = "config/crd/standard";
 
 function describeInstallation(): void {
-  const lab = openLab({ name: "installation" });
-  let folder = "";
+  const { lab, folder, startLab, removeLab } = ownLab("installation");
   let helm = "";
 
   before(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "installation-"));
     ({ helm } = await buildPrograms([helmProgram], { report }));
   });
   beforeEach(async () => {
-    await lab.down();
-    await lab.up();
+    await startLab();
     const tag = await loadImage(lab, { report, version: "0.1.0" });
     writeRelease(folder, release({ version: "0.1.0", image: `${imageName}:${tag}` }));
   });
-  afterEach(() => lab.down());
-  after(() => rm(folder, { recursive: true, force: true }));
+  afterEach(removeLab);
 
   const file = (name: string) => `--filename=${path.join(folder, name)}`;
   const applyFiles = (...files: readonly string[]) => lab.kubectl(["apply", "--server-side", ...files]);

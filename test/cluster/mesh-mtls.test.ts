@@ -10,7 +10,7 @@ import { until } from "../lab/testing/until.ts";
 import { systemNamespace } from "./support/manifests.ts";
 import { describeMeshUpgrade } from "./support/mesh-upgrade.ts";
 import { account, backend, client, edge, matches, shopOf } from "./support/mtls-shop.ts";
-import { ownLab } from "./support/own-lab.ts";
+import { ownLab } from "../lab/testing/own-lab.ts";
 import { describeTwoClusters } from "./support/two-clusters.ts";
 
 describeInLab("mTLS in a cluster", function () {

@@ -10,7 +10,7 @@ import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { podOf, shellImage } from "../lab/testing/pod.ts";
 import { until } from "../lab/testing/until.ts";
 import { systemNamespace } from "./support/manifests.ts";
-import { ownLab } from "./support/own-lab.ts";
+import { ownLab } from "../lab/testing/own-lab.ts";
 
 describeInLab("the mesh in a cluster", function () {
   this.timeout(10 * 60_000);

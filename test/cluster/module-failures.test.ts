@@ -16,7 +16,7 @@ import { pushImage } from "../support/push-image.ts";
 import { type Registry, startRegistry } from "../support/registry.ts";
 import { type AskedProgram, startAskedProgram } from "./support/asked-program.ts";
 import { backend, gateway, meshConfig, route, systemNamespace } from "./support/manifests.ts";
-import { ownLab } from "./support/own-lab.ts";
+import { ownLab } from "../lab/testing/own-lab.ts";
 
 /** Neighbours differ in their reason, so that no status is left over from the row before. */
 const failures = [

@@ -13,7 +13,7 @@ import { type Collector, startCollector } from "../support/collector.ts";
 import { bareManifest } from "../support/manifest.ts";
 import { checkMetrics } from "../support/promtool.ts";
 import { backend, gateway, httpListener, httpsListener, route, secret, systemNamespace } from "./support/manifests.ts";
-import { ownLab } from "./support/own-lab.ts";
+import { ownLab } from "../lab/testing/own-lab.ts";
 import { type Monitoring, type Prometheus, startPrometheus } from "./support/prometheus.ts";
 
 describeInLab("monitoring in a cluster", function () {

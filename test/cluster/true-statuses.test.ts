@@ -9,7 +9,7 @@ import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { bareManifest } from "../support/manifest.ts";
 import { secret, systemNamespace } from "./support/manifests.ts";
-import { ownLab } from "./support/own-lab.ts";
+import { ownLab } from "../lab/testing/own-lab.ts";
 
 describeInLab("statuses in a cluster", function () {
   this.timeout(10 * 60_000);

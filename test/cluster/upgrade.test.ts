@@ -21,7 +21,7 @@ import {
   secret,
   systemNamespace,
 } from "./support/manifests.ts";
-import { ownLab } from "./support/own-lab.ts";
+import { ownLab } from "../lab/testing/own-lab.ts";
 import { createReleasedState, type ReleasedState } from "./support/released-state.ts";
 import { buildReleasedVersion, releases } from "./support/released-version.ts";
 import { startSteadyLoad, type SteadyLoad } from "./support/steady-load.ts";

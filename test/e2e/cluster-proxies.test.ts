@@ -2,13 +2,11 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import path from "node:path";
 import { text } from "node:stream/consumers";
 import { installGatewright } from "../conformance/installation.ts";
-import { type Lab, openLab } from "../lab/index.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
+import { ownLab } from "../lab/testing/own-lab.ts";
 import { until } from "../lab/testing/until.ts";
 import type { LoadResult } from "../support/request-load.ts";
 
@@ -75,22 +73,15 @@ const backend = [
 ];
 
 function describeProxies(): void {
-  let lab: Lab;
-  let folder: string;
+  const { lab, folder, startLab, removeLab } = ownLab("proxies");
 
   before(async function () {
     this.timeout(30 * 60_000);
-    lab = openLab({ name: "proxies" });
-    folder = await mkdtemp(path.join(tmpdir(), "cluster-proxies-"));
-    await lab.down();
-    await lab.up();
+    await startLab();
     const { signal } = new AbortController();
     await installGatewright(lab, { folder, report: () => undefined, signal, replicas: 2, version: "test" });
   });
-  after(async () => {
-    await lab.down();
-    await rm(folder, { recursive: true });
-  });
+  after(removeLab);
 
   const apply = (namespace: string, ...items: readonly object[]) =>
     lab.kubectl(

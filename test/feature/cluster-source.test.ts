@@ -3,15 +3,15 @@ import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import path from "node:path";
 import { createInterface } from "node:readline";
 import { kinds } from "@gatewright/crd-types";
 import { isStoredKind, type StoredKind, storedKinds } from "../../operator/src/core/store/index.ts";
 import { inferencePoolCrd, multiclusterCrds } from "../lab/gateway-api.ts";
 import { gatewayApiCrds } from "../lab/gateway-api.ts";
-import { addresses, type Lab, openLab } from "../lab/index.ts";
+import { addresses } from "../lab/index.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
+import { ownLab } from "../lab/testing/own-lab.ts";
 import { until } from "../lab/testing/until.ts";
 import type { Told } from "../support/cluster-observer.ts";
 
@@ -29,24 +29,17 @@ type Observer = {
 };
 
 function describeReading(): void {
-  let lab: Lab;
-  let folder: string;
+  const { lab, folder, startLab, removeLab } = ownLab("reader");
   const observers: Observer[] = [];
 
   before(async function () {
     this.timeout(30 * 60_000);
-    lab = openLab({ name: "reader" });
-    folder = await mkdtemp(path.join(tmpdir(), "cluster-source-"));
-    await lab.down();
-    await lab.up();
+    await startLab();
   });
   afterEach(async () => {
     for (const observer of observers.splice(0)) await observer.end();
   });
-  after(async () => {
-    await lab.down();
-    await rm(folder, { recursive: true });
-  });
+  after(removeLab);
 
   const apply = (...objects: readonly object[]) =>
     lab.kubectl(

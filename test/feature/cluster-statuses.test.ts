@@ -5,8 +5,8 @@ import { once } from "node:events";
 import path from "node:path";
 import { createInterface } from "node:readline";
 import { gatewayApiCrds } from "../lab/gateway-api.ts";
-import { type Lab, openLab } from "../lab/index.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
+import { ownLab } from "../lab/testing/own-lab.ts";
 import { until } from "../lab/testing/until.ts";
 import type { WriterTold } from "../support/cluster-writer.ts";
 
@@ -35,14 +35,12 @@ type Route = {
 };
 
 function describeWriting(): void {
-  let lab: Lab;
+  const { lab, startLab, removeLab } = ownLab("test-writer");
   const programs: Program[] = [];
 
   before(async function () {
     this.timeout(30 * 60_000);
-    lab = openLab({ name: "test-writer" });
-    await lab.down();
-    await lab.up();
+    await startLab();
     const own = path.resolve(import.meta.dirname, "../../crd-types/src/generated/crds/gatewright");
     const files = [...(await gatewayApiCrds("experimental")), own];
     await lab.kubectl(["apply", "--server-side", ...files.map((file) => `--filename=${file}`)]);
@@ -61,7 +59,7 @@ function describeWriting(): void {
     for (const program of programs.splice(0)) await end(program, "SIGKILL");
     await lab.kubectl(["delete", "lease", "gatewright", "--ignore-not-found"]);
   });
-  after(() => lab.down());
+  after(removeLab);
 
   const object = (kind: string, name: string, spec: object) => ({
     apiVersion: "gateway.networking.k8s.io/v1",

@@ -20,7 +20,7 @@ import {
   secret,
   systemNamespace,
 } from "./manifests.ts";
-import { type OwnLab, ownLab } from "./own-lab.ts";
+import { type OwnLab, ownLab } from "../../lab/testing/own-lab.ts";
 import type { RivalOptions, RivalReport } from "./rival.ts";
 import { startSteadyLoad } from "./steady-load.ts";
 

@@ -6,7 +6,7 @@ import { buildPrograms, helmProgram, type Lab, mustRun, type UpOptions } from ".
 import { until } from "../../lab/testing/until.ts";
 import { patienceMs } from "./case-places.ts";
 import { systemNamespace } from "./manifests.ts";
-import { ownLab } from "./own-lab.ts";
+import { ownLab } from "../../lab/testing/own-lab.ts";
 
 export type HelmLab = {
   readonly lab: Lab;

@@ -6,7 +6,7 @@ import { route } from "../../e2e/support/mesh-shop.ts";
 import { podOf, shellImage } from "../../lab/testing/pod.ts";
 import { until } from "../../lab/testing/until.ts";
 import { systemNamespace } from "./manifests.ts";
-import { ownLab } from "./own-lab.ts";
+import { ownLab } from "../../lab/testing/own-lab.ts";
 import { buildReleasedVersion, releases } from "./released-version.ts";
 
 const patienceMs = 360_000;

@@ -6,7 +6,7 @@ import { addresses, mustRun } from "../../lab/index.ts";
 import { shellImage } from "../../lab/testing/pod.ts";
 import { until } from "../../lab/testing/until.ts";
 import { account, backend, client, edge, matches, shopOf } from "./mtls-shop.ts";
-import { type OwnLab, ownLab } from "./own-lab.ts";
+import { type OwnLab, ownLab } from "../../lab/testing/own-lab.ts";
 
 const gatewayApi = "gateway.networking.k8s.io/v1";
 const toImport = "group: multicluster.x-k8s.io, kind: ServiceImport, name: cart";

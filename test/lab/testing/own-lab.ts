@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { mkdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { type Lab, openLab, type UpOptions } from "../../lab/index.ts";
+import { type Lab, openLab, type UpOptions } from "../index.ts";
 
 export type OwnLab = {
   readonly lab: Lab;
