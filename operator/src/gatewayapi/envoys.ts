@@ -1,5 +1,5 @@
 // What statuses say about the Envoys that are to apply an object.
-import { nodesConfiguration } from "../core/ir/index.ts";
+import { configurationTraits, nodesConfiguration } from "../core/ir/index.ts";
 import { isFalse, isTrue, repeats } from "./conditions.ts";
 import type { Inputs } from "./inputs.ts";
 import { listed } from "./messages.ts";
@@ -48,11 +48,12 @@ export const appliedBy = (
   gateway: string,
   conditions: readonly DesiredCondition[],
   inputs: Pick<Inputs, "meshNodes">,
-): readonly DesiredCondition[] => (gateway === nodesConfiguration ? onNodes(conditions, inputs) : conditions);
+): readonly DesiredCondition[] =>
+  configurationTraits(gateway).parentKind === "Service" ? onNodes(conditions, inputs) : conditions;
 
 /** Why no Envoy of a Gateway, or of the mesh, runs. Undefined if one does, or if that is not known. */
 export function absentEnvoys(inputs: Pick<Inputs, "meshNodes" | "proxyStates">, gateway: string): string | undefined {
-  if (gateway !== nodesConfiguration)
+  if (configurationTraits(gateway).parentKind === "Gateway")
     return inputs.proxyStates.get(gateway)?.kind === "pending" ? `no Envoy of Gateway ${gateway} is ready` : undefined;
   return appliesNowhere(inputs) ? programmedOnNodes(inputs)?.message : undefined;
 }

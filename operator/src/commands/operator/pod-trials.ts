@@ -9,7 +9,7 @@ import {
   isSuccess,
   resourcePath,
 } from "../../cluster/kubernetes/index.ts";
-import { type ProxyDeployment, nodesConfiguration } from "../../core/ir/index.ts";
+import { configurationTraits, type ProxyDeployment } from "../../core/ir/index.ts";
 import {
   type Clock,
   controllerAnnotation,
@@ -69,7 +69,7 @@ export function createPodTrials(options: PodTrialsOptions): TryModule {
       const own = options.deploymentOf(proxy);
       return own === undefined || own.image !== image || !deepEqual(own.env ?? {}, env);
     });
-    if (others.length === proxies.length && !others.includes(nodesConfiguration))
+    if (others.length === proxies.length && !others.some((proxy) => configurationTraits(proxy).isInstalled))
       throw new Error("its Gateways have another image or environment than their class");
     const run = { ...options, signal, onWait, nowMs, askedMs: nowMs(), pods };
     const failure = await enqueue(

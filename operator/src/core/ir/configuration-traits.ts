@@ -10,6 +10,10 @@ export type ConfigurationTraits = {
   readonly hasForwardingClients: boolean;
   /** Whether clients connect from outside of the cluster. */
   readonly isAtEdge: boolean;
+  /** Whether the Envoys get listeners only once the parent has an address. */
+  readonly needsAddress: boolean;
+  /** Whether the pods get the volumes of the class's settings. */
+  readonly hasVolumes: boolean;
   /** Whether Envoy may get virtual hosts one by one (VHDS). */
   readonly discoversHosts: boolean;
   /** Whether the dashboard counts and shows the requests. */
@@ -26,6 +30,8 @@ const traits: Readonly<Record<ConfigurationOwner["kind"], ConfigurationTraits>> 
     hasEarlierTraffic: false,
     hasForwardingClients: false,
     isAtEdge: true,
+    needsAddress: true,
+    hasVolumes: true,
     discoversHosts: true,
     isInDashboard: true,
     hasAgent: true,
@@ -36,6 +42,8 @@ const traits: Readonly<Record<ConfigurationOwner["kind"], ConfigurationTraits>> 
     hasEarlierTraffic: true,
     hasForwardingClients: true,
     isAtEdge: false,
+    needsAddress: false,
+    hasVolumes: false,
     // A table has one virtual host for all names. Clients know a Service by many names, and Envoy would ask for each.
     discoversHosts: false,
     isInDashboard: false,

@@ -9,7 +9,7 @@ import type { DesiredCondition } from "../views.ts";
 import { specWarnings } from "./validate.ts";
 import type { ExtensionPlan } from "./plans.ts";
 import { fallbackOf, rejectionOf, servingModule } from "./running.ts";
-import { configurationOf, nodesConfiguration } from "../../core/ir/index.ts";
+import { configurationOf, configurationTraits } from "../../core/ir/index.ts";
 import { absentEnvoys, captureFailed, programmedOnNodes } from "../envoys.ts";
 
 const effects = { allow: "traffic passes without it", deny: "traffic is denied", error: "requests are answered 500" };
@@ -60,14 +60,15 @@ function programmedAt(sites: readonly MatchedSite[], notes: readonly string[], i
   // A Gateway has no listeners until it has an address.
   const absenceAt = (gateway: string) =>
     absentEnvoys(inputs, gateway) ??
-    (gateway === nodesConfiguration || inputs.placements.get(gateway)
+    (!configurationTraits(gateway).needsAddress || inputs.placements.get(gateway)
       ? undefined
       : `Gateway ${gateway} has no address`);
   const gapAt = ({ name, gateway, hasListener }: MatchedSite) =>
     absenceAt(gateway) ?? (hasListener ? undefined : `${name} serves nothing that it can act on`);
   const running = sites.filter((site) => gapAt(site) === undefined).map(({ name }) => name);
   const gaps = sites.flatMap((site) => gapAt(site) ?? []);
-  const nodes = sites.some(({ gateway }) => gateway === nodesConfiguration) ? programmedOnNodes(inputs) : undefined;
+  const isInMesh = sites.some(({ gateway }) => configurationTraits(gateway).parentKind === "Service");
+  const nodes = isInMesh ? programmedOnNodes(inputs) : undefined;
   if (nodes?.reason === captureFailed) return isFalse("Programmed", { reason: nodes.reason, message: nodes.message });
   if (running.length > 0)
     return isTrue(

@@ -1,5 +1,6 @@
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import {
+  configurationTraits,
   type ConfigurationKey,
   configurationOf,
   type GatewayKey,
@@ -79,7 +80,9 @@ export function createSites(
   }
 
   const routesOf = graph.index("serviceSites", attachments, ({ parents }) =>
-    parents.flatMap(({ parent, listeners }) => (listeners[0]?.proxy === nodesConfiguration ? [parent] : [])),
+    parents.flatMap(({ parent, listeners }) =>
+      listeners[0] && configurationTraits(listeners[0].proxy).parentKind === "Service" ? [parent] : [],
+    ),
   );
 
   function serviceSite(key: string): Site | undefined {
@@ -122,6 +125,7 @@ const tcpPorts = (ports: readonly { readonly port: number; readonly protocol?: s
 
 /** The site and port in the key of a listener or a route table. */
 export function siteOf(key: string): { readonly site: string; readonly port: number } {
-  const [proxy, port, service] = key.split(/[|@]/);
-  return { site: proxy === nodesConfiguration ? `Service ${service}` : `Gateway ${proxy}`, port: Number(port) };
+  const [proxy = "", port, service] = key.split(/[|@]/);
+  const { parentKind } = configurationTraits(proxy);
+  return { site: `${parentKind} ${parentKind === "Service" ? service : proxy}`, port: Number(port) };
 }

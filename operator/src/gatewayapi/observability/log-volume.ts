@@ -1,5 +1,5 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
-import { nodesConfiguration } from "../../core/ir/index.ts";
+import { configurationTraits } from "../../core/ir/index.ts";
 import type { Inputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import { isWithin } from "../proxy-settings.ts";
@@ -16,7 +16,8 @@ export function missingLogVolume(
 ): Problem | undefined {
   const mounts = (spec?.proxy?.volumeMounts ?? []).filter(({ mountPath }) => isWithin(path, mountPath));
   if (mounts.length === 0) return undefined;
-  if (key === nodesConfiguration) return warning("the mesh has no volumes, so it logs to the standard output");
+  if (!configurationTraits(key).hasVolumes)
+    return warning("the mesh has no volumes, so it logs to the standard output");
   const mounted = placements.get(key)?.mountPaths;
   return mounted === undefined || mounts.every(({ mountPath }) => mounted.includes(mountPath))
     ? undefined

@@ -1,7 +1,7 @@
 // What the Envoys of each Gateway, and those of the mesh, report. docs/adr/0062-telemetry.md
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { XTelemetryPolicy } from "@gatewright/crd-types/gateway-x/v1alpha1";
-import { type GatewayKey, nodesConfiguration } from "../../core/ir/index.ts";
+import { configurationTraits, type GatewayKey } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { keyOf, storedKinds } from "../../core/store/index.ts";
 import { type BackendReader, type Resolve, resolverFor, formatBackendKey, presenting } from "../backends/index.ts";
@@ -43,9 +43,9 @@ export function createTelemetry(graph: Graph, inputs: Inputs, sources: Telemetry
       if (limits === undefined) return undefined;
       const stated = parameters.get(key);
       const configs =
-        key === nodesConfiguration
-          ? [mesh.get(key)?.config]
-          : [stated?.kind === "valid" ? stated.telemetry : undefined, classes.get(limits.className)?.mesh];
+        configurationTraits(key).parentKind === "Gateway"
+          ? [stated?.kind === "valid" ? stated.telemetry : undefined, classes.get(limits.className)?.mesh]
+          : [mesh.get(key)?.config];
       const present = configs.filter((config) => config !== undefined);
       return translate(key, present, policyOf(key), inputs, sources);
     },
@@ -62,6 +62,7 @@ function translate(
   sources: TelemetrySources,
 ): TelemetryView {
   const { settings } = inputs;
+  const gateway = configurationTraits(key).parentKind === "Gateway" ? key : undefined;
   const backends: string[] = [];
   const problems: { object: string; problem: Problem }[] = [];
   const resolverOf = (object: Stating) => collectorResolver(key, object, sources, backends);
@@ -83,11 +84,10 @@ function translate(
     ].find(({ config }) => config?.mode === "Enabled" || config?.mode === "Disabled");
     if (stated?.config === undefined) return undefined;
     const { object, config, field } = stated;
-    const gateway = key === nodesConfiguration ? undefined : key;
     return noting(object, translateTracing(config, field, gateway, resolverOf(object))).tracing;
   }
 
-  function logOf(serviceName = key === nodesConfiguration ? "mesh" : key) {
+  function logOf(serviceName = gateway ?? "mesh") {
     const object = configs.find(({ spec }) => spec?.telemetry?.accessLog);
     const log = writableLogOf(object);
     const stated = object?.spec?.telemetry?.accessLog?.collector;
