@@ -43,9 +43,27 @@ const formatted = (
   },
 });
 
+/** Envoy rejects an expression of over 100,000 characters, and a pod takes up to 650. It also builds a map anew for each connection. */
+const podsPerMap = 64;
+
+/** Expressions that each have the pods of a range of addresses, and give no text outside of it. `pods` are sorted by address. */
+function lookUpAmong(pods: readonly NodePod[]): string {
+  const address = `string(filter_state['${source}'])`;
+  const expressions = Array.from({ length: Math.ceil(pods.length / podsPerMap) }, (_, index) => {
+    const [start, end] = [index * podsPerMap, (index + 1) * podsPerMap];
+    const lookUp = `{${pods.slice(start, end).map(callerText).join()}}[${address}]`;
+    const bounds = [
+      ...(start > 0 ? [`${address} >= '${pods[start]?.address}'`] : []),
+      ...(end < pods.length ? [`${address} < '${pods[end]?.address}'`] : []),
+    ];
+    return bounds.length === 0 ? lookUp : `${bounds.join(" && ")} ? ${lookUp} : ''`;
+  });
+  return expressions.map((expression) => `%CEL(${expression})%`).join("");
+}
+
 /** Names the secret with the key of each connection's pod. For an unknown address, Envoy writes `noKey`. */
 export function buildCallerIdentity(pods: readonly NodePod[]): Any {
-  const lookUp = `%CEL({${pods.map(callerText).join()}}[string(filter_state['${source}'])])%`;
+  const lookUp = lookUpAmong(pods);
   const typedConfig = packAny(CelSchema, { celConfig: { enableStringConversion: true } });
   return packAny(ConfigSchema, {
     onNewConnection: [
