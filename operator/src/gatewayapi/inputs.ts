@@ -116,6 +116,8 @@ export type Settings = {
   readonly isOnlyController?: true;
   /** The store has only some namespaces: those of which it has the Namespace. */
   readonly watchesSomeNamespaces?: true;
+  /** The port on which the operator's pods serve xDS. Undefined: Envoys do not reach it in a pod. */
+  readonly adsPort?: number;
   /** Logins derive the keys of their sessions from it. Default: from their client secrets. */
   readonly sessionKey?: Sensitive;
 };

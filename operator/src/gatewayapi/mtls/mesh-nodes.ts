@@ -32,6 +32,8 @@ export function createMeshNodes(
         step === "enforced" && refusesPlaintext && typeof targetPort === "number" ? [targetPort] : [],
       );
       const numbers = new Set([...stated, ...[...(allNumbers.get(key) ?? [])].map(Number)]);
+      // Nodes learn of a new pod from the operator, so they would hold the operator's own for ever.
+      if (settings.adsPort !== undefined) numbers.delete(settings.adsPort);
       return {
         trustDomain: trust.get(key)?.trustDomain ?? "",
         steps: Object.fromEntries(all.map(([each, { step }]) => [each, step])),

@@ -14,7 +14,11 @@ import type { DesiredCondition } from "../views.ts";
 const programmed = "Programmed";
 
 /** Where the pods of an enrolled port are, and what is wrong with them. */
-type PortPods = { readonly nodes: readonly string[]; readonly problems: readonly Problem[] };
+type PortPods = {
+  readonly nodes: readonly string[];
+  readonly numbers: readonly number[];
+  readonly problems: readonly Problem[];
+};
 
 /** Returns a function that gives the condition `Programmed` of a policy, by its key. Undefined if its `mtls` applies to no port. */
 export function createMtlsCondition(
@@ -40,6 +44,7 @@ export function createMtlsCondition(
       ];
       return {
         nodes: [...new Set(pods.map(({ node }) => node))].toSorted(),
+        numbers: [...new Set(pods.map(({ targetPort }) => targetPort))],
         problems: problems.filter((each) => each !== undefined),
       };
     },
@@ -61,6 +66,13 @@ export function createMtlsCondition(
     return refusesPlaintext && exists && wanted.get(enrolledPortKey(imported)) === undefined
       ? [problem("NotEnforced", `${describePort(imported)} has no mtls, so the pods refuse calls through it`)]
       : [];
+  }
+
+  function sharedWithOperator(port: EnrolledPort): readonly Problem[] {
+    const { adsPort } = inputs.settings;
+    const numbers = [port.targetPort, ...(portPods.get(enrolledPortKey(port))?.numbers ?? [])];
+    const message = `a new pod takes plaintext on port ${adsPort} until the kubelet has reported it, because the operator's pods use that number too; choose another targetPort`;
+    return port.refusesPlaintext && numbers.some((each) => each === adsPort) ? [problem("NotEnforced", message)] : [];
   }
 
   return (policy) => {
@@ -87,6 +99,7 @@ export function createMtlsCondition(
     return withWarnings(isTrue(programmed, programmed, summaryOf(own)), [
       ...(inputs.settings.watchesSomeNamespaces && isReceiving ? [notHeld] : []),
       ...own.flatMap(refusedImport),
+      ...own.flatMap(sharedWithOperator).slice(0, 1),
     ]);
   };
 }

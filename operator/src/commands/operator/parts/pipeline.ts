@@ -89,6 +89,7 @@ export async function createPipeline(options: OperatorOptions, ground: Ground, l
       controllerName,
       rootNamespace: namespace,
       sessionKey: sessionKey.value,
+      adsPort: options.adsPort,
       ...(options.routeMetrics && { observation: {} }),
       ...(watchesSomeNamespaces(options) && { watchesSomeNamespaces: true }),
       ...(clusterDomain !== undefined && { clusterDomain }),
