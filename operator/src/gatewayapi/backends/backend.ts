@@ -40,6 +40,8 @@ export type EnrolledBackend = {
    * filters. `exporter`: it is in another cluster, and runs the filters of the Service there.
    */
   readonly receiver?: "own" | "exporter";
+  /** Its `callers` name a node, which calls for the filters of every namespace. */
+  readonly admitsNodes?: true;
   /** The cluster that the port would have without mTLS. */
   readonly plain: Cluster;
 };

@@ -1,6 +1,7 @@
 // Only the requests that a rule forwards pass the guards of a backend. This file decides about all other uses. docs/adr/0074.
 import { type BackendObject, describeBackend, formatBackendName } from "../backend-objects.ts";
 import type { GrantFrom } from "../refs/index.ts";
+import type { EnrolledBackend } from "./backend.ts";
 
 /** Why an object refers to a backend. */
 export type Purpose =
@@ -71,11 +72,13 @@ export function refusalOf({ purpose, from, backend, guard, isGranted }: GuardedU
   const rule = rules[purpose];
   if (rule.access === "guarded") return undefined;
   if (rule.access === "granted" && isGranted()) return undefined;
-  if (rule.access === "owner" && backend.key.startsWith(`${from.namespace}/`)) return undefined;
+  if (rule.access === "owner" && isOwner(from, backend)) return undefined;
   const remedy = rule.access === "granted" ? `its namespace needs a ReferenceGrant for ${from.kind}s` : rule.remedy;
   const why = `HTTPFilter ${guard} guards ${describeBackend(formatBackendName(backend))}, and ${rule.traffic} do not pass it`;
   return remedy === undefined ? why : `${why}; ${remedy}`;
 }
+
+const isOwner = (from: GrantFrom, { key }: BackendObject): boolean => key.startsWith(`${from.namespace}/`);
 
 const withoutMtls: Partial<Record<Purpose, string>> = {
   mirror: "a copy of a request would not have the identity of its caller",
@@ -83,7 +86,13 @@ const withoutMtls: Partial<Record<Purpose, string>> = {
 };
 
 /** Why an enrolled port cannot be used in this way; undefined: it can. */
-export function mtlsRefusalOf(purpose: Purpose, backend: BackendObject, policy: string): string | undefined {
+export function mtlsRefusalOf(
+  { purpose, from, backend }: Pick<GuardedUse, "purpose" | "from" | "backend">,
+  { policy, admitsNodes }: EnrolledBackend,
+): string | undefined {
+  const [rule, title] = [rules[purpose], describeBackend(formatBackendName(backend))];
+  if (admitsNodes && rule.access === "owner" && !isOwner(from, backend))
+    return `ServicePolicy ${policy} admits nodes to ${title}, so ${rule.traffic} could pass its callers as a node; ${rule.remedy}`;
   const why = withoutMtls[purpose];
-  return why && `ServicePolicy ${policy} sets mtls for ${describeBackend(formatBackendName(backend))}, and ${why}`;
+  return why && `ServicePolicy ${policy} sets mtls for ${title}, and ${why}`;
 }

@@ -54,7 +54,7 @@ export const resolverFor =
     const view = read(formatBackendKey(backend, transport)) ?? missingBackend(backend);
     if (view.kind === "invalid") return { ...view, kind: "unresolved" };
     const { cluster, session, picker, guard, enrolled } = view;
-    const withoutMtls = enrolled && mtlsRefusalOf(purpose, backend, enrolled.policy);
+    const withoutMtls = enrolled && mtlsRefusalOf({ purpose, from, backend }, enrolled);
     if (withoutMtls !== undefined) return { kind: "unresolved", reason: "RefNotPermitted", message: withoutMtls };
     const isGranted = () => (grants.byOwner ?? grants).permits(from, target);
     const message = guard === undefined ? undefined : refusalOf({ purpose, from, backend, guard, isGranted });

@@ -3,6 +3,7 @@ import {
   type Cluster,
   enrolledPortKey,
   type MeshTrust,
+  nodeId,
   nodesConfiguration,
   serverNameOf,
   serviceId,
@@ -24,12 +25,14 @@ export const withMtls =
     const meshTrust = trust.get(nodesConfiguration);
     const refusal = refusalOf(enrolled, view.cluster);
     if (refusal !== undefined || meshTrust === undefined) return refused(enrolled, refusal);
+    const anyNode = nodeId(meshTrust.trustDomain, "");
     return {
       ...view,
       ...(enrolled.step !== "receiving" && { cluster: calling(view.cluster, enrolled, meshTrust) }),
       enrolled: {
         policy: enrolled.policy,
         plain: view.cluster,
+        ...(enrolled.callers.some(({ value }) => value.startsWith(anyNode)) && { admitsNodes: true }),
         ...(isFilteredByReceiver(enrolled) && { receiver: enrolled.isImported ? "exporter" : "own" }),
       },
     };
