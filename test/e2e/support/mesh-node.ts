@@ -26,6 +26,9 @@ export const main = fileURLToPath(new URL("../../../operator/src/main.ts", impor
 /** The group root may reach enrolled ports without mTLS. */
 const asInChart = ["--regid=15001", "--clear-groups"];
 
+/** Where the operator would serve xDS in a cluster. Here it uses a Unix socket. */
+export const adsPort = 18_000;
+
 /** A node with pods, the real `gatewright node` on it, and an operator's pipeline that serves it. */
 export type MeshNode = {
   readonly network: NodeNetwork;
@@ -33,6 +36,8 @@ export type MeshNode = {
   readonly keys: IssuedKeys;
   /** Lets time pass for the renewal of keys. */
   readonly ageKeys: (durationMs: number) => void;
+  /** Dates the keys that are issued from now on back, so that they expire sooner. */
+  readonly backdateKeys: (durationMs: number) => void;
   /** Waits until Envoy has accepted all that follows from the calls so far. */
   readonly untilApplied: () => Promise<unknown>;
   /** Puts the objects of a YAML text in place of those with the same names. */
@@ -66,7 +71,8 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
   const network = await createNodeNetwork(pods, isBridged);
   const modules = createDelivery({ logger: silentLogger, cacheFolder: join(folder, "modules") });
   const keyClock = createManualClock();
-  const keys = createIssuedKeys({ logger: silentLogger, clock: keyClock });
+  let backdatedMs = 0;
+  const keys = createIssuedKeys({ logger: silentLogger, clock: keyClock, now: () => Date.now() - backdatedMs });
   const ads: AdsServer = createAdsServer({
     logger: silentLogger,
     ...modules.serving,
@@ -77,7 +83,7 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
   await ads.listen(`unix:${adsPath}`);
   const reconciler = createReconciler({
     logger: silentLogger,
-    settings: { controllerName, rootNamespace },
+    settings: { controllerName, rootNamespace, adsPort },
     checkExtension,
     publisher: ads,
     modules,
@@ -109,6 +115,7 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
     reconciler,
     keys,
     ageKeys: keyClock.advance,
+    backdateKeys: (durationMs) => void (backdatedMs = durationMs),
     untilApplied: async () => {
       await reconciler.settled();
       await keys.issued();
