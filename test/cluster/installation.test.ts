@@ -6,7 +6,7 @@ import path from "node:path";
 import { release, writeRelease } from "../../charts/src/release.ts";
 import { imageName, loadImage } from "../conformance/installation.ts";
 import { envoyGateway } from "../bench/cluster/sides/envoy-gateway.ts";
-import { buildPrograms, gatewayApiFolder, helmProgram, mustRun, runCommand } from "../lab/index.ts";
+import { buildPrograms, gatewayApiFolder, helmProgram, type Lab, mustRun, runCommand } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
 import { until } from "../lab/testing/until.ts";
