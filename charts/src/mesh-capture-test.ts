@@ -12,14 +12,17 @@ const labels = { ...selector, "app.kubernetes.io/part-of": product };
 
 export const testServiceHost = (options: OperatorOptions): string => `${name}.${meshNamespace(options)}.svc`;
 
-/** An ordinary pod on each node, which is ready while the mesh captures its requests: docs/adr/0059. `port` is the nodes' health port. */
+/**
+ * Adds the capture test: an ordinary pod on each node, which is ready while the mesh captures its requests (ADR 59).
+ * `port` is the nodes' health port.
+ */
 export function addCaptureTest(
   scope: Construct,
   options: OperatorOptions,
   { port, everyNode }: { readonly port: number; readonly everyNode: Partial<PodSpec> },
 ): void {
   const metadata = { name, namespace: meshNamespace(options), labels };
-  // It has no endpoints, so nothing but a node's Envoy answers for it.
+  // The Service has no endpoints, so nothing but a node's Envoy answers for it.
   new Service(scope, "test-service", { metadata, spec: { ports: [{ name: "test", port }] } });
   new ApiObject(scope, "test-daemon-set", {
     apiVersion: "apps/v1",

@@ -25,16 +25,22 @@ const name = "gatewright-node";
 const selector = { "app.kubernetes.io/name": product, "app.kubernetes.io/component": "node" };
 const labels = { ...selector, "app.kubernetes.io/part-of": product };
 
-/** The defaults of `gatewright node`. They are ports of the node itself. */
+/** The default ports of `gatewright node`. They are opened in the node's own network. */
 const hostPorts = { capture: 15_001, health: 15_020, metrics: 15_090 };
 
-/** Pods on a node without the mesh's pod would bypass all routes. */
+/**
+ * Schedules a pod on every Linux node, whatever its taints. Pods on a node without the mesh's pod would bypass all
+ * routes.
+ */
 const everyNode = { nodeSelector: { "kubernetes.io/os": "linux" }, tolerations: [{ operator: "Exists" }] } as const;
 
 /** How long a replaced pod keeps its open connections. */
 const handoverSeconds = 300;
 
-/** Only the operator accepts this token: it proves on which node the pod runs, and gives no access to the API server. */
+/**
+ * Where the pod's token is mounted. Only the operator accepts this token: it proves on which node the pod runs, and
+ * gives no access to the API server.
+ */
 const tokenFolder = "/etc/gatewright/token";
 const tokenVolume = {
   name: "token",
@@ -45,7 +51,7 @@ const tokenVolume = {
 };
 
 export const meshDefaults = {
-  /** Not the distroless variant, which has no `cp`. */
+  /** The distroless variant of the image will not do, because it has no `cp`. */
   envoyImage: "docker.io/envoyproxy/envoy:v1.40.2",
   resources: { requests: { cpu: "100m", memory: "256Mi" } },
 } as const;
@@ -85,7 +91,7 @@ export class MeshNodes extends Chart {
     });
     grant(this, "operator-role", { metadata: { name: `${name}-${options.namespace}`, labels }, subject }, [
       { verbs: ["create"], resources: [ApiResource.TOKEN_REVIEWS] },
-      // Publishes the roots of the mesh.
+      // The operator needs this right to publish the mesh's roots in a ClusterTrustBundle.
       { verbs: ["attest"], resources: [resource("certificates.k8s.io", "signers", "gatewright.dev/mesh")] },
       {
         verbs: ["create", "delete", "patch"],
@@ -95,7 +101,10 @@ export class MeshNodes extends Chart {
   }
 }
 
-/** cdk8s-plus has no projected volumes, so the draft has an empty one in its place. */
+/**
+ * Gives a pod template the projected volume with its token. cdk8s-plus has no projected volumes, so the template comes
+ * with an empty volume in its place.
+ */
 function withToken({ spec, ...template }: PodTemplateSpec): PodTemplateSpec {
   const volumes = spec?.volumes?.map((volume) => (volume.name === tokenVolume.name ? tokenVolume : volume));
   return { ...template, ...(spec && volumes && { spec: { ...spec, volumes } }) };
@@ -108,7 +117,8 @@ function daemonSet(scope: Construct, options: OperatorOptions): DaemonSet {
     dns: { policy: DnsPolicy.CLUSTER_FIRST_WITH_HOST_NET },
     automountServiceAccountToken: false,
     terminationGracePeriod: Duration.seconds(handoverSeconds + 10),
-    // Kubernetes grants added capabilities only to root. The group root may reach enrolled ports without mTLS, so Envoy has another.
+    // Kubernetes grants added capabilities only to the user root. The group root may reach enrolled ports without mTLS,
+    // so Envoy runs in another group.
     securityContext: { ensureNonRoot: false, user: 0, group: 15_001 },
     initContainers: [copyEnvoy(envoy, options)],
     containers: [agent(scope, envoy, options)],
@@ -119,7 +129,8 @@ const copyEnvoy = (envoy: Volume, { meshEnvoyImage = meshDefaults.envoyImage }: 
   name: "copy-envoy",
   image: meshEnvoyImage,
   command: ["cp", "/usr/local/bin/envoy", "/opt/envoy/envoy"],
-  // The scheduler reserves host ports of the main container, which would block a surge. Prometheus finds them here too.
+  // The ports are declared here, because the scheduler would reserve those of the main container, and no new pod could
+  // start beside the old one. Prometheus finds them here too.
   ports: Object.entries(hostPorts).map(([port, number]) => ({ name: port, number })),
   securityContext: { ensureNonRoot: false, capabilities: noCapabilities },
   volumeMounts: [{ volume: envoy, path: "/opt/envoy" }],
@@ -144,7 +155,7 @@ const agent = (scope: Construct, envoy: Volume, options: OperatorOptions): Conta
   ],
   envVariables: {
     NODE_NAME: EnvValue.fromFieldRef(EnvFieldPaths.NODE_NAME),
-    // cdk8s-plus lacks this field.
+    // cdk8s-plus has no helper for `status.hostIPs`.
     NODE_IPS: { valueFrom: { fieldRef: { fieldPath: "status.hostIPs" } } },
   },
   ...probesAt(hostPorts.health),

@@ -44,17 +44,17 @@ export const extensionFilterNames: readonly string[] = [...knownFilters.keys()];
 
 export const defaultExtensionFilters = extensionFilterNames.filter((name) => knownFilters.get(name)?.byDefault);
 
-/** Whether it is one of Envoy's, with a message of Envoy's API as its configuration. */
+/** Whether a filter is one of Envoy's, with a message of Envoy's API as its configuration. */
 export const isEnvoyFilter = (filter: RequestFilter): filter is RequestFilter<ExtensionConfig> =>
   knownFilters.has(filter.filter);
 
-/** Those of every configuration, valid or not. */
+/** The traits that a filter has with every configuration, valid or not. */
 export const traitsOfName = (name: string): Traits => byName.get(name)?.traits ?? {};
 
 export const traitsOf = ({ filter, config }: RequestFilter): Traits =>
   byName.get(filter)?.traitsFor?.(config) ?? traitsOfName(filter);
 
-/** For people: the field of its typed form, or else the last part of its name. */
+/** The name of a filter in messages: the field of its typed form, or else the last part of its full name. */
 export const shortNameOf = (name: string): string =>
   byName.get(name)?.form?.field ?? name.slice(name.lastIndexOf(".") + 1);
 
@@ -62,11 +62,14 @@ export const shortNameOf = (name: string): string =>
 export const refusesWith = (shortName: string, details: string): boolean =>
   all.some(({ name, refusals }) => shortNameOf(name) === shortName && refusals?.test(details));
 
-/** A caller's own `checkExtension` may encode a configuration in another way. */
+/**
+ * Whether we can decode a filter's configuration. A program that supplies its own `checkExtension` may encode it in
+ * another way.
+ */
 const isReadable = (filter: RequestFilter): boolean =>
   !isEnvoyFilter(filter) || filter.config.typeUrl.endsWith(knownFilters.get(filter.filter)?.perRoute.typeName ?? "");
 
-/** Translation asks for each route, and the answer takes decoding. */
+/** Caches which headers each configuration uses. Translation asks for each route, and the answer takes decoding. */
 const headerUses = new WeakMap<ExtensionConfig, HeaderUse | undefined>();
 
 export function headersOf(filter: RequestFilter): HeaderUse | undefined {
@@ -85,7 +88,10 @@ export function claimKeysOf(filter: RequestFilter): readonly string[] {
   return keys;
 }
 
-/** The same filter if it reads none of these headers late. */
+/**
+ * The filter without the parts that read these headers after later filters have run. Returns the same object if it has
+ * no such parts.
+ */
 export function withoutLateReads<F extends RequestFilter>(filter: F, isHidden: (header: string) => boolean): F {
   if (!isReadable(filter)) return filter;
   const config = byName.get(filter.filter)?.withoutLateReads?.(filter.config, isHidden) ?? filter.config;
@@ -111,14 +117,17 @@ export const cookiePrefixOf = (filter: RequestFilter): string | undefined =>
 
 export const urlOf = ({ filter, config }: RequestFilter): ServerUrl | undefined => byName.get(filter)?.urlOf?.(config);
 
-/** Translation rejects unknown filters. If one gets here nevertheless, it fails closed. */
+/**
+ * Builds Envoy's filters for one of ours. Translation rejects unknown filters; if one gets here nevertheless, it
+ * refuses all requests.
+ */
 export const buildFilter = (filter: RequestFilter): Built =>
   byName.get(filter.filter)?.build(filter) ?? buildFilter(refuseAll);
 
 export const buildInCluster = (filter: RequestFilter): NamedFilter | undefined =>
   byName.get(filter.filter)?.buildInCluster?.(filter);
 
-/** At most one, unless the object bypassed schema validation. */
+/** The typed forms that a spec has: at most one, unless the object bypassed schema validation. */
 export const typedForms = (spec: HTTPFilterSpec): readonly StatedForm[] =>
   all.flatMap(({ name, form }) => form?.read(name, spec) ?? []);
 
@@ -126,18 +135,21 @@ export const typedFormFields: readonly string[] = all.flatMap(({ form }) => form
 
 export const answeringFilters: readonly Filter[] = all.filter((filter) => filter.answerIn !== undefined);
 
-/** By the package of a filter's configuration, below `envoy.extensions.filters.http`, or by the name of our script. */
+/**
+ * The replays of all filters, for `explain`. The key is the package of a filter's configuration below
+ * `envoy.extensions.filters.http`, or the name of our script.
+ */
 export const knownReplays: ReadonlyMap<string, FilterReplay> = new Map(
   [helperReplays, ...all.map(({ replays }) => replays)].flatMap((each) => Object.entries(each)),
 );
 
-/** Whether it asks a server who the client is. That server must see the request as the client sent it. */
+/** Whether a filter asks a server who the client is. That server must see the request as the client sent it. */
 export const isLoginServer = (filter: RequestFilter): boolean =>
   filter.servers !== undefined && traitsOf(filter).authenticates === true;
 
 const withSettings = all.filter((filter) => filter.settingsIn !== undefined);
 
-/** The settings are by the name of the filter. */
+/** Reads the settings of all filters from a MeshConfig, by the name of the filter. */
 export const filterSettingsIn = (spec: MeshConfigSpec = {}): ClassSettings<Readonly<Record<string, unknown>>> => ({
   settings: Object.fromEntries(withSettings.map((filter) => [filter.name, filter.settingsIn?.(spec).settings])),
   problems: withSettings.flatMap((filter) => filter.settingsIn?.(spec).problems ?? []),
@@ -150,7 +162,10 @@ const others: OtherFilters = { traitsOf, headersOf, shortNameOf, buildFilter };
 export const remarkOn = (filter: RequestFilter, passage: Passage): Remark | undefined =>
   byName.get(filter.filter)?.remarkOn?.(filter, passage, others);
 
-/** The name has a slash, so that no virtual host takes it for an entry of the chain. */
+/**
+ * The name in Envoy of a filter's final script. It has a slash, so that no virtual host takes it for an entry of the
+ * chain.
+ */
 export const finalScriptName = (filter: string): string => `gatewright.${filter}/script`;
 
 export const finalScriptNames: readonly string[] = all

@@ -1,4 +1,4 @@
-// The databases that a class names, in which filters look up clients.
+// The GeoIP databases that a class names, in which filters look up the addresses of clients.
 import {
   type GeoIPDatabase,
   HTTPFilterReasonDatabaseUnavailable,
@@ -41,10 +41,10 @@ export function missingDatabase({ databases = [] }: FilterNeed, filters: ClassFi
 }
 
 const defaultRefreshMs = 24 * 3_600_000;
-/** A timer cannot wait for much longer. */
+/** The longest `refreshInterval`. A timer of Node.js cannot wait for much longer. */
 const maxRefreshMs = 21 * defaultRefreshMs;
 
-/** Undefined if it is out of range. */
+/** The time between two fetches of a database. Undefined if `refreshInterval` is out of range. */
 function refreshMsOf({ refreshInterval }: GeoIPDatabase): number | undefined {
   const ms = refreshInterval === undefined ? defaultRefreshMs : (parseDurationMs(refreshInterval) ?? 0);
   return ms >= 1_000 && ms <= maxRefreshMs ? ms : undefined;
@@ -64,7 +64,7 @@ export const databaseSecretProblems = (mesh: MeshConfig, store: Store): readonly
     .map(([kind, stated]) => credentialsOf(kind, stated, mesh, store))
     .filter((credentials) => "message" in credentials);
 
-/** What to fetch, by the name of the class. */
+/** The databases to fetch, by the name of the class. */
 export function createDatabaseOrders(
   graph: Graph,
   store: Store,
@@ -100,7 +100,7 @@ function sourceOf(kind: DatabaseKind, stated: GeoIPDatabase, mesh: MeshConfig, s
   return { url, refreshMs, ...(sha256 !== undefined && { sha256 }), ...(fetch && { fetch }), ...credentials };
 }
 
-/** What the Secret of a database gives its source, or why it cannot. */
+/** The credentials for fetching a database, from its Secret, or why they cannot be read. */
 function credentialsOf(
   kind: DatabaseKind,
   { url, credentialsSecret }: GeoIPDatabase,
@@ -121,7 +121,7 @@ function credentialsOf(
   const names = isHttp ? ["username", "password"] : [".dockerconfigjson"];
   const missing = names.find((name) => entryText(secret, name) === undefined);
   if (missing !== undefined) return problem("invalid", `has no entry ${JSON.stringify(missing)}`);
-  // An entry that was a file often ends with a line break.
+  // An entry that was created from a file often ends with a line break.
   const text = names.map((name) => entryText(secret, name)?.trim()).join(":");
   return isHttp
     ? { authorization: new Sensitive(`Basic ${Buffer.from(text).toString("base64")}`) }

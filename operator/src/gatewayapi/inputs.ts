@@ -57,7 +57,7 @@ export type Inputs = {
   readonly modules?: Table<ReadonlyMap<string, ModuleState>>;
   /** The keys of identity providers, by `providerStateKey`. None: nothing is fetched, and stand-ins take their place. */
   readonly providers?: Table<ProviderState>;
-  /** The databases of classes, by `databaseKey`. None: nothing is fetched. */
+  /** The state of each class's GeoIP databases, by `databaseKey`. Undefined if nothing is fetched. */
   readonly databases?: Table<DatabaseState>;
   /**
    * The session key, if it has changed since the start. Its entry `current` then replaces `sessionKey` of the settings.

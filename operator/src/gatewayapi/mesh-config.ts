@@ -32,12 +32,18 @@ export const classFieldsOf = ({ spec = {} }: MeshConfig): readonly string[] => [
   ...classFieldsOfLog(spec.telemetry?.accessLog),
 ];
 
-/** They give a pod rights, which the operator would create for whoever asks. */
+/**
+ * The fields of `proxy` that only a class may set. They give a pod rights, and the operator would create that pod for
+ * whoever asks.
+ */
 export const classFieldsOfProxy = ["serviceAccount", "volumes", "volumeMounts", "initContainers", "sidecars"] as const;
 
 const gatewayFields = new Set(["proxy", "clients", "paths", "telemetry"]);
 
-/** Files, and commands that read more than the request, belong to the administrator. */
+/**
+ * The settings of an access log that only the administrator may have: a file as its path, and commands that read more
+ * than the request.
+ */
 function classFieldsOfLog({ path = "/dev/stdout", format = "", json = {} }: AccessLog = {}): readonly string[] {
   const readsMore = (text: string) => formatProblem(text) !== undefined && formatProblem(text, "log") === undefined;
   return [
@@ -70,7 +76,10 @@ function unusedRoot({ spec }: MeshConfig): readonly Problem[] {
   ];
 }
 
-/** Such an entry accepts no signature. Modules still need one, by the other entries. */
+/**
+ * The invalid entries of `modules.signatures`. Such an entry accepts no signature, so modules must be signed for one of
+ * the other entries.
+ */
 export const signerProblems = ({ spec }: MeshConfig): readonly Problem[] =>
   signaturePolicyProblems(spec?.modules?.signatures ?? {}).map(({ field, message }) => ({
     reason: MeshConfigReasonInvalid,
@@ -164,7 +173,9 @@ function neglectedLog(mesh: MeshConfig, quarantine: Table<Rejection>): Problem |
       };
 }
 
-/** The names in the MeshConfig's lists of filters that no HTTPFilter can have. Most such names are misspelled. */
+/**
+ * Reports the names in the MeshConfig's lists of filters that no HTTPFilter can have. Most such names are misspelled.
+ */
 function strangeFilters({ spec }: MeshConfig): readonly Problem[] {
   const { allowed = [], order = [] } = spec?.extensionFilters ?? {};
   return Object.entries({ allowed, order }).flatMap(([list, names]) =>

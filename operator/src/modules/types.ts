@@ -26,7 +26,7 @@ export type ModuleRequest = {
   readonly requester: string;
 };
 
-/** Databases are fetched and cached as modules are. */
+/** The kinds of files that are fetched and cached: modules, and GeoIP databases. */
 export type FileKind = ModuleRequest["kind"] | DatabaseKind;
 
 export type FileRequest = Omit<ModuleRequest, "kind"> & {

@@ -1,4 +1,5 @@
-// On which nodes the mesh applies, from the pods of its two DaemonSets: docs/adr/0059-a-pod-tests-each-nodes-capture.md
+// Finds out on which nodes the mesh works, from the pods of its two DaemonSets:
+// docs/adr/0059-a-pod-tests-each-nodes-capture.md
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { compareText, type Fields } from "../../core/lib/index.ts";
 
@@ -17,7 +18,7 @@ export function certificateOf({ metadata, spec }: Pod): "own" | "shared" | undef
 
 export type MeshPod = {
   readonly node: string;
-  /** The proxy of an earlier release does not answer the capture test. */
+  /** What the pod is for. An `earlier proxy` is of an earlier release, and does not answer the capture test. */
   readonly role: "test" | "proxy" | "earlier proxy";
   readonly isReady: boolean;
   /** When its readiness last changed. */
@@ -30,7 +31,9 @@ export type NodeState = {
   readonly state: "down" | "untested" | "testing" | "failed" | "passed";
 };
 
-/** A test needs about 10 s to pass, once both pods run. */
+/**
+ * How long a capture test may stay unready before it counts as failed. It needs about 10 s to pass, once both pods run.
+ */
 const patienceMs = 30_000;
 
 export function meshPodOf(pod: Pod): MeshPod {
@@ -39,7 +42,7 @@ export function meshPodOf(pod: Pod): MeshPod {
   return { node: nodeOf(pod), role: roleOf(pod), isReady: ready?.status === "True", sinceMs };
 }
 
-/** Until it is scheduled, a DaemonSet's pod names its node only in its affinity. */
+/** The node of a DaemonSet's pod. Until the pod is scheduled, only its affinity names the node. */
 function nodeOf({ spec }: Pod): string {
   const [term] = spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
   return spec?.nodeName ?? term?.matchFields?.[0]?.values?.[0] ?? "";
@@ -50,7 +53,10 @@ function roleOf({ metadata, spec }: Pod): MeshPod["role"] {
   return spec?.containers?.[0]?.args?.some((each) => each.startsWith("--test-service=")) ? "proxy" : "earlier proxy";
 }
 
-/** The nodes that have a proxy's pod, by name. In an update, a node has two pods of each kind. */
+/**
+ * The state of each node that has a proxy's pod, sorted by name. During an update, a node has two proxies and two
+ * testing pods.
+ */
 export const nodeStates = (pods: readonly MeshPod[], nowMs: number): readonly NodeState[] =>
   [...Map.groupBy(pods, ({ node }) => node)]
     .filter(([, own]) => own.some(({ role }) => role !== "test"))

@@ -12,10 +12,13 @@ import { getText, messageOf } from "../../core/lib/index.ts";
 
 const timeoutMs = 1_000;
 
-/** Each replica of the operator asks, and so can anybody else. They share a result of this age. */
+/** How long the result of a test is reused. Each replica of the operator asks for it, and so can anybody else. */
 const keptMs = 500;
 
-/** Returns a function that gets the report of `gatewright node`, and adds to each of its targets what a connection finds. */
+/**
+ * Returns a function that fetches the report of `gatewright node`, dials each target in it, and adds the outcomes to
+ * the report.
+ */
 export function createDialTest(node: string, port: number): () => Promise<NodeReport> {
   let result: Promise<NodeReport> | undefined;
 

@@ -35,7 +35,7 @@ export async function runCaptureTest({
 
   async function test(): Promise<string | undefined> {
     try {
-      // A test that passes needs no DNS.
+      // The name is looked up again only after a failure, so that a passing test does not depend on DNS.
       if (address === undefined || problem !== undefined) ({ address } = await lookup(service));
     } catch (error) {
       if (address === undefined) return `the Service of the test cannot be resolved: ${messageOf(error)}`;
@@ -55,8 +55,8 @@ export async function runCaptureTest({
 }
 
 /**
- * Resolves to the reason if the request fails. Only Envoy can accept the connection, and a response arrives only if the
- * return path from backends works.
+ * Sends one request of the test, and resolves to the reason if it fails. Only Envoy can accept the connection, and a
+ * response arrives only if the return path from backends works.
  */
 const request = (host: string, port: number): Promise<string | undefined> =>
   new Promise((resolve) => {

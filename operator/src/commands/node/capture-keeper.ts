@@ -11,38 +11,40 @@ import { formatCaptures, formatClosedExpiry, formatPause, formatRemoval, formatT
 import type { RunProgram } from "./run-program.ts";
 import { upgradeHoldRemoval } from "./upgrade-hold.ts";
 
-/** Keeps the kernel's rules as they should be: each change is one transaction. */
+/** Keeps the node's nftables rules up to date. Each change is written as one transaction. */
 export type CaptureKeeper = {
-  /** Resolves when the kernel has these captures, or something newer. */
+  /** Writes these captures. Resolves when the kernel has them, or newer ones. */
   readonly set: (captures: readonly Capture[]) => Promise<void>;
-  /** From the next write on, new captured connections wait for the next process. */
+  /** Makes new captured connections wait for the next process, starting with the next write. */
   readonly pause: () => void;
-  /** What was set last; undefined at first. */
+  /** The captures of the last `set`. Undefined before the first. */
   readonly wanted: () => readonly Capture[] | undefined;
   /** Why the last write failed; undefined if it succeeded. */
   readonly problem: () => string | undefined;
-  /** Stops renewing, and leaves the rules to another process. */
+  /** Stops renewing the captures, and leaves the rules to another process. */
   readonly leave: () => Promise<void>;
-  /** Stops renewing, and removes all rules unless captures remain. */
+  /** Stops renewing the captures, and removes all rules unless captures remain. */
   readonly close: () => Promise<void>;
 };
 
 export type KeeperOptions = {
   /** Where Envoy receives captured connections. */
   readonly point: CapturePoint;
-  /** What `gatewright capture-test` calls, once that is known. */
+  /** The address and port that `gatewright capture-test` calls. Undefined until they are known. */
   readonly testTarget?: () => TestTarget | undefined;
   readonly logger: Logger;
   readonly run: RunProgram;
 };
 
-/** SIGTERM may mean an uninstall, so closed captures expire after it. */
+/**
+ * How long captures that fail closed last after SIGTERM. They must expire, because the signal may mean an uninstall.
+ */
 const uninstallTimeout = "10m";
 
-/** Closed captures never expire while this table of charts/host/gatewright-mesh.nft exists. */
+/** The table of charts/host/gatewright-mesh.nft. While it exists, captures that fail closed never expire. */
 const stayClosedTable = "inet gatewright_stay_closed";
 
-/** `onChange` gets the captures once the kernel has them. */
+/** Creates the keeper of a node's rules. It calls `onChange` with the captures once the kernel has them. */
 export function createCaptureKeeper(
   { point, run, logger, testTarget }: KeeperOptions,
   lapses: Pick<Lapses, "onWritten">,
@@ -61,7 +63,7 @@ export function createCaptureKeeper(
 
   /** Writes until the kernel has what was wanted last. */
   async function write(): Promise<void> {
-    // A mesh stays closed while Envoy waits for its first configuration.
+    // While Envoy waits for its first configuration, existing captures that fail closed must not expire.
     if (wanted === undefined) await expireClosed(undefined);
     for (let done = false; !done; ) {
       const [captures, wasPaused] = [wanted, isPaused];

@@ -5,27 +5,30 @@ import { isFields } from "../../core/lib/index.ts";
 export type Chain = {
   readonly name: string;
   readonly isHttp: boolean;
-  /** Its connections call enrolled ports with the identity of their pod. */
+  /** Set if the chain's connections call enrolled ports with the identity of their pod. */
   readonly identifiesPods?: true;
 };
 
 export type KnownPod = {
   readonly address: string;
-  /** Changes when another pod gets the address. */
+  /** Tells apart the pods that have had this address: it changes when another pod gets the address. */
   readonly id: string;
-  /** The filter chain of its consumer routes, if it has any. */
+  /** The filter chain for the consumer routes of the pod's namespace, if that has any. */
   readonly chain: Chain | undefined;
 };
 
-/** An address and port of a Service whose connections are captured: those of all pods, or of its consumers. */
+/**
+ * An address and port of a Service whose connections are captured: either those of all pods, or only those of pods with
+ * consumer routes.
+ */
 export type Capture = {
   readonly address: string;
   readonly port: number;
-  /** For pods without consumer routes; undefined if their connections are not captured. */
+  /** The filter chain for pods without consumer routes. Undefined if their connections are not captured. */
   readonly others: Chain | undefined;
   /** The node's pods of this IP family; undefined if the port has no consumer routes. */
   readonly pods: readonly KnownPod[] | undefined;
-  /** Whether filters apply to all pods. */
+  /** Whether the port has filters that apply to the requests of all pods. */
   readonly isFiltered: boolean;
   /** Whether connections are refused while Envoy is not running. */
   readonly isClosed: boolean;
@@ -73,7 +76,7 @@ export function socketsOf(listener: unknown): readonly Pick<Capture, "address" |
 
 function podsOf(matcher: unknown, consumers: readonly Chain[]): readonly KnownPod[] {
   const map = field(matcher, "matcher_tree", "exact_match_map", "map");
-  // Envoy prints a map in any order.
+  // The addresses are sorted, because Envoy prints a map in any order.
   return Object.keys(isFields(map) ? map : {})
     .toSorted()
     .map((address) => {

@@ -11,7 +11,7 @@ export type TrackedConnection = {
   /** The port that replies, after address translation. */
   readonly replyPort: number;
   readonly mark: number;
-  /** Since its last packet. */
+  /** The time since the connection's last packet. */
   readonly idleSeconds: number;
 };
 
@@ -19,7 +19,9 @@ const established = "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_establishe
 
 const line = /^tcp\s+6 (\d+) (ESTABLISHED|SYN_\w+) src=(\S+) dst=(\S+) sport=(\d+) dport=(\d+) .*? sport=(\d+)/;
 
-/** While data is unacknowledged, the kernel counts down from this instead of the timeout of established connections. */
+/**
+ * The kernel's timeout for a connection with unacknowledged data. It replaces the timeout of established connections.
+ */
 const unacknowledgedSeconds = 300;
 
 /** Parses the output of `conntrack -L`. `timeoutSeconds` is what each packet of an established connection resets its timer to. */
@@ -51,7 +53,7 @@ export async function listConnections(run: RunProgram): Promise<readonly Tracked
   return parseConnections(text, Number(await readFile(established, "utf8")));
 }
 
-/** Deletes the entry, if it still exists. The client's next packet gets a reset. */
+/** Deletes a connection's conntrack entry, if it still exists. The client's next packet then gets a reset. */
 export async function deleteConnection(run: RunProgram, connection: TrackedConnection): Promise<void> {
   const { source, sourcePort, destination, port } = connection;
   const ends = ["-s", source, "-d", destination, "--sport", String(sourcePort), "--dport", String(port)];

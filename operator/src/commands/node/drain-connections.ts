@@ -3,16 +3,16 @@ import { type AdminAddress, askAdmin } from "../../serve/envoy/index.ts";
 import type { Flags } from "./flags.ts";
 
 /**
- * When captures end, some connections are still being established. They are accepted during the first pause of this
- * length.
+ * The pause between two counts of open connections. Connections that were still being established when the captures
+ * ended are accepted during the first pause.
  */
 const pollMs = 300;
 
 const closing = { acceptMs: 30, pollMs: 5, maxMs: 2_000 };
 
 /**
- * Leaves the capture port to the other Envoy that listens on it. Linux resets the connections that a closing socket has not accepted yet, so
- * new ones wait meanwhile.
+ * Closes Envoy's listening sockets, which leaves the capture port to the other Envoy that listens on it. Linux resets
+ * the connections that a closing socket has not accepted yet, so new ones are held meanwhile.
  */
 export async function stopAccepting(admin: AdminAddress, flags: Flags): Promise<void> {
   await flags.set("closing", true);
@@ -24,7 +24,10 @@ export async function stopAccepting(admin: AdminAddress, flags: Flags): Promise<
   await flags.set("closing", false);
 }
 
-/** Makes HTTP connections close after their next response, and waits for all connections, or for those of TCPRoutes and TLSRoutes. */
+/**
+ * Makes HTTP connections close after their next response. Then waits up to `drainMs` until all connections have ended,
+ * or with `tcp` only those of TCPRoutes and TLSRoutes.
+ */
 export async function drainConnections(admin: AdminAddress, awaited: "all" | "tcp", drainMs: number): Promise<void> {
   const deadline = performance.now() + drainMs;
   await askAdmin(admin, "POST", "/healthcheck/fail");
@@ -32,7 +35,9 @@ export async function drainConnections(admin: AdminAddress, awaited: "all" | "tc
   while (performance.now() < deadline && (await countConnections(admin))[awaited] > 0);
 }
 
-/** Envoy has no gauge of TCP connections, so this subtracts HTTP connections from all. */
+/**
+ * Counts Envoy's open connections. Envoy has no gauge of TCP connections, so this subtracts HTTP connections from all.
+ */
 async function countConnections(admin: AdminAddress): Promise<{ readonly all: number; readonly tcp: number }> {
   const answer = await askAdmin(admin, "GET", "/stats?usedonly&filter=downstream_cx_active%24", 10_000);
   const sum = (gauges: RegExp) =>

@@ -1,4 +1,5 @@
-// What the kernel has to do for mTLS, as the node's Envoy has it. So the kernel never lets a pod through that Envoy does not know yet.
+// Reads from the node's Envoy what the kernel has to do for mTLS. Because Envoy is the source, the kernel never lets a
+// pod through that Envoy does not know yet.
 import { callerFilter, closingChain, type MeshNode, receiverName } from "../../core/ir/index.ts";
 import { callerText } from "../../xds/index.ts";
 import { field, hasCallerFilter, list, socketsOf } from "./captures.ts";
@@ -15,13 +16,19 @@ export type Enforcement =
   | Enforced
   /** No port is enrolled. */
   | { readonly kind: "none" }
-  /** Some port is, but Envoy lacks the node's pods. The rules stay as they are. */
+  /** A port is enrolled, but Envoy does not have the node's pods yet. The rules stay as they are. */
   | { readonly kind: "unknown" };
 
-/** For Envoy's admin interface. With `resource`, it would list only HTTP filters. */
+/**
+ * The path at which Envoy's admin interface dumps the filter with the pods' identities. With the parameter `resource`,
+ * it would list only HTTP filters.
+ */
 export const callersPath = `/config_dump?mask=ecds_filters&name_regex=${callerFilter}`;
 
-/** `dump` is as for `readCaptures`. `readCallers` gets the answer for `callersPath`. */
+/**
+ * Reads what the kernel must enforce from Envoy's dump of its listeners. `readCallers` fetches `callersPath` from
+ * Envoy.
+ */
 export async function readEnforcement(dump: unknown, readCallers: () => Promise<string>): Promise<Enforcement> {
   const listeners = list(dump, "configs").map((entry) => field(entry, "active_state", "listener"));
   const identified = listeners.filter(identifiesPods).flatMap(socketsOf);
@@ -38,7 +45,10 @@ export async function readEnforcement(dump: unknown, readCallers: () => Promise<
   return { kind: "enforced", ...node, identified, pending: pending.map(({ address }) => address) };
 }
 
-/** Envoy also lists a removed listener while it drains. */
+/**
+ * Whether an entry of the dump is the receiver's listener, and has not been removed. Envoy also lists a removed
+ * listener while it drains.
+ */
 const isWantedReceiver = (entry: unknown): boolean =>
   field(entry, "name") === receiverName &&
   ["active_state", "warming_state", "error_state"].some((state) => field(entry, state) !== undefined);

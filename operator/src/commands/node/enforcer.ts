@@ -10,18 +10,24 @@ import type { RunProgram } from "./run-program.ts";
 /** Adds the rules for mTLS to each transaction of the `CaptureKeeper`. They stay in effect while Envoy is missing. */
 export type Enforcer = {
   readonly set: (enforcement: Enforcement) => void;
-  /** Resolves to commands for `nft -f`. `onWritten` returns whether they are still current. */
+  /**
+   * Resolves to the mTLS commands for `nft -f`. Call `onWritten` once they are applied: it returns whether they are
+   * still current.
+   */
   readonly prepare: () => Promise<{
     readonly commands: string;
     readonly isEnforced: boolean;
     readonly onWritten: () => boolean;
   }>;
-  /** Whether the kernel has rules, or may have. */
+  /** Whether the kernel has rules for mTLS, or may have. */
   readonly isInUse: () => boolean;
   readonly report: () => Omit<NodeReport, "isSettled">;
 };
 
-/** `onPods` gets the pods that the kernel has released. */
+/**
+ * Creates the part of the rules that enforces mTLS. It calls `onPods` with the pods whose connections the kernel no
+ * longer holds.
+ */
 export function createEnforcer(
   point: CapturePoint,
   run: RunProgram,
@@ -32,7 +38,10 @@ export function createEnforcer(
   /** What was written last. */
   let last: Enforced | undefined;
 
-  /** A caller keeps its connection to an address, and Envoy would send its next request to the address's next pod. */
+  /**
+   * Ends the mTLS connections to addresses whose pod has gone. A caller keeps its connection to an address, so Envoy
+   * would send its next request to the next pod with that address.
+   */
   async function endConnectionsToFormerPods({ pods }: Enforced): Promise<void> {
     const uids = new Map(pods.map(({ address, uid }) => [address, uid]));
     for (const { address, uid, ports } of last?.pods ?? []) {
@@ -82,7 +91,10 @@ export function createEnforcer(
   };
 }
 
-/** A pod that is not ready may refuse connections by itself, so one that is ready comes first. */
+/**
+ * Chooses one pod of each enrolled port for the testing pod to dial. It prefers a ready pod, since another may refuse
+ * connections by itself.
+ */
 function targetsOf({ pods }: Enforced): readonly DialTarget[] {
   const all = pods.flatMap(({ address, ports = [] }) => ports.map((port) => ({ address, ...port })));
   return [...Map.groupBy(all, enrolledPortKey)].flatMap(([port, own]) => {
@@ -91,7 +103,10 @@ function targetsOf({ pods }: Enforced): readonly DialTarget[] {
   });
 }
 
-/** The interfaces with the node's addresses or a default route. In a node that is a container, they are of the same kind as those of pods. */
+/**
+ * The interfaces that lead to other nodes: those with the node's addresses or a default route. Their kind does not
+ * tell, because in a node that is a container they are of the same kind as those of pods.
+ */
 async function findUplinks({ addresses }: CapturePoint, run: RunProgram): Promise<readonly string[]> {
   const names = Object.entries(networkInterfaces()).flatMap(([name, own = []]) =>
     own.some(({ address }) => addresses.includes(address)) ? [name] : [],

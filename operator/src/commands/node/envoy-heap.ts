@@ -1,9 +1,12 @@
 import { defaultHeapBytes } from "../../core/ir/index.ts";
 
-/** The memory of the container that the node's own process takes, and that Envoy takes beside its heap. */
+/** The part of the container's memory that is not for Envoy's heap: this process, and what Envoy needs besides. */
 const otherBytes = 160 * 2 ** 20;
 
-/** The heap at which Envoy sheds load, before the kernel kills the container. A `limitBytes` of 0 means none. */
+/**
+ * The heap size at which Envoy sheds load, so that the kernel does not kill the container. A `limitBytes` of 0 means
+ * that the container has no limit.
+ */
 export const envoyHeapBytes = (limitBytes: number): number =>
   limitBytes === 0
     ? defaultHeapBytes

@@ -1,9 +1,10 @@
-// A process that stalls renews no rules, just like one that was killed. The kernel can tell the two apart, because it
-// refuses a connection to the capture port only if Envoy is gone. docs/adr/0068-hung-and-stalled-processes.md
+// The rules that let connections bypass an Envoy that is gone. Missing renewals cannot show that, because a stalled
+// process renews no rules either. But a connection to the capture port is refused only if Envoy is gone:
+// docs/adr/0068-hung-and-stalled-processes.md
 import type { Capture } from "./captures.ts";
 import { addSet, elementOf, type Family, openTimeout, replaceElements, table } from "./nft.ts";
 
-/** The set `open` has the ports that fail open. The set `down` has the protocol TCP while Envoy is gone. */
+/** Declares two sets: `open` has the ports that fail open, and `down` contains the protocol TCP while Envoy is gone. */
 export const failOpenSets = (families: readonly Family[]): readonly string[] => [
   ...families.map(({ suffix, type }) => addSet(`open${suffix}`, `${type} . inet_service`)),
   `add set ${table} down { typeof meta l4proto; flags dynamic, timeout; timeout ${openTimeout}; size 1; }`,
@@ -24,5 +25,8 @@ export const passWhileDown = ({ suffix, ip }: Family): string =>
 export const openElements = ({ suffix }: Family, captures: readonly Capture[]): readonly string[] =>
   replaceElements(`open${suffix}`, captures.filter(({ isClosed }) => !isClosed).map(elementOf));
 
-/** A process that writes captures knows whether Envoy runs, so the kernel's note of a refusal can go. */
+/**
+ * The command that empties the set `down`. A process that writes captures knows whether Envoy runs, so it needs no
+ * record of a refused connection.
+ */
 export const forgetRefusal = `flush set ${table} down`;

@@ -2,7 +2,7 @@
 import { applyRules, lines, replaceElements, table } from "./nft.ts";
 import type { RunProgram } from "./run-program.ts";
 
-/** Each flag expires, since its process may be killed. */
+/** How long each flag stays raised. Flags expire, because the process that raised one may be killed. */
 const timeouts = {
   /** The process that writes the rules is able to hand them over. Earlier versions are not. */
   owner: "30s",
@@ -20,13 +20,15 @@ export const flagSets: readonly string[] = Object.keys(timeouts).map(
   (flag) => `add set ${table} ${flag} { typeof tcp dport; flags timeout; }`,
 );
 
-/** A raised flag holds the capture port. */
+/**
+ * The commands that raise or lower a flag. A flag is a set, which contains the capture port while the flag is raised.
+ */
 export const formatFlag = (flag: Flag, port: number, isRaised: boolean): string =>
   lines(...replaceElements(flag, isRaised ? [`${port} timeout ${timeouts[flag]}`] : []));
 
 export type Flags = {
   readonly has: (flag: Flag) => Promise<boolean>;
-  /** Resolves to whether it succeeded. */
+  /** Raises or lowers a flag. Resolves to whether that succeeded. */
   readonly set: (flag: Flag, isRaised: boolean) => Promise<boolean>;
 };
 

@@ -1,12 +1,15 @@
-// A pod can connect before the kubelet has reported its address. Until Envoy knows its namespace, the kernel drops its SYN packets to
-// ports with consumer routes, and TCP sends them again.
+// The rules that hold the connections of new pods. A pod can connect before the kubelet has reported its address. Until
+// Envoy knows its namespace, the kernel drops its SYN packets to ports with consumer routes, and TCP sends them again.
 import type { Capture } from "./captures.ts";
 import { addDynamicSet, addSet, deleteElements, elementOf, type Family, replaceChain, replaceElements } from "./nft.ts";
 
 /** In a mesh that fails open, a new connection is held for at most this long: the operator may be down, or the client may be no pod. */
 const maxHold = "4s500ms";
 
-/** The discard port. A pod's kernel replies to the node's probe whether or not a program listens there. */
+/**
+ * The port to which the node sends its probe of a pod: the discard port. A pod's kernel replies whether or not a
+ * program listens there.
+ */
 export const probePort = 9;
 
 /**
@@ -22,11 +25,11 @@ const traits = [
 export const holdObjects = (family: Family): readonly string[] => {
   const { suffix, type } = family;
   return [
-    // Ports with consumer routes, and those of them that fail closed.
+    // `consumed` has the ports with consumer routes, and `closed` those of them that fail closed.
     addSet(`consumed${suffix}`, `${type} . inet_service`),
     addSet(`closed${suffix}`, `${type} . inet_service`),
     ...traitObjects(family),
-    // Clients that are held now, and those that were held and are not held again.
+    // `holding` has the clients that are held now. `held` has all that have been held, so that none is held twice.
     addDynamicSet(`holding${suffix}`, type, maxHold),
     addDynamicSet(`held${suffix}`, type, "1h"),
     ...replaceChain(`hold${suffix}`, undefined, holdChain(family)),
@@ -70,13 +73,16 @@ function holdChain({ suffix, ip }: Family): readonly string[] {
   ];
 }
 
-/** Notes the traits of the pod that has sent a packet. On the loopback, Envoy sends packets with the addresses of pods. */
+/**
+ * A rule that notes the traits of the pod that has sent a packet. It skips the loopback interface, where Envoy sends
+ * packets with the addresses of pods.
+ */
 export const learnRule = ({ suffix, ip }: Family): string => `${ip} saddr @pods${suffix} iif != lo jump learn${suffix}`;
 
-/** Each matches packets from a pod that the node does not know. */
+/** Expressions that each match packets from a pod that the node does not know. */
 export const unknownPodMatches = ({ suffix, ip }: Family): readonly string[] => [
   `${ip} saddr != @pods${suffix}`,
-  // A new pod has the address of a pod whose end has not been reported yet.
+  // These match a new pod that has the address of a pod whose end has not been reported yet.
   ...traits.map(
     ({ seen, values, field }) => `${ip} saddr @${seen}${suffix} ${ip} saddr . ${field} != @${values}${suffix}`,
   ),

@@ -6,16 +6,21 @@ import { type AdsIdentity, adsIdentityFiles, type SocketLocation } from "../../x
 
 export type IdentityOptions = {
   readonly ads: SocketLocation;
-  /** Omitted for a Unix socket. */
+  /** The certificate that all nodes share, and the operator's name. Omitted if xDS comes from a Unix socket. */
   readonly identity?: Pick<AdsIdentity, "secretFolder" | "serverName">;
-  /** Without it, Envoy has only the certificate that all nodes share. */
+  /**
+   * The pod's token, which gets the node a certificate of its own. Without it, Envoy has only the one that all nodes
+   * share.
+   */
   readonly tokenFile?: string;
-  /** For files of this process and Envoy's admin socket. Only this user can access it. */
+  /** The folder for this process's files and Envoy's admin socket. Only this user can access it. */
   readonly folder: string;
   readonly logger: Logger;
 };
 
-/** Writes the files with which Envoy proves to the operator who it is. `own` keeps them valid. */
+/**
+ * Writes the files with which Envoy proves to the operator who it is. The returned `own` renews the node's certificate.
+ */
 export async function prepareIdentity({
   ads,
   identity: shared,

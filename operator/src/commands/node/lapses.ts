@@ -2,29 +2,35 @@ import type { Logger } from "../../core/lib/index.ts";
 import type { Capture } from "./captures.ts";
 import { openTimeoutMs } from "./nft.ts";
 
-/** Logs, counts and shows each time in which connections bypass the routes and filters of a mesh that fails open. */
+/**
+ * Logs, counts and reports lapses: the periods in which connections bypass the routes and filters of a mesh that fails
+ * open.
+ */
 export type Lapses = {
-  /** The kernel has got these captures, by a write that began at `startedMs`. */
+  /** Call it when the kernel has these captures, by a write that began at `startedMs`. */
   readonly onWritten: (startedMs: number, captures: readonly Capture[]) => void;
-  /** The node gives up the captures that fail open, for this reason. */
+  /** Call it when the node gives up the captures that fail open. */
   readonly onRelease: (reason: string) => void;
   /**
-   * For a while after captures have expired, says so. A release needs no such message, because its cause already keeps
-   * the node unready.
+   * A message that captures have expired, for a while after they have. Giving them up on purpose needs no such message,
+   * because its cause already keeps the node unready.
    */
   readonly problem: () => string | undefined;
-  /** In Prometheus' text format. */
+  /** The metrics of lapses, in Prometheus' text format. */
   readonly metrics: () => string;
 };
 
-/** The kubelet marks a pod as unready after three probes, five seconds apart. */
+/**
+ * How long a lapse is reported as a problem. The kubelet marks a pod as unready only after three probes, five seconds
+ * apart.
+ */
 const shownMs = 30_000;
 
 const metric = "gatewright_mesh_capture_lapses_total";
 
 export function createLapses(logger: Logger, now = () => performance.now()): Lapses {
   let count = 0;
-  /** Undefined while the kernel has no captures that fail open. */
+  /** When the captures that fail open were last renewed. Undefined while the kernel has none. */
   let renewedMs: number | undefined;
   let expiry: { readonly noticedMs: number; readonly reason: string } | undefined;
 

@@ -11,7 +11,10 @@ const pause = { minMs: 150, maxMs: 1_000, factor: 50 };
 
 const timeoutMs = 15_000;
 
-/** Envoy counts as hung after two timeouts, since the first may be due to a stall of this process or of the whole node. */
+/**
+ * Asks Envoy's admin interface, and asks again if it does not answer. One timeout does not mean that Envoy hangs: this
+ * process or the whole node may have stalled.
+ */
 const askTwice = async (admin: AdminAddress, path: string) =>
   (await askAdmin(admin, "GET", path, timeoutMs)) ?? (await askAdmin(admin, "GET", path, timeoutMs));
 
@@ -29,7 +32,7 @@ export function watchListeners(
     const readCallers = async () => (await askTwice(admin, callersPath))?.body ?? "";
     const enforcement = listeners === undefined ? undefined : await readEnforcement(listeners, readCallers);
     if (watching.signal.aborted) return;
-    // No counter of listeners changes when the identities arrive.
+    // The pods' identities arrive without changing a listener's counter, so the watch reads on until all are there.
     const isComplete =
       enforcement !== undefined && (enforcement.kind !== "enforced" || enforcement.pending.length === 0);
     seen = isComplete ? counted : undefined;

@@ -1,5 +1,5 @@
-// The rules for mTLS are in chains of their own, which are empty while no port is enrolled. Only the table's other chains have hooks, so a
-// release without mTLS, which rewrites those, also ends these rules.
+// The rules for mTLS are in chains of their own, which are empty while no port is enrolled. They have no hooks: the
+// table's other chains jump to them. A release without mTLS rewrites those other chains, and so also ends these rules.
 import { families, table } from "./nft.ts";
 
 export const mtlsChains = {
@@ -12,12 +12,15 @@ export const mtlsChains = {
   output: "mtls_output",
 } as const;
 
-/** Keeps the rules of chains that exist. */
+/** The commands that create the chains for mTLS. A chain that exists keeps its rules. */
 export const addMtlsChains: readonly string[] = Object.values(mtlsChains).map((name) => `add chain ${table} ${name}`);
 
 export const jumpTo = (chain: keyof typeof mtlsChains): string => `jump ${mtlsChains[chain]}`;
 
-/** The sets that close something. They expire after an uninstall, as closed captures do. */
+/**
+ * The sets by which mTLS redirects, refuses or holds connections. They expire after an uninstall, as captures that fail
+ * closed do.
+ */
 export const closingMtlsSets: readonly string[] = [
   "mtls_refused",
   "mtls_identified",

@@ -9,13 +9,19 @@ import { marks } from "./ruleset.ts";
 
 type Rules = Readonly<Record<keyof typeof mtlsChains, readonly string[]>>;
 
-/** mTLS knows other pods than consumer routes do, so it has its own sets for them. */
+/**
+ * The family with a suffix for mTLS's own sets of known pods. It cannot share those of consumer routes, which list
+ * other pods.
+ */
 const ownSets = (family: Family): Family => ({ ...family, suffix: `_mtls${family.suffix}` });
 
 export const formatNoMtls = (): string =>
   lines(...Object.values(mtlsChains).flatMap((chain) => replaceChain(chain, undefined, [])));
 
-/** `uplinks` are the interfaces that lead to other nodes. `before` is what the kernel has now, if that is known. */
+/**
+ * The commands that enforce mTLS. `uplinks` are the interfaces that lead to other nodes. `before` is what the kernel
+ * has now, if that is known.
+ */
 export function formatMtls(
   point: CapturePoint,
   uplinks: readonly string[],
@@ -43,7 +49,8 @@ function objectsOf(family: Family): readonly string[] {
     addSet(`mtls_identified${suffix}`, `${type} . inet_service`),
     `add set ${table} mtls_held${suffix} { typeof tcp dport; flags timeout; }`,
     ...traitObjects(ownSets(family)),
-    // TCP sends a dropped packet again, until the kubelet has reported the pod.
+    // Drops the packets of unknown pods. TCP sends them again, so they get through once the kubelet has reported the
+    // pod.
     ...replaceChain(
       `mtls_unknown${suffix}`,
       undefined,
@@ -92,7 +99,8 @@ function rulesOf(family: Family, { addresses, port }: CapturePoint, uplinks: rea
   const refused = `${ip} daddr . tcp dport @mtls_refused${suffix}`;
   const isSynAck = "tcp flags & (syn | ack) == syn | ack";
   const notUplink = uplinks.length === 0 ? "" : ` iifname != { ${uplinks.map((name) => `"${name}"`).join(", ")} }`;
-  // A pod that the node does not know may be of an enrolled Service, so it completes no handshake on such a port.
+  // A pod that the node does not know may belong to an enrolled Service. So it must not complete a handshake on any
+  // port number that is enrolled.
   const holdNewServers = `${isSynAck} tcp sport @mtls_held${suffix} meta iifkind { "veth", "bridge" }${notUplink} jump mtls_unknown${suffix}`;
   const learn = learnRule(ownSets(family));
   return {
@@ -103,19 +111,22 @@ function rulesOf(family: Family, { addresses, port }: CapturePoint, uplinks: rea
     forward: [
       holdNewServers,
       `${refused} ct direction reply return`,
-      // Whatever is forwarded has passed no receiver, also after kube-proxy has translated it.
+      // A forwarded packet has not passed the receiver. That also holds if kube-proxy has translated its address.
       `${refused} counter reject with tcp reset`,
     ],
     input: [`ct mark & ${receivedMark} != 0 ${holdNewServers}`],
     output: [
-      // The receiver's mark has replaced the one for the return path.
+      // On the receiver's sockets, `receivedMark` has replaced the mark for the return path, so the connection gets
+      // both.
       `meta mark ${receivedMark} ct mark set ct mark | ${receivedMark + marks.transparent} return`,
       `tcp dport @mtls_held${suffix} meta skgid != 0 ct mark set ct mark | ${receivedMark}`,
       `${refused} ct direction reply return`,
-      // The kubelet runs in the group root. Envoy does not, or any route could lead it past the receiver.
+      // The kubelet runs in the group root, so its probes pass. Envoy runs in another group, or any route could lead it
+      // past the receiver.
       `${refused} meta skgid 0 return`,
       `${refused} meta skgid != 0 counter reject with tcp reset`,
-      // IPVS sends packets that have no socket. So does a socket that was closed, whose connection may end properly.
+      // Some packets have no socket, and so no group. Those of IPVS are refused. Those of a closed socket pass, so that
+      // its connection can end properly.
       `${refused} ct state new counter reject with tcp reset`,
     ],
   };

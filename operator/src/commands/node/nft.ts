@@ -1,10 +1,10 @@
-// Commands for `nft -f`, about our table.
+// Builds commands for `nft -f` that change our nftables table.
 import { type Capture, isIPv6 } from "./captures.ts";
 import type { RunProgram } from "./run-program.ts";
 
 export const table = "inet gatewright";
 
-/** `suffix` ends the names of its sets and chains. */
+/** An IP family in nftables. `suffix` ends the names of its sets and chains. */
 export type Family = { readonly suffix: string; readonly type: string; readonly ip: "ip" | "ip6" };
 
 export const families: readonly Family[] = [
@@ -15,23 +15,24 @@ export const families: readonly Family[] = [
 export const isOf = ({ ip }: Family, address: string): boolean => isIPv6(address) === (ip === "ip6");
 
 /**
- * nft 1.1.3 stores a key of a single `type` in a form that crashes nft 1.0.6 whenever it reads the sets of any table. That would stop a
- * kube-proxy with such a version. Concatenations and `typeof` are safe. https://github.com/kubernetes/kubernetes/issues/136786
+ * Declares the key of a set. nft 1.1.3 stores a key of a single `type` in a form that crashes nft 1.0.6 whenever it
+ * reads the sets of any table. That would stop a kube-proxy with such a version. Concatenations and `typeof` are safe.
+ * https://github.com/kubernetes/kubernetes/issues/136786
  */
 function declare(key: string): string {
   const family = families.find(({ type }) => type === key);
   return family === undefined ? `type ${key}` : `typeof ${family.ip} saddr`;
 }
 
-/** Keeps the elements of a set that exists. */
+/** The command that creates a set. A set that exists keeps its elements. */
 export const addSet = (name: string, key: string): string =>
   `add set ${table} ${name} { ${declare(key)}; flags timeout; }`;
 
-/** A set that rules add to. */
+/** The command that creates a set to which rules add elements. */
 export const addDynamicSet = (name: string, key: string, timeout: string): string =>
   `add set ${table} ${name} { ${declare(key)}; flags dynamic, timeout; timeout ${timeout}; size 65535; }`;
 
-/** A chain without a hook is reached by `jump`. */
+/** The commands that create a chain or replace its rules. A chain without a hook is reached by `jump`. */
 export const replaceChain = (name: string, hook: string | undefined, rules: readonly string[]): readonly string[] => [
   `add chain ${table} ${name}${hook === undefined ? "" : ` { type ${hook}; policy accept; }`}`,
   `flush chain ${table} ${name}`,
@@ -46,7 +47,10 @@ export const replaceElements = (set: string, elements: readonly string[]): reado
   ...elementsIn("add", set, elements),
 ];
 
-/** Deleting a missing element would fail the transaction, and `destroy` needs Linux 6.3. */
+/**
+ * The commands that delete elements. They add each element first, because deleting a missing one would fail the
+ * transaction, and `destroy` needs Linux 6.3.
+ */
 export const deleteElements = (set: string, elements: readonly string[]): readonly string[] =>
   ["add", "delete"].flatMap((verb) => elementsIn(verb, set, elements));
 
@@ -60,7 +64,7 @@ export const isOpenTimeout = (timeout: string | undefined): boolean => timeout =
 export const elementOf = ({ address, port, isClosed }: Capture): string =>
   `${address} . ${port}${isClosed ? "" : ` timeout ${openTimeout}`}`;
 
-/** Empty if the table does not exist. */
+/** The output of `nft list table` for our table. Empty if the table does not exist. */
 export const listTable = async (run: RunProgram): Promise<string> => (await run("nft", [`list table ${table}`])).out;
 
 type ListedElement = { readonly key: string; readonly timeout: string | undefined };

@@ -4,14 +4,14 @@ import { families, isOf } from "./nft.ts";
 import { sendSyn } from "./send-syn.ts";
 
 export type PodProbes = {
-  /** Takes the pods that the kernel has now, as `address id`. */
+  /** Takes the pods that the kernel has now, each as `address id`, and probes the new ones. */
   readonly update: (pods: ReadonlySet<string>) => void;
   readonly close: () => void;
 };
 
 const timeoutMs = 4_000;
 
-/** The kernel forgets a pod after some days without a packet. */
+/** How often all pods are probed again. The kernel forgets a pod after some days without a packet. */
 const repeatMs = 3_600_000;
 
 /**

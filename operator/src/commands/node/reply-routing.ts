@@ -9,9 +9,9 @@ const route = `local default dev lo table ${table}`;
 const arrived = marks.reply + marks.arrived;
 
 /**
- * With `src_valid_mark=1`, the kernel validates a reply's source by a lookup with the same mark, from `lo`. That lookup
- * must skip our routing table: there every source is local, so the kernel would drop the reply as a martian. See
- * `__fib_validate_source` in net/ipv4/fib_frontend.c
+ * The routing rules that deliver marked replies locally. With `src_valid_mark=1`, the kernel validates a reply's source
+ * by a lookup with the same mark, from `lo`. That lookup must skip our routing table: there every source is local, so
+ * the kernel would drop the reply as a martian. See `__fib_validate_source` in net/ipv4/fib_frontend.c
  */
 const rules = [
   "priority 91 nop",

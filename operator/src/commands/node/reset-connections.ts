@@ -4,7 +4,7 @@ import { replaceChain, table } from "./nft.ts";
 import type { RunProgram } from "./run-program.ts";
 import { sendSyn } from "./send-syn.ts";
 
-/** The client is on this node, so its kernel replies at once or never. */
+/** How long to wait for a client's reply. The client is on this node, so its kernel replies at once or never. */
 const timeoutMs = 200;
 
 /**

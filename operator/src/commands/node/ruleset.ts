@@ -22,16 +22,22 @@ import {
 /** Captures are renewed this often. */
 export const renewalMs = 2_000;
 
-/** Bits of firewall and conntrack marks. kube-proxy uses 0x4000 and 0x8000, and mTLS `receivedMark`. */
+/**
+ * The bits that we use in firewall and conntrack marks. They avoid kube-proxy's 0x4000 and 0x8000, and `receivedMark`
+ * of mTLS.
+ */
 export const marks = {
-  /** Envoy's connections from a client's address. */
+  /** Marks the connections that Envoy opens from a client's address. */
   transparent: 0x10,
-  /** Replies to those, which the kernel must deliver to Envoy instead of the client. */
+  /** Marks the replies on `transparent` connections, which the kernel must deliver to Envoy instead of the client. */
   reply: 0x20,
   /** Set together with `reply`, and only in firewall marks: the reply has arrived from another network. */
   arrived: 0x40,
   captured: 0x40,
-  /** Captured for a consumer route. This mark is used only in conntrack marks, and `reply` only in firewall marks. */
+  /**
+   * Marks a connection that was captured for a consumer route. It shares its bit with `reply`: this one is only in
+   * conntrack marks, and `reply` only in firewall marks.
+   */
   consumer: 0x20,
 } as const;
 
@@ -64,7 +70,7 @@ export function formatTable({ addresses, port, transparentMark }: CapturePoint):
       jumpTo("newcomers"),
       ...receiving.map(learnRule),
     ]),
-    // For pods that only accept connections, or only refuse the node's probe.
+    // Learns the traits of pods that open no connection, from their answers to a client's SYN or to the node's probe.
     ...replaceChain("servers", "filter hook prerouting priority -106", [
       jumpTo("servers"),
       ...receiving.flatMap((family) =>
@@ -81,7 +87,7 @@ export function formatTable({ addresses, port, transparentMark }: CapturePoint):
         ...receiving.map(bypassRule),
       ]),
     ),
-    // This also ends the hold of charts/host/gatewright-mesh.nft, which declares the same chain.
+    // Replacing this chain also ends the hold at boot, because charts/host/gatewright-mesh.nft declares the same chain.
     ...replaceChain("capture", "nat hook prerouting priority -105", [
       jumpTo("capture"),
       ...receiving.flatMap((family) => {
@@ -101,8 +107,8 @@ export function formatTable({ addresses, port, transparentMark }: CapturePoint):
       "filter hook input priority -5",
       receiving.flatMap(({ suffix, ip, address }) =>
         [
-          // Envoy would pass any other connection to this port back to itself. That includes a connection to a Service
-          // whose endpoint is this port.
+          // Only captured connections may reach the capture port: Envoy would pass any other back to itself. That
+          // includes a connection to a Service whose endpoint is this port.
           `ct mark & ${marks.captured} == 0 reject with tcp reset`,
           // A stale connection whose conntrack entry was deleted must not resume.
           "ct state new tcp flags & syn == 0 reject with tcp reset",
@@ -123,7 +129,10 @@ const bypassRule = ({ suffix, ip }: Family): string =>
   `tcp flags & psh != 0 ct direction original ct mark & ${marks.captured} == 0 iif != lo ` +
   `ct original ${ip} daddr . ct original proto-dst @filtered${suffix} counter reject with tcp reset`;
 
-/** Brings replies to a client's address back to Envoy, together with the routing rules of `routeReplies`. */
+/**
+ * The return path: a backend replies to the client's address, from which Envoy has connected. These chains, and the
+ * routing rules of `routeReplies`, deliver such replies to Envoy.
+ */
 function returnPath(receiving: readonly (Family & { readonly address: string })[]): readonly string[] {
   const transparent = `ct mark & ${marks.transparent} != 0`;
   const markReply = (mark: number) => `ct direction reply ${transparent} meta mark set meta mark | ${mark}`;
@@ -134,7 +143,7 @@ function returnPath(receiving: readonly (Family & { readonly address: string })[
     ]),
     ...replaceChain("upstream", "route hook output priority -145", [
       `meta l4proto tcp meta mark ${marks.transparent} ct mark set ct mark | ${marks.transparent}`,
-      // From backends in the node's own network.
+      // This rule is for the replies of backends in the node's own network.
       markReply(marks.reply),
     ]),
     // A reply would never pass the node if the backend is the client itself, or shares a bridge with it. So these
@@ -152,7 +161,7 @@ function returnPath(receiving: readonly (Family & { readonly address: string })[
   ];
 }
 
-/** Replaces the captures `before` at once. */
+/** The commands that replace the captures `before` with `captures`, in one transaction. */
 export const formatCaptures = (captures: readonly Capture[], before: readonly Capture[]): string =>
   lines(
     ...families.flatMap((family) => {
@@ -173,8 +182,8 @@ const consumerElements = (capture: Capture): readonly string[] =>
   (capture.pods ?? []).flatMap(({ address, chain }) => (chain ? `${address} . ${elementOf(capture)}` : []));
 
 /**
- * Holds new connections to these addresses of the node instead of refusing them: TCP retries until the next process ends the pause. If there
- * is none, it expires.
+ * The commands that hold new connections to these addresses of the node, instead of refusing them. TCP retries until
+ * the next process ends the pause. If no process comes, the pause expires.
  */
 export const formatPause = (addresses: readonly string[]): string =>
   lines(
@@ -201,5 +210,5 @@ export const formatClosedExpiry = (listing: string, timeout?: string): string =>
     }),
   );
 
-/** Removes everything. */
+/** The commands that remove our table, whether or not it exists. */
 export const formatRemoval = (): string => lines(`add table ${table}`, `delete table ${table}`);

@@ -8,9 +8,9 @@ import { runProgram } from "./run-program.ts";
 import { serveNode } from "./serve-node.ts";
 
 export type RunNodeOptions = {
-  /** Envoy's program. Default: as for the standalone mode. */
+  /** The path of the Envoy binary. By default it is found as in the standalone mode. */
   readonly envoy?: string;
-  /** IP addresses of the node: at most one for each family counts. */
+  /** The IP addresses of the node. Only one of each family is used. */
   readonly addresses: readonly string[];
   readonly nodeName: string;
   readonly port: number;
@@ -21,7 +21,7 @@ export type RunNodeOptions = {
   /** The host name of the Service that `gatewright capture-test` calls. */
   readonly testService?: string;
   readonly ads: SocketLocation;
-  /** Where `tls.crt`, `tls.key` and `ca.crt` are. Omitted for a Unix socket. */
+  /** The folder with `tls.crt`, `tls.key` and `ca.crt`. Omitted if xDS comes from a Unix socket. */
   readonly identityFolder?: string;
   /** The token of this pod, for which the operator issues a certificate that names the node. */
   readonly tokenFile?: string;
@@ -91,7 +91,10 @@ export async function runNode(options: RunNodeOptions): Promise<NodeEnd> {
 const oneOfEachFamily = (addresses: readonly string[]): readonly string[] =>
   [4, 6].flatMap((family) => addresses.find((address) => isIP(address) === family) ?? []);
 
-/** Nothing works without the right to write rules. Checking here reports that once, instead of with each attempt. */
+/**
+ * Says why `nft` cannot be used, if it cannot. Checking at the start reports that once, instead of with each write of
+ * rules.
+ */
 async function findMissingProgram(): Promise<string | undefined> {
   try {
     const { code, err } = await runProgram("nft", ["list", "tables"]);

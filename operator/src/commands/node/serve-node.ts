@@ -22,7 +22,10 @@ export type ServeOptions = NodeOptions & {
 
 const pollMs = 100;
 
-/** Takes the node over from a running process, serves it, and hands it to the next one (ADR 37). Resolves to why it could not. */
+/**
+ * Takes the node over from a running process, serves it, and hands it to the next one (ADR 37). If that fails, it
+ * resolves to the reason.
+ */
 export async function serveNode(options: ServeOptions): Promise<string | undefined> {
   const { point, folder, run, logger, drainMs, handoverMs, ending } = options;
   const flags = flagsOf(point.port, run);
@@ -37,7 +40,10 @@ export async function serveNode(options: ServeOptions): Promise<string | undefin
   const openPorts = () =>
     openNodePorts(options, { problem, report, metrics: async () => (await node?.metrics()) ?? "" });
 
-  /** Undefined if this process is asked to end first. */
+  /**
+   * Waits until the old process has released the health and metrics ports, and opens them. Undefined if this process is
+   * asked to end first.
+   */
   async function waitForPorts(): Promise<NodePorts | undefined> {
     let announcedMs = -Infinity;
     while (!(await Promise.race([isEnding, sleep(pollMs, false)]))) {

@@ -10,14 +10,17 @@ import type { RunProgram } from "./run-program.ts";
 export type StaleConnections = {
   /** Takes the captures that the kernel has now. */
   readonly update: (captures: readonly Capture[]) => void;
-  /** Whether it has ended all connections that are older than those captures. */
+  /** Whether all connections that are older than the current captures have been ended. */
   readonly isSettled: () => boolean;
   readonly close: () => void;
 };
 
 const sweepMs = 1_000;
 
-/** The filter chains of new connections, by `address port client`; the client is empty for all but consumers. */
+/**
+ * The filter chain that a new connection would take, by `address port client`. The client is empty unless it has
+ * consumer routes.
+ */
 type Paths = ReadonlyMap<
   string,
   Chain & {
@@ -40,22 +43,25 @@ const pathOf = (paths: Paths, { source, destination, port }: TrackedConnection) 
   paths.get(`${destination} ${port} ${source}`) ?? paths.get(`${destination} ${port} `);
 
 /**
- * A held pod connects right after its consumer route is captured, perhaps before the sweep. The connection's mark shows
- * that it is not older than the route.
+ * The filter chain that a connection took under the earlier `paths`, or undefined if it is newer than they are. A held
+ * pod connects right after its consumer route is captured, perhaps before the sweep; the connection's mark shows that.
  */
 function earlierPathOf(paths: Paths, connection: TrackedConnection): Chain | undefined {
   const path = pathOf(paths, connection);
   return (connection.mark & marks.consumer) !== 0 && consumerOf(path?.name ?? "") === undefined ? undefined : path;
 }
 
-/** When a consumer's routes are deleted, its HTTP connections follow the producer's routes without a reset. */
+/**
+ * Whether a connection must be reset because it has `taken` another filter chain than the one that is `due`. When a
+ * consumer's routes are deleted, its HTTP connections follow the producer's routes without a reset.
+ */
 const isOutdated = (taken: Chain, due: Chain): boolean =>
   taken.isHttp !== due.isHttp ||
   (due.identifiesPods === true && taken.identifiesPods !== true) ||
   (taken.name !== due.name && (!due.isHttp || consumerOf(due.name) !== undefined));
 
 type Observed = {
-  /** Undefined if it bypasses Envoy. */
+  /** The filter chain that the connection is in. Undefined if it bypasses Envoy. */
   readonly taken: Chain | undefined;
   readonly staleSinceMs?: number;
 };
@@ -71,14 +77,16 @@ export function createStaleConnections(run: RunProgram, envoyPort: number, logge
   let current: Paths = new Map();
   /** The paths as of the last sweep. Connections that the sweep has not seen were opened under these paths. */
   let swept = current;
-  /** By `connectionKey`. */
+  /** What the last sweep found out about each connection, by `connectionKey`. */
   let observed = new Map<string, Observed>();
   let work = Promise.resolve();
   let timer: NodeJS.Timeout | undefined;
   let isClosed = false;
   let isFailing = false;
 
-  /** Undefined for connections that do not concern the mesh. */
+  /**
+   * Finds a connection's filter chain, and whether the connection is stale. Undefined if it does not concern the mesh.
+   */
   function observe(connection: TrackedConnection, paths: Paths): Observed | undefined {
     const earlier = observed.get(connectionKey(connection));
     const due = pathOf(paths, connection);
@@ -88,7 +96,10 @@ export function createStaleConnections(run: RunProgram, envoyPort: number, logge
     return { taken, staleSinceMs: earlier?.staleSinceMs ?? performance.now() };
   }
 
-  /** Resolves to whether stale connections remain. */
+  /**
+   * Looks at all connections once, and resets the stale ones that are due. Resolves to whether stale connections
+   * remain.
+   */
   async function sweep(paths: Paths): Promise<boolean> {
     // Clients in the node's own network are never captured.
     const local = new Set(Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address)));
@@ -142,7 +153,8 @@ export function createStaleConnections(run: RunProgram, envoyPort: number, logge
 
 function isDue(connection: TrackedConnection, { taken, staleSinceMs }: Observed, paths: Paths): boolean {
   if (staleSinceMs === undefined) return false;
-  // No rule of the kernel stops a former TCPRoute's connection from bypassing filters.
+  // A connection of a former TCPRoute is reset at once, because no rule of the kernel stops it from bypassing the
+  // port's filters.
   if (taken?.isHttp === false && pathOf(paths, connection)?.isFiltered === true) return true;
   return connection.idleSeconds * 1000 >= bypassing.idleMs || performance.now() - staleSinceMs >= bypassing.patienceMs;
 }

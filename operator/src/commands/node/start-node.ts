@@ -17,16 +17,16 @@ import { createStaleConnections } from "./stale-connections.ts";
 
 export type NodeOptions = KeeperOptions &
   IdentityOptions & {
-    /** Envoy's program. */
+    /** The path of the Envoy binary. */
     readonly envoy: string;
     readonly nodeName: string;
     readonly concurrency: number;
   };
 
 export type Node = {
-  /** What keeps it from handling requests; undefined: nothing. */
+  /** Why the node cannot handle requests. Undefined if it can. */
   readonly problem: () => string | undefined;
-  /** Its own statistics, and those of Envoy while that runs, in Prometheus' text format. */
+  /** The statistics of this process, and those of Envoy while it runs, in Prometheus' text format. */
   readonly metrics: () => Promise<string>;
   readonly report: () => NodeReport;
   /** Starts to write the node's rules. Until then, Envoy shares the connections that another process captures. */
@@ -37,7 +37,10 @@ export type Node = {
   readonly stop: (drainMs: number) => Promise<void>;
 };
 
-/** A pooled TCP connection never ends by itself, and without a handover the node's next process starts only after this one. */
+/**
+ * How long a stopping node waits for TCP connections. A pooled one never ends by itself, and without a handover the
+ * node's next process starts only after this one has ended.
+ */
 const maxTcpDrainMs = 5_000;
 
 /** Runs an Envoy for requests to Services, and captures their connections while it can take them. */
@@ -50,7 +53,7 @@ export async function startNode(options: NodeOptions): Promise<Node> {
   const lapses = createLapses(logger);
   const watchdog = createWatchdog(join(folder, "envoy"));
   let keeper: CaptureKeeper | undefined;
-  /** Undefined while Envoy does not respond. */
+  /** The captures that Envoy's listeners ask for. Undefined while Envoy does not respond. */
   let current: readonly Capture[] | undefined;
   let problem: string | undefined = "Envoy is starting";
   let stopWatching = () => {};
@@ -68,7 +71,7 @@ export async function startNode(options: NodeOptions): Promise<Node> {
     return release();
   }
 
-  /** Only a mesh that fails closed keeps its captures without Envoy. */
+  /** Gives up the captures that fail open. Those that fail closed stay without Envoy. */
   async function release(): Promise<void> {
     const kept = keeper?.wanted()?.filter(({ isClosed }) => isClosed);
     if (kept !== undefined) await keeper?.set(kept);

@@ -4,12 +4,15 @@ import { families, lines, listedElements, table } from "./nft.ts";
 
 const holdTable = `${table}_upgrade`;
 
-/** The hold ends by itself if the next process never gets ready. */
+/** How long the hold lasts if the next process never gets ready. */
 const timeout = "1m";
 
 export const upgradeHoldRemoval = lines(`add table ${holdTable}`, `delete table ${holdTable}`);
 
-/** Takes the output of `nft list table`. The chain runs after ours and before kube-proxy's, so it sees only what is no longer captured. */
+/**
+ * The commands that create the second table from `listing`, the output of `nft list table`. Its chain runs after ours
+ * and before kube-proxy's, so it sees only connections that are no longer captured.
+ */
 export const formatUpgradeHold = (listing: string): string =>
   upgradeHoldRemoval +
   lines(

@@ -8,7 +8,7 @@ import { type AuthorityKeeper, type AuthorityKeeperOptions, createAuthorityKeepe
 
 export type MeshAuthorityOptions = Pick<AuthorityKeeperOptions, "events" | "logger" | "clock"> & {
   readonly api: ApiServer;
-  /** The operator's. */
+  /** The operator's namespace, which holds the CA's Secret. */
   readonly namespace: string;
   readonly controllerName: string;
   readonly discovery: ServedKinds;
@@ -16,12 +16,15 @@ export type MeshAuthorityOptions = Pick<AuthorityKeeperOptions, "events" | "logg
 };
 
 export type MeshAuthority = {
-  /** Undefined until its Secret could be read or created. */
+  /** The mesh's CA. Undefined until its Secret has been read or created. */
   readonly current: () => Trust | undefined;
-  /** Also called when there is a CA for the first time. */
+  /** Calls `listener` when the CA changes, and when there is one for the first time. */
   readonly onChange: (listener: () => void) => void;
   readonly observe: (changes: readonly Change[]) => void;
-  /** Sets whether the cluster should have the ClusterTrustBundle of the roots. Until the first call, it is left as it is. */
+  /**
+   * Sets whether the cluster should have a ClusterTrustBundle with the roots. Until the first call, the bundle is left
+   * as it is.
+   */
   readonly publishRoots: (isWanted: boolean) => void;
   /** Resolves after the first attempt to open the Secret: a damaged one must not keep Gateways from being served. */
   readonly synced: () => Promise<void>;
@@ -31,7 +34,10 @@ export type MeshAuthority = {
 const secretName = "gatewright-mesh-ca";
 const retryMs = 5_000;
 
-/** The CA of identities in the mesh. Other clusters may trust it, so it is not the one with which Envoys reach the operator. */
+/**
+ * Keeps the CA that issues identities in the mesh. Other clusters may trust it, so it is separate from the CA with
+ * which Envoys reach the operator.
+ */
 export function keepMeshAuthority(options: MeshAuthorityOptions): MeshAuthority {
   const { namespace, discovery, election, logger, clock } = options;
   const secret = objectKey(namespace, secretName);

@@ -1,4 +1,4 @@
-// mTLS in the mesh: docs/adr/0107-the-node-of-a-pod-checks-its-callers.md
+// The model of mTLS in the mesh: docs/adr/0107-the-node-of-a-pod-checks-its-callers.md
 import type { CapturedPort } from "./capture.ts";
 import { nodesConfiguration } from "./configuration.ts";
 import { routeTableKey } from "./keys.ts";
@@ -9,24 +9,33 @@ export const meshPort = 15_002;
 /** In this header the caller's Envoy tells the receiver the address of its client. */
 export const clientHeader = "x-gatewright-client";
 
-/** The receiver sets this header on its response if the pod has not seen the request, so that the caller may try another. */
+/**
+ * The receiver sets this header on its response if the pod has not seen the request, so that the caller may try another
+ * pod.
+ */
 export const unreachedHeader = "x-gatewright-unreached";
 
 export type MeshTrust = {
   readonly trustDomain: string;
-  /** In PEM. Undefined: there is no CA, as with files, so no connection succeeds. */
+  /**
+   * The trusted roots, in PEM. Undefined if there is no CA, as when objects come from files; then no connection
+   * succeeds.
+   */
   readonly roots?: string;
 };
 
-/** What a receiver does with the traffic of a port. It runs filters only for requests. */
+/**
+ * Whether a receiver handles a port's traffic as HTTP requests or as TCP connections. It runs filters only for
+ * requests.
+ */
 export type Carried = "requests" | "connections";
 
-// SPIFFE IDs. Each is also the name of the secret with its key.
+// The functions below build SPIFFE IDs. An ID is also the name of the SDS secret with its key.
 
 export const accountId = (domain: string, namespace: string, name: string): string =>
   `spiffe://${domain}/ns/${namespace}/sa/${name}`;
 
-/** `key` is `namespace/name`, here and below. */
+/** The SPIFFE ID of a Gateway. `key` is `namespace/name`, here and below. */
 export const gatewayId = (domain: string, key: string): string =>
   `spiffe://${domain}/ns/${key.replace("/", "/gateway/")}`;
 
@@ -36,7 +45,10 @@ export const nodeId = (domain: string, name: string): string => `spiffe://${doma
 
 export const isServiceId = (id: string): boolean => /^spiffe:\/\/[^/]+\/ns\/[^/]+\/svc\//.test(id);
 
-/** The name of the secret with an Envoy's own key: that of its Gateway or its node. Clusters are the same for all Envoys. */
+/**
+ * The name of the secret with an Envoy's own key: that of its Gateway or its node. The name is the same for all Envoys,
+ * because they share their clusters.
+ */
 export const ownKeyName = (domain: string): string => `spiffe://${domain}`;
 
 export const isKeyName = (secret: string): boolean => secret.startsWith("spiffe://");
@@ -50,7 +62,7 @@ export function serverNameOf({ service, port }: CapturedPort, carries: Carried):
 /** How a cluster reaches an enrolled port. Its endpoints have `meshPort`. */
 export type UpstreamMtls = MeshTrust & {
   readonly serverName: string;
-  /** What the receiver must prove. */
+  /** The SPIFFE ID that the receiver's certificate must have. */
   readonly serviceId: string;
   readonly carries: Carried;
 };
@@ -61,11 +73,11 @@ export type CallerMatch = { readonly kind: "exact" | "prefix"; readonly value: s
 /** How a filter chain takes the connections for an enrolled port. */
 export type DownstreamMtls = MeshTrust & {
   readonly serviceId: string;
-  /** Who completes the handshake. Empty: nobody. */
+  /** The callers that may complete the handshake. If empty, nobody may. */
   readonly callers: readonly CallerMatch[];
 };
 
-/** Whose requests a receiver's virtual host serves. */
+/** The callers whose requests a receiver's virtual host serves. */
 export type AdmittedCallers = { readonly trustDomain: string; readonly matches: readonly CallerMatch[] };
 
 /** The name in Envoy of the listener that takes connections to `meshPort`. */
@@ -73,7 +85,7 @@ export const receiverName = "gatewright.receiver";
 
 export const receiverKey = `${nodesConfiguration}|${meshPort}|${receiverName}`;
 
-/** Its filter chain that closes connections. */
+/** The name of the receiver's filter chain that closes every connection. */
 export const closingChain = "closed";
 
 /** The name of the network filter that gives a connection the identity of its pod. */
@@ -82,11 +94,11 @@ export const callerFilter = "gatewright.caller";
 /** A port of a Service, and a port of pods that it leads to. A named `targetPort` can have several numbers. */
 export type ReceivedPort = CapturedPort & { readonly targetPort: number };
 
-/** Also the name of its filter chain. */
+/** The key of a received port's route table, which is also the name of its filter chain. */
 export const receivedRouteTable = ({ service, port, targetPort }: ReceivedPort): string =>
   routeTableKey(nodesConfiguration, port, `${targetPort}:${service}`);
 
-/** No other route table has a colon in its key. */
+/** Whether a route table is a receiver's. No other has a colon in its key. */
 export const isReceivedTable = (key: string): boolean => key.includes(":");
 
 /**
@@ -99,40 +111,46 @@ export const enrolmentSteps = ["receiving", "calling", "enforced"] as const;
 
 export type EnrolmentStep = (typeof enrolmentSteps)[number];
 
-/** An enrolled port, as a key: `namespace/name|port`. */
+/** The key of an enrolled port: `namespace/name|port`. */
 export const enrolledPortKey = ({ service, port }: CapturedPort): string => `${service}|${port}`;
 
-/** All that only one node knows. Its Envoy gets it, and `gatewright node` reads it from there. */
+/**
+ * The data for mTLS that differs from node to node. The node's Envoy gets it, and `gatewright node` reads it from that
+ * Envoy.
+ */
 export type MeshNode = {
   readonly trustDomain: string;
-  /** The pods with an address of their own, once for each address, sorted by it. */
+  /** The node's pods that have an address of their own. There is one entry for each address, sorted by address. */
   readonly pods: readonly NodePod[];
   /** The step of each enrolled port of the mesh, by `enrolledPortKey`. */
   readonly steps: Readonly<Record<string, EnrolmentStep>>;
-  /** The numbers of all ports of pods that refuse plain text, on any node. A pod that the node does not know takes no connection on them. */
+  /**
+   * The port numbers on which any pod of the cluster refuses plain text. A pod that the node does not know yet takes no
+   * connection on them.
+   */
   readonly heldPorts: readonly number[];
 };
 
 export type NodePod = {
   readonly address: string;
   readonly uid: string;
-  /** As in `PodAddress`. */
+  /** Tells apart the pods that have had this address, as in `PodAddress`. */
   readonly incarnation: string;
-  /** The SPIFFE ID with which it calls. Undefined: it has no identity. */
+  /** The SPIFFE ID with which the pod calls. Undefined if it has no identity. */
   readonly account?: string;
-  /** Its ports that belong to enrolled Services. Never empty. */
+  /** The pod's ports that belong to enrolled Services. Never empty. */
   readonly ports?: readonly EnrolledPodPort[];
 };
 
 export type EnrolledPodPort = ReceivedPort & {
   readonly refusesPlaintext: boolean;
-  /** Undefined: the pod is not served under this Service. */
+  /** The SNI that selects this port. Undefined if the pod is not served under this Service. */
   readonly serverName?: string;
   /** The pod is ready, so it should listen. */
   readonly isReady?: true;
 };
 
-/** The keys that a node may have, besides its own. */
+/** The SPIFFE IDs whose keys a node may have, besides its own: those of its pods' ServiceAccounts and Services. */
 export const keysOfNode = ({ trustDomain, pods }: MeshNode): readonly string[] =>
   [
     ...new Set(

@@ -2,17 +2,17 @@
 import { fieldsOf, isFields, listOf, textOf } from "../lib/index.ts";
 import { type EnrolmentStep, enrolmentSteps } from "./mtls.ts";
 
-/** Where `gatewright node` and `gatewright capture-test` serve it, on their health ports. */
+/** The path at which `gatewright node` and `gatewright capture-test` serve the report, on their health ports. */
 export const reportPath = "/mtls";
 
 export type NodeReport = {
-  /** The steps that the node's kernel has, by `enrolledPortKey`. */
+  /** The enrolment step that the node's kernel applies to each port, by `enrolledPortKey`. */
   readonly steps: Readonly<Record<string, EnrolmentStep>>;
-  /** No open connection is older than its routes. */
+  /** Whether all connections that are older than their routes have ended. */
   readonly isSettled: boolean;
   /** Why the node enforces nothing, or cannot tell. */
   readonly problem?: string;
-  /** One pod for each enrolled port that has any on the node. */
+  /** What the testing pod dials: one pod for each enrolled port that has pods on the node. */
   readonly targets: readonly DialTarget[];
 };
 
@@ -28,7 +28,7 @@ export type DialTarget = {
 
 export const silentReport = (problem: string): NodeReport => ({ steps: {}, isSettled: true, problem, targets: [] });
 
-/** Omits what it cannot read. Throws if the text is not JSON. */
+/** Parses a node's report, and omits the parts that it cannot read. Throws if the text is not JSON. */
 export function parseNodeReport(text: string): NodeReport {
   const { steps, isSettled, problem, targets } = fieldsOf(JSON.parse(text));
   return {

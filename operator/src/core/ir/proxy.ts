@@ -20,7 +20,7 @@ export type Proxy = {
    */
   readonly addresses?: readonly RequestedAddress[];
   readonly deployment: ProxyDeployment;
-  /** An agent beside each Envoy fetches its modules and databases. */
+  /** Set if an agent beside each Envoy fetches its modules and databases. */
   readonly hasAgent?: true;
   readonly clients?: ClientSettings;
   /** The idle timeout of backend connections. 0 disables it; undefined uses the default. */

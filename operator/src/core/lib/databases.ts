@@ -3,13 +3,16 @@ export const databaseKinds = ["country", "asn"] as const;
 
 export type DatabaseKind = (typeof databaseKinds)[number];
 
-/** The script that stands in for a lookup in routes, and so the name of its filter after `gatewright.`. */
+/**
+ * The name of the script that takes the place of a GeoIP lookup in routes. Its filter has this name after
+ * `gatewright.`.
+ */
 export const lookupScript = "geoip";
 
-/** What that script is given. */
+/** The settings of a GeoIP lookup, which `lookupScript` gets as its context. */
 export type Lookup = {
   /** The request header for each result. */
   readonly headers: { readonly [kind in DatabaseKind]?: string };
-  /** A request must not pass without the lookup. */
+  /** Whether a request must be refused if the lookup cannot be made. */
   readonly isRequired: boolean;
 };

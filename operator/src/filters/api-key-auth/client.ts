@@ -1,5 +1,5 @@
-// Envoy tells whose key it has verified only in a header, which later filters can change. So we copy the client's name
-// into metadata, where limits read it.
+// Envoy names the client of a verified API key only in a header, which later filters can change. So we copy the
+// client's name into metadata, where rate limits read it.
 import { create } from "@bufbuild/protobuf";
 import {
   type ApiKeyAuth,
@@ -12,7 +12,10 @@ import { apiKeyClient, type NamedFilter } from "../kit/index.ts";
 /** The header that carries the client's name if the backend is not to get that name. */
 export const ownHeader = "x-gatewright-client";
 
-/** Makes `config` set a header, and returns the filter that copies it. */
+/**
+ * Changes `config` so that Envoy puts the client's name into a header, and returns the filter that copies it to
+ * metadata.
+ */
 export function recordClient(config: ApiKeyAuth): NamedFilter {
   config.forwarding ??= create(ForwardingSchema);
   const header = (config.forwarding.header ||= ownHeader);

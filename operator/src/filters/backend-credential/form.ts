@@ -9,9 +9,9 @@ export type TokenSource = Pick<ClientCredentials, "tokenEndpoint" | "clientID"> 
   };
 
 export type Credential = {
-  /** In lower case. */
+  /** The name of the header that carries the credential, in lower case. */
   readonly header: string;
-  /** The header's whole value, or with `tokens` the client's secret. */
+  /** The header's whole value. If `tokens` is set, it is the OAuth client's secret instead. */
   readonly secret: Sensitive;
   readonly tokens?: TokenSource;
 };
@@ -35,12 +35,15 @@ function tokenProblems({ tokenEndpoint, parameters = [] }: ClientCredentials): r
 function problemOf({ header, oauth2 }: BackendCredential): FormProblem | undefined {
   if (oauth2 !== undefined) return tokenProblems(oauth2)[0];
   const { name = "authorization" } = header ?? {};
-  // In a failover cluster, such a header decides whose credential a request gets.
+  // In a failover cluster, a header with this prefix decides whose credential a request gets.
   if (/^x-gatewright-/i.test(name)) return { field: "header.name", message: `the header ${name} cannot be set` };
   return nameProblems(name, "header.name")[0];
 }
 
-/** Envoy sends the entry as it is, so a line break in it would add headers. */
+/**
+ * Reads a credential from a Secret, and demands one line of ASCII. Envoy sends it as it is, so a line break would add
+ * headers.
+ */
 function entryOf(values: ValueReader, ref: Parameters<ValueReader["text"]>[0], field: string): string {
   // `echo … | base64` ends a secret with a newline.
   const text = values.text(ref, field).trim();
@@ -57,7 +60,7 @@ function fromServer(oauth2: ClientCredentials, values: ValueReader): Credential 
     header: "authorization",
     secret: new Sensitive(secret),
     tokens: {
-      // Envoy's parser takes fewer spellings than browsers do.
+      // The URL is normalized, because Envoy's parser takes fewer spellings than browsers do.
       tokenEndpoint: URL.parse(tokenEndpoint)?.href ?? tokenEndpoint,
       clientID,
       scopes,

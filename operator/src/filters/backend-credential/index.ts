@@ -23,7 +23,10 @@ import {
 } from "../kit/index.ts";
 import { type Credential, form } from "./form.ts";
 
-/** The name changes with the use, so that during an edit no backend gets a client's secret, and no server that of another. */
+/**
+ * The name of the credential's SDS secret. It changes with the header, token endpoint and client ID, so that during an
+ * edit the secret never goes to a backend or token server that it is not meant for.
+ */
 function secretNameOf({ origin, config: { header, tokens } }: RequestFilter<Credential>): string {
   const use = JSON.stringify([header, tokens?.tokenEndpoint, tokens?.clientID]);
   return `${origin?.namespace}/${origin?.name}/credential-${hash("sha256", use).slice(0, 10)}`;
@@ -45,11 +48,11 @@ function sourceOf(filter: RequestFilter<Credential>): NamedFilter {
     },
     scopes: [...tokens.scopes],
     endpointParams: [...tokens.parameters],
-    // The least that Envoy takes. Its first attempt often comes before the secret.
+    // This is the shortest interval that Envoy takes. Envoy's first attempt often comes before it has the secret.
     tokenFetchRetryInterval: durationFromMs(1_000),
     flowType: {
       case: "clientCredentials",
-      // Envoy sends the secret in the body, whatever the type says.
+      // Envoy sends the secret in the body, whatever `authType` says.
       value: { clientId: tokens.clientID, clientSecret: secret, authType: OAuth2_AuthType.URL_ENCODED_BODY },
     },
   });
@@ -79,7 +82,8 @@ export const backendCredential: Filter<Credential> = {
   name: "backendCredential",
   traits: { isInstant: true, changesMessages: true, runsInCluster: true },
   form,
-  // The primary may need what the client sent in the header of a standby's credential.
+  // Removes what the client sent in the credential's header. Not so for a standby's credential: the primary may need
+  // the client's value.
   build: ({ config, isOfStandby }) => ({ filters: isOfStandby ? [] : [removal(config.header)] }),
   buildInCluster: (filter) =>
     filter.config.tokens === undefined

@@ -1,7 +1,7 @@
 import type { BasicAuth } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/basic_auth/v3/basic_auth_pb";
 import { checkChangeable, checkHeaderValues, inlineText, type Report } from "../kit/index.ts";
 
-/** Messages must not quote a secret, since they appear in statuses. */
+/** Checks a configuration of `basic_auth`. Its messages must not quote a secret, since they appear in statuses. */
 export function checkBasicAuth(config: BasicAuth, report: Report): void {
   const { users, forwardUsernameHeader, allowMissing, emitDynamicMetadata } = config;
   checkHeaderValues({ realm: config.realm }, report);

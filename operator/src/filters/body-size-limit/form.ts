@@ -1,7 +1,7 @@
 import { parseQuantity } from "../../core/lib/index.ts";
 import type { TypedForm } from "../kit/index.ts";
 
-/** A quantity may be written as a number. */
+/** `maxSize` in bytes. A Kubernetes quantity may be a string or a number. */
 const bytesOf = ({ maxSize }: { readonly maxSize: string | number }): number => parseQuantity(String(maxSize)) ?? 0;
 
 export const form: TypedForm<"bodyLimit"> = {

@@ -15,13 +15,13 @@ export const buffer = envoyFilter({
   traits: {
     keepsPath: true,
     limitsBody: true,
-    // `buffer` does not count the part of a body that has arrived while another filter waited. And a body that is
-    // larger than that filter's buffer would never be read to its end.
+    // `buffer` must be the first filter that waits, because it does not count the part of a body that has arrived while
+    // another filter waited. And a body that is larger than that other filter's buffer would never be read to its end.
     waitsFirst: true,
   },
   perRoute: BufferPerRouteSchema,
   prepare: ({ override }) => {
-    // Envoy's buffer filter has no no-op configuration.
+    // Envoy's buffer filter has no configuration that does nothing, so an empty `header_to_metadata` takes its place.
     if (override.case !== "buffer") return { typedConfig: packAny(HeaderToMetadataSchema, {}) };
     return {
       typedConfig: packAny(BufferSchema, override.value),

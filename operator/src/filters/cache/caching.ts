@@ -1,4 +1,4 @@
-// What the other filters of a request mean for its cache. Statuses and Envoy's routes both go by this.
+// Decides what the other filters of a request mean for its cache. Both statuses and Envoy's routes use the result.
 import { configurationTraits, isGuardedLater, type RequestFilter, type VirtualHost } from "../../core/ir/index.ts";
 import type { OtherFilters, Passage, Remark } from "../kit/index.ts";
 import { credentials, describeBypass } from "./replay.ts";
@@ -9,7 +9,10 @@ export type CacheSettings = {
   readonly defaultTtlMs?: number;
 };
 
-/** In the mesh it would answer pods that a NetworkPolicy keeps away from the backend. */
+/**
+ * Whether a host may have a cache. In the mesh, a cache would answer pods that a NetworkPolicy keeps away from the
+ * backend.
+ */
 export const mayCache = ({ proxy }: VirtualHost): boolean => configurationTraits(proxy).isAtEdge;
 
 const isCache = (each: RequestFilter): each is RequestFilter<CacheSettings> => each.filter === "cache";
@@ -17,20 +20,29 @@ const isCache = (each: RequestFilter): each is RequestFilter<CacheSettings> => e
 type Caching = {
   /** The `cache` that applies. */
   readonly filter: RequestFilter<CacheSettings>;
-  /** Why requests cannot use it: `login` or the short name of `cause`. */
+  /**
+   * Set if requests cannot use the cache. `cause` is the filter that prevents it, and `reason` is `login` or that
+   * filter's short name.
+   */
   readonly bypass?: { readonly reason: string; readonly cause: RequestFilter };
-  /** A filter may have replaced the credentials of a request by other headers. */
+  /** Whether a filter may have replaced the credentials of a request by other headers. */
   readonly mayHaveLogin: boolean;
 };
 
-/** The cache sees a request after such a filter, and so may take it for an anonymous one. */
+/**
+ * Whether a filter may change or remove a request's credentials. The cache runs after it, and so might take the request
+ * for an anonymous one.
+ */
 function mayHideCredentials(filter: RequestFilter, { traitsOf, headersOf }: OtherFilters): boolean {
   const { changesAnyHeader, runsInCluster } = traitsOf(filter);
   const { writes = [], removesUnnamed } = (!runsInCluster && headersOf(filter)) || {};
   return (changesAnyHeader ?? removesUnnamed) === true || writes.some((name) => credentials.includes(name));
 }
 
-/** `filters` are all that the requests to one backend pass, in order. Of several caches, the last one applies. */
+/**
+ * Finds the cache that applies to the requests to one backend. `filters` are all that these requests pass, in order. Of
+ * several caches, the last one applies.
+ */
 export function cachingOf(others: OtherFilters, filters: readonly RequestFilter[]): Caching | undefined {
   const { traitsOf, shortNameOf } = others;
   const filter = filters.findLast(isCache);
@@ -43,7 +55,10 @@ export function cachingOf(others: OtherFilters, filters: readonly RequestFilter[
   return cause ? { ...caching, bypass: { reason: shortNameOf(cause.filter), cause } } : caching;
 }
 
-/** Why a `cache` stores nothing for the requests to one backend. One of the listener is not meant for each kind of route. */
+/**
+ * Says why a `cache` stores nothing for the requests to one backend. A listener's cache need not suit each kind of
+ * route.
+ */
 export function whyIdle(
   cache: RequestFilter,
   { host, route, lists }: Passage,

@@ -1,4 +1,4 @@
-// What a route tells the script: whose entries it may use, and their limits.
+// The context that a route gives the cache's script: which entries it may use, and their limits.
 import { hash } from "node:crypto";
 import type { JsonObject } from "@bufbuild/protobuf";
 import {
@@ -16,15 +16,15 @@ import type { CacheLimits } from "./limits.ts";
 type CacheContext = JsonObject & {
   /** The key of the HTTPFilter, for `explain`. */
   readonly filter: string;
-  /** Whose share of the memory the entries take. */
+  /** The namespace whose share of the memory the entries take. */
   readonly namespace: string;
-  /** An unsafe request removes the entries of its URL that have this scope. */
+  /** A request with an unsafe method, such as POST, removes the entries of its URL that have this scope. */
   readonly scope: string;
-  /** Only requests with the same owner get an entry. */
+  /** An entry answers only requests with the same owner. See `ownerOf`. */
   readonly owner: string;
   /** Why no request may use the cache. */
   readonly bypass?: string;
-  /** Code on the way may have replaced the credentials of a request by other headers. */
+  /** Whether a filter or extension may have replaced the credentials of a request by other headers. */
   readonly mayHaveLogin: boolean;
   /** In seconds. */
   readonly defaultTtl?: number;
@@ -35,7 +35,7 @@ type CacheContext = JsonObject & {
 
 const digestOf = (content: string | Uint8Array): string => hash("sha256", content, "base64url").slice(0, 11);
 
-/** Undefined if the requests to this backend pass no cache. */
+/** The script's context for one backend of a route. Undefined if the requests to this backend pass no cache. */
 export function cacheContextOf(
   others: OtherFilters,
   host: VirtualHost,
@@ -67,8 +67,8 @@ export function cacheContextOf(
 }
 
 /**
- * Names the rule and the backend, and changes with all that shapes their requests and stored responses. Weights,
- * timeouts and the keys of logins leave it as it is.
+ * The owner of cache entries: a value that identifies the rule and the backend. It changes with everything that shapes
+ * their requests and stored responses, but not with weights, timeouts or the keys of logins.
  */
 function ownerOf(
   others: OtherFilters,

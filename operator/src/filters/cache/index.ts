@@ -1,5 +1,5 @@
-// Envoy's own cache sends a miss to the cluster without the route's rewrites, timeouts and flow control. So a script
-// stores what the router brings: docs/adr/0099-the-cache-is-a-script-before-the-router.md
+// The `cache` filter. Envoy's own cache sends a miss to the cluster without the route's rewrites, timeouts and flow
+// control. So a script stores the responses instead: docs/adr/0099-the-cache-is-a-script-before-the-router.md
 import type { Cache } from "@gatewright/crd-types/config/v1";
 import { parseDurationMs } from "../../core/lib/index.ts";
 import { type Filter, luaFiles, typedForm } from "../kit/index.ts";
@@ -21,7 +21,7 @@ export const cache: Filter<CacheSettings, CacheLimits> = {
   traits: { isInstant: true, storesResponses: true },
   form: typedForm({ field: "cache", config: settingsOf }),
   settingsIn: limitsIn,
-  // It has no place in the list of its owner.
+  // The cache adds nothing to the list of filters that it is in: its script runs after all of them.
   build: () => ({ filters: [] }),
   finalScriptOf: (host, limits, others) =>
     mayCache(host)

@@ -2,12 +2,14 @@ import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import { parseQuantity } from "../../core/lib/index.ts";
 import type { ClassSettings, FormProblem } from "../kit/index.ts";
 
-/** For each worker thread of an Envoy: all its entries together, and the body of one. */
+/**
+ * The size limits of the cache in each worker thread of an Envoy: for all entries together, and for the body of one.
+ */
 export type CacheLimits = { readonly maxBytes: number; readonly maxBodyBytes: number };
 
 const mebibyte = 1024 ** 2;
 
-/** A quantity may be written as a number. */
+/** A size in bytes. A Kubernetes quantity may be a string or a number. */
 const sizeOf = (quantity: string | number): number => parseQuantity(String(quantity)) ?? 0;
 
 export function limitsIn({ cache }: MeshConfigSpec): ClassSettings<CacheLimits> {

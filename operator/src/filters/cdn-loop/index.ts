@@ -3,7 +3,7 @@ import { isToken } from "../../core/lib/index.ts";
 import { mayAnswer } from "../../core/replay/index.ts";
 import { checkEach, envoyFilter } from "../kit/index.ts";
 
-/** https://www.rfc-editor.org/rfc/rfc8586#section-2 */
+/** Whether a text is a valid `cdn-id`: https://www.rfc-editor.org/rfc/rfc8586#section-2 */
 const isCdnId = (id: string): boolean => isToken(id) || /^(\[[0-9A-Fa-f:.]+\]|[\w.~-]+)(:\d*)?$/.test(id);
 
 export const cdnLoop = envoyFilter({

@@ -11,11 +11,12 @@ export const form: TypedForm<"compression"> = {
         name,
         typedConfig: { "@type": `type.googleapis.com/envoy.extensions.compression.${name}.compressor.v3.${algorithm}` },
       },
-      // Browsers list gzip first, and give all encodings the same weight. Zstd must not win, since it cannot take streams.
+      // Browsers list gzip first and give all encodings the same weight, so Brotli would never be chosen. Zstd gets no
+      // such preference, since it cannot compress streams.
       chooseFirst: algorithm === "Brotli",
       responseDirectionConfig: {
         commonConfig: { minContentLength: minSize, contentType: contentTypes },
-        // A range refers to the uncompressed body.
+        // Partial responses are not compressed, because a range refers to the uncompressed body.
         uncompressibleResponseCodes: [206],
         weakenEtagOnCompress: true,
       },

@@ -7,10 +7,13 @@ import { passes } from "../../core/replay/index.ts";
 import { checkEach, compressionLibraries, envoyFilter, noDictionary, type Prepared } from "../kit/index.ts";
 import { form } from "./form.ts";
 
-/** Higher levels take tens to hundreds of MiB for each response. */
+/** The highest level of zstd that is allowed. Higher ones take tens to hundreds of MiB for each response. */
 const maxZstdLevel = 9;
 
-/** Envoy flushes gzip and Brotli after each piece of a body, but not zstd. */
+/**
+ * Makes zstd skip responses of unknown length. Envoy flushes gzip and Brotli after each piece of a body, but zstd would
+ * hold a stream back.
+ */
 function prepareCompressor(config: Compressor): Partial<Prepared> {
   const isZstd = config.compressorLibrary?.typedConfig?.typeUrl.endsWith(`/${ZstdCompressorSchema.typeName}`) === true;
   const common = config.responseDirectionConfig?.commonConfig;

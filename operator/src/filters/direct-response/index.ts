@@ -10,10 +10,10 @@ export const directResponse: Filter = {
   replays: {},
 };
 
-/** Envoy gets the body once for each match of each rule. */
+/** The largest body of a direct response. It is small, because Envoy gets a copy for each match of each rule. */
 const maxBodyBytes = 65_536;
 
-/** https://www.rfc-editor.org/rfc/rfc9110#section-15 */
+/** The statuses whose responses must not have a body: https://www.rfc-editor.org/rfc/rfc9110#section-15 */
 const statusesWithoutBody: ReadonlySet<number> = new Set([204, 205, 304]);
 
 function translate(spec: DirectResponse, values: ValueReader): Answer | FormProblem {
@@ -43,6 +43,6 @@ function bodyProblem({ status, bodyFrom }: DirectResponse, body: string): string
   if (statusesWithoutBody.has(status) && (body !== "" || bodyFrom)) return `a response of ${status} cannot have a body`;
   const bytes = Buffer.byteLength(body);
   if (bytes > maxBodyBytes) return `has ${bytes} bytes, and a body can have at most ${maxBodyBytes}`;
-  // Bytes that are no text are read as the replacement character.
+  // Bytes that are not valid UTF-8 have been decoded as the replacement character.
   return body.includes("\0") || (bodyFrom && body.includes("\uFFFD")) ? "is not text in UTF-8" : undefined;
 }

@@ -17,7 +17,10 @@ import {
 /** A server provides the bodies of responses with these statuses. */
 type ErrorPages = ServerCall & { readonly statuses: readonly number[] };
 
-/** A page must fit into the buffer of its request. Most routes have one of this size for retries. */
+/**
+ * The largest error page. A page must fit into the buffer of its request, and most routes have one of this size for
+ * retries.
+ */
 export const maxPageBytes = 262_144n;
 
 const fetchSource = luaFiles("kit/server-call.lua", "error-pages/fetch.lua");

@@ -16,7 +16,7 @@ export { extAuthz } from "./opaque.ts";
 /** An external server authorizes each request and can add headers. If it does not respond, the client gets 503. */
 export type ExternalAuth = {
   readonly protocol: "http" | "grpc";
-  /** For `http`: prepended to the request's path. Starts with `/`. */
+  /** With the protocol `http`, this is prepended to the request's path. It starts with `/`. */
   readonly pathPrefix?: string;
   /** Lowercase names of the headers to send. For `http`, in addition to the standard ones. For `grpc`, empty means all. */
   readonly requestHeaders: readonly string[];
@@ -26,7 +26,7 @@ export type ExternalAuth = {
   readonly maxBodyBytes?: number;
 };
 
-/** The Gateway API's filter of this type: https://gateway-api.sigs.k8s.io/geps/gep-1494/ */
+/** The Gateway API's filter `ExternalAuth`: https://gateway-api.sigs.k8s.io/geps/gep-1494/ */
 export const externalAuth: Filter<ExternalAuth> = {
   name: "externalAuth",
   refusals: /^ext_authz_/,
@@ -50,7 +50,10 @@ export const externalAuth: Filter<ExternalAuth> = {
   replays: { ext_authz: replayExternalAuth, hop_headers: passes },
 };
 
-/** `ext_authz` does not refuse a larger body that has arrived while an earlier filter waited: it sends the server only its start. */
+/**
+ * `ext_authz`, behind a limit on the body if it sends one. On its own it does not refuse a larger body that has arrived
+ * while an earlier filter waited, but sends the server only its start.
+ */
 const askServer = (auth: ExternalAuth & Server): readonly NamedFilter[] => [
   ...(auth.maxBodyBytes === undefined ? [] : [limitBody(auth.maxBodyBytes)]),
   buildExtAuthz(auth),
@@ -62,7 +65,7 @@ function buildExtAuthz(auth: ExternalAuth & Server): NamedFilter {
   const typedConfig = packAny(ExtAuthzSchema, {
     services: servicesOf(auth),
     transportApiVersion: ApiVersion.V3,
-    // The server did not answer, so the request is refused.
+    // If the server does not answer, the request is refused with 503.
     statusOnError: { code: StatusCode.ServiceUnavailable },
     validateMutations: true,
     decoderHeaderMutationRules: mutationRules,
@@ -102,8 +105,8 @@ function servicesOf(auth: ExternalAuth & Server): NonNullable<Init<typeof ExtAut
 }
 
 /**
- * A server may change headers that routes match on, but not the host, which determines who owns the request. Nor may it
- * change other control headers. Envoy ignores such changes.
+ * Which headers the authorization server may change. It may change those that routes match on, but not the host, which
+ * determines who owns the request, nor other control headers. Envoy ignores forbidden changes.
  */
 const mutationRules = create(HeaderMutationRulesSchema, {
   allowAllRouting: true,

@@ -81,7 +81,7 @@ function build(config: ExtAuthz, { guardedHeaders = [] }: RequestFilter): Built 
   const copied = copiedHeadersOf(config);
   const ofOthers = guardedHeaders.filter((header) => !copied.map(spellingsOf).includes(spellingsOf(header)));
   const fixed = fixedHeadersOf({ guardedHeaders: ofOthers });
-  // A login may name headers such as `x-forwarded-user`.
+  // A prefix is not fixed if the server is meant to set a header with it, such as `x-forwarded-user`.
   const prefixes = fixed.prefixes.filter((prefix) => !copied.some((header) => header.startsWith(prefix)));
   config.decoderHeaderMutationRules = rulesKeeping({ ...fixed, prefixes }, config.decoderHeaderMutationRules);
   config.validateMutations = true;

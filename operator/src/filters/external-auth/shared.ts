@@ -7,7 +7,10 @@ export const timeout = durationFromMs(5_000);
 
 const hopSource = luaFiles("external-auth/hop-headers.lua");
 
-/** Runs when the server has answered. `ext_authz` copies a header even if the server's `Connection` names it. */
+/**
+ * Removes the copied headers that the server's `Connection` header names, since `ext_authz` copies those too. It runs
+ * when the server has answered.
+ */
 export const removeHopHeaders = (copied: readonly string[]): readonly NamedFilter[] =>
   copied.length === 0 ? [] : [buildScript("hop_headers", hopSource, { copied: [...copied] })];
 

@@ -1,4 +1,4 @@
-// What the typed and the opaque form both do with Envoy's message: docs/adr/0053-processors-keep-the-route.md.
+// Builds `ext_proc` for both the typed and the opaque form: docs/adr/0053-processors-keep-the-route.md.
 import { clone } from "@bufbuild/protobuf";
 import {
   type ExternalProcessor,
@@ -42,7 +42,7 @@ export function buildProcessor(config: ExternalProcessor, fixed: FixedHeaders, b
     name: "envoy.filters.http.ext_proc",
     typedConfig: packAny(ExternalProcessorSchema, {
       ...stated,
-      // Otherwise the server could move the request to another rule, whose guards it has not passed.
+      // The route is kept, or the server could move the request to another rule, whose guards it has not passed.
       routeCacheAction: RouteCacheAction.RETAIN,
       disableClearRouteCache: false,
       mutationRules: rulesKeeping(fixed, stated.mutationRules),
@@ -56,7 +56,8 @@ export function buildProcessor(config: ExternalProcessor, fixed: FixedHeaders, b
       formatFilterState({ "gatewright.processor.method": "%REQ(:method)%" }),
       ...(buffers(config) ? [buildScript("before_processor", beforeSource, context)] : []),
     ],
-    // If an earlier filter has overfilled the buffer, Envoy reads no more, and `ext_proc` would wait instead of answering 413.
+    // The limit answers 413 to a body that is too large. If an earlier filter has overfilled the buffer, Envoy reads no
+    // more, and `ext_proc` alone would keep waiting.
     filters: [...(buffersRequest ? [limitBody(bufferBytes)] : []), confined(config)],
     ...(buffersRequest && { withoutBackend: [limitBody(connectionBufferBytes), confined(config)] }),
     ...(buffers(config) && { forUpgrades: [confined(unbuffered(config))] }),

@@ -8,7 +8,7 @@ export type Parts = Required<api.ProcessedParts>;
 export type ExternalProcessor = {
   readonly request: Parts;
   readonly response: Parts;
-  /** Undefined: the buffer that all routes have. */
+  /** The size of the buffer for a body. If undefined, the default of all routes applies. */
   readonly bufferBytes?: number;
   readonly timeoutMs: number;
   readonly failsOpen: boolean;
@@ -17,7 +17,7 @@ export type ExternalProcessor = {
 
 const partsOf = ({ headers = "Send", body = "Skip" }: api.ProcessedParts = {}): Parts => ({ headers, body });
 
-/** A quantity may be written as a number. */
+/** A size in bytes. A Kubernetes quantity may be a string or a number. */
 const bytesOf = (size: string | number): number => parseQuantity(String(size)) ?? 0;
 
 const configOf = (spec: api.ExternalProcessor): ExternalProcessor => ({

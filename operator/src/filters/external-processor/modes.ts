@@ -1,5 +1,5 @@
-// In its answer to headers, a server can ask for other modes. It may only ask for less than a buffered body: the limits for bodies and
-// upgrades follow from the configured modes.
+// In its answer to headers, a server can ask for other processing modes. It may only ask for less of a body than is
+// configured, because the limits for bodies and upgrades follow from the configured modes.
 import { create } from "@bufbuild/protobuf";
 import {
   ProcessingMode_BodySendMode as BodyMode,
@@ -13,7 +13,10 @@ const ranks: readonly BodyMode[] = [BodyMode.NONE, BodyMode.STREAMED, BodyMode.B
 
 const upTo = (mode: BodyMode): readonly BodyMode[] => ranks.slice(0, ranks.indexOf(mode) + 1);
 
-/** Empty where a body is in full duplex, in which Envoy allows no switch. */
+/**
+ * The modes to which a server may switch from the `stated` ones. Empty if a body is in full duplex, where Envoy allows
+ * no switch.
+ */
 export function safeOverrides(stated: ProcessingMode = create(ProcessingModeSchema)): ProcessingMode[] {
   return upTo(stated.requestBodyMode).flatMap((requestBodyMode) =>
     upTo(stated.responseBodyMode).flatMap((responseBodyMode) =>
@@ -22,7 +25,10 @@ export function safeOverrides(stated: ProcessingMode = create(ProcessingModeSche
   );
 }
 
-/** Envoy compares modes by their numbers, and a server may write out the defaults. */
+/**
+ * The ways to write a mode: with its defaults left out, and spelled out. A server may send either, and Envoy compares
+ * modes by their numbers.
+ */
 function spellingsOf(stated: ProcessingMode): readonly ProcessingMode[] {
   const explicit = {
     ...stated,

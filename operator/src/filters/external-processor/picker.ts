@@ -1,3 +1,4 @@
+// Asks the endpoint picker of an InferencePool, by this protocol:
 // https://github.com/kubernetes-sigs/gateway-api-inference-extension/tree/v1.6.2/docs/proposals/004-endpoint-picker-protocol
 import { create } from "@bufbuild/protobuf";
 import { ExternalProcessorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/ext_proc_pb";
@@ -11,7 +12,10 @@ import { packAny } from "../../core/proto/index.ts";
 import { type Filter, fixedHeadersOf, grpcServiceAt, removeSpellings, serverOf } from "../kit/index.ts";
 import { buildProcessor } from "./build.ts";
 
-/** The metadata in which the picker names endpoints, and in which Envoy tells it the one that has answered. */
+/**
+ * The metadata keys in which the picker names its endpoints (`key`), and in which Envoy tells it which endpoint has
+ * answered (`servedKey`).
+ */
 export const pickedEndpoint = {
   namespace: "envoy.lb",
   key: "x-gateway-destination-endpoint",
@@ -42,13 +46,16 @@ export const endpointPicker: Filter<{ readonly failsOpen: boolean }> = {
     const built = buildProcessor(config, fixedHeadersOf(filter));
     return { ...built, before: [withoutClientsChoice(), ...(built.before ?? [])] };
   },
-  // The replays of `externalProcessor` and `header_mutation` apply.
+  // `explain` uses the replays of `externalProcessor` and `header_mutation` for this filter.
   replays: {},
 };
 
 export const pickerHeaderFilter = "gatewright.picker.header";
 
-/** Pickers also name the endpoint in a header, so a client's must not be taken for theirs. */
+/**
+ * Removes the header in which pickers also name the endpoint, so that a client cannot choose the endpoint by sending
+ * it.
+ */
 const withoutClientsChoice = () => ({
   name: pickerHeaderFilter,
   typedConfig: packAny(HeaderMutationSchema, {

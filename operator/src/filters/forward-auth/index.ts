@@ -16,12 +16,14 @@ import {
   typedForm,
 } from "../kit/index.ts";
 
-/** An HTTP server allows a request with any status of 2xx. */
+/** The settings of `forwardAuth`: an HTTP server is asked about each request, and allows it with any 2xx status. */
 type ForwardAuth = ServerCall & {
   readonly method: string;
-  /** In lower case. The backend gets them from the server, never from the client. */
+  /**
+   * The headers to copy from the server's response, in lower case. The backend never gets the client's values for them.
+   */
   readonly responseHeaders: readonly string[];
-  /** Replaces a 401 with a redirect. */
+  /** If set, the client is redirected to this URL instead of getting a 401. */
   readonly signInUrl?: string;
 };
 
@@ -47,7 +49,10 @@ const replay: FilterReplay = (config, request) => {
   };
 };
 
-/** Envoy's `ext_authz` accepts only 200, and cannot redirect: docs/adr/0024-edge-settings.md. */
+/**
+ * Asks an HTTP server from a script, because Envoy's `ext_authz` accepts only 200 and cannot redirect:
+ * docs/adr/0024-edge-settings.md.
+ */
 export const forwardAuth: Filter<ForwardAuth> = {
   name: "forwardAuth",
   refusals: /^lua_response$/,

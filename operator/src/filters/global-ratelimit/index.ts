@@ -1,4 +1,5 @@
-// The limit travels in each call to envoyproxy/ratelimit, which needs no file for it: docs/adr/0052-global-limits-travel-in-the-request.md
+// Each call to the service envoyproxy/ratelimit carries the limit, so the service needs no configuration file for it:
+// docs/adr/0052-global-limits-travel-in-the-request.md
 import { fromJson } from "@bufbuild/protobuf";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { GlobalRateLimit } from "@gatewright/crd-types/config/v1";
@@ -31,7 +32,7 @@ import { ownerEntry, traits } from "./shared.ts";
 
 export { ratelimit } from "./opaque.ts";
 
-/** The service allows all requests of a domain that none of its files declares. */
+/** The domain of our calls. One of the service's files must declare it, or the service allows all requests. */
 const domain = "gatewright";
 
 const units: Readonly<Record<string, RateLimitUnit>> = {

@@ -43,7 +43,7 @@ export const ratelimit = callingFilter({
   build: (config, filter) => {
     for (const { actions } of config.rateLimits) actions.unshift(fromJson(RateLimit_ActionSchema, ownerEntry(filter)));
     const merging = config.enableXRatelimitHeaders === HeadersVersion.OFF ? [] : [mergeLimitHeaders()];
-    // The rate limit service can add any request header.
+    // The rate limit service can add any request header, so the fixed headers are restored after it.
     return {
       ...restoring(fixedHeadersOf(filter)),
       filters: [...merging, { name, typedConfig: packAny(RateLimitSchema, config) }],

@@ -9,7 +9,10 @@ export const traits = {
   isRepeatable: true,
 } as const;
 
-/** The first entry of each descriptor. The service joins entries with `_`, which no name of an object contains. */
+/**
+ * The first entry of each descriptor, which names the HTTPFilter. It is unambiguous, because the service joins entries
+ * with `_`, which no name of an object contains.
+ */
 export const ownerEntry = ({ origin }: RequestFilter) => ({
   genericKey: { descriptorKey: "filter", descriptorValue: `${origin?.namespace}/${origin?.name}` },
 });

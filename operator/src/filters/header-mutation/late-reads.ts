@@ -16,7 +16,10 @@ function headersReadBy({ action }: HeaderMutation): readonly string[] {
   return ofRest.test(format) ? [...headers, ":path"] : headers;
 }
 
-/** Envoy formats the values for a response from the request as the backend got it. */
+/**
+ * Removes the changes of a response that read hidden request headers. Envoy formats these values from the request as
+ * the backend got it, after all later filters.
+ */
 export function withoutLateReads(config: ExtensionConfig, isHidden: (header: string) => boolean): ExtensionConfig {
   const message = fromBinary(HeaderMutationPerRouteSchema, config.value);
   const { mutations } = message;

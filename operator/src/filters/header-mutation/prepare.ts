@@ -1,4 +1,5 @@
-// Envoy skips a mutation whose value turns out empty, so the header that was to be overwritten would stay.
+// Envoy skips a mutation whose value turns out empty, so the header that was to be overwritten would stay. That is why
+// each header is removed first.
 import type {
   HeaderMutation,
   HeaderMutationSchema as MutationSchema,
@@ -30,7 +31,7 @@ export function prepareHeaderMutation({ mutations }: HeaderMutationPerRoute): Pr
 
 const remove = (value: string): Mutation => ({ action: { case: "remove", value } });
 
-/** A header that holds the new value while the header that the value is made from is removed. */
+/** A temporary header. It holds a new value that is made from the old one, while the old header is removed. */
 const spare = "x-gatewright-value";
 
 /** Removes each header before it is overwritten. `read` is the command that reads the headers which `mutations` change. */
@@ -48,7 +49,7 @@ function replacing(mutations: readonly HeaderMutation[], read: "REQ" | "RESP"): 
     if (appendAction === Action.OVERWRITE_IF_EXISTS) return [write(key, value, true)];
     if (appendAction !== Action.OVERWRITE_IF_EXISTS_OR_ADD) return [mutation];
     const spellings = spellingsOf(key);
-    // An earlier mutation may have set another spelling on purpose.
+    // Other spellings are removed only the first time, because an earlier mutation may have set one on purpose.
     const removal = replaced.has(spellings) ? remove(key) : removeFirst(key);
     replaced.add(spellings);
     const mayReadItself = value.includes("%") && spellingsOf(value).includes(spellings);

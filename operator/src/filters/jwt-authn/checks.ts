@@ -63,7 +63,10 @@ function providersOf(requirement: JwtRequirement | undefined, at: Way): readonly
   }
 }
 
-/** Envoy accepts an invalid key set, and then rejects every token. https://www.rfc-editor.org/rfc/rfc7517#section-5 */
+/**
+ * Checks an inline JSON Web Key Set. Envoy would accept an invalid one, and then refuse every token.
+ * https://www.rfc-editor.org/rfc/rfc7517#section-5
+ */
 function checkKeys(source: DataSource, report: Report): void {
   const text = inlineText(source);
   // Another check reports keys that are in a file.
@@ -73,7 +76,7 @@ function checkKeys(source: DataSource, report: Report): void {
   if (keys === undefined) return refuse("must be a JSON Web Key Set: an object with a list of keys");
   if (keys.length === 0) return refuse("has no keys: nobody would be let in");
   for (const [index, key] of keys.entries()) {
-    // Anybody who can read the proxy's configuration could issue tokens.
+    // With a shared secret, anybody who can read the proxy's configuration could issue tokens.
     if (isFields(key) && key["kty"] === "oct")
       refuse(`key ${index + 1} is a shared secret, which is not supported; use a public key`);
     else if (!isPublicKey(key)) refuse(`key ${index + 1} is no public key`);

@@ -12,7 +12,7 @@ export const form: TypedForm<"jwt"> = {
   config: ({ providers, optional = false, allowCorsPreflight = false }, values) => {
     const accepted = [
       ...providers.map(({ name }) => ({ providerName: name })),
-      // An invalid token is always rejected.
+      // `optional` allows only a missing token. An invalid one is always refused.
       ...(optional ? [{ allowMissing: {} }] : []),
     ];
     return {

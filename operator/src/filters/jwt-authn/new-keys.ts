@@ -9,7 +9,10 @@ import type { ExtensionConfig, RequestFilter } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { asksForKeys, type Built, type KnownFilter, newKeysOf } from "../kit/index.ts";
 
-/** Only the typed form has fetched keys, and its one rule accepts any of its providers. */
+/**
+ * Adds a twin of each provider that asks for new keys. Only the typed form has fetched keys, and its one rule accepts
+ * any of its providers.
+ */
 function withNewKeys({ config, keySources = [] }: RequestFilter<ExtensionConfig>): ExtensionConfig {
   const message = fromBinary(JwtAuthenticationSchema, config.value);
   const added = keySources.flatMap(({ name = "", ...source }) => {

@@ -18,7 +18,10 @@ import {
   withParameters,
 } from "../kit/index.ts";
 
-/** A path that matches a rule in only one reading must also meet the requirements of the later rules that it may match. */
+/**
+ * Makes the rules hold for a path both with and without its parameters (`;…`). A path that matches a rule in only one
+ * of these readings must also meet the requirements of the later rules that it may match.
+ */
 export function coverJwtPaths(config: JwtAuthentication): JwtAuthentication {
   const all = config.rules.map((rule) => {
     const pattern = rule.match && patternOf(rule.match);

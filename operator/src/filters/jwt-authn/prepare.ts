@@ -32,7 +32,10 @@ export function prepareJwt(config: JwtAuthentication): Prepared {
   };
 }
 
-/** Envoy splits `claimName` at each dot. */
+/**
+ * One copy of a claim to a header for each way to read its name, in which a dot may or may not mean nesting. Envoy
+ * itself splits `claimName` at each dot.
+ */
 function inEachReading(copy: JwtClaimToHeader): readonly JwtClaimToHeader[] {
   const { headerName, claimName } = copy;
   if (!claimName.includes(".")) return [copy];

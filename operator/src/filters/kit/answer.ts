@@ -1,15 +1,19 @@
-// A response that becomes the action of a rule's routes: docs/adr/0090-a-direct-response-is-the-routes-action.md
+// A fixed response that a rule gives instead of calling a backend:
+// docs/adr/0090-a-direct-response-is-the-routes-action.md
 import type { DirectResponseActionSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { Header, HeaderChange, RouteAction } from "../../core/ir/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 
 export type Answer = { readonly status: number; readonly body: string; readonly headers: readonly Header[] };
 
-/** A rule's ResponseHeaderModifier changes the headers of its answer as it would change those of a backend. */
+/**
+ * The response headers of an answer, as changed by the rule's ResponseHeaderModifier, which applies as it would to a
+ * backend's.
+ */
 export function headersOfAnswer({ status, headers }: Answer, modifier?: HeaderChange): HeaderChange {
   const { set = [], add = [], remove = [] } = modifier ?? {};
   const replaced = new Set([...set.map(({ name }) => name), ...remove]);
-  // With these statuses Envoy would send the request's own URL.
+  // With these statuses, Envoy would add a `Location` header with the request's own URL.
   const hasLocation = status === 201 || (status >= 300 && status < 400);
   return {
     set: [...headers.filter(({ name }) => !replaced.has(name)), ...set],
@@ -18,7 +22,10 @@ export function headersOfAnswer({ status, headers }: Answer, modifier?: HeaderCh
   };
 }
 
-/** The body is a format without commands. For a plain `body` above 4 KiB, every route table would need a higher limit. */
+/**
+ * Builds Envoy's direct response. The body is given as a format string without commands, because a plain `body` above 4
+ * KiB would need a higher limit in every route table.
+ */
 export const buildAnswer = ({
   status,
   answer,

@@ -6,7 +6,7 @@ import type { NamedFilter } from "./filter.ts";
 import type { AuthScheme } from "./prepared.ts";
 import { buildScript, contextOf, luaFiles } from "./script.ts";
 
-/** Runs before the guard. */
+/** A script that rewrites these schemes to the spelling that the guard expects. It runs before the guard. */
 export function normalizeSchemes(all: readonly AuthScheme[] = []): readonly NamedFilter[] {
   const schemes = [...new Map(all.map((each) => [`${each.header} ${each.scheme}`, each])).values()];
   return schemes.length === 0 ? [] : [buildScript("auth_scheme", source, { schemes })];

@@ -2,7 +2,7 @@ import { BodySizeLimitSchema } from "@gatewright/crd-types/proto/envoy/extension
 import { packAny } from "../../core/proto/index.ts";
 import type { NamedFilter } from "./filter.ts";
 
-/** The buffer of a route that forwards. Longer bodies are not retried, and a filter cannot wait for their end. */
+/** The buffer size of a route that forwards. Longer bodies are not retried, and a filter cannot wait for their end. */
 export const routeBufferBytes = 262_144;
 
 /** The buffer of a client's connection, as Envoy recommends for an edge. A route without a backend cannot have a larger one. */

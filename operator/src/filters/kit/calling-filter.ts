@@ -21,12 +21,12 @@ import type { Traits } from "./traits.ts";
 type Definition<Desc extends DescMessage> = Pick<KnownFilter, "name" | "does" | "traits" | "checks" | "refusals"> & {
   /** The filter's own message. */
   readonly schema: Desc;
-  /** Whether the server speaks plain HTTP, by the message as JSON. Default: it speaks gRPC. */
+  /** Tells from the configuration, as JSON, whether the server speaks plain HTTP. By default it speaks gRPC. */
   readonly isHttp?: (typedConfig: object) => boolean;
   readonly setServer: (config: MessageShape<Desc>, server: Server) => void;
-  /** `config` has its server, and may be changed. */
+  /** Builds Envoy's filters. `config` already names the server's cluster, and this function may change it. */
   readonly build: (config: MessageShape<Desc>, filter: RequestFilter) => Built;
-  /** Beyond `traits`. */
+  /** The traits that one configuration has in addition to `traits`. */
   readonly traitsFor: (config: MessageShape<Desc>) => Traits;
   readonly headersOf?: (config: MessageShape<Desc>) => HeaderUse;
 };
@@ -61,12 +61,12 @@ export function callingFilter<Desc extends DescMessage>(definition: Definition<D
     prepare: (bytes) => ({ typedConfig: packAny<DescMessage>(schema, fromBinary(schema, bytes)) }),
     build: (filter) => build(calling(filter.config.value, serverOf(filter)), filter),
     ...(headersOf && { headersOf: ({ value }: ExtensionConfig) => headersOf(fromBinary(schema, value)) }),
-    // The replays of the typed form apply.
+    // `explain` uses the replays of the typed form for this filter.
     replays: {},
   };
 }
 
-/** Returns `stated` with the server filled in. `stated` may have an authority of its own. */
+/** Returns the gRPC service `stated` with the server's cluster filled in. An authority in `stated` is kept. */
 export function grpcServiceAt({ cluster, authority }: Server, stated?: GrpcService): GrpcService {
   const service = stated ? clone(GrpcServiceSchema, stated) : create(GrpcServiceSchema);
   const own = service.targetSpecifier.case === "envoyGrpc" ? service.targetSpecifier.value : undefined;
@@ -78,8 +78,8 @@ export function grpcServiceAt({ cluster, authority }: Server, stated?: GrpcServi
 }
 
 /**
- * Our rules for mutations, combined with `stated`, which can only forbid more. The stated expression comes last, so
- * that its flags apply to nothing else.
+ * Envoy's rules for header mutations that protect the `fixed` headers. They are combined with the user's `stated`
+ * rules, which can only forbid more. The user's expression comes last, so that its flags apply to nothing else.
  */
 export function rulesKeeping(fixed: FixedHeaders, stated?: HeaderMutationRules): HeaderMutationRules {
   const regex = [patternOf(fixed), stated?.disallowExpression?.regex ?? []].flat().join("|");
@@ -112,7 +112,8 @@ const serverChecks: readonly MessageCheck[] = [
     const fields = { allow_all_routing: allowAllRouting, allow_envoy: allowEnvoy, allow_expression: allowExpression };
     rejectFields(report, fields, "is not supported: a server cannot change the headers that routes and guards rest on");
   }),
-  // The headers of calls. They must not select another method or path of the server, or frame another request.
+  // Checks the headers of calls to the server. They must not select another method or path, or change where the request
+  // ends.
   checkEach(HeaderValueSchema, ({ key, value, rawValue }, report) => {
     if (/^x-envoy-/i.test(key)) report(["key"], "may not be a header of Envoy", "NotSupported");
     else checkChangeable(key, ["key"], report);

@@ -1,4 +1,4 @@
-// What Envoy's code rejects beyond the rules of its API, and what we do not support.
+// Helpers for checks of what Envoy's code rejects beyond the rules of its API, and of what we do not support.
 import { type DescMessage, isMessage, type Message, type MessageShape } from "@bufbuild/protobuf";
 import type { DataSource } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type { ExtensionProblemReason } from "../../core/ir/index.ts";
@@ -25,13 +25,16 @@ export function checkEach<Desc extends DescMessage>(
 /** Why a filter may not make Envoy select the route again. */
 export const otherRoute = "is not supported: the request could go to another route, past the filters of its own";
 
-/** A text with commands such as `%REQ(x-tenant)%`. */
+/** Checks a format string with commands such as `%REQ(x-tenant)%`. */
 export function checkCommands(text: string, fields: readonly string[], report: Report, place?: FormatPlace): void {
   const problem = formatProblem(text, place);
   if (problem !== undefined) report(fields, problem.message, problem.reason);
 }
 
-/** Texts that Envoy puts into headers unchecked, by the names of their fields. A line break would begin another header. */
+/**
+ * Checks texts that Envoy puts into headers as they are, where a line break would begin another header. `values` has
+ * them by the names of their fields.
+ */
 export function checkHeaderValues(values: Readonly<Record<string, string>>, report: Report): void {
   for (const [field, value] of Object.entries(values))
     if (!isHeaderValue(value)) report([field], "has control characters or is too long", "InvalidValue");
@@ -47,7 +50,7 @@ export function checkChangeable(name: string, fields: readonly string[], report:
   else if (!isToken(name)) report(fields, `${JSON.stringify(name)} is not the name of a header`, "InvalidValue");
 }
 
-/** Undefined if the source is absent or not inline. */
+/** The text of a data source. Undefined if the source is absent or not inline. */
 export function inlineText(source: DataSource | undefined): string | undefined {
   const specifier = source?.specifier;
   if (specifier?.case === "inlineString") return specifier.value;

@@ -23,23 +23,25 @@ export type KnownFilter = Filter<ExtensionConfig> & {
   readonly prepare: (config: Uint8Array) => Prepared;
   /** Older releases had a chain entry for this filter, which reads its per-route configuration too. */
   readonly isInOldChains: boolean;
-  /** For the documentation. */
+  /** What the filter does, for its page in the documentation. */
   readonly does: string;
-  /** Why it may be named by default, or why an administrator has to allow it. */
+  /** Why an HTTPFilter may name the filter by default, or why an administrator has to allow it. */
   readonly reason: string;
   /** The checks in Envoy's code beyond its field rules, and our own restrictions. */
   readonly checks: readonly MessageCheck[];
-  /** Its formats may have `%REQUEST_BODY()%` and `%RESPONSE_BODY()%`. */
+  /** Set if the filter's format strings may have `%REQUEST_BODY()%` and `%RESPONSE_BODY()%`. */
   readonly formatsBodies?: true;
   /** Messages that may be packed into the configuration. */
   readonly nested: readonly string[];
-  /** Set if it calls the server of `spec.backendRef`. */
+  /** Set if the filter calls the server of `spec.backendRef`. */
   readonly server?: {
     readonly transportOf: (typedConfig: object) => "http" | "grpc";
-    /** Envoy's rules demand a cluster, which the author may not name. This fills in a placeholder for validation. */
+    /**
+     * Fills in a placeholder cluster for validation. Envoy's rules demand a cluster, but the author may not name one.
+     */
     readonly withStandIn: (config: Uint8Array) => Message;
   };
-  /** Replaces the passwords and keys in its own configuration by placeholders that Envoy still accepts. */
+  /** Replaces the passwords and keys in the filter's configuration by placeholders that Envoy still accepts. */
   readonly redact?: (config: JsonObject) => JsonObject;
 };
 
@@ -49,10 +51,13 @@ type Definition<Desc extends DescMessage, Field extends keyof HTTPFilterSpec> = 
 > &
   Partial<Omit<KnownFilter, "perRoute" | "prepare" | "form">> & {
     readonly perRoute: Desc;
-    /** It may change `config`, which is also the filter's own configuration unless it returns another. */
+    /**
+     * Adapts the per-route `config`, and may change it in place. Envoy's filter gets `config`, unless the result has a
+     * `typedConfig`.
+     */
     readonly prepare?: (config: MessageShape<Desc>) => Partial<Prepared>;
     readonly form?: TypedForm<Field>;
-    /** What `explain` says of its own configuration. */
+    /** What `explain` says of the filter, given the configuration that Envoy gets. */
     readonly replay: FilterReplay;
   };
 
@@ -70,7 +75,7 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
     const identity = parts?.identityHeaders;
     return {
       ...parts,
-      // A field that would name a header is empty while it is not set.
+      // Empty names are dropped: they come from fields that are not set.
       ...(identity && { identityHeaders: { ...identity, sets: identity.sets.filter(Boolean) } }),
       typedConfig: parts?.typedConfig ?? packAny<DescMessage>(perRoute, config),
     };
@@ -134,7 +139,7 @@ export const helperReplays: Filter["replays"] = {
 /** A reason to keep a filter off the default allow-list. */
 export const unfinished = "is work in progress in Envoy";
 
-/** The libraries that a compressor or decompressor may have. */
+/** The type names of the libraries that a compressor or decompressor may use. */
 export const compressionLibraries = (direction: "compressor" | "decompressor"): readonly string[] =>
   ["Brotli", "Gzip", "Zstd"].map(
     (name) => `envoy.extensions.compression.${name.toLowerCase()}.${direction}.v3.${name}`,

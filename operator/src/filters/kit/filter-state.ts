@@ -2,7 +2,10 @@ import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filte
 import { packAny } from "../../core/proto/index.ts";
 import type { NamedFilter } from "./filter.ts";
 
-/** Stores a text with the request. `key` must begin with `gatewright.`, which HTTPFilters cannot write. */
+/**
+ * A filter that stores a text in the request's filter state. `key` must begin with `gatewright.`, which HTTPFilters
+ * cannot write.
+ */
 export const setFilterState = (key: string, text: string): NamedFilter =>
   formatFilterState({ [key]: text.replaceAll("%", "%%") });
 

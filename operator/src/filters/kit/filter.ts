@@ -9,20 +9,23 @@ import type { Answer } from "./answer.ts";
 import type { Traits } from "./traits.ts";
 import type { Form, FormProblem, ValueReader } from "./typed-form.ts";
 
-/** A filter with its name in Envoy, for a list or a slot. */
+/** A filter of Envoy with its name, as it goes into a route's list of filters or into a slot of the chain. */
 export type NamedFilter = Init<typeof TypedExtensionConfigSchema>;
 
-/** The filters of Envoy that do the work of one filter. */
+/** The filters of Envoy that together do the work of one of our filters. */
 export type Built = {
-  /** Only the last of them may wait. */
+  /** The main filters. Only the last of them may make a request wait. */
   readonly filters: readonly NamedFilter[];
   /** Filters that never make a request wait. They run before `filters`, and `after` after them. */
   readonly before?: readonly NamedFilter[];
   readonly after?: readonly NamedFilter[];
-  /** Set if the last filter of `before`, or of `after`, may wait after all. It then takes slots of its own. */
+  /**
+   * Set if the last filter of `before` (for `afterWaits`: of `after`) may make a request wait after all. That list then
+   * takes slots of its own.
+   */
   readonly beforeWaits?: true;
   readonly afterWaits?: true;
-  /** Runs after all the others. It may wait if the filter `asksForKeys`. */
+  /** A filter that runs after all the others. It may make a request wait if `asksForKeys` is true. */
   readonly last?: NamedFilter;
   /** Runs instead of `filters` for an upgrade, such as a WebSocket. Needs the trait `readsBody` or `limitsBody`. */
   readonly forUpgrades?: readonly NamedFilter[];
@@ -33,9 +36,9 @@ export type Built = {
 /** The request headers that a filter changes, and whether it may depend on one. Names are in lower case. */
 export type HeaderUse = {
   readonly writes: readonly string[];
-  /** It also changes the query, or headers that its server chooses. */
+  /** Set if the filter also changes the query, or headers that its server chooses. */
   readonly writesUnnamed?: true;
-  /** It also removes the headers that match a pattern. */
+  /** Set if the filter also removes the headers that match a pattern. */
   readonly removesUnnamed?: true;
   readonly reads: (header: string) => boolean;
 };
@@ -43,24 +46,39 @@ export type HeaderUse = {
 /** A value that Envoy gets by SDS, so that routes contain only its name. */
 export type FilterSecret = { readonly name: string; readonly value: Sensitive };
 
-/** A path that a filter answers itself. `field` is its place in the HTTPFilter. `isVital`: the filter does not work without it. */
+/**
+ * A path that a filter answers itself. `field` is its place in the HTTPFilter. `isVital` is set if the filter does not
+ * work without it.
+ */
 export type OwnPath = { readonly field: string; readonly path: string; readonly isVital?: true };
 
-/** A server without a Service. `field` is its place in the HTTPFilter, and `authorities` replace the public CAs. */
+/**
+ * A server that a filter calls by URL instead of by a Service. `field` is the URL's place in the HTTPFilter, and
+ * `authorities` replace the public CAs.
+ */
 export type ServerUrl = { readonly field: string; readonly url: string; readonly authorities?: string | undefined };
 
-/** The cluster from which a filter gets tokens. It leads to Envoy's internal listener, or else to the cluster `provider`. */
+/**
+ * The cluster from which a filter gets tokens. It leads to Envoy's internal listener, or in an Envoy without one to the
+ * cluster `provider`.
+ */
 export type TokenCluster = {
-  /** From `viaProviderCalls`. */
+  /** The cluster's name, as `viaProviderCalls` returns it. */
   readonly name: string;
   readonly provider: string;
   readonly filters?: () => readonly NamedFilter[];
 };
 
-/** Defaults take the place of values that are absent or wrong. The field of a problem is relative to the spec. */
+/**
+ * A filter's settings from a MeshConfig, with defaults in place of absent or wrong values. The field of each problem is
+ * relative to the spec.
+ */
 export type ClassSettings<Settings> = { readonly settings: Settings; readonly problems: readonly FormProblem[] };
 
-/** A script that runs after all filters and extensions, for the backends that have a context. Its `filter` is the key of the HTTPFilter. */
+/**
+ * A script that runs after all filters and extensions, for each backend for which `contextOf` returns a context. The
+ * field `filter` of that context is the key of the HTTPFilter.
+ */
 export type FinalScript = {
   readonly source: () => string;
   readonly contextOf: (route: Route, backend: WeightedBackend) => JsonObject | undefined;
@@ -73,29 +91,38 @@ export type Passage = {
   readonly lists: readonly (readonly RequestFilter[])[];
 };
 
-/** A warning for the status of an HTTPFilter, which has only the first of each kind. */
+/** A warning for the status of an HTTPFilter. The status shows only the first warning of each kind. */
 export type Remark = readonly [kind: string, message: string];
 
-/** What a folder of `filters` exports. The functions are methods, so that filters with different configurations fit into one list. */
+/**
+ * The definition of a filter, which its folder in `filters` exports. The functions are declared as methods, so that
+ * filters with different configurations fit into one list.
+ */
 export type Filter<Config = unknown, Settings = unknown> = {
-  /** `filter` in the IR. */
+  /** The name that `RequestFilter.filter` has in the IR. */
   readonly name: string;
   /** The traits that hold for every configuration. They also say what an invalid HTTPFilter was meant to do. */
   readonly traits: Traits;
-  /** The traits of one configuration, where they differ. */
+  /** The traits of one configuration, if they depend on the configuration. */
   traitsFor?(config: Config): Traits;
-  /** Its typed form in an HTTPFilter, if it has one. */
+  /** The filter's typed form in an HTTPFilter, if it has one. */
   readonly form?: Form;
-  /** In place of `form`, if it answers for a rule without a backend. Its `name` is then its field, and it joins no list of filters. */
+  /**
+   * Reads the response of a filter that answers in place of a backend. Such a filter has no `form` and joins no list of
+   * filters, and its `name` is its field in the HTTPFilter.
+   */
   answerIn?(spec: HTTPFilterSpec, values: ValueReader): Answer | FormProblem | undefined;
-  /** Its settings in the MeshConfig of a class. */
+  /** Reads the filter's settings from the MeshConfig of a class. */
   settingsIn?(spec: MeshConfigSpec): ClassSettings<Settings>;
   build(filter: RequestFilter<Config>): Built;
-  /** With `settingsIn`: its script for a host that has the filter. */
+  /**
+   * The script that runs last on a host that has the filter. `settings` come from `settingsIn`, which the filter must
+   * have too.
+   */
   finalScriptOf?(host: VirtualHost, settings: Settings, others: OtherFilters): FinalScript | undefined;
-  /** Why it does not do its job for these requests. */
+  /** Says why the filter does not do its job for these requests, if it does not. */
   remarkOn?(filter: RequestFilter<Config>, passage: Passage, others: OtherFilters): Remark | undefined;
-  /** With the trait `runsInCluster`: the filter of the backend's cluster. */
+  /** Builds the filter that runs in the backend's cluster. Only a filter with the trait `runsInCluster` has this. */
   buildInCluster?(filter: RequestFilter<Config>): NamedFilter;
   /** The secrets that `build` and `buildInCluster` name. */
   secretsOf?(filter: RequestFilter<Config>): readonly FilterSecret[];
@@ -104,26 +131,41 @@ export type Filter<Config = unknown, Settings = unknown> = {
   /** A server that the filter calls by URL. It comes after the servers that its form refers to. */
   urlOf?(config: Config): ServerUrl | undefined;
   tokenClusterOf?(filter: RequestFilter<Config>): TokenCluster | undefined;
-  /** The start of the names of its cookies. It removes them from its requests, and no other rule of the host gets them. */
+  /**
+   * The prefix of the filter's cookies. The filter removes them from its requests, and no other rule of the host gets
+   * them.
+   */
   cookiePrefixOf?(filter: RequestFilter<Config>): string;
-  /** Tells which headers belong to a login or a Service, and lets `check` warn where the order of filters matters. Default: it uses none. */
+  /**
+   * The request headers that the filter writes and reads; by default none. This tells which headers belong to a login
+   * or a Service, and lets `check` warn where the order of filters matters.
+   */
   headersOf?(config: Config): HeaderUse;
-  /** The databases of its `buildLookup`, which the class must name. */
+  /** The GeoIP databases that the filter looks up with `buildLookup`. The class must name them. */
   databasesOf?(config: Config): readonly DatabaseKind[];
-  /** The keys of the metadata in which it leaves claims, or looks for them. Default: `claimsKey`. */
+  /** The metadata keys in which the filter leaves claims, or looks for them. Default: `claimsKey`. */
   claimKeysOf?(config: Config): readonly string[];
-  /** Matches the `RESPONSE_CODE_DETAILS` with which it refuses a request, so that the dashboard can name it. */
+  /**
+   * Matches the `RESPONSE_CODE_DETAILS` with which the filter refuses a request, so that the dashboard can name the
+   * filter.
+   */
   readonly refusals?: RegExp;
   /**
    * Returns the configuration without the parts that read these headers after later filters have run, or the same
    * object if it has none. Only a filter that can do without those parts has this method.
    */
   withoutLateReads?(config: Config, isHidden: (header: string) => boolean): Config;
-  /** What `explain` says of each Envoy filter that `build` adds: by its package below `envoy.extensions.filters.http`, or a script's name. */
+  /**
+   * What `explain` says of each Envoy filter that `build` adds. The key is that filter's package below
+   * `envoy.extensions.filters.http`, or a script's name.
+   */
   readonly replays: Readonly<Record<string, FilterReplay>>;
 };
 
-/** For a filter that depends on the others of its request, and may not import them. `lookup.ts` has these functions. */
+/**
+ * The functions of `lookup.ts` that a filter needs to ask about the other filters of its request. They are passed in,
+ * because one filter may not import the others.
+ */
 export type OtherFilters = {
   readonly traitsOf: (filter: RequestFilter) => Traits;
   readonly headersOf: (filter: RequestFilter) => HeaderUse | undefined;

@@ -1,4 +1,5 @@
-// The request headers on which routing, framing and guards rest. Users' servers and scripts cannot change them.
+// Fixed headers are the request headers on which routing, framing and guards depend. Users' servers and scripts cannot
+// change them.
 import type { RequestFilter } from "../../core/ir/index.ts";
 import { controlHeaders } from "../../core/lib/index.ts";
 import type { Built } from "./filter.ts";
@@ -19,7 +20,7 @@ export function fixedHeadersOf(
   return { names: [...names, ...(changesPath ? [] : [":path"]), ...guarded], prefixes };
 }
 
-/** A regular expression for all their spellings. */
+/** A regular expression that matches all spellings of the fixed headers. */
 export const patternOf = (fixed: FixedHeaders): string =>
   [...fixed.names.map(spellingsOf), ...fixed.prefixes.map((prefix) => `${spellingsOf(prefix)}.*`)].join("|");
 

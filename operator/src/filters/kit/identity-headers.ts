@@ -6,7 +6,10 @@ import type { NamedFilter } from "./filter.ts";
 import type { IdentityHeaders } from "./prepared.ts";
 import { removeSpellings, spellingsOf } from "./spellings.ts";
 
-/** Runs before the guard. */
+/**
+ * Removes the client's values of the headers that a guard sets, except of those that are needed to handle the request.
+ * It runs before the guard.
+ */
 export function removeForgedHeaders({ sets, reads }: IdentityHeaders): readonly NamedFilter[] {
   const kept = new Set(["", "authorization", "host", ...framingHeaders, ...reads].map(spellingsOf));
   const requestMutations = sets.filter((name) => !kept.has(spellingsOf(name))).map(removeSpellings);

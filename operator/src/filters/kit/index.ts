@@ -1,4 +1,4 @@
-// What filters are made of.
+// The parts that all filters are built from.
 export * from "./answer.ts";
 export { normalizeSchemes } from "./auth-scheme.ts";
 export * from "./body.ts";

@@ -1,4 +1,5 @@
-// Clients choose the values of headers, which may be long, secret or no UTF-8. So limits count by a digest of them.
+// Rate limits count by a digest of their keys, because clients choose the values of headers, which may be long, secret
+// or invalid UTF-8.
 import type { JsonObject } from "@bufbuild/protobuf";
 import type { RateLimitKeys } from "@gatewright/crd-types/config/v1";
 import { claimPaths } from "../../core/lib/index.ts";
@@ -12,7 +13,10 @@ const source = luaFiles("kit/sha256.lua", "kit/limit-key.lua");
 /** The metadata in which the script leaves digests. HTTPFilters cannot write to it. */
 export const digestNamespace = "gatewright.route.digests";
 
-/** A digest is named after what it is made of: `header=x-a&claim=sub`. Empty: the keys need none. */
+/**
+ * The name of the digest for a limit's keys, which lists what goes into it: `header=x-a&claim=sub`. Empty if the keys
+ * need no digest.
+ */
 export function digestNameOf(keys: RateLimitKeys = {}): string {
   const { headers = [], claims = [], apiKeyClient: byClient } = keys;
   // The names are sorted, so that an edit of their order keeps the counts.
@@ -24,7 +28,10 @@ export function digestNameOf(keys: RateLimitKeys = {}): string {
   return name.toString();
 }
 
-/** Envoy's own mask would make one client of all IPv4 addresses that a proxy writes as `::ffff:192.0.2.1`. So the script finds the network. */
+/**
+ * Whether a limit counts IPv6 clients by their network. Our script then finds the network, because Envoy's own mask
+ * would merge all IPv4 addresses that a proxy writes as `::ffff:192.0.2.1` into one client.
+ */
 export const isByNetwork = ({ ipv6PrefixLength = 128 }: Pick<RateLimitKeys, "ipv6PrefixLength">): boolean =>
   ipv6PrefixLength < 128;
 
@@ -33,7 +40,10 @@ export const keysProblem = ({ clientAddress, ipv6PrefixLength }: RateLimitKeys =
     ? undefined
     : { field: "keys.ipv6PrefixLength", message: "needs clientAddress: true" };
 
-/** What a limit needs of the logins before it, if it counts by these digests. */
+/**
+ * The traits of a limit that counts by these digests: whether it needs the claims or the API key's client from an
+ * earlier login.
+ */
 export function identityTraits(digestNames: readonly string[]): Traits {
   const hasPart = (part: string) => digestNames.some((name) => new URLSearchParams(name).has(part));
   return {
@@ -42,7 +52,7 @@ export function identityTraits(digestNames: readonly string[]): Traits {
   };
 }
 
-/** Computes a digest. It runs before the limit. */
+/** The script that computes the digest with this name. It runs before the limit. */
 export function buildDigest(digestName: string): NamedFilter {
   const parts = new URLSearchParams(digestName);
   const inToken = (claim: string) =>
@@ -59,7 +69,10 @@ export function buildDigest(digestName: string): NamedFilter {
   });
 }
 
-/** The entries of a descriptor, with their actions as JSON. Without a default, Envoy would not count a request that lacks the digest. */
+/**
+ * The entries of a rate limit descriptor for these keys, with their actions as JSON. The digest has a default, or Envoy
+ * would not count a request that lacks it.
+ */
 export function keyEntries(keys: RateLimitKeys = {}) {
   const name = digestNameOf(keys);
   const metadataKey = { key: digestNamespace, path: [{ key: name }] };

@@ -1,5 +1,6 @@
-// Envoy rejects a whole route table that names a missing database. So routes have a script instead, which is replaced only for an
-// Envoy that has the file: docs/adr/0102-databases-are-named-only-where-they-are.md
+// Envoy rejects a whole route table that names a missing GeoIP database. So routes have a script in place of the
+// lookup, which is replaced only for an Envoy that has the file:
+// docs/adr/0102-databases-are-named-only-where-they-are.md
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import { databaseKinds, type DatabaseKind, fieldsOf, type Lookup, lookupScript, textOf } from "../../core/lib/index.ts";
 import { packAny } from "../../core/proto/index.ts";
@@ -20,7 +21,10 @@ export const removeResults = (headers: Lookup["headers"]): NamedFilter => ({
   }),
 });
 
-/** Looks up the client's address. Envoy leaves a header alone if it finds nothing, so they are removed first. The last filter may wait. */
+/**
+ * The filters that look up the client's address. They first remove the headers for the results, because Envoy leaves a
+ * header alone if it finds nothing. The last filter may make the request wait.
+ */
 export const buildLookup = (lookup: Lookup): readonly NamedFilter[] => [
   removeResults(lookup.headers),
   buildScript(lookupScript, source, lookup),

@@ -21,7 +21,7 @@ export const anyParameters = `[^?]*(?:;|//|${escapedSlash}).*`;
  */
 export function disguisingSlashes(pattern: string): string | undefined {
   const tokens = regexTokens(pattern.replace(/(?<!\\)(?:\.\*|\(\.\*\)|\.\*\)\?)+\$?$/, ""));
-  // An empty segment would take `//`.
+  // Finds a quantifier that allows an empty segment, with which the pattern would match `//`.
   const mayBeEmpty = (token: string, index: number) => /^[*{?]/.test(token) && !/^[(/]$/.test(tokens[index - 1] ?? "");
   const isWide = (token: string) => token === "." || (isClass(token) && matchesAny(token, ["/", "%"]));
   return tokens.some(mayBeEmpty) || tokens.some(isWide) ? `[^?]*(?://|${escapedSlash}).*` : undefined;
@@ -42,7 +42,8 @@ function matchesAny(token: string, characters: readonly string[]): boolean {
 export function ignoringParameters(pattern: string): string | undefined {
   const result = `(?:${skippingParameters(pattern)})${end}`;
   if (result.length < 1_000 && !result.includes("{")) return result;
-  // Sizes are estimates, and Envoy would reject the whole host.
+  // The margin is there because sizes are estimates, and Envoy would reject the whole host for one pattern that is too
+  // large.
   return regexProblem(result, maxRegexProgramSize * 0.75) === undefined ? result : undefined;
 }
 
@@ -59,7 +60,7 @@ function convert(token: string): string {
 
 const delimiters = ["/", ";", "?"];
 
-/** Envoy percent-encodes all other characters before routing. */
+/** The characters that a path can have when it is routed. Envoy percent-encodes all others before. */
 const printable = Array.from({ length: 94 }, (_, index) => String.fromCodePoint(0x21 + index));
 
 function convertClass(token: string): string {
@@ -87,7 +88,10 @@ export function whosePath(match: MatchInit, regex: string, { invertMatch = false
   return { ...match, headers: [...(match.headers ?? []), { name: ":path", headerMatchSpecifier, invertMatch }] };
 }
 
-/** Envoy tests this first, so nearly all requests never reach the regular expressions of `match`. */
+/**
+ * Narrows `match` to paths with parameters. Envoy tests that first, so nearly all requests never reach the regular
+ * expressions of `match`.
+ */
 export const withParameters = (match: MatchInit): MatchInit => ({
   ...match,
   headers: [{ name: ":path", headerMatchSpecifier: hasParameters }, ...(match.headers ?? [])],

@@ -12,24 +12,27 @@ export type AuthScheme = { readonly header: string; readonly scheme: string };
 export type Prepared = {
   readonly typedConfig: Any;
   readonly identityHeaders?: IdentityHeaders;
-  /** Instant filters that run before it, in a step of their own. */
+  /** Filters that never wait and run before this one, in a step of their own. */
   readonly before?: readonly NamedFilter[];
-  /** Set if the last of `before` may wait after all. */
+  /** Set if the last filter of `before` may make a request wait after all. */
   readonly beforeWaits?: true;
-  /** Instant filters that run after it, in a step of their own. A filter that may wait needs that. */
+  /**
+   * Filters that never wait and run after this one, in a step of their own. If this filter may wait, use these instead
+   * of `followers`.
+   */
   readonly after?: readonly NamedFilter[];
-  /** Instant filters that run after it. */
+  /** Filters that never wait and run after this one, in the same step. */
   readonly followers?: readonly NamedFilter[];
   readonly schemes?: readonly AuthScheme[];
-  /** It holds a response back until its end, so it must skip those of unknown length. */
+  /** Set if the filter holds a response back until its end, so that it must skip responses of unknown length. */
   readonly needsLength?: true;
-  /** The other request headers that it sets or removes. */
+  /** The request headers that the filter sets or removes, besides its `identityHeaders`. */
   readonly changedHeaders?: readonly string[];
-  /** It also removes the request headers that match a pattern. */
+  /** Set if the filter also removes the request headers that match a pattern. */
   readonly removesUnnamed?: true;
-  /** It rejects requests with a larger body. */
+  /** The filter refuses requests with a larger body than this. */
   readonly maxBodyBytes?: number;
-  /** The query parameters that it removes because they hold credentials. */
+  /** The query parameters that the filter removes because they hold credentials. */
   readonly hiddenParameters?: readonly string[];
   /** Changes of the query that `typedConfig` leaves to a script. */
   readonly queryMutations?: readonly KeyValueMutation[];

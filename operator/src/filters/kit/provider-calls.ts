@@ -4,21 +4,27 @@ import type { RemoteJwksSchema } from "@gatewright/crd-types/proto/envoy/extensi
 import type { KeySource, RequestFilter } from "../../core/ir/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 
-/** The name of that listener, and of the cluster that leads to it. Both are in the bootstrap. */
+/**
+ * The name of the internal listener for calls to providers, and of the cluster that leads to it. Both are in the
+ * bootstrap.
+ */
 export const providerCalls = "gatewright-providers";
 
-/** The cluster that leads to that listener, or in an Envoy of an earlier release directly to `cluster`. */
+/**
+ * The name of a cluster that reaches `cluster` through the internal listener. In an Envoy of an earlier release, it
+ * leads there directly.
+ */
 export const viaProviderCalls = (cluster: string): string => `${providerCalls}|${cluster}`;
 
 /**
- * Where Envoy asks for a key that it does not know. The listener caches the answer, so the filter need not keep it for
- * long.
+ * Where Envoy asks for a key that it does not know. The internal listener caches the answer, so the filter need not
+ * keep it for long.
  */
 export const newKeysOf = ({ id, fallback }: KeySource): Init<typeof RemoteJwksSchema> => ({
   httpUri: {
     uri: `http://operator/keys/${id}${fallback ? `?${formatFallback(fallback)}` : ""}`,
     httpUpstreamType: { case: "cluster", value: providerCalls },
-    // The operator and the provider have 4 s each.
+    // This leaves time for two calls of 4 s each: to the operator, and to the provider.
     timeout: durationFromMs(9_000),
   },
   cacheDuration: durationFromMs(1_000),
@@ -29,6 +35,9 @@ function formatFallback({ cluster, url }: NonNullable<KeySource["fallback"]>): s
   return [cluster, host, pathname + search].map(encodeURIComponent).join(",");
 }
 
-/** Whether a token with an unknown key waits for new keys. No filter can wait before extensions of phase AUTHZ. */
+/**
+ * Whether a token with an unknown key waits for new keys. It cannot in a filter that runs before extensions of phase
+ * AUTHZ, where no filter may wait.
+ */
 export const asksForKeys = ({ keySources, isEarly }: RequestFilter): boolean =>
   keySources !== undefined && isEarly !== true;

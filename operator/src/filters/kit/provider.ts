@@ -15,7 +15,7 @@ export type ProviderRef = Pick<JWTProvider, "issuer" | (typeof sourceFields)[num
   readonly among?: number;
 };
 
-/** The first field that says how to fetch keys. */
+/** The name of the first field that is set among those that say how to fetch keys. */
 export const fetchFieldOf = (ref: ProviderRef): string | undefined =>
   sourceFields.find((field) => ref[field] !== undefined);
 
@@ -53,13 +53,13 @@ function isFetchable(text: string): boolean {
 }
 
 /**
- * Envoy verifies the signature of a recent token only once, and its times, issuer and audience always. New keys come with a new, empty
- * cache. It is small, because each worker has one for each route. A provider with remote keys must have none: its cache would outlast
- * the removal of a key.
+ * The cache of verified tokens. With it, Envoy verifies the signature of a recent token only once, but its times,
+ * issuer and audience always. New keys come with a new, empty cache. It is small, because each worker has one for each
+ * route. A provider with remote keys must have none: its cache would outlast the removal of a key.
  */
 export const tokenCache = { jwtCacheSize: 32 };
 
-/** Nobody has its private key: `x` is the SHA-256 of "nobody". */
+/** A public key that verifies no token. Nobody has its private key: `x` is the SHA-256 of "nobody". */
 const unusableKey = {
   kty: "EC",
   crv: "P-256",

@@ -12,7 +12,9 @@ import type { NamedFilter } from "./filter.ts";
 import type { Prepared } from "./prepared.ts";
 import { buildScript, contextOf, luaFiles } from "./script.ts";
 
-/** The filter, and the scripts that leave other parameters as the client sent them. */
+/**
+ * The filter, with scripts that make its changes to the query and leave all other parameters as the client sent them.
+ */
 export const preservingQuery = (
   name: string,
   { typedConfig, hiddenParameters = [], queryMutations = [] }: Prepared,
@@ -20,7 +22,10 @@ export const preservingQuery = (
 
 const stateKey = (index: number): string => `gatewright.query.${index}`;
 
-/** If the filter has changed the path, the script starts again from the original one. */
+/**
+ * Wraps a filter that removes these query parameters. If the filter has changed the path, a script takes the original
+ * path and removes only these.
+ */
 function hiding(filter: NamedFilter, names: readonly string[]): readonly NamedFilter[] {
   if (names.length === 0) return [filter];
   const edits = [...new Set(names)].map((name) => ({ name, removes: true }));
@@ -38,7 +43,10 @@ const actions: Readonly<Record<number, JsonObject>> = {
   [Action.OVERWRITE_IF_EXISTS]: { removes: true, addsIfPresent: true },
 };
 
-/** Values are format strings, which Envoy evaluates into filter state. */
+/**
+ * The filters that apply changes to the query. The values are format strings, so Envoy first evaluates them into filter
+ * state, where the script reads them.
+ */
 function mutating(mutations: readonly KeyValueMutation[]): readonly NamedFilter[] {
   if (mutations.length === 0) return [];
   const values = mutations.flatMap(({ append }, index) =>

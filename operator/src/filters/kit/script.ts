@@ -18,12 +18,15 @@ export const buildScript = (name: string, source: () => string, context: JsonObj
     filterContext: context,
     sharedVmId: "gatewright",
     statPrefix: name,
-    // With changed headers a request could match another rule, whose guards it has not passed.
+    // The route is kept: with changed headers, a request could match another rule, whose guards it has not passed.
     clearRouteCache: false,
   }),
 });
 
-/** The text of these files below `filters`, without their comments, which Envoy would get with each route. They are read on first use. */
+/**
+ * Returns a function that reads these Lua files below `filters` on first use. It strips their comments, because Envoy
+ * gets the text with each route.
+ */
 export function luaFiles(...files: readonly string[]): () => string {
   const read = (file: string) =>
     readFileSync(join(import.meta.dirname, "..", file), "utf8").replaceAll(/^ *--.*\n/gm, "");
@@ -34,7 +37,7 @@ export function luaFiles(...files: readonly string[]): () => string {
 /** The values that `buildScript` gave a script. */
 export const contextOf = (config: Any): JsonObject => unpack(LuaSchema, config).filterContext ?? {};
 
-/** A script with the values that a route gives it. */
+/** A script's configuration with the context that a route gives it. */
 export function withContextOf(script: Any, perRoute: Any): Any {
   const { filterContext = {} } = unpack(LuaPerRouteSchema, perRoute);
   return packAny(LuaSchema, { ...unpack(LuaSchema, script), filterContext });

@@ -5,9 +5,9 @@ import type { FormProblem } from "./typed-form.ts";
 /** A request that a filter sends to a server. Its texts may have variables such as `{host}`. */
 export type ServerCall = {
   readonly path: string;
-  /** Undefined: that of the client's request. */
+  /** The `Host` header of the call. If undefined, it is that of the client's request. */
   readonly host?: string;
-  /** By name in lower case. */
+  /** The headers of the call, by their names in lower case. */
   readonly headers: Readonly<Record<string, string>>;
   readonly timeoutMs: number;
 };

@@ -1,10 +1,10 @@
 // Many backends read `_` in the name of a header as `-`, as CGI does. PHP also reads `.` as `-`.
 import { escapeRegex, framingHeaders } from "../../core/lib/index.ts";
 
-/** A pattern for all spellings of a name. It is the same for each of them. */
+/** A pattern that matches all spellings of a header's name. Every spelling gives the same pattern. */
 export const spellingsOf = (name: string): string => escapeRegex(name.toLowerCase()).replaceAll(/[-_]|\\\./g, "[-_.]");
 
-/** The one spelling that stands for all. */
+/** The one spelling of a header's name that stands for all: in lower case, with `-` for `_` and `.`. */
 export const normalName = (name: string): string => name.toLowerCase().replaceAll(/[_.]/g, "-");
 
 const framing: ReadonlySet<string> = new Set(framingHeaders.map(spellingsOf));

@@ -1,104 +1,129 @@
-/** All that translation and the filter chain know of a filter. They never decide by its name. */
+/** The properties of a filter by which translation and the filter chain treat it. They never decide by its name. */
 export type Traits = {
-  /** It never holds back a request or a response, but passes it on or answers it at once. */
+  /** The filter never holds back a request or a response, but passes it on or answers it at once. */
   readonly isInstant?: true;
   /**
-   * It may make a request wait, but never changes the path or the method. An instant filter never changes them either.
+   * The filter may make a request wait, but never changes the path or the method. An instant filter never changes them
+   * either.
    */
   readonly keepsPath?: true;
-  /** It refuses or authenticates requests. Where its configuration is invalid, what it should guard is not served. */
+  /**
+   * The filter refuses or authenticates requests. If its configuration is invalid, what it should guard is not served.
+   */
   readonly isGuard?: true;
-  /** It is no guard, but can be configured to reject or throttle requests. */
+  /** The filter is no guard, but can be configured to refuse or throttle requests. */
   readonly restricts?: true;
-  /** It verifies credentials. */
+  /** The filter verifies credentials. */
   readonly authenticates?: true;
-  /** It verifies no credentials, but its headers are kept from other filters as those of a login are. */
+  /** The filter verifies no credentials, but other filters are kept away from its headers, as from those of a login. */
   readonly vouches?: true;
-  /** It leaves the claims of a verified token for later filters. */
+  /** The filter leaves the claims of a verified token for later filters. */
   readonly verifiesClaims?: true;
-  /** It leaves the client of a verified API key for later filters. */
+  /** The filter leaves the client of a verified API key for later filters. */
   readonly verifiesClient?: true;
-  /** It writes the metadata that its configuration names. */
+  /** The filter writes the metadata that its configuration names. */
   readonly writesMetadata?: true;
-  /** It decides by claims. */
+  /** The filter decides by the claims of a token. */
   readonly needsClaims?: true;
-  /** Without claims, it lets requests through that it would refuse with them. */
+  /** Without claims, the filter lets requests through that it would refuse with them. */
   readonly opensWithoutClaims?: true;
-  /** It counts across requests, so all routes of a rule must share one instance. That takes a slot of its own: it is never instant. */
+  /**
+   * The filter counts across requests, so all routes of a rule must share one instance. That takes a slot of its own,
+   * so such a filter is never instant.
+   */
   readonly isLimit?: true;
-  /** No backstop can count in the way that it does, so each edit of its route table refills it. */
+  /**
+   * Each edit of the route table refills this limit, because no backstop (a second limit that outlasts edits) can count
+   * as it does.
+   */
   readonly isRefilledByEdits?: true;
-  /** A server counts for it, so it needs no shared instance. Like other limits, it can count the failed attempts at a login. */
+  /**
+   * A server counts for this limit, so routes need not share an instance. Like other limits, it can count the failed
+   * attempts at a login.
+   */
   readonly isSharedLimit?: true;
-  /** It reads who the client is, so it runs after the filters of its list that authenticate. */
+  /** The filter reads who the client is, so it runs after the filters of its list that authenticate. */
   readonly needsIdentity?: true;
-  /** It has a count for each value of some claims. */
+  /** The limit has a count for each value of some claims. */
   readonly countsByClaims?: true;
-  /** It has a count for each client of an API key. */
+  /** The limit has a count for each client of an API key. */
   readonly countsByClient?: true;
-  /** Envoy skips it unless the route has a backend. So on a listener it waits until the route is final. */
+  /** Envoy skips the filter unless the route has a backend. So on a listener, it runs only once the route is final. */
   readonly needsBackend?: true;
-  /** It changes what the backend or the client gets. */
+  /** The filter changes what the backend or the client gets. */
   readonly changesMessages?: true;
-  /** It runs a user's Lua, which a class allows by namespace. */
+  /** The filter runs a user's Lua, which a class allows by namespace. */
   readonly runsCode?: true;
-  /** Its server or script may change any header but its `guardedHeaders`. */
+  /** The filter's server or script may change any header but its `guardedHeaders`. */
   readonly changesAnyHeader?: true;
-  /** It can read the request after later filters have changed it, such as for the response. See also `withoutLateReads`. */
+  /**
+   * The filter can read the request after later filters have changed it, such as while it handles the response. See
+   * also `withoutLateReads`.
+   */
   readonly readsLate?: true;
   /**
-   * It changes the path after guards have seen it, and keeps the route. So it is allowed only on rules and backendRefs
-   * whose Service has no guard.
+   * The filter changes the path after guards have seen it, and keeps the route. So it is allowed only on rules and
+   * backendRefs whose Service has no guard.
    */
   readonly rewritesPath?: true;
   /**
-   * It makes Envoy select the route again. So it must run before anything has changed the request, and not for a single
-   * backend: the request could go to another one, without passing that backend's filters.
+   * The filter makes Envoy select the route again. So it must run before anything has changed the request. It cannot be
+   * attached to a single backend: the request could go to another one, without passing that backend's filters.
    */
   readonly choosesRouteAnew?: true;
-  /** It converts the protocol of a request, and makes Envoy select the route again afterwards. */
+  /** The filter converts the protocol of a request, and makes Envoy select the route again afterwards. */
   readonly isBridge?: true;
   /**
-   * Envoy reads its configuration only under the name of the chain's own entry, so it needs no place in a list or slot.
+   * The filter has an entry of its own in the chain, and Envoy reads its configuration only under that entry's name. So
+   * it needs no place in a list or slot.
    */
   readonly hasOwnEntry?: true;
-  /** Upgrades skip it, because Envoy treats all that a client sends after an upgrade as the body of its request. */
+  /**
+   * The filter limits the size of bodies. Upgrades skip it, because Envoy treats all that a client sends after an
+   * upgrade as the body of its request.
+   */
   readonly limitsBody?: true;
-  /** It runs after all other filters of its list, since it acts on the request as the backend will get it. */
+  /** The filter runs after all others of its list, since it acts on the request as the backend will get it. */
   readonly runsLast?: true;
-  /** It must run before other filters that make the request wait. */
+  /** The filter must run before all others that make the request wait. */
   readonly waitsFirst?: true;
-  /** It waits for the body, so upgrades need another configuration. */
+  /** The filter waits for the body, so upgrades need another configuration. */
   readonly readsBody?: true;
-  /** The buffer that it needs for a body. */
+  /** The size of the buffer that the filter needs for a body. */
   readonly bufferBytes?: number;
-  /** It makes responses depend on the header `Origin`, without telling caches. */
+  /** The filter makes responses depend on the header `Origin`, without telling caches. */
   readonly variesByOrigin?: true;
-  /** It replaces the bodies of responses, also those of all other filters. So it runs first, and not for a single backend. */
+  /**
+   * The filter replaces the bodies of responses, also those of all other filters. So it runs first, and cannot be
+   * attached to a single backend.
+   */
   readonly replacesResponses?: true;
   /**
-   * It adds a credential in the cluster of a backend, so it can only target backends. No route may read its headers.
-   * Where its configuration is invalid, the backend is not served.
+   * The filter adds a credential in the cluster of a backend, so it can only target backends. No route may read its
+   * headers. If its configuration is invalid, the backend is not served.
    */
   readonly runsInCluster?: true;
-  /** It answers with stored responses. So it runs after all other filters and extensions, wherever it is attached. */
+  /**
+   * The filter answers with stored responses. So it runs after all other filters and extensions, wherever it is
+   * attached.
+   */
   readonly storesResponses?: true;
-  /** It changes the responses of backends, but not those that Envoy sends by itself, such as stored ones. */
+  /** The filter changes the responses of backends, but not those that Envoy sends by itself, such as stored ones. */
   readonly skipsOwnAnswers?: true;
-  /** A rule may have several. */
+  /** A rule may have several filters of this kind. */
   readonly isRepeatable?: true;
 };
 
 /** Whether the filter lets only some clients through. A body limit keeps no client out. */
 export const restrictsAccess = ({ isGuard, limitsBody }: Traits): boolean => isGuard === true && limitsBody !== true;
 
-/** Backends trust the headers that it sets. */
+/** Whether backends trust the headers that the filter sets. */
 export const vouchesForHeaders = ({ authenticates, vouches }: Traits): boolean => (authenticates ?? vouches) === true;
 
-/** A limit that counts by identity is not included, because it never runs before a login. */
+/** Whether the filter is an enforced rate limit that can run before a login. A limit that counts by identity cannot. */
 export const isRateLimit = ({ isLimit, isSharedLimit, isGuard, needsIdentity }: Traits): boolean =>
   (isLimit ?? isSharedLimit) === true && isGuard === true && needsIdentity !== true;
 
-/** Envoy selects the route again after it. */
+/** Whether Envoy selects the route again after the filter. */
 export const reselectsRoute = ({ choosesRouteAnew, isBridge }: Traits): boolean =>
   (choosesRouteAnew ?? isBridge) === true;

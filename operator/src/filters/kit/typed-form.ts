@@ -6,7 +6,7 @@ import type { ProviderRef } from "./provider.ts";
 
 /** Reads the data that an HTTPFilter refers to. Unavailable data is recorded as a problem, and returned empty. */
 export type ValueReader = {
-  /** One entry of an object. `field` is the path of the reference in the spec. */
+  /** Reads one entry of a Secret or ConfigMap. `field` is the path of the reference in the spec. */
   readonly text: (ref: Pick<KeyReference, "kind" | "name" | "namespace" | "key">, field: string) => string;
   /** All entries of a Secret, by their names. */
   readonly entries: (ref: SecretReference, field: string) => Readonly<Record<string, string>>;
@@ -14,22 +14,22 @@ export type ValueReader = {
   readonly provider: (ref: ProviderRef, field: string) => Provider;
   /** Records that an entry which was read cannot be used. Absent where entries are not really read. */
   readonly reject?: (field: string, message: string) => void;
-  /** `sessionKey` of the settings. */
+  /** The operator's `sessionKey` setting, from which logins derive the keys of their sessions. */
   readonly sessionKey?: Sensitive | undefined;
 };
 
-/** A wrong value. `field` is relative to its form. */
+/** A wrong value in a typed form. `field` is its path, relative to the form. */
 export type FormProblem = { readonly field: string; readonly message: string };
 
 /** A server that a filter calls. */
 export type ServerRef = {
-  /** Relative to its form. Empty if the form does not name the server. */
+  /** The path of the reference, relative to its form. Empty if the form does not name the server. */
   readonly field: string;
   /** A reference to the server, or the server that the administrator has set for all HTTPFilters. */
   readonly ref: BackendObjectReference | "rateLimitService";
   /** Default: `http`. */
   readonly transport?: "http" | "grpc";
-  /** Set if it is no ordinary server of a filter: clients get its responses as pages. */
+  /** Set for a server of error pages. Unlike with other servers of filters, clients get its responses. */
   readonly purpose?: "errorPages";
   /** @deprecated Use `purpose`. Programs of earlier releases read it. */
   readonly isForClients?: true;
@@ -42,7 +42,7 @@ export type TypedForm<
   Spec = NonNullable<HTTPFilterSpec[Field]>,
 > = {
   readonly field: Field;
-  /** Finds what neither the schema nor Envoy's rules can explain. */
+  /** Finds a mistake for which neither the schema nor Envoy's rules would give a clear message. */
   readonly problem?: (spec: Spec) => FormProblem | undefined;
   /** Finds what is valid, but will not work. */
   readonly warnings?: (spec: Spec) => readonly FormProblem[];
@@ -60,7 +60,10 @@ export type TypedForm<
 
 const step = /^(?:\.?([A-Za-z@_]+)|\[(\d+|"(?:[^"\\]|\\.)*")\])/;
 
-/** `typedConfig.requestRules[1].header` with `{ "requestRules[]": "rules[]" }` and `headerToMetadata`: `headerToMetadata.rules[1]`. */
+/**
+ * Maps a path in Envoy's configuration to the field that the user wrote. With the field `headerToMetadata` and the
+ * places `{ "requestRules[]": "rules[]" }`, `typedConfig.requestRules[1].header` becomes `headerToMetadata.rules[1]`.
+ */
 function authorsPath(
   path: string,
   field: string,
@@ -90,7 +93,7 @@ function indexOf(key: string, names: readonly string[] = []): string {
   return String(names.findIndex((one) => one === name));
 }
 
-/** A typed form that an HTTPFilter has. */
+/** A typed form together with the values that one HTTPFilter states in it. */
 export type StatedForm = {
   /** The field of the spec. */
   readonly field: string;

@@ -5,10 +5,13 @@ import { packAny } from "../../core/proto/index.ts";
 import type { NamedFilter } from "./filter.ts";
 import { buildScript, luaFiles } from "./script.ts";
 
-/** A spelling of 0 that tells our claimed length from a backend's own header. The Lua script has the same constant. */
+/**
+ * The length that such a response claims: a spelling of 0 that tells it from a backend's own header. The Lua script has
+ * the same constant.
+ */
 const claimed = "000";
 
-/** Responses pass these from last to first. */
+/** Wraps a compressor so that it skips responses of unknown length. Responses pass these filters from last to first. */
 export function skippingUnknownLength(compressor: readonly NamedFilter[]): readonly NamedFilter[] {
   const claim = { header: { key: "content-length", value: claimed }, appendAction: Action.ADD_IF_ABSENT };
   const typedConfig = packAny(HeaderMutationSchema, {

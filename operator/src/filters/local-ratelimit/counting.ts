@@ -10,7 +10,7 @@ import type { CidrRange } from "@gatewright/crd-types/proto/xds/core/v3/cidr_pb"
 import { digestNamespace, type NamedFilter } from "../kit/index.ts";
 import { anyClient, clientAddress, statPrefix } from "./form.ts";
 
-/** How a limit counts, so that another filter can count the same. */
+/** How a local rate limit counts, so that another filter can count in the same way. */
 export type Counting = {
   readonly config: LocalRateLimit;
   readonly mode: "enforce" | "audit";
@@ -26,7 +26,10 @@ export type Counting = {
   readonly exempt: readonly CidrRange[];
 };
 
-/** Defined for each `localRateLimit`, and for opaque limits that count as one does. */
+/**
+ * Reads how a limit counts. Defined for each `localRateLimit`, and for opaque limits that a `localRateLimit` could
+ * express.
+ */
 export function countingOf({ typedConfig }: NamedFilter): Counting | undefined {
   const config = anyUnpack(create(AnySchema, typedConfig), LocalRateLimitSchema);
   const mode = config && modeOf(config);
@@ -57,7 +60,9 @@ const isAlways = (share: RuntimeFractionalPercent | undefined): boolean =>
 
 type Key = { name: string; format: string; isChosen?: boolean; exempt?: readonly CidrRange[] };
 
-/** Undefined unless every combination of the keys' values gets the same kind of bucket. */
+/**
+ * The keys by which a limit counts. Undefined unless every combination of their values gets the same kind of bucket.
+ */
 function keysOf({ descriptors: [descriptor, ...more], rateLimits }: LocalRateLimit): readonly Key[] | undefined {
   if (descriptor === undefined) return [];
   if (more.length > 0 || descriptor.shadowMode || rateLimits.length > 1 || rateLimits[0]?.hitsAddend) return undefined;

@@ -43,15 +43,15 @@ export const form: TypedForm<"localRateLimit"> = {
   },
 };
 
-/** Envoy forgets the client that it has seen least recently. */
+/** How many clients a limit keeps a bucket for. Beyond that, Envoy forgets the one that it has seen least recently. */
 const maxClients = 10_000;
 
-/** Exempt clients have no descriptor, and use this bucket. */
+/** A bucket that never runs out, for exempt clients. They match no descriptor, and so use the default bucket. */
 const endless = { maxTokens: 4_294_967_295, tokensPerFill: 4_294_967_295, fillInterval: "1s" };
 
 type Entry = { readonly key: string; readonly action: object };
 
-/** The value of an entry that only leaves out the exempt clients. */
+/** The constant value of a descriptor entry whose only job is to leave out the exempt clients. */
 export const anyClient = "any";
 
 function clientEntries({ exempt = [], ...prefix }: PerClientLimit): readonly Entry[] {

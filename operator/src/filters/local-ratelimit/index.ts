@@ -16,11 +16,11 @@ export { type Counting, countingOf } from "./counting.ts";
 
 const traits = { keepsPath: true, isLimit: true, isGuard: true } as const;
 
-/** The names of the digests by which it counts. */
+/** The names of the digests by which a limit counts. */
 const digestsOf = ({ rateLimits }: LocalRateLimit): readonly string[] =>
   rateLimits.flatMap(({ actions }) => actions).flatMap(({ actionSpecifier }) => digestOf(actionSpecifier) ?? []);
 
-/** Translation asks often. */
+/** Caches the traits of each configuration, because translation asks for them often. */
 const known = new WeakMap<Uint8Array, Traits>();
 
 function traitsFor({ typeUrl, value }: ExtensionConfig): Traits {
@@ -32,7 +32,7 @@ function traitsFor({ typeUrl, value }: ExtensionConfig): Traits {
 function decodedTraits(typedConfig: ExtensionConfig): Traits {
   const config = anyUnpack(create(AnySchema, typedConfig), LocalRateLimitSchema);
   if (config === undefined) return traits;
-  // The bucket of a connection lasts as long as the connection.
+  // An edit does not refill a limit per connection: its bucket lasts as long as the connection.
   const isRefilled = !config.localRateLimitPerDownstreamConnection && !countingOf({ name: "", typedConfig });
   return {
     ...traits,

@@ -19,7 +19,10 @@ const traits = {
   isRepeatable: true,
 } as const;
 
-/** A user's script, within the limits of an external processor: docs/adr/0055-opaque-servers-and-scripts.md. */
+/**
+ * Runs a user's Lua script, under the same restrictions as an external processor:
+ * docs/adr/0055-opaque-servers-and-scripts.md.
+ */
 export const lua: Filter<LuaScript> = {
   name: "lua",
   refusals: /^lua_response$/,
@@ -43,7 +46,7 @@ export const lua: Filter<LuaScript> = {
     const { config, origin, servers = [] } = filter;
     const names = serverNamesOf(config);
     const script = sandboxed(config.inlineCode, {
-      // No TrafficExtension has this name, so none shares the globals.
+      // No TrafficExtension can have this name, so none shares the script's globals.
       name: `httpfilter_${origin?.namespace}.${origin?.name}`,
       clusters: Object.fromEntries(servers.map(({ cluster }, index) => [names[index] ?? "", cluster])),
       isGuard: true,
@@ -52,6 +55,6 @@ export const lua: Filter<LuaScript> = {
     const typedConfig = packAny(LuaSchema, { ...script, clearRouteCache: false });
     return { filters: [{ name: "envoy.filters.http.lua", typedConfig }] };
   },
-  // `explain` says the same of every program.
+  // The filter needs no replay of its own: `explain` says the same of every user's script.
   replays: {},
 };

@@ -73,8 +73,9 @@ end
 const plainHooks = "envoy_on_request, envoy_on_response = loadScript()";
 
 /**
- * Envoy lets a request pass after an error, and treats a yield outside of the script's own coroutines as an error. If
- * the script `streams` the body, the request has gone on before the error, so only its response can be withheld.
+ * Lua that makes a guard's script fail closed. Envoy itself lets a request pass after an error, and treats a yield
+ * outside of the script's own coroutines as an error. If the script `streams` the body, the request has gone on before
+ * the error, so only its response can be withheld.
  */
 const guardHooks = `
 local own, running = setmetatable({}, {__mode = "k"}), coroutine.running
@@ -114,7 +115,10 @@ envoy_on_response = (onResponse or streams) and function(handle)
 end or nil
 `;
 
-/** The script cannot move the request, or change what guards have seen. Only the headers of a request have a method. */
+/**
+ * Lua that keeps a script from moving the request to another route, and from changing what guards have seen. It
+ * recognizes the headers of a request by their method.
+ */
 const keepingRoute = `
 local function checkHeader(headers, key)
   if is_fixed(key, fixed, prefixes) and headers:get(":method") then error("header " .. key .. " cannot be changed", 3) end
@@ -129,13 +133,13 @@ end
 const [json, isFixed] = [luaFiles("lua/json.lua"), luaFiles("kit/is-fixed.lua")];
 
 type Confinement = {
-  /** For logs and statistics. Scripts with the same name and text share their globals. */
+  /** The script's name in logs and statistics. Scripts with the same name and text share their globals. */
   readonly name: string;
-  /** By the name under which the script calls each. */
+  /** The clusters that the script may call, by the name that it uses for each. */
   readonly clusters: Readonly<Record<string, string>>;
-  /** An error answers 500. */
+  /** Whether an error in the script refuses the request with 500. */
   readonly isGuard: boolean;
-  /** Set if the request must keep its route. */
+  /** The headers that the script cannot change. Set if the request must keep its route. */
   readonly fixedHeaders?: FixedHeaders;
 };
 
@@ -160,7 +164,7 @@ export function sandboxed(source: string, confinement: Confinement) {
   return {
     defaultSourceCode: { specifier: { case: "inlineString", value: script } },
     statPrefix: name,
-    // One VM for all filter chains and routes, which keeps its globals when another script changes.
+    // All filter chains and routes share one VM for this script, which keeps its globals when another script changes.
     sharedVmId: name,
   } satisfies Init<typeof LuaSchema>;
 }
@@ -168,7 +172,7 @@ export function sandboxed(source: string, confinement: Confinement) {
 const tableOf = (entries: readonly (readonly [string, string])[]): string =>
   `{${entries.map(([key, value]) => `[${quote(key)}] = ${quote(value)}`).join(", ")}}`;
 
-/** A Lua string that keeps the lines of the text. */
+/** Quotes a text as a Lua string that spans as many lines as the text. */
 const quote = (text: string): string =>
   `"${text
     .replaceAll(/["\\\n]/g, "\\$&")

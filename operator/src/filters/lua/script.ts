@@ -8,7 +8,7 @@ export type Script =
 export function parseScript(source: string): Script {
   const nodes: Node[] = [];
   try {
-    // LuaJIT takes any non-ASCII character as a letter; the parser does not.
+    // Non-ASCII characters become `_`, because LuaJIT takes them as letters and the parser does not.
     luaparse.parse(source.replace(/^\uFEFF/, "").replaceAll(/\P{ASCII}/gu, "_"), {
       luaVersion: "LuaJIT",
       comments: false,
@@ -23,7 +23,7 @@ export function parseScript(source: string): Script {
   }
 }
 
-/** `refs` is the field that gives the `clusters`. */
+/** How a script is used. `refs` is the name of the field that lists its `clusters`. */
 type Use = { readonly clusters: readonly string[]; readonly refs: string; readonly isGuard: boolean };
 
 /** What will fail or have no effect when the script runs, as far as its text shows. */

@@ -7,14 +7,18 @@ import type { Init } from "../../core/proto/index.ts";
 type HeaderMatcher = Init<typeof HeaderMatcherSchema>;
 
 /**
- * A path without `;`, backslash, or an escape of these, of `/`, `.`, `%` or a control character. With any of them, some
- * backend would read the path as one outside of the prefix.
+ * Matches the rest of a path below a public prefix. It excludes `;` and backslashes, and escapes of `;`, a backslash,
+ * `/`, `.`, `%` or a control character: with any of them, some backend would read the path as one outside of the
+ * prefix.
  */
 const plain = String.raw`(?:[^?;%\\]|%(?i:2[0-46-9a-d]|3[^b?;%\\]|5[^c?;%\\]|[46-9a-f][0-9a-f]))*`;
 
 const prefixOf = (value: string): string => value.replace(/\/$/, "");
 
-/** Another spelling of a public path is not public, so it cannot lead a backend to another one. */
+/**
+ * Matches a public path only as it is spelled, since a backend could read another spelling as a path that is not
+ * public.
+ */
 export function publicMatcher({ type, value }: PublicPath): HeaderMatcher {
   const path = type === "Exact" ? escapeRegex(value) : `${escapeRegex(prefixOf(value))}(?:/${plain})?`;
   const matchPattern = { case: "safeRegex", value: { regex: String.raw`${path}(?:\?.*)?` } } as const;

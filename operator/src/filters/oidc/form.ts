@@ -8,12 +8,15 @@ export type Login = Pick<OIDC, "issuer" | "callbackPath" | "logoutPath" | "cooki
   readonly clientId: string;
   /** The accepted values of the claim `iss`. */
   readonly tokenIssuers: readonly string[];
-  /** Undefined for a public client. */
+  /** The OAuth client's secret. Undefined for a public client. */
   readonly clientSecret: Sensitive | undefined;
-  /** The key of the sessions is derived from it. */
+  /** The key from which the key of the sessions is derived. */
   readonly rootKey: Sensitive;
   readonly usesBasicAuth: boolean;
-  /** Nobody has named the method, so a secret that the provider refuses in the body is sent again by Basic authentication. */
+  /**
+   * Set if it is not known how the provider takes the client's secret. If it refuses the secret in the body, that is
+   * sent again by Basic authentication.
+   */
   readonly triesBasicAuth?: true;
   readonly scopes: readonly string[];
   readonly keys: string;
@@ -27,11 +30,11 @@ export type Login = Pick<OIDC, "issuer" | "callbackPath" | "logoutPath" | "cooki
   readonly forwardsIdToken: boolean;
   readonly usesRefreshToken: boolean;
   readonly publicPaths: NonNullable<OIDC["publicPaths"]>;
-  /** Set if API clients get in by a token. */
+  /** The audiences of accepted bearer tokens. Set if API clients may use one instead of a session. */
   readonly bearerAudiences?: readonly string[] | undefined;
 };
 
-/** Carries the ID token to the filter that verifies it. */
+/** The header that carries the ID token to the filter that verifies it. */
 export const idTokenHeader = "x-id-token";
 
 const providerOf = (oidc: OIDC) => ({
@@ -49,7 +52,7 @@ function isEndpoint(text: string): boolean {
 
 const ownHeaders = new Set([idTokenHeader, "authorization", "cookie"].map(spellingsOf));
 
-/** Whether it covers a default path of an HTTPFilter of any name. */
+/** Whether a public path covers the default callback or logout path of an HTTPFilter, whatever its name. */
 const mayBeDefault = (path: PublicPath): boolean =>
   ["callback", "logout"].some((last) => covers(path, `/oauth2/${path.value.split("/")[2] || "name"}/${last}`));
 
@@ -76,7 +79,7 @@ const problemsOf = (oidc: OIDC): readonly FormProblem[] => [
   }),
 ];
 
-/** Envoy's parser takes fewer spellings than browsers do. */
+/** Normalizes a URL, because Envoy's parser takes fewer spellings than browsers do. */
 const normal = (url: string): string => URL.parse(url)?.href ?? url;
 
 function tokenIssuersOf({ issuer, tenants }: OIDC, discovered = issuer): readonly string[] {

@@ -25,14 +25,15 @@ import { replayLogin } from "./replay.ts";
 import { cookiePrefixOf, formEncoded, keyOf, pathsOf, secretsOf } from "./session.ts";
 import { buildVerifier } from "./verifier.ts";
 
-/** Only trusted proxies can set these headers. */
+/** A format string for the scheme and host that the client has used. Only trusted proxies can set these headers. */
 const clientsOrigin = "%REQ(x-forwarded-proto)%://%REQ(x-forwarded-host?:authority)%";
 
 const exactly = (value: string) => ({ matchPattern: { case: "exact", value } }) as const;
 const pathMatcher = (path: string) => ({ rule: { case: "path", value: exactly(path) } }) as const;
 
 /**
- * Scripts, images and API clients cannot follow the redirects of a login, and each attempt would leave cookies behind.
+ * Matches requests that are not a browser's navigation, and so get no redirect to the login. Scripts, images and API
+ * clients cannot follow it, and each attempt would leave cookies behind.
  */
 const noNavigation = [
   {
@@ -50,7 +51,10 @@ const noNavigation = [
 
 const lax = { sameSite: CookieConfig_SameSite.LAX };
 
-/** The internal listener removes the last query parameter before it calls the provider. */
+/**
+ * The token endpoint, as `oauth2` calls it. An added query parameter carries settings to the internal listener, which
+ * removes it before it calls the provider.
+ */
 function tokenEndpointOf(filter: RequestFilter<Login>) {
   const { cluster } = serverOf(filter);
   const [url = ""] = filter.config.tokenEndpoint.split("#");
@@ -63,7 +67,7 @@ function tokenEndpointOf(filter: RequestFilter<Login>) {
 }
 
 function authTypeOf({ clientSecret, usesBasicAuth }: Login): OAuth2Config_AuthType {
-  // This type sends only the client's ID, and needs no certificate.
+  // A public client uses this type, because with it Envoy sends only the client's ID, and needs no certificate.
   if (clientSecret === undefined) return OAuth2Config_AuthType.TLS_CLIENT_AUTH;
   return usesBasicAuth ? OAuth2Config_AuthType.BASIC_AUTH : OAuth2Config_AuthType.URL_ENCODED_BODY;
 }
@@ -124,7 +128,7 @@ function buildLogin(filter: RequestFilter<Login>): NamedFilter {
         oauthNonceCookieConfig: lax,
         codeVerifierCookieConfig: lax,
       },
-      // The headers of a request must fit into 60 KiB.
+      // The number of cookies for a token is limited, because the headers of a request must fit into 60 KiB.
       tokenCookieChunking: { maxChunks: config.forwardsAccessToken ? 8 : 12 },
     },
   });
@@ -159,7 +163,7 @@ export const oidc: Filter<Login> = {
   build: (filter) => ({
     before: removeForgedHeaders({ sets: identityHeadersOf(filter.config), reads: [] }),
     filters: [buildAnswers(filter), buildLogin(filter)],
-    // The login has decrypted the tokens in the cookies.
+    // The cookies are removed, because `oauth2` has decrypted the tokens in them.
     after: [
       removeCookies([cookiePrefixOf(filter)]),
       ...normalizeSchemes(filter.config.bearerAudiences && [{ header: "authorization", scheme: "Bearer" }]),

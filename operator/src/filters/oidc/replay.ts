@@ -1,7 +1,7 @@
 import { OAuth2Schema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/oauth2/v3/oauth_pb";
 import { type FilterReplay, headerOf, matchesAll, matchesString, splitPath, unpack } from "../../core/replay/index.ts";
 
-/** Sessions are never verified here. */
+/** What `explain` says of a login. It never verifies a session. */
 export const replayLogin: FilterReplay = (packed, request) => {
   const { config } = unpack(OAuth2Schema, packed);
   const { path } = splitPath(request.path);

@@ -8,7 +8,10 @@ type LoginFilter = RequestFilter<Login>;
 
 export const keyOf = ({ origin }: LoginFilter): string => `${origin?.namespace}/${origin?.name}`;
 
-/** Another provider or client has other sessions. */
+/**
+ * What the sessions of a login belong to. With another provider, client or cookie domain, earlier sessions are not
+ * valid.
+ */
 const identityOf = (filter: LoginFilter): string =>
   JSON.stringify([keyOf(filter), filter.config.issuer, filter.config.clientId, filter.config.cookieDomain]);
 
@@ -16,14 +19,14 @@ export const cookiePrefixOf = (filter: LoginFilter): string =>
   `oidc-${hash("sha256", identityOf(filter)).slice(0, 10)}-`;
 
 /**
- * Envoy encodes only some characters of a URL or form, and none for Basic authentication, but it leaves `%` alone.
- * https://www.rfc-editor.org/rfc/rfc6749#section-2.3.1
+ * Encodes a client's ID or secret for Envoy. Envoy itself encodes only some characters of a URL or form, and none for
+ * Basic authentication, but it leaves `%` alone. https://www.rfc-editor.org/rfc/rfc6749#section-2.3.1
  */
 export const formEncoded = (text: string): string => encodeURIComponent(text.toWellFormed());
 
 /**
- * The names of the secrets change with the provider and client, so that during an edit no provider gets the secret of
- * another.
+ * The SDS secrets of a login. Their names change with the provider and client, so that during an edit no provider gets
+ * the secret of another.
  */
 export function secretsOf(filter: LoginFilter) {
   const { clientSecret, rootKey } = filter.config;

@@ -42,7 +42,8 @@ export function buildVerifier(filter: RequestFilter<Login>): NamedFilter {
 }
 
 /**
- * A provider for each issuer with the keys that Envoy has, and then one for each issuer that asks for new keys.
+ * The providers for `jwt_authn`: first one for each issuer with the keys that Envoy has, and then one for each issuer
+ * that asks for new keys.
  */
 function providersOf(
   name: string,

@@ -1,4 +1,5 @@
-// Translation puts these around the filters of others, so that the headers of a login or a Service stay theirs: docs/adr/0075.
+// Translation puts these filters around those of other teams, so that only a login or a Service controls the headers
+// that it sets: docs/adr/0075.
 import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import type { Header, HeaderChange, RequestFilter } from "../../core/ir/index.ts";
@@ -7,13 +8,13 @@ import { packAny } from "../../core/proto/index.ts";
 import type { FilterReplay, Headers, Request } from "../../core/replay/index.ts";
 import { buildScript, contextOf, type Filter, luaFiles, normalName, removeSpellings } from "../kit/index.ts";
 
-/** Where noted headers are kept, as the start of a key of filter state or metadata. */
+/** The prefix of the keys, in filter state or metadata, under which noted headers are kept. */
 export const notesKey = "gatewright.route.fixed";
 
 export type Kept = {
   /** Tells apart pairs of filters that enclose each other. */
   readonly place: "listener" | "early" | "route" | "authorization";
-  /** Each is a `normalName`. */
+  /** The names of the headers, each as `normalName` spells it. */
   readonly names: readonly string[];
   /** The headers among `names` that the filters in between do not get. */
   readonly hidden?: readonly string[];
@@ -77,7 +78,7 @@ export const keptHeaders: Filter<Kept> = {
   replays: { keep_headers: replay, put_back_headers: replay },
 };
 
-/** The filters before and after those that must not change the headers. */
+/** The pair of filters that goes before and after those that must not change the headers. */
 export const keeping = (kept: Omit<Kept, "restores">): readonly [RequestFilter<Kept>, RequestFilter<Kept>] => [
   { filter: keptHeaders.name, config: kept },
   { filter: keptHeaders.name, config: { place: kept.place, names: kept.names, restores: true } },

@@ -19,7 +19,7 @@ export const rbacChecks: readonly MessageCheck[] = [
   }),
 ];
 
-/** Conditions are programs in CEL, which only Envoy can check. */
+/** Rejects conditions in a policy. They are programs in CEL, which only Envoy could check. */
 function checkPolicy({ condition, checkedCondition, celConfig }: Policy, report: Report) {
   const message = "is not supported; say it with permissions and principals";
   if (condition !== undefined) report(["condition"], message, "NotSupported");

@@ -7,7 +7,7 @@ import { claimsNamespace, type Traits } from "../kit/index.ts";
 const textOf = (message: unknown): string =>
   JSON.stringify(message, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
 
-/** Translation asks often. */
+/** Caches the traits of each configuration, because translation asks for them often. */
 const known = new WeakMap<Uint8Array, Traits>();
 
 /** Whether a configuration decides by claims, and what it does without them. */
@@ -27,7 +27,7 @@ function decodedTraits(bytes: Uint8Array): Traits {
   return { needsClaims: true, ...(opens && { opensWithoutClaims: true }) };
 }
 
-/** The first key of each matcher that reads claims. */
+/** The metadata keys in which a configuration looks for claims: the first key of each matcher that reads them. */
 export const claimKeysIn = (bytes: Uint8Array): readonly string[] => keysIn(fromBinary(RBACPerRouteSchema, bytes));
 
 function keysIn(message: unknown): readonly string[] {

@@ -51,7 +51,10 @@ function principal({ spiffeId, namespace, cidr, countries, asns, claim }: RBACPr
   return every(parts, (ids) => ({ andIds: { ids } }));
 }
 
-/** https://istio.io/latest/docs/concepts/security/#secure-naming: `spiffe://<trust domain>/ns/<namespace>/sa/<service account>` */
+/**
+ * A principal for all ServiceAccounts of a namespace, by their ID `spiffe://<trust domain>/ns/<namespace>/sa/<service
+ * account>`: https://istio.io/latest/docs/concepts/security/#secure-naming
+ */
 const inNamespace = (namespace: string) => ({
   authenticated: { principalName: { safeRegex: { regex: `spiffe://[^/]+/ns/${namespace}/sa/.+` } } },
 });
@@ -78,18 +81,22 @@ function claims({ name, value }: ClaimMatch, action: string): object {
   return ids.length === 1 && ids[0] ? ids[0] : { orIds: { ids } };
 }
 
-/** Matches the text, and the JSON value that it spells. */
+/** Matchers for a claim's value: as text, and as the boolean, null or number that the text spells. */
 function readingsOf(value: string, action: string): readonly object[] {
   const text = { stringMatch: { exact: value } };
   if (value === "true" || value === "false") return [text, { boolMatch: value === "true" }];
   if (value === "null") return [text, { nullMatch: {} }];
   const number = /^-?(0|[1-9]\d*)(\.\d+)?([eE][-+]?\d+)?$/.test(value) ? Number(value) : Infinity;
-  // Envoy rounds larger numbers, so their neighbours would match too. A policy must not allow a neighbour in that way.
+  // Envoy rounds numbers beyond the safe integers, so their neighbours would match too. Only a policy that denies may
+  // match too much.
   const max = action === "DENY" ? Number.MAX_VALUE : Number.MAX_SAFE_INTEGER;
   return Math.abs(number) <= max ? [text, { doubleMatch: { exact: number } }] : [text];
 }
 
-/** Claims whose text is a list of words: https://www.rfc-editor.org/rfc/rfc8693#section-4.2, and Microsoft's name for it. */
+/**
+ * The claims whose text is a list of words: `scope` (https://www.rfc-editor.org/rfc/rfc8693#section-4.2), and
+ * Microsoft's name for it.
+ */
 const wordLists: ReadonlySet<string> = new Set(["scope", "scp"]);
 
 const asWord = (word: string): readonly object[] =>

@@ -12,7 +12,7 @@ import { resultsReadBy } from "./places.ts";
 import { replayRbac } from "./replay.ts";
 
 const traits = { isInstant: true, isGuard: true } as const;
-/** A lookup makes the request wait. */
+/** The traits of `rbac` with a GeoIP lookup. It is not instant, because the lookup makes the request wait. */
 const withLookup = { keepsPath: true, isGuard: true } as const;
 
 const databasesOf = ({ value }: { readonly value: Uint8Array }) => databasesIn(resultsReadBy(value));
@@ -36,7 +36,7 @@ export const rbac = envoyFilter({
     const typedConfig = packAny(RBACSchema, config ?? {});
     const headers = resultsReadBy(typedConfig.value);
     if (databasesIn(headers).length === 0) return { typedConfig };
-    // Rules that are only audited refuse nothing, also without a database.
+    // The lookup is required only for enforced rules. Audited ones refuse nothing, even if the database is missing.
     const before = buildLookup({ headers, isRequired: (config?.rules ?? config?.matcher) !== undefined });
     return { typedConfig, before, beforeWaits: true, after: [removeResults(headers)] };
   },

@@ -58,7 +58,7 @@ const wildcards = { exact: ["", ""], prefix: ["", ".*"], suffix: [".*", ""], con
 function otherReading({ rule }: PathMatcher, denies: boolean) {
   const { matchPattern: match, ignoreCase } = rule.value ?? {};
   if (match?.case === undefined || match.case === "custom") return undefined;
-  // Parameters cannot make these match.
+  // Path parameters cannot make a path match an exact or prefix rule that allows, so it needs no change.
   if (!denies && (match.case === "exact" || match.case === "prefix")) return undefined;
   const pattern =
     match.case === "safeRegex"

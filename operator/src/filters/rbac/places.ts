@@ -5,12 +5,15 @@ import type { FormProblem } from "../kit/index.ts";
 
 const headerOf = (kind: DatabaseKind): string => `x-gatewright-${kind}`;
 
-/** A principal for the clients with any of these results. */
+/** A principal for the clients whose country or network is among these values. */
 export const locatedIn = (kind: DatabaseKind, values: readonly (string | number)[]): object => ({
   orIds: { ids: values.map((value) => ({ header: { name: headerOf(kind), stringMatch: { exact: String(value) } } })) },
 });
 
-/** The EU writes these countries in another way than ISO 3166-1 and the databases. A DENY would let their clients pass. */
+/**
+ * The ISO 3166-1 codes, which the databases use, of countries that the EU writes differently. A DENY with the EU's code
+ * would let their clients pass.
+ */
 const isoCodes: ReadonlyMap<string, string> = new Map([
   ["UK", "GB"],
   ["EL", "GR"],
@@ -28,10 +31,10 @@ export const countryProblem = ({ policies }: RBAC): FormProblem | undefined =>
     ),
   )[0];
 
-/** Translation asks often. */
+/** Caches the headers of each configuration, because translation asks for them often. */
 const known = new WeakMap<Uint8Array, Lookup["headers"]>();
 
-/** The headers of lookups that a configuration names. */
+/** The headers with GeoIP results that a configuration reads, by the kind of database. */
 export function resultsReadBy(bytes: Uint8Array): Lookup["headers"] {
   const isRead = (kind: DatabaseKind) => Buffer.from(bytes).includes(headerOf(kind));
   const headers =

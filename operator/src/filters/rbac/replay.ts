@@ -18,7 +18,10 @@ import {
   unpack,
 } from "../../core/replay/index.ts";
 
-/** Evaluates addresses, paths and headers. Certificates, claims and expressions stay open. */
+/**
+ * What `explain` says of `rbac`. It evaluates addresses, paths and headers, and leaves certificates, claims and
+ * expressions undecided.
+ */
 export const replayRbac: FilterReplay = (config, request, isSecret) => {
   const { rules, matcher } = unpack(RBACSchema, config);
   const open = mayAnswer(403, `its policies deny the request${request.client === undefined ? " (see --from)" : ""}`);

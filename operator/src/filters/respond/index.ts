@@ -19,7 +19,7 @@ export const buildRespond = (
   }),
 });
 
-/** Stands in for filters that cannot be used. */
+/** Answers every request with one status. It takes the place of filters that cannot be used. */
 export const respond: Filter<{ readonly status: number }> = {
   name: "respond",
   refusals: /^fault_filter_abort$/,

@@ -8,7 +8,7 @@ import { passes } from "../../core/replay/index.ts";
 import { buildScript, type Filter, luaFiles, type NamedFilter } from "../kit/index.ts";
 
 /**
- * If the endpoint is gone, the session moves to another one.
+ * Envoy's filter for session persistence. If the endpoint is gone, the session moves to another one.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/stateful_session_filter
  */
 const buildSession = (session: SessionPersistence): NamedFilter => ({
@@ -39,8 +39,8 @@ export const sessionEndpoint = { namespace: "gatewright.route.session", key: "en
 const endpointSource = luaFiles("session/endpoint.lua");
 
 /**
- * Envoy's filter for sessions works neither in a composite cluster nor for a second attempt, so this notes the endpoint
- * in metadata.
+ * A script that notes a session's endpoint in metadata. Envoy's own filter for sessions works neither in a composite
+ * cluster nor for a second attempt.
  */
 export const noteSessionEndpoint = ({ carrier, name }: SessionPersistence): NamedFilter =>
   buildScript("session_endpoint", endpointSource, { carrier, name, ...sessionEndpoint });

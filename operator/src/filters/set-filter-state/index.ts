@@ -29,7 +29,8 @@ export const setFilterState = envoyFilter({
       if (clearRouteCache) report(["clear_route_cache"], otherRoute, "NotSupported");
       if (onRequestHeaders.length === 0) report(["on_request_headers"], "is missing", "MissingField");
     }),
-    // Envoy's own keys select hosts, server names, and the backend certificates that it accepts.
+    // Users must not write Envoy's own keys, which select hosts, server names, and the backend certificates that Envoy
+    // accepts.
     checkEach(FilterStateValueSchema, ({ key, value, factoryKey, sharedWithUpstream }, report) => {
       if (key.case === "objectKey" && /^(envoy|gatewright)\b/i.test(key.value))
         report(["object_key"], "may not begin with envoy or gatewright", "NotSupported");

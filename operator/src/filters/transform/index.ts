@@ -23,7 +23,10 @@ const namesIn = (mutations: readonly HeaderMutation[]): readonly string[] =>
     action.case === "remove" ? action.value : action.case === "append" ? (action.value.header?.key ?? []) : [],
   );
 
-/** Envoy changes only requests with a JSON body. With any other, the client could choose the value. */
+/**
+ * The headers that these mutations overwrite. Envoy transforms only requests with a JSON body, so with any other the
+ * client could choose their values.
+ */
 const overwrittenIn = (mutations: readonly HeaderMutation[]): readonly string[] =>
   namesIn(
     mutations.filter(
@@ -81,7 +84,7 @@ export const transform = envoyFilter({
     return {
       changedHeaders: namesIn(mutations),
       identityHeaders: { sets: overwrittenIn(mutations), reads: [] },
-      // Responses pass them from last to first.
+      // Responses pass these filters from last to first.
       ...cleaning("before", "response", responseTransformation?.headersMutations),
       ...cleaning("after", "request", mutations),
     };

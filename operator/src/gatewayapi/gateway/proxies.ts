@@ -73,7 +73,10 @@ export function createProxies(
   });
 }
 
-/** Only an agent can give Envoy a database as a file. */
+/**
+ * Whether the Envoys of a class need an agent: to deliver modules, or because only an agent can give Envoy a database
+ * as a file.
+ */
 const needsAgent = (mesh: MeshConfig | undefined): boolean => deliveryOf(mesh) === "Agent" || namesDatabases(mesh);
 
 function backendIdleTimeout(mesh: MeshConfig | undefined): Pick<Proxy, "backendIdleTimeoutMs"> {

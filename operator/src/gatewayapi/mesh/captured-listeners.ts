@@ -41,8 +41,9 @@ const passedOn: FilterChain = {
 };
 
 /**
- * A listener for each port of a Service that has routes, by `capturedListenerKey`. All nodes have the same ones. A route of the Service's own
- * namespace is for all clients; those of another namespace are for its own pods, and then only these are captured.
+ * A listener for each port of a Service that has routes, by `capturedListenerKey`. All nodes have the same ones. A
+ * route in the Service's namespace applies to all clients. A route in another namespace applies to that namespace's
+ * pods, and if a port has only such routes, only those pods are captured.
  */
 export function createCapturedListeners(
   graph: Graph,

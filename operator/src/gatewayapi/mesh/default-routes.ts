@@ -95,7 +95,7 @@ function defaultRoute(service: string, servicePort: ServicePort, carries: Carrie
   // Unlike a TCPRoute, a TLSRoute passes the bytes on unchanged even if the port has a BackendTLSPolicy.
   if (carries === "connections")
     return { kind: "TLSRoute", object: { ...route, kind: "TLSRoute", spec: { ...route.spec, hostnames: [] } } };
-  // A GRPCRoute speaks HTTP/2 to a backend that has no appProtocol.
+  // A port that is named for HTTP/2 gets a GRPCRoute, which speaks HTTP/2 to a backend that has no appProtocol.
   return isNamedHttp2(servicePort)
     ? { kind: "GRPCRoute", object: { ...route, kind: "GRPCRoute" } }
     : { kind: "HTTPRoute", object: { ...route, kind: "HTTPRoute" } };

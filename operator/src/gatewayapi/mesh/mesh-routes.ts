@@ -17,7 +17,7 @@ export function createMeshRoutes(
   graph: Graph,
   inputs: Pick<Inputs, "store" | "settings">,
   mesh: Table<MeshView>,
-  /** By Service key. */
+  /** The enrolled ports, by Service key. */
   enrolled: Table<readonly EnrolledPort[]> = graph.source("noEnrolledPorts"),
 ): { readonly routeObjects: RouteObjects; readonly services: ServiceParents; readonly filteredPorts: FilteredPorts } {
   const { store } = inputs;

@@ -8,7 +8,7 @@ import type { XMeshView } from "./xmeshes.ts";
 
 /** Settings of the mesh: those of the XMesh or GatewayClass that enables it. */
 export type MeshView = {
-  /** For `describeClass`. */
+  /** The name to give `describeClass` in messages. */
   readonly className: string;
   readonly config: MeshConfig;
   readonly allowsConsumerRoutes: boolean;
@@ -16,10 +16,12 @@ export type MeshView = {
   readonly filters: ClassFilters;
 };
 
-/** Undefined while the mesh is not enabled. */
+/** The settings of the mesh. Undefined while it is not enabled. */
 export const meshSettingsOf = (mesh: Table<MeshView>): MeshView | undefined => mesh.get(nodesConfiguration);
 
-/** An XMesh takes precedence over classes that enable the mesh; of those, the first by name counts. */
+/**
+ * Finds what enables the mesh. An XMesh takes precedence over GatewayClasses, and among those the first by name counts.
+ */
 export function createMesh(
   graph: Graph,
   classes: Table<ClassView>,
@@ -53,7 +55,10 @@ export function createMesh(
   });
 }
 
-/** Adds the value for nodes, at `nodesConfiguration`, to a table by Gateway, so that mesh routes are translated like others. */
+/**
+ * Extends a table by Gateway with a value for the mesh, under the key `nodesConfiguration`. Routes of the mesh can then
+ * be translated like those of a Gateway.
+ */
 export const withNodes = <V>(
   graph: Graph,
   table: Table<V, GatewayKey>,

@@ -1,12 +1,12 @@
 import type { ServicePort } from "@gatewright/crd-types/core/v1";
 import { parseAppProtocol } from "../backends/index.ts";
 
-/** Protocols that carry requests, as names of ports begin: `http`, `http-admin`, `grpc-web`. */
+/** The prefixes of port names that mean HTTP, as in `http`, `http-admin` and `grpc-web`. */
 const httpNames: ReadonlySet<string> = new Set(["http", "http2", "h2c", "grpc", "ws"]);
 
 /**
- * Other protocols that names of ports begin with. In some of them the server speaks first, so a proxy cannot detect the
- * protocol from the client's first bytes.
+ * The prefixes of port names that mean another protocol. In some of these the server speaks first, so a proxy cannot
+ * detect the protocol from the client's first bytes.
  */
 const otherNames: ReadonlySet<string> = new Set(
   "amqp amqps dns https kafka ldap ldaps memcached mongo mongodb mqtt mysql nats postgres postgresql redis sctp smtp ssh tcp tls udp wss".split(
@@ -14,7 +14,7 @@ const otherNames: ReadonlySet<string> = new Set(
   ),
 );
 
-/** Whether requests come to a port in plain text. Undefined: the Service does not say. */
+/** Whether a port takes HTTP requests in plain text. Undefined if the Service does not say. */
 export function carriesRequests({ appProtocol = "", name = "", port }: ServicePort): boolean | undefined {
   if (appProtocol !== "") return parseAppProtocol(appProtocol) !== undefined;
   const first = prefixOf(name);

@@ -21,7 +21,7 @@ import type { AttachedListener, DesiredCondition, ParentView } from "../views.ts
 import { meshSettingsOf, type MeshView } from "./mesh.ts";
 import { fittingPorts, isHeadless, type PortClaims, selectedPorts, serviceOf, tcpPortsOf } from "./service-ports.ts";
 
-/** Conflicts are a proposal of the GEP; the API has no constant for them yet. */
+/** The reason for routes that conflict at a port. The GEP proposes it, but the API has no constant for it yet. */
 const reasonConflicted = "Conflicted";
 
 type ParentSources = {
@@ -29,7 +29,7 @@ type ParentSources = {
   readonly claims: PortClaims;
   /** The ports with HTTPFilters, by Service key. */
   readonly filtered: Table<readonly ServicePort[]>;
-  /** The enrolled ports, likewise. */
+  /** The enrolled ports, by Service key. */
   readonly enrolled: Table<readonly EnrolledPort[]>;
 };
 
@@ -37,7 +37,10 @@ export function createServiceParents(
   inputs: Pick<Inputs, "store" | "settings">,
   { mesh, claims, filtered, enrolled }: ParentSources,
 ): ServiceParents {
-  /** What keeps a route from a port. A route for connections would take requests past the port's filters. */
+  /**
+   * Says what keeps a route from a port, such as a route with precedence. Filters do too, for a TCPRoute or TLSRoute,
+   * which would take requests past them.
+   */
   function rivalAt(service: string, { port }: ServicePort, { kind, namespace, name }: RouteName): string | undefined {
     const claim = claims(service, port, namespace);
     if (kind === "GRPCRoute") return undefined;
@@ -46,7 +49,7 @@ export function createServiceParents(
     if (filtered.get(service)?.some((each) => each.port === port)) return "HTTPFilters take";
     if (enrolled.get(service)?.some((each) => each.port === port && each.carries === "requests"))
       return "mTLS for requests takes";
-    // Only a default route has no claim.
+    // The claim is undefined only for the default route that we add to a port.
     return claim === undefined || claim.name === name
       ? undefined
       : `the older ${kind} ${namespace}/${claim.name} takes`;

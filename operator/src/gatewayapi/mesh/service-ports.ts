@@ -12,13 +12,16 @@ import { carriesRequests, carriesTls } from "./port-protocol.ts";
 export const serviceOf = ({ namespace, name }: ParentReference, local: string): string =>
   objectKey(namespace === undefined || namespace === "" ? local : namespace, name);
 
-/** Headless Services and external names have none. */
+/** The cluster IPs of a Service. Headless and ExternalName Services have none. */
 export const clusterIPsOf = ({ spec = {} }: Service): readonly string[] =>
   spec.type === "ExternalName"
     ? []
     : (spec.clusterIPs ?? [spec.clusterIP ?? ""]).filter((ip) => ip !== "" && ip !== "None");
 
-/** A Service in a file has no address yet, and gets one unless it says otherwise. */
+/**
+ * Whether a Service says that it is headless. A missing address does not mean that, because a Service in a file has
+ * none yet.
+ */
 export const isHeadless = ({ spec }: Service): boolean => (spec?.clusterIP ?? spec?.clusterIPs?.[0]) === "None";
 
 export const tcpPortsOf = (service: Service | undefined): readonly ServicePort[] =>
@@ -29,7 +32,10 @@ export const selectedPorts = (all: readonly ServicePort[], { port, sectionName =
 
 export const isForConnections = (kind: RouteKindName): boolean => kind === "TCPRoute" || kind === "TLSRoute";
 
-/** The selected ports that fit a kind of route. One without a declared protocol carries HTTP if the reference names it, or it is the only one. */
+/**
+ * The ports that a parentRef selects and that fit a kind of route. A port without a declared protocol carries HTTP if
+ * the reference names it, or if it is the only one.
+ */
 export function fittingPorts(
   kind: RouteKindName,
   all: readonly ServicePort[],

@@ -10,7 +10,7 @@ import type { DesiredCondition } from "../views.ts";
 
 export type XMeshView = {
   readonly accepted: DesiredCondition;
-  /** The settings with which it enables the mesh. Undefined: it has no effect. */
+  /** The settings with which the XMesh enables the mesh. Undefined if it has no effect. */
   readonly config?: MeshConfig;
 };
 

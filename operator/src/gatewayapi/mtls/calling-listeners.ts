@@ -16,8 +16,9 @@ import type { Enrolments } from "./enrolments.ts";
 type Sources = { readonly virtualHosts: Table<VirtualHost>; readonly clusters: Table<Cluster> };
 
 /**
- * Makes the captured filter chains that lead to an enrolled port find out which pod calls. Other chains stay as they are, because a change
- * drains their connections. An enrolled port itself stays captured without Envoy: its pods would refuse a bypass.
+ * Makes the captured filter chains that lead to an enrolled port find out which pod calls. Other chains stay as they
+ * are, because a change drains their connections. An enrolled port also stays captured while Envoy is down, since its
+ * pods would refuse a direct connection.
  */
 export function withCallerIdentity(
   graph: Graph,
@@ -25,7 +26,10 @@ export function withCallerIdentity(
   { ports, trust }: Enrolments,
   { virtualHosts, clusters }: Sources,
 ): Table<Listener> {
-  /** True already in the first step, so that older connections have ended when the routes switch. */
+  /**
+   * Whether a cluster leads to an enrolled port. That is true from the first step of enrolment on, so that older
+   * connections have ended when the routes switch to mTLS.
+   */
   function isEnrolled(cluster: string): boolean {
     if (!cluster.includes("|")) return false;
     const backend = backendOfCluster(cluster);

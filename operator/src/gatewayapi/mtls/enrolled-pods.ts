@@ -9,9 +9,11 @@ import type { Enrolments } from "./enrolments.ts";
 
 export type EnrolledPod = {
   readonly node: string;
-  /** It is in the node's network, where no rule can tell it from the node. */
+  /** Whether the pod is in the node's network, where no rule can tell it from the node. */
   readonly isOnHost: boolean;
-  /** Never empty. `rival` says why the pod is not served under a Service. */
+  /**
+   * The pod's enrolled ports, of which there is at least one. `rival` says why the pod is not served under a Service.
+   */
   readonly ports: readonly (EnrolledPodPort & { readonly rival?: string })[];
 };
 
@@ -77,8 +79,9 @@ export function createEnrolledPods(
 }
 
 /**
- * Only a static pod has no ServiceAccount. A kubelet may create such a pod in any namespace and with any labels, so it brings its node no
- * key. https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers/#noderestriction
+ * The ServiceAccount of a pod. Only a static pod has none. A kubelet may create such a pod in any namespace and with
+ * any labels, so its node must get no key for it.
+ * https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers/#noderestriction
  */
 export const accountOf = ({ spec }: Pod): string | undefined => spec?.serviceAccountName || undefined;
 
@@ -90,7 +93,10 @@ const numberOf = (targetPort: number | string, { spec }: Pod): number | undefine
     ? targetPort
     : spec?.containers.flatMap(({ ports = [] }) => ports).find(({ name }) => name === targetPort)?.containerPort;
 
-/** A caller could choose the weaker of two ways to a pod's port. So the oldest policy has the port, and each of its Services needs all guards. */
+/**
+ * Says why a Service is not served at a pod's port that other Services share. A caller could choose the Service with
+ * the weakest checks. So the oldest policy gets the port, and all of its Services need the same guards.
+ */
 function rivalOf({ enrolled, guards }: Claim, sharing: readonly Claim[]): string | undefined {
   const [oldest = enrolled] = sharing
     .map((each) => each.enrolled)

@@ -17,13 +17,15 @@ import { unreadProblem } from "../unread.ts";
 import { createMeshTrust } from "./trust.ts";
 
 export type Enrolments = {
-  /** What the policies ask for. This table and the next are by `enrolledPortKey`. */
+  /** The ports that policies ask to enrol, by `enrolledPortKey`. */
   readonly wanted: Table<Enrolment>;
-  /** What is in effect, including the ports that are still leaving. */
+  /** The ports that are enrolled now, including those that are still leaving, by `enrolledPortKey`. */
   readonly ports: Table<EnrolledPort>;
-  /** The same, by the name of their backend. */
+  /** The values of `ports`, by the name of their backend. */
   readonly portsOf: Table<readonly EnrolledPort[]>;
-  /** At `nodesConfiguration`, while the mesh is enabled and has an enrolled port. */
+  /**
+   * The trust domain and roots, under the key `nodesConfiguration`, while the mesh is enabled and has an enrolled port.
+   */
   readonly trust: Table<MeshTrust>;
 };
 
@@ -114,7 +116,10 @@ const noMesh: Problem = {
   message: "it needs the mesh, which no MeshConfig or XMesh enables",
 };
 
-/** Nodes find the pods by the selector: an EndpointSlice comes too late to protect a new pod, and its author could claim any pod. */
+/**
+ * Says why a port cannot be enrolled. A Service needs a selector, by which nodes find its pods: an EndpointSlice comes
+ * too late to protect a new pod, and its author could claim any pod.
+ */
 function unsupported(service: string, object: Service, { port, targetPort }: ServicePort): Problem | undefined {
   const invalid = (why: string) => ({
     reason: PolicyReasonInvalid,

@@ -37,7 +37,8 @@ export function createMeshNodes(
       return {
         trustDomain: trust.get(key)?.trustDomain ?? "",
         steps: Object.fromEntries(all.map(([each, { step }]) => [each, step])),
-        // The pods of other namespaces would stay unknown, and so be held for ever.
+        // If only some namespaces are watched, no port is held: the pods of the others would stay unknown, and so be
+        // held for ever.
         heldPorts: settings.watchesSomeNamespaces ? [] : [...numbers].toSorted((left, right) => left - right),
       };
     },

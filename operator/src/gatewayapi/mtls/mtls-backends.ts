@@ -51,7 +51,7 @@ export const withReceivedImports = (bypasses: Bypasses, { portsOf }: Enrolments)
 function refusalOf({ problem, carries }: EnrolledPort, { protocol, tls, endpoints }: Cluster): string | undefined {
   if (problem !== undefined) return problem.message;
   if (endpoints.kind === "dns") return "it has endpoints that are not pods";
-  // The client would write the headers in which the receiver trusts the caller's Envoy.
+  // Over plain TCP, the client itself would write the headers that the receiver trusts to come from the caller's Envoy.
   if (carries === "requests" && protocol === "tcp") return "the port is for HTTP, so it takes only requests";
   if (carries === "connections" && tls !== undefined) return "Envoy can add TLS to the pod only on a port for HTTP";
   return undefined;
@@ -63,7 +63,10 @@ const refused = ({ service, port, policy }: EnrolledPort, why = ""): BackendView
   message: `port ${port} of ${describeBackend(service)} cannot be used with the mtls of ServicePolicy ${policy}: ${why}`,
 });
 
-/** TLS and the PROXY protocol are for the pod, so the receiver adds them. */
+/**
+ * The cluster that calls a port's receivers with mTLS. It has no backend TLS or PROXY protocol: those are for the pod,
+ * so the receiver adds them.
+ */
 function calling(plain: Cluster, enrolled: EnrolledPort, trust: MeshTrust): Cluster {
   const { tls: _tls, proxyProtocol: _proxyProtocol, ...rest } = plain;
   const { port, carries } = enrolled;

@@ -1,4 +1,5 @@
-// What the node of a pod does with mTLS for it. All nodes share this; `mesh-nodes.ts` says which pods each has.
+// The receivers: what the node of a pod does with the mTLS connections to that pod. All nodes share this configuration;
+// `mesh-nodes.ts` says which pods each has.
 import {
   closingChain,
   type Cluster,
@@ -28,9 +29,9 @@ import type { EnrolledPods } from "./enrolled-pods.ts";
 import type { Enrolments } from "./enrolments.ts";
 
 export type Receivers = {
-  /** At `receiverKey`. */
+  /** The receivers' one listener, under `receiverKey`. */
   readonly listener: Table<Listener>;
-  /** By `receivedRouteTable`, for the ports that carry requests. */
+  /** The rule of each port that carries requests, by `receivedRouteTable`. */
   readonly rules: Table<ReceivedRule>;
   /** The clusters that lead to pods, by name. */
   readonly clusters: Table<Cluster>;
@@ -50,7 +51,7 @@ type Receiver = { readonly chain: FilterChain; readonly cluster: Cluster; readon
 export function createReceivers(graph: Graph, sources: Sources): Receivers {
   const { enrolments, enrolledPods, mesh, readBackend, serviceFilters, telemetry } = sources;
   const { ports, trust } = enrolments;
-  // A numeric target port has its chain before the first pod. A named one gets its numbers from the pods.
+  // A numeric target port gets its filter chain even before it has a pod. A named one gets its numbers from the pods.
   const stated = graph.index("statedReceivers", ports, ({ service, port, targetPort, isImported }) =>
     typeof targetPort === "number" && !isImported ? [keyOf({ service, port, targetPort })] : [],
   );
@@ -77,7 +78,8 @@ export function createReceivers(graph: Graph, sources: Sources): Receivers {
     const owners = filtersAt(serviceFilters, backend);
     const cluster = carrying(bare, owners);
     const { trustDomain } = meshTrust;
-    // The route table checks the caller, so that an edit applies to open connections. A SPIFFE ID may be of another domain.
+    // The handshake accepts whole trust domains, including those of listed SPIFFE IDs. The route table then checks the
+    // caller, so that an edit applies to open connections.
     const domains = new Set([trustDomain, ...callers.map(({ value }) => value.split("/")[2] ?? "")]);
     const http = { routeTable: name, ...keptSlashes(meshSettingsOf(mesh)?.config.spec?.paths) };
     return {
@@ -97,7 +99,7 @@ export function createReceivers(graph: Graph, sources: Sources): Receivers {
     equal: deepEqual,
   });
 
-  /** A part of each receiver, by a key of its own. */
+  /** Derives a table with one part of each receiver, such as its cluster, under the key that `keyOfPart` gives. */
   function partsOf<V>(name: string, keyOfPart: (each: Receiver) => string, partOf: (each: Receiver) => V | undefined) {
     const keys = graph.index(`${name}Keys`, receivers, (each) => [keyOfPart(each)]);
     return graph.derive<V>(name, {

@@ -9,7 +9,7 @@ import { readClusterTrustBundle } from "../trust/index.ts";
 
 const defaultTrustDomain = "cluster.local";
 
-/** At `nodesConfiguration`, while the mesh is enabled. */
+/** The mesh's trust domain and roots, under the key `nodesConfiguration`, while the mesh is enabled. */
 export const createMeshTrust = (graph: Graph, { store, meshRoots }: Inputs, mesh: Table<MeshView>): Table<MeshTrust> =>
   graph.derive<MeshTrust>("meshTrust", {
     keysOf: [mesh],

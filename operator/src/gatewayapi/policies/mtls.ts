@@ -8,9 +8,12 @@ import { createPrecedence, serviceOf, statedTargets } from "./targets.ts";
 export type MtlsPolicies = {
   /** The ServicePolicies that set `mtls`. */
   readonly policies: Table<ServicePolicy>;
-  /** Its keys are those of the Services that they target. */
+  /** A table whose keys are those of the Services that these policies target. */
   readonly services: Table<unknown>;
-  /** The key of the one that applies to a port. Policies without `mtls` do not compete, so none of them can cancel it. */
+  /**
+   * The key of the policy whose `mtls` applies to a port. Policies without `mtls` do not compete, so none of them can
+   * cancel it.
+   */
   readonly winnerAt: (service: string, portName: string) => string | undefined;
 };
 

@@ -13,7 +13,10 @@ import { describeClass } from "../messages.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 import type { ClassView, DesiredCondition } from "../views.ts";
 
-/** Whether the last fetch of these databases succeeded, in each of these classes that names one. None if nothing is fetched. */
+/**
+ * The condition that says whether the last fetch of these databases succeeded, in each of these classes that names one.
+ * Empty if nothing is fetched.
+ */
 export function databaseConditions(
   kinds: readonly DatabaseKind[],
   classNames: readonly string[],

@@ -59,7 +59,10 @@ export function createMtlsCondition(
     });
   }
 
-  /** A ServiceImport includes the endpoints of the Service with its name. */
+  /**
+   * Reports a ServiceImport of the same name that is not enrolled. It includes the endpoints of this Service, which
+   * refuse its plain text.
+   */
   function refusedImport({ service, port, refusesPlaintext }: EnrolledPort): readonly Problem[] {
     const imported = { service: formatBackendName({ kind: "ServiceImport", key: service }), port };
     const exists = inputs.store.objects.ServiceImport.get(service)?.spec?.ports.some((each) => each.port === port);

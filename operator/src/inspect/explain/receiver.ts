@@ -24,7 +24,7 @@ export type Caller = {
   readonly draft: Draft;
   /** The configuration of the Envoy that calls. */
   readonly proxy: string;
-  /** For a pod. Its ServiceAccount is not known. */
+  /** The namespace of the caller, if it is a pod. The pod's ServiceAccount is not known. */
   readonly namespace: string | undefined;
 };
 
@@ -34,7 +34,10 @@ export function enrolledPortOf({ ir, enrolments }: Context, cluster: string): En
   return backend && enrolments?.ports.get(enrolledPortKey({ service: formatBackendName(backend), port: backend.port }));
 }
 
-/** Tells as whom the Envoy calls. Returns false if the receiver is sure to refuse that caller. */
+/**
+ * Adds the identity with which the Envoy calls to the explanation. Returns false if the receiver is sure to refuse that
+ * caller.
+ */
 function tellCaller({ context, draft, proxy, namespace = "" }: Caller, port: EnrolledPort): boolean {
   const domain = context.enrolments?.trust.get(nodesConfiguration)?.trustDomain ?? "";
   const isGateway = configurationTraits(proxy).parentKind === "Gateway";
@@ -73,7 +76,7 @@ function tellCaller({ context, draft, proxy, namespace = "" }: Caller, port: Enr
   return port.callers.some(admits) || accounts.length > 0;
 }
 
-/** The same for a connection to any cluster. */
+/** Like `tellCaller`, for a connection to any cluster. True if the cluster uses no mTLS. */
 export function mayConnect(caller: Caller, cluster: string): boolean {
   const port = enrolledPortOf(caller.context, cluster);
   return port === undefined || tellCaller(caller, port);
@@ -93,7 +96,7 @@ export function receive(caller: Caller, port: EnrolledPort, sentOn: Request): Re
   }
   if (!hasRequests || port.isImported) return { request: sentOn };
   const sent = sentTo(context, nodesConfiguration);
-  // The chains for the numbers of a named target port differ only in their cluster.
+  // Any filter chain of this port will do: those for the numbers of a named target port differ only in their cluster.
   const suffix = receivedRouteTable({ ...port, targetPort: 0 }).replace("|0:", "|");
   const chain = readListener(sent, receiverName)?.filterChains.find(
     ({ name }) => name.replace(/\|\d+:/, "|") === suffix,
@@ -102,7 +105,8 @@ export function receive(caller: Caller, port: EnrolledPort, sentOn: Request): Re
   if (chain === undefined || handler?.kind !== "http") throw new CannotSay("a named targetPort that no known pod has");
   const { routes = [] } = context.ir.virtualHosts.get(virtualHostKey(chain.name, anyHost)) ?? {};
   const filters = traceFilters(context, routes.flatMap(filtersOfRoute), { kind: "Service", key: port.service });
-  // The caller is checked above, and the client's address is known without the header that carries it.
+  // The replay leaves out two things: the check of the caller, which is done above, and the header with the client's
+  // address, which is known already.
   const manager = {
     ...handler.manager,
     httpFilters: handler.manager.httpFilters.filter(({ name }) => name !== callersFilter),

@@ -16,7 +16,7 @@ import type { Reconciler } from "../../serve/reconcile/index.ts";
 import { buildSecret } from "../../xds/index.ts";
 
 export type IssuedKeys = {
-  /** For the xDS server. */
+  /** Gives the xDS server the secrets of one connected Envoy. */
   readonly open: (client: SecretsClient) => OwnSecrets;
   /** From now on, each round of the reconciler decides who gets which keys. */
   readonly follow: (reconciler: Pick<Reconciler, "onRound" | "translation">) => void;
@@ -32,7 +32,7 @@ export const lifetimeMs = 24 * 3_600_000;
 export const renewalMs = 8 * 3_600_000;
 const retryMs = 10_000;
 
-/** `resource` is undefined until the first key is issued. */
+/** The key of one SPIFFE ID. `resource` is undefined until it is first issued. */
 type Key = { readonly id: string; resource?: Resource; cancel?: () => void };
 
 type Holder = SecretsClient & { readonly keys: Map<string, Key> };
@@ -43,10 +43,13 @@ export function createIssuedKeys({ logger, clock, now = Date.now }: Options): Is
   const ofNodes = new Map<string, readonly string[]>();
   let trustDomain: string | undefined;
   let authority: KeyPair | undefined;
-  /** One key at a time, so that a thousand nodes that connect at once do not starve the loop. */
+  /** Keys are issued one at a time, so that a thousand nodes that connect at once do not starve the loop. */
   let work = Promise.resolve();
 
-  /** SPIFFE IDs by the name of their secret. Only the client's certificate counts, never the name that it claims. */
+  /**
+   * The SPIFFE IDs whose keys an Envoy may have, by the name of their secret. Only the Envoy's certificate counts,
+   * never the name that it claims.
+   */
   function grantsOf({ proxy, node }: SecretsClient): ReadonlyMap<string, string> {
     if (trustDomain === undefined) return new Map();
     const own = ownKeyName(trustDomain);

@@ -10,9 +10,9 @@ import type { Change } from "../../core/store/index.ts";
 
 export type RootsBundleOptions = {
   readonly api: Pick<ApiServer, "request">;
-  /** Undefined while the cluster has no ClusterTrustBundles. */
+  /** The version in which the cluster serves ClusterTrustBundles. Undefined while it does not. */
   readonly kind: () => ServedKind | undefined;
-  /** In PEM. Undefined: there should be no bundle. */
+  /** The roots to publish, in PEM. Undefined if there should be no bundle. */
   readonly roots: () => string | undefined;
   readonly isLeader: () => boolean;
   readonly controllerName: string;
@@ -28,7 +28,7 @@ export type RootsBundle = {
 };
 
 const signerName = "gatewright.dev/mesh";
-/** The API server demands the signer as the prefix. */
+/** The name of the bundle. The API server demands that it starts with the name of the signer. */
 const name = "gatewright.dev:mesh:roots";
 const retryMs = 5_000;
 
@@ -58,7 +58,7 @@ export function createRootsBundle(options: RootsBundleOptions): RootsBundle {
     );
     if (!isSuccess(response) && !(roots === undefined && response.status === 404))
       throw new Error(apiFailure(response));
-    // What the watch has reported meanwhile is newer.
+    // If the watch has reported the bundle during the write, its report is newer and is kept.
     if (stored === before) stored = roots === undefined ? undefined : { roots, isOurs: true };
   }
 

@@ -19,7 +19,10 @@ export type Reply =
 
 const timeoutMs = 10_000;
 
-/** Each call has a connection of its own, so that it may reach another replica. */
+/**
+ * Asks the operator for a node's certificate. Each call has a connection of its own, so that it may reach another
+ * replica.
+ */
 export async function askOperator(
   { host, port, serverName }: OperatorAddress,
   { authorities, certificate, key }: SharedFiles,

@@ -1,2 +1,3 @@
-// The node's end. The operator's is in `kubernetes`, so that nodes load no code for CAs or the API server.
+// The node's side of getting a certificate. The operator's side is in `kubernetes`, so that nodes load no code for CAs
+// or the API server.
 export { keepNodeIdentity, type NodeIdentity } from "./keeper.ts";

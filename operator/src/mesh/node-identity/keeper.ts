@@ -16,11 +16,11 @@ import { nodeOfCommonName } from "./protocol.ts";
 
 export type NodeIdentityOptions = {
   readonly operator: OperatorAddress;
-  /** Where `tls.crt`, `tls.key` and `ca.crt` of all nodes are. */
+  /** The folder with the `tls.crt`, `tls.key` and `ca.crt` that all nodes share. */
   readonly secretFolder: string;
   /** The pod's token, which the kubelet replaces before it expires. */
   readonly tokenFile: string;
-  /** A private folder. What it holds outlasts a restart of the container. */
+  /** A private folder whose files outlast a restart of the container. */
   readonly folder: string;
   readonly logger: Logger;
   readonly clock?: Clock;
@@ -29,15 +29,18 @@ export type NodeIdentityOptions = {
 };
 
 export type NodeIdentity = {
-  /** The certificate and key for Envoy: the node's own while they are valid, otherwise those of all nodes. */
+  /**
+   * The file with the certificate and key for Envoy: the node's own while they are valid, otherwise those that all
+   * nodes share.
+   */
   readonly pairFile: string;
-  /** Why the operator does not know this node. An operator that goes down later is no such problem. */
+  /** Why the node has no certificate that proves its name. While it has one, an operator that is down is no problem. */
   readonly problem: () => string | undefined;
   readonly close: () => void;
 };
 
 const renewAt = 1 / 3;
-/** The mounted files can change at any time. */
+/** How often the certificate and the mounted files are checked. The files can change at any time. */
 const checkMs = 10_000;
 
 /**
@@ -47,7 +50,7 @@ const checkMs = 10_000;
 export async function keepNodeIdentity(options: NodeIdentityOptions): Promise<NodeIdentity> {
   const { secretFolder, folder, logger, clock = systemClock, now = Date.now } = options;
   const pairFile = join(folder, "identity", "pair.pem");
-  // As Envoy's own attempts to connect.
+  // These are the pauses with which Envoy itself tries to connect.
   const backoff = createBackoff({ firstMs: 200, maxMs: 2_000 });
   let pair = await readFile(pairFile, "utf8").catch(() => "");
   let problem: string | undefined;
@@ -60,7 +63,7 @@ export async function keepNodeIdentity(options: NodeIdentityOptions): Promise<No
     return { authorities: await read("ca.crt"), certificate: await read("tls.crt"), key: await read("tls.key") };
   }
 
-  /** Envoy reads the file again when another is moved into its folder. */
+  /** Replaces the file with the certificate and key by a rename, which makes Envoy read it again. */
   async function store(next: string): Promise<void> {
     if (next === pair) return;
     const draft = join(folder, "pair.new");
@@ -91,14 +94,14 @@ export async function keepNodeIdentity(options: NodeIdentityOptions): Promise<No
         : undefined;
     if (failure === undefined || isProven) problem = undefined;
     else if (reply.kind === "refused" || problem !== undefined) problem = failure;
-    // The reasons of failed connections differ by their time alone.
+    // Failed connections are compared only by their kind, because their messages differ in nothing but the time.
     const news = reply.kind === "refused" ? failure : reply.kind;
     if (reply.kind === "issued") logger.info({ node: nodeOf(pair) }, "got a certificate for this node");
     else if (news !== logged) logger.warn({}, failure ?? "this operator gives nodes no certificates of their own");
     logged = news;
   }
 
-  /** Resolves to the pause before the next check. */
+  /** Renews the certificate if that is due. Resolves to the pause before the next check. */
   async function check(): Promise<number> {
     const shared = await readShared();
     if (isValid(shared) && ageOf(pair, now()) < renewAt) {
@@ -139,7 +142,9 @@ export async function keepNodeIdentity(options: NodeIdentityOptions): Promise<No
 
 const refusal = (error: unknown): Reply => ({ kind: "refused", message: messageOf(error) });
 
-/** Also undefined for a file that a crash of the machine has cut short. */
+/**
+ * The node that a certificate names. Undefined if it names none, or if a crash of the machine has cut the file short.
+ */
 function nodeOf(pair: string): string | undefined {
   try {
     const certificate = new X509Certificate(pair);

@@ -7,7 +7,7 @@ export const certificateMethod = "/gatewright.v1.Nodes/Certify";
 export type CertificateRequest = {
   /** The token of the node's pod. */
   readonly token: Sensitive;
-  /** SPKI in PEM. */
+  /** The node's public key, as SPKI in PEM. */
   readonly publicKey: string;
 };
 
@@ -26,11 +26,11 @@ export function parseRequest(message: Buffer): CertificateRequest | undefined {
 const prefix = "node:";
 
 /**
- * The node is in the common name, as in a kubelet's certificate. The alternative name stays that of all nodes, so
- * that an operator of an earlier release accepts the certificate after a rollback.
+ * The common name that names a node, as in a kubelet's certificate. The certificate's alternative name stays that of
+ * all nodes, so that an operator of an earlier release accepts it after a rollback.
  */
 export const commonNameOf = (node: string): string => `${prefix}${node}`;
 
-/** Undefined for the certificate that all nodes share. */
+/** The node in a certificate's common name. Undefined for the certificate that all nodes share. */
 export const nodeOfCommonName = (commonName: string): string | undefined =>
   commonName.startsWith(prefix) ? commonName.slice(prefix.length) : undefined;

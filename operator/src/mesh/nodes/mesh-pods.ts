@@ -10,14 +10,14 @@ export const notInstalled: MeshNodes = {
 };
 
 /**
- * The count is in the status of every route of the mesh, so each new count is many writes. Nodes that come and go
- * within this time are reported together.
+ * The least time between two counts of nodes. The count is in the status of every route of the mesh, so each new one
+ * costs many writes.
  */
 const pauseMs = 10_000;
 
 /**
- * Returns a function that takes the changes of the mesh's pods. It counts pods instead of reading the DaemonSet's
- * status, which counts only the older of two pods on a node.
+ * Returns a function that takes the changes of the mesh's pods, and reports the number of nodes to `onCount`. It counts
+ * pods instead of reading the DaemonSet's status, which counts only the older of two pods on a node.
  */
 export function createNodeCount(
   namespace: string,

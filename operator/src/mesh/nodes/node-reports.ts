@@ -16,10 +16,10 @@ type Options = {
 };
 
 const tickMs = 1_000;
-/** While no port is between two steps, a node that passes is asked only at each of so many ticks. */
+/** A node that passes is asked only once in this many ticks, unless a port is enrolling or leaving. */
 const quietTicks = 10;
 const timeoutMs = 4_000;
-/** A node keeps a good report through fewer bad ones in a row, since a pod may end while it is tested. */
+/** It takes this many bad reports in a row to replace a good one, since a pod may end while it is tested. */
 const maxFailures = 3;
 
 const untested = silentReport("the test has not run yet");
@@ -27,7 +27,10 @@ const untested = silentReport("the test has not run yet");
 const isGood = ({ problem, targets }: NodeReport): boolean =>
   problem === undefined && targets.every(({ failure }) => failure !== "unreachable");
 
-/** Asks only while a port is enrolled. Returns a function that stops it. */
+/**
+ * Asks the nodes for their reports while a port is enrolled, and gives them to the reconciler. Returns a function that
+ * stops it.
+ */
 export function followNodeReports({ reconciler, testers, clock }: Options): () => void {
   const {
     meshNodes,
@@ -38,7 +41,7 @@ export function followNodeReports({ reconciler, testers, clock }: Options): () =
   const asking = new Set<string>();
   let told: ReadonlyMap<string, NodeReport> = new Map();
   let ticks = 0;
-  /** Until this tick, all nodes are asked at each one. */
+  /** Up to this tick, every node is asked at every tick. */
   let busyUntil = 0;
   let cancel: (() => void) | undefined;
 
@@ -59,7 +62,7 @@ export function followNodeReports({ reconciler, testers, clock }: Options): () =
     reconciler.reportNodes((told = reports));
   }
 
-  /** Also false while the node has a pod of a port that its report lacks. */
+  /** Whether a node's last report is good, and covers every enrolled port that has a pod on the node. */
   function passes(node: string): boolean {
     const { report, failures } = known.get(node) ?? {};
     const tested = new Set(report?.targets.map(({ port }) => port));

@@ -18,7 +18,7 @@ import { followNodeReports } from "./node-reports.ts";
 import { testersOf } from "./testers.ts";
 
 export type NodesOptions = SharedCertificateOptions & {
-  /** Where the DaemonSet runs. Undefined: it is not installed. */
+  /** The namespace of the mesh's DaemonSet. Undefined if it is not installed. */
   readonly meshNamespace?: string;
   readonly namespaces: Namespaces;
   readonly nodeAuthorizer: Pick<NodeAuthorizer, "observe">;
@@ -34,7 +34,7 @@ export type Nodes = {
   readonly close: () => void;
 };
 
-/** How long a node keeps its stream after its certificate has ceased to count. */
+/** How long a node keeps its xDS stream after its certificate has stopped being accepted. */
 const reauthorizeMs = 10_000;
 
 export function createNodes(options: NodesOptions): Nodes | undefined {
@@ -82,7 +82,7 @@ function countNodes(options: NodesOptions, namespace: string): Omit<Nodes, "obse
     },
     onState: () => {
       if (!watch.state().isListed) return;
-      // An empty list has no events.
+      // An empty list of pods brings no events, so this triggers the first count.
       count([]);
       listed.resolve();
     },
@@ -96,7 +96,10 @@ function countNodes(options: NodesOptions, namespace: string): Omit<Nodes, "obse
   };
 }
 
-/** Only consumer routes need pods, so the watch runs only while they are allowed. */
+/**
+ * Watches pods, and gives each node's Envoy the addresses of its own. Only consumer routes need them, so the watch runs
+ * only while those are allowed.
+ */
 function watchPods({ api, namespaces, logger, reconciler, ads }: NodesOptions): Omit<Nodes, "observe"> {
   const onEvents = createPodAddresses((node, pods) =>
     ads.tailor(nodesConfiguration, node, pods && ((listener) => withPods(listener, pods))),

@@ -40,7 +40,10 @@ export function createPodAddresses(
   };
 }
 
-/** A pod's object can outlive its address, so an address that several pods report belongs to the one that started last. */
+/**
+ * The addresses of these pods. A pod's object can outlive its address, so an address that several pods report belongs
+ * to the one that started last.
+ */
 function addressesOf(pods: ReadonlySet<Pod>): readonly PodAddress[] {
   const claims = [...pods]
     .toSorted((left, right) => compareText(left.startedAt, right.startedAt))
@@ -49,13 +52,19 @@ function addressesOf(pods: ReadonlySet<Pod>): readonly PodAddress[] {
   return [...owners.values()].toSorted((left, right) => compareText(left.address, right.address));
 }
 
-/** A recreated sandbox can keep its address with a new MAC address. Its containers restart, which makes the node learn that again. */
+/**
+ * Counts the restarts of a pod's containers. A recreated sandbox can keep its IP address with a new MAC address. Its
+ * containers restart, and the new count makes the node learn the MAC address again.
+ */
 const restartsOf = (status: unknown): number =>
   ["initContainerStatuses", "containerStatuses"]
     .flatMap((name) => fieldOf(status, name))
     .reduce((sum: number, container) => sum + Number(fieldOf(container, "restartCount") ?? 0), 0);
 
-/** Undefined for pods without an address of their own. A finished pod still reports the one that it has released. */
+/**
+ * Reads the node and addresses of a pod. Undefined if it has no address of its own, or has finished: it then still
+ * reports the one that it has released.
+ */
 function readPod({ metadata: { namespace = "", uid }, spec, status }: RawObject): Pod | undefined {
   const [phase, podIPs, startTime] = ["phase", "podIPs", "startTime"].map((name) => fieldOf(status, name));
   if (fieldOf(spec, "hostNetwork") === true || phase === "Succeeded" || phase === "Failed" || !Array.isArray(podIPs))

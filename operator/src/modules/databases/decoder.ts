@@ -1,9 +1,9 @@
-// The data of a MaxMind DB: https://maxmind.github.io/MaxMind-DB/
+// Decodes the data of a MaxMind DB: https://maxmind.github.io/MaxMind-DB/
 import { ModuleFault } from "../fault.ts";
 
 export const types = { pointer: 1, text: 2, uint16: 5, uint32: 6, map: 7, uint64: 9, array: 11, boolean: 14 } as const;
 
-/** The sizes that the other types of a fixed width may have. */
+/** The sizes that a number or a byte string may have, by the code of its type. */
 const widths: Readonly<Record<number, (size: number) => boolean>> = {
   3: (size) => size === 8,
   4: () => true,
@@ -15,10 +15,13 @@ const widths: Readonly<Record<number, (size: number) => boolean>> = {
   15: (size) => size === 4,
 };
 
-/** `size` counts entries for a map or an array, and is the target of a pointer. The content begins at `start`. */
+/**
+ * A value whose content begins at `start`. For a map or an array, `size` counts the entries; for a pointer, it is the
+ * target.
+ */
 export type Field = { readonly type: number; readonly size: number; readonly start: number };
 
-/** Real records are nested four deep. */
+/** The deepest nesting that is accepted. Real records are nested four deep. */
 const maxDepth = 32;
 
 export const invalidDatabase = (why: string): ModuleFault =>
@@ -62,7 +65,7 @@ export class Decoder {
     for (let [index, at] = [0, start]; index < count; index++, at = this.#endOf(at, 0)) yield this.fieldAt(at);
   }
 
-  /** Undefined unless the field is a map with this key. */
+  /** The value of a key in a map. Undefined unless the field is a map with this key. */
   memberOf(map: Field | undefined, key: string): Field | undefined {
     if (map?.type !== types.map) return undefined;
     const parts = this.partsOf(map);

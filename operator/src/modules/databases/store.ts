@@ -22,21 +22,27 @@ export type DatabaseOrder = {
   readonly kind: DatabaseKind;
   /** Keys of the class's Gateways. Only their agents may download it. */
   readonly gateways: readonly string[];
-  /** A text: why it cannot be fetched. */
+  /** Where to fetch the database. A string says why it cannot be fetched. */
   readonly source: DatabaseSource | string;
 };
 
 export type DatabaseSource = Pick<FileRequest, "url" | "sha256" | "pullSecret"> & {
-  /** The header `Authorization`, for http(s). */
+  /** The value of the header `Authorization`, for an http or https URL. */
   readonly authorization?: Sensitive;
   readonly refreshMs: number;
   readonly fetch?: FetchPolicy;
 };
 
-/** With neither, the first download is under way. With both, the last good database stays in use. */
+/**
+ * The hash of the last good database, and why the last fetch failed. With neither, the first download is under way.
+ * With both, the last good database stays in use.
+ */
 export type DatabaseState = { readonly sha256?: string; readonly failure?: string };
 
-/** Replicas fetch at different times, so `fetchedAtMs` tells which has the later one. It is 0 for a copy from a cache. */
+/**
+ * A database that a replica can give to agents. Replicas fetch at different times, so `fetchedAtMs` tells which has the
+ * later one. It is 0 for a copy from a cache.
+ */
 export type DatabaseOffer = { readonly sha256: string; readonly fetchedAtMs: number };
 
 export type DatabaseStore = {
@@ -47,7 +53,7 @@ export type DatabaseStore = {
   readonly onChange: (listener: () => void) => () => void;
 };
 
-/** A verified file, and a second one that has the offer as JSON. */
+/** A verified database on disk. The file at `offerPath` has its offer as JSON. */
 export type StoredDatabase = DatabaseOffer & { readonly path: string; readonly offerPath: string };
 
 export type RunningDatabaseStore = DatabaseStore & {
@@ -57,12 +63,12 @@ export type RunningDatabaseStore = DatabaseStore & {
   readonly close: () => Promise<void>;
 };
 
-/** Twice the size of a City database. The operator reads it into memory. */
+/** The largest database that is accepted: twice the size of a City database. The operator reads it into memory. */
 export const maxDatabaseBytes = 256 * 1024 * 1024;
 
 const attemptMs = 600_000;
 const soon = { firstMs: 2_000, maxMs: 300_000 };
-/** Providers allow only some downloads a day. */
+/** These pauses between failed fetches are long, because providers allow only a few downloads a day. */
 const later = { firstMs: 60_000, maxMs: 7_200_000 };
 const unusedMs = 3_600_000;
 
@@ -115,7 +121,7 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
     const policy: ModulePolicy = { ...anyEnvoy, maxBytes: maxDatabaseBytes, ...(fetch && { fetch }) };
     let cached: Promise<void> | undefined;
     const signal = AbortSignal.any([stopped, AbortSignal.timeout(attemptMs)]);
-    // An earlier download serves while the source is asked.
+    // A cached download is used while the source is asked for a newer one.
     const obtained = await obtain({ request, policy }, signal, (earlier) => {
       if (earlier === undefined || slot.good !== undefined) return;
       cached = keep(slot, earlier, 0, stopped).then(

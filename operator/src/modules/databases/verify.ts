@@ -1,5 +1,6 @@
-// Envoy rejects a route table whose database it cannot open, and takes an address in a damaged part for an unknown one, which a list of
-// denied countries lets through. So every node and record is read before any Envoy gets the file.
+// Reads every node and record of a database before any Envoy gets the file. Envoy rejects a route table whose database
+// it cannot open. Worse, it treats addresses in a damaged part as unknown, so a list of denied countries would let them
+// through.
 import { readFile } from "node:fs/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { DatabaseKind } from "../../core/lib/index.ts";
@@ -13,7 +14,10 @@ const separatorBytes = 16;
 /** How long the work may block the event loop. */
 const sliceMs = 8;
 
-/** Where a record has what Envoy reads, and whether Envoy can make a header of it. */
+/**
+ * For each kind of database, the path of the value that Envoy reads in a record, and a test of whether Envoy can make a
+ * header of it.
+ */
 const results: {
   readonly [kind in DatabaseKind]: {
     readonly path: readonly string[];
@@ -27,7 +31,7 @@ const results: {
   asn: { path: ["autonomous_system_number"], isValid: (_, { type }) => type === types.uint32 },
 };
 
-/** Each fetch checks its file several times, and a large database takes seconds. */
+/** The files that have passed already. Each fetch checks its file several times, and a large database takes seconds. */
 const verified = new Set<string>();
 
 export async function expectDatabase(
@@ -42,7 +46,7 @@ export async function expectDatabase(
 export async function verifyDatabase(file: Buffer, kind: DatabaseKind): Promise<void> {
   const { nodeCount, recordBits, end } = readMetadata(file);
   const treeBytes = (nodeCount * recordBits) / 4;
-  // Envoy's library also rejects a shorter section of data.
+  // Envoy's library also rejects a data section of fewer than three bytes.
   if (treeBytes + separatorBytes + 3 > end) throw invalidDatabase("it is shorter than its metadata says");
   const data = new Decoder(file.subarray(treeBytes + separatorBytes, end));
   const { path, isValid } = results[kind];
@@ -70,7 +74,10 @@ export async function verifyDatabase(file: Buffer, kind: DatabaseKind): Promise<
     throw new ModuleFault("InvalidModule", `it is no ${kind} database: none of its records has ${path.join(".")}`);
 }
 
-/** Each node has two records. With 28 bits, the middle byte has the high bits of both. */
+/**
+ * Reads one record of the search tree, in which each node has two. With 28 bits, the node's middle byte has the high
+ * bits of both.
+ */
 function recordOf(file: Buffer, bits: number, index: number): number {
   if (bits !== 28) return file.readUIntBE((index * bits) / 8, bits / 8);
   const node = (index >>> 1) * 7;
@@ -80,7 +87,7 @@ function recordOf(file: Buffer, bits: number, index: number): number {
     : (middle & 15) * 2 ** 24 + file.readUIntBE(node + 4, 3);
 }
 
-/** Demands what libmaxminddb demands when it opens a file. */
+/** Reads a database's metadata, and demands of it what libmaxminddb demands when it opens a file. */
 function readMetadata(file: Buffer) {
   const end = file.lastIndexOf(metadataMark);
   if (end === -1 || file.length - end > maxMetadataBytes) throw invalidDatabase("it has no metadata at its end");

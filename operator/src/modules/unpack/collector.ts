@@ -21,7 +21,7 @@ export type Collector = Taker & {
   readonly manifest: () => string | undefined;
 };
 
-/** A database has none. */
+/** The first bytes of each kind of file. A database has no fixed ones. */
 const magics: { readonly [kind in FileKind]?: string } = { native: "\x7fELF", wasm: "\0asm" };
 const maxCandidates = 100;
 const maxManifestBytes = 256 * 1024;

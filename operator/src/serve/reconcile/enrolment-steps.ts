@@ -30,9 +30,11 @@ type Options = {
 type Wait = { readonly step: EnrolmentStep; readonly isLeaving: boolean; isApplied?: () => boolean; waitedMs: number };
 
 const checkMs = 250;
-/** For the Envoys of other replicas, and for requests that are on their way. */
+/** The least time that a step takes. It is for the Envoys of other replicas, and for requests that are on their way. */
 export const minStepMs = 4_000;
-/** A node that does not answer holds up the others no longer than this. It needs a minute to end a busy connection. */
+/**
+ * The longest time that a step waits for a node that does not answer. A node needs a minute to end a busy connection.
+ */
 export const maxStepMs = 90_000;
 
 const rankOf = (step: EnrolmentStep | undefined): number => (step === undefined ? -1 : enrolmentSteps.indexOf(step));
@@ -49,13 +51,16 @@ export function createEnrolmentSteps(
   let isStarting = true;
   let cancelCheck: (() => void) | undefined;
 
-  /** A replica that starts cannot tell how far a port has come, and must not open one that is enforced. */
+  /**
+   * The step at which a newly enrolled port begins. While the replica starts, that is the last one: it cannot tell how
+   * far a port has come, and must not open one that is enforced.
+   */
   function firstStepOf({ service, isImported, problem }: Enrolment, served: () => ReadonlySet<string>): EnrolmentStep {
     const canWait = !isStarting && problem === undefined && meshNodes.get(nodesConfiguration)?.kind === "some";
     return canWait && (isImported || served().has(service)) ? "receiving" : "enforced";
   }
 
-  /** Only these can have requests that must not fail. */
+  /** The Services that have endpoints. Only they can have requests that enrolment must not break. */
   function servicesWithEndpoints(): ReadonlySet<string> {
     const { EndpointSlice } = store.objects;
     const slices = [...EndpointSlice.keys()].flatMap((key) => EndpointSlice.get(key) ?? []);
@@ -67,7 +72,7 @@ export function createEnrolmentSteps(
     const [settings, isLeaving] = [now ?? last, now === undefined];
     const reached = last?.step ?? (now && firstStepOf(now, served));
     const wait = waits.get(key);
-    // Nothing has to be awaited before plain text is let in again.
+    // A leaving port lets plain text in again at once: nothing has to be awaited for that.
     const moves = (due.has(key) && wait?.isLeaving === isLeaving) || (isLeaving && reached === "enforced");
     const step = moves ? enrolmentSteps[rankOf(reached) + (isLeaving ? -1 : 1)] : reached;
     steps.set(key, settings && step && { ...settings, step });

@@ -14,7 +14,10 @@ import { callerFilter, clientHeader, type NodePod } from "../../core/ir/index.ts
 import { adsConfigSource, type Init, packAny, typeUrl } from "../../core/proto/index.ts";
 import type { NamedFilter } from "../../filters/index.ts";
 
-/** Each node gets its content by ECDS, so that the start of a pod drains no filter chain. */
+/**
+ * The entry of the network filter that identifies the calling pod. Each node gets its configuration by ECDS, so that
+ * the start of a pod drains no filter chain.
+ */
 export const callerEntry: Init<typeof FilterSchema> = {
   name: callerFilter,
   configType: {
@@ -23,7 +26,7 @@ export const callerEntry: Init<typeof FilterSchema> = {
   },
 };
 
-/** The name of no secret. */
+/** A name that no secret has, for pods without an identity. */
 const noKey = "-";
 
 /** How the filter's configuration spells a pod. */
@@ -61,7 +64,10 @@ function lookUpAmong(pods: readonly NodePod[]): string {
   return expressions.map((expression) => `%CEL(${expression})%`).join("");
 }
 
-/** Names the secret with the key of each connection's pod. For an unknown address, Envoy writes `noKey`. */
+/**
+ * The filter that notes, for each connection, the name of the secret with its pod's key. For an unknown address, it
+ * notes `noKey`.
+ */
 export function buildCallerIdentity(pods: readonly NodePod[]): Any {
   const lookUp = lookUpAmong(pods);
   const typedConfig = packAny(CelSchema, { celConfig: { enableStringConversion: true } });
@@ -79,7 +85,10 @@ export function buildCallerIdentity(pods: readonly NodePod[]): Any {
   });
 }
 
-/** Runs last in the cluster, so that no route, filter or client can choose the value. */
+/**
+ * Tells the receiver the client's address in a header. It runs last in the cluster, so that no route, filter or client
+ * can choose the value.
+ */
 export const clientAddressFilter: NamedFilter = {
   name: "gatewright.client",
   typedConfig: packAny(HeaderMutationSchema, {
@@ -92,7 +101,10 @@ export const clientAddressFilter: NamedFilter = {
   }),
 };
 
-/** A health check on a port of its own does not reach a receiver. It selects this socket by `plainCheck`. */
+/**
+ * The criteria by which a health check selects the socket without mTLS. A check on a port of its own needs that, since
+ * it reaches no receiver.
+ */
 export const plainCheck = { plaintext: true };
 
 export const plainCheckSockets: Init<typeof ClusterSchema>["transportSocketMatches"] & object = [

@@ -71,7 +71,8 @@ export const originalDestinationCluster = (): Init<typeof ClusterSchema> => ({
   connectTimeout: durationFromMs(5_000),
   clusterDiscoveryType: { case: "type", value: Cluster_DiscoveryType.ORIGINAL_DST },
   lbPolicy: Cluster_LbPolicy.CLUSTER_PROVIDED,
-  // For the last requests of draining connections. Each gets a new connection, for which kube-proxy chooses a current endpoint.
+  // This cluster takes the last requests of draining connections. Each gets a new connection, for which kube-proxy
+  // chooses a current endpoint.
   typedExtensionProtocolOptions: {
     "envoy.extensions.upstreams.http.v3.HttpProtocolOptions": packAny(HttpProtocolOptionsSchema, {
       commonHttpProtocolOptions: { maxRequestsPerConnection: 1 },
@@ -84,9 +85,9 @@ export const originalDestinationCluster = (): Init<typeof ClusterSchema> => ({
 });
 
 /**
- * Envoy and a client choose ports for the same address without knowing of each other, and a collision makes the client's own connection to
- * that backend time out. Linux prefers ports of one parity in `connect` and of the other in `bind`. So this undoes the option with which
- * original_src leaves the choice to `connect`.
+ * Keeps Envoy's source ports apart from those of the client whose address it uses. A collision would make the client's
+ * own connection to that backend time out. Linux prefers ports of one parity in `connect` and of the other in `bind`.
+ * So this undoes the option with which original_src leaves the choice to `connect`.
  */
 export const portsApartFromClients: Init<typeof BindConfigSchema> = {
   socketOptions: [

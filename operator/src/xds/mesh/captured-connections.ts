@@ -60,7 +60,7 @@ export function withPods(listener: Resource, pods: readonly PodAddress[]): Resou
   return { name: listener.name, ...encodedBody(listener.typeUrl, body) };
 }
 
-/** A listener is decoded once for all nodes. */
+/** Caches the names of a listener's filter chains, so that it is decoded once for all nodes. */
 const chainNames = new WeakMap<Resource, readonly string[]>();
 
 function chainNamesOf(listener: Resource): readonly string[] {

@@ -31,7 +31,10 @@ const onDemand = (mapper: Any, prefetched: readonly string[] = []) => ({
   }),
 });
 
-/** The key of the calling pod, which `caller-identity.ts` names. Where no pod calls, it is the Envoy's own. */
+/**
+ * Selects the key of the calling pod, which `caller-identity.ts` names. If no pod calls, it selects the Envoy's own
+ * key.
+ */
 const keyOfCaller = (trustDomain: string, further: readonly string[] = []) =>
   onDemand(packAny(ByFilterStateSchema, { defaultValue: ownKeyName(trustDomain) }), [
     ownKeyName(trustDomain),
@@ -40,10 +43,15 @@ const keyOfCaller = (trustDomain: string, further: readonly string[] = []) =>
 
 export const stringMatcherOf = ({ kind, value }: CallerMatch) => ({ matchPattern: { case: kind, value } });
 
-/** Without any matcher, Envoy would accept every certificate. */
+/**
+ * A matcher that no SPIFFE ID matches. It stands for an empty list, with which Envoy would accept every certificate.
+ */
 const nobody: CallerMatch = { kind: "exact", value: "nobody" };
 
-/** Without roots it names a secret that does not exist, so Envoy opens no connection. */
+/**
+ * Accepts a peer whose certificate has one of these SPIFFE IDs. Without roots, it names a secret that does not exist,
+ * so Envoy opens no connection.
+ */
 const peerAmong = (matches: readonly CallerMatch[], roots = "") =>
   validatedBy(roots, {
     matchTypedSubjectAltNames: (matches.length > 0 ? matches : [nobody]).map((match) => ({
@@ -56,7 +64,7 @@ export const callerSocket = ({ trustDomain, roots, serverName, serviceId }: Upst
   socketOf(
     packAny(UpstreamTlsContextSchema, {
       sni: serverName,
-      // A resumed session would have the identity of another caller.
+      // Sessions are not resumed, because a resumed one could have the identity of another caller.
       maxSessionKeys: 0,
       commonTlsContext: {
         tlsParams,
@@ -66,7 +74,10 @@ export const callerSocket = ({ trustDomain, roots, serverName, serviceId }: Upst
     }),
   );
 
-/** For a cluster that nothing uses. It keeps these keys loaded, so that a first call also works while the operator is down. */
+/**
+ * The socket of a cluster that gets no traffic, and only keeps these keys loaded. That way, a first call also works
+ * while the operator is down.
+ */
 export const prefetchingSocket = (trustDomain: string, keys: readonly string[]) =>
   socketOf(
     packAny(UpstreamTlsContextSchema, {
@@ -79,7 +90,7 @@ export const receiverSocket = ({ roots, serviceId, callers }: DownstreamMtls) =>
   socketOf(
     packAny(DownstreamTlsContextSchema, {
       requireClientCertificate: true,
-      // Envoy accepts the selector only without resumption.
+      // Envoy accepts the certificate selector only if session resumption is off.
       sessionTicketKeysType: { case: "disableStatelessSessionResumption", value: true },
       disableStatefulSessionResumption: true,
       commonTlsContext: {

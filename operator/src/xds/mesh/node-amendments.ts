@@ -84,7 +84,10 @@ const tree = (input: DescMessage, entries: readonly (readonly [string, OnMatch])
   },
 });
 
-/** By the pod's address first: by the server name alone, the chain of one Service could reach the pod of another. */
+/**
+ * Selects a filter chain by the pod's address, and then by the server name. By the server name alone, the chain of one
+ * Service could reach the pod of another.
+ */
 function receiverMatcher(node: MeshNode): Init<typeof MatcherSchema> {
   const served = node.pods.flatMap((pod) => {
     const chains = chainsOf(pod);
@@ -93,7 +96,8 @@ function receiverMatcher(node: MeshNode): Init<typeof MatcherSchema> {
   });
   return {
     ...(served.length > 0 && tree(DestinationIPInputSchema, served)),
-    // `gatewright node` reads this name. Envoy updates a matcher in place, but drains a listener whose metadata change.
+    // The action's name carries the node's data, which `gatewright node` reads. Metadata would not do: Envoy updates a
+    // matcher in place, but drains a listener whose metadata change.
     onNoMatch: toChain(closingChain, JSON.stringify(node)),
   };
 }

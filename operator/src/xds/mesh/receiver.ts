@@ -52,7 +52,10 @@ export const toPod = (port: number): Init<typeof ClusterSchema> => ({
   },
 });
 
-/** Only our Envoys have keys, and they overwrite the header with the client's address. */
+/**
+ * The settings of a receiver's connection manager. It can trust the header with the client's address, because only our
+ * Envoys have keys, and they overwrite that header.
+ */
 export const receiverSettings: Init<typeof HttpConnectionManagerSchema> = {
   ...withoutForgedCertificates,
   originalIpDetectionExtensions: [
@@ -61,7 +64,7 @@ export const receiverSettings: Init<typeof HttpConnectionManagerSchema> = {
       typedConfig: packAny(CustomHeaderConfigSchema, { headerName: clientHeader }),
     },
   ],
-  // The caller's Envoy has done that.
+  // The caller's Envoy has already appended to `x-forwarded-for`.
   skipXffAppend: true,
   forwardClientCertDetails: Forwarding.SANITIZE_SET,
   setCurrentClientCertDetails: { uri: true },
@@ -89,7 +92,7 @@ const provenAs = (match: AdmittedCallers["matches"][number]): Principal => ({
   identifier: { case: "authenticated", value: { principalName: stringMatcherOf(match) } },
 });
 
-/** The fields of a receiver's virtual host. */
+/** The fields of a receiver's virtual host that admit only these callers. */
 export function admitting({ trustDomain, matches }: AdmittedCallers) {
   const hasClient: Principal = {
     identifier: {
@@ -103,7 +106,8 @@ export function admitting({ trustDomain, matches }: AdmittedCallers) {
       },
     },
   };
-  // A connection that is older than its chain's `callerEntry` has no identity, so its node would lend its own.
+  // Matches a node's identity on a request that has a client. A connection that is older than its chain's `callerEntry`
+  // has no identity of its own, and must not pass with its node's.
   const isBorrowed = all(provenAs({ kind: "prefix", value: nodeId(trustDomain, "") }), hasClient);
   const isListed: Principal = { identifier: { case: "orIds", value: { ids: matches.map(provenAs) } } };
   const callers = {
@@ -114,7 +118,7 @@ export function admitting({ trustDomain, matches }: AdmittedCallers) {
   return {
     configs: { [callersFilter]: packAny(RBACPerRouteSchema, { rbac: { rules } }) },
     requestHeadersToRemove: [clientHeader],
-    // A pod could pass this on from a call of its own. The receiver's own responses get it afterwards.
+    // A pod could pass this header on from a call of its own. The receiver's own responses get it after this removal.
     responseHeadersToRemove: [unreachedHeader],
   };
 }

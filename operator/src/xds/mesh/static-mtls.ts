@@ -4,7 +4,10 @@ import type { Listener } from "@gatewright/crd-types/proto/envoy/config/listener
 import { receiverName } from "../../core/ir/index.ts";
 import { onDemandSelector } from "./mtls-sockets.ts";
 
-/** Keeps the filters of receivers, so that Envoy can validate them. Without a node's pods, no connection selects their chains. */
+/**
+ * Removes mTLS from a static configuration. Receivers keep their filters, so that Envoy can validate them; without a
+ * node's pods, no connection selects their chains.
+ */
 export function closeMtls(listeners: readonly Listener[], clusters: readonly Cluster[]): void {
   for (const { filterChains } of listeners.filter(({ name }) => name === receiverName))
     for (const chain of filterChains) delete chain.transportSocket;

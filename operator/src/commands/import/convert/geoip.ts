@@ -1,4 +1,4 @@
-// The variables of the controller's GeoIP2 module, where one is the whole value of a request header.
+// Converts request headers whose whole value is a variable of ingress-nginx's GeoIP2 module.
 import type { GeoIP, GeoIPPolicy } from "@gatewright/crd-types/config/v1";
 import { type DatabaseKind, databaseKinds } from "../../../core/lib/index.ts";
 import { typedForms } from "../../../filters/index.ts";
@@ -16,7 +16,7 @@ const editions: Readonly<Record<DatabaseKind, string>> = { country: "GeoLite2-Co
 
 const credentialsSecret = "maxmind";
 
-/** Empty if the location sets no such header. */
+/** The `geoIP` filter for the headers that a location fills from GeoIP2 variables. Empty if it sets no such header. */
 export function geoIPOf(scope: Scope): GeoIP {
   const { server, location, controller, options, needs, notes } = scope;
   if (!isOn(controller, "use-geoip2")) return {};
@@ -37,7 +37,7 @@ export function geoIPOf(scope: Scope): GeoIP {
   return Object.fromEntries(entries);
 }
 
-/** Undefined if no location needs a database. */
+/** The GeoIP databases for the MeshConfig. Undefined if no location needs one. */
 export function databasesOf({ needs }: Conversion): GeoIPPolicy | undefined {
   const urlOf = (kind: DatabaseKind) =>
     `https://download.maxmind.com/geoip/databases/${editions[kind]}/download?suffix=tar.gz`;

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 export type PodOrder = {
   readonly url: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** All such requests of a pod share one connection. */
+  /** Sends the request on the pod's one kept connection, instead of a new one. */
   readonly keepAlive?: boolean;
   /** Default: 4,000. */
   readonly timeoutMs?: number;
@@ -27,13 +27,16 @@ export type Pod = {
 export type NodeNetwork = {
   readonly addresses: readonly [string, string];
   readonly pod: (name: string) => Pod;
-  /** Rules like kube-proxy's: connections to the first address and port go to the second. Replaces all. */
+  /**
+   * Installs rules like kube-proxy's, which send connections for a Service's address and port to a pod. They replace
+   * all earlier ones.
+   */
   readonly proxy: (
     targets: readonly (readonly [service: string, port: number, pod: string, targetPort?: number])[],
   ) => void;
   /** Runs a program on the node and returns what it prints. */
   readonly run: (program: string, ...args: readonly string[]) => string;
-  /** Starts one there. */
+  /** Starts a program on the node without waiting for it. */
   readonly start: (program: string, args: readonly string[]) => ChildProcess;
   readonly close: () => void;
 };
@@ -54,7 +57,10 @@ const gatewayMac = "ee:ee:ee:ee:ee:ee";
 
 const ip = (...args: readonly string[]) => command("ip", args);
 
-/** The pods that are named get addresses from `10.1.0.11` and `fd00:1::11` up. With `isBridged`, they share a bridge for IPv4. */
+/**
+ * Creates a node with these pods, which get addresses from `10.1.0.11` and `fd00:1::11` up. With `isBridged`, they
+ * share a bridge for IPv4.
+ */
 export async function createNodeNetwork(names: readonly string[], isBridged = false): Promise<NodeNetwork> {
   const prefix = `gwn${process.pid.toString(36)}`;
   const node = `${prefix}-node`;
@@ -75,7 +81,7 @@ export async function createNodeNetwork(names: readonly string[], isBridged = fa
     sysctl(node, "net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1", "net.ipv4.conf.all.rp_filter=0");
     ip("-n", node, "address", "add", `${addresses[0]}/32`, "dev", "lo");
     ip("-n", node, "address", "add", `${addresses[1]}/128`, "dev", "lo");
-    // Where everything else would go: without such a route nothing can be sent to a Service's address.
+    // An interface for the default route. Without such a route, nothing can be sent to a Service's address.
     ip("-n", node, "link", "add", "uplink", "type", "veth", "peer", "name", "outside");
     ip("-n", node, "link", "set", "outside", "up");
     ip("-n", node, "link", "set", "uplink", "up");
@@ -90,7 +96,7 @@ export async function createNodeNetwork(names: readonly string[], isBridged = fa
       const namespace = `${prefix}-${name}`;
       const [address, address6, link] = [`10.1.0.${11 + index}`, `fd00:1::${11 + index}`, `pod${index}`];
       ip("-n", node, "link", "add", link, "type", "veth", "peer", "name", "eth0", "netns", namespace);
-      // The node's end has no address, as with many network plugins.
+      // The node's end of the link has no IP address, as with many network plugins.
       ip("-n", node, "link", "set", link, "address", gatewayMac);
       sysctl(node, `net.ipv4.conf.${link}.rp_filter=1`);
       ip("-n", node, "address", "add", "fe80::1/64", "dev", link, "nodad");

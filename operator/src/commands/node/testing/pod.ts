@@ -4,7 +4,7 @@ import type { PodAnswer, PodOrder } from "./node-network.ts";
 
 const [name = ""] = process.argv.slice(2);
 
-// Nobody but the node closes connections that are idle.
+// The timeout is long, so that only the node closes idle connections.
 createServer({ keepAliveTimeout: 60_000, joinDuplicateHeaders: true }, (incoming, response) => {
   const { method, url, headers, socket } = incoming;
   const text = JSON.stringify({
@@ -28,7 +28,7 @@ createServer({ keepAliveTimeout: 60_000, joinDuplicateHeaders: true }, (incoming
   })
   .listen(8080, "::", () => process.send?.({ kind: "ready" }));
 
-// Probes would show the connection as busy.
+// The delay is long, because keep-alive probes would make an idle connection look busy.
 const kept = new Agent({ keepAlive: true, keepAliveMsecs: 60_000, maxSockets: 1 });
 
 const send = ({ url, headers, keepAlive, timeoutMs = 4_000 }: PodOrder): Promise<PodAnswer> =>

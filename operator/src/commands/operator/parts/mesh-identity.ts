@@ -22,7 +22,8 @@ export function createMeshIdentity(
   });
   reconciler.onRound(() => {
     const { mesh, enrolments } = reconciler.translation;
-    // Another cluster needs the roots before this one enrols anything.
+    // With `identity` set, the roots are published even if no port is enrolled, because another cluster needs them
+    // first.
     const isConfigured = meshSettingsOf(mesh)?.config.spec?.mesh?.identity !== undefined;
     authority.publishRoots(isConfigured || enrolments.trust.get(nodesConfiguration) !== undefined);
   });

@@ -51,7 +51,9 @@ async function failureOn(
   );
 }
 
-/** The operator says in these statuses that a mesh is enabled and runs nowhere. */
+/**
+ * Reports a mesh that is enabled but runs on no node, as the operator says in the status of its MeshConfig or XMesh.
+ */
 async function checkUnused({ reader, namespace, installation }: ClusterFacts): Promise<readonly Result[]> {
   const installed = await installation();
   if (installed === undefined) return [];

@@ -7,20 +7,23 @@ import type { Authorization, AuthorizeRequest } from "../../../serve/ads/index.t
 import { nodeOfCommonName } from "../protocol.ts";
 
 export type NodeAuthorizer = {
-  /** As `authorizeProxy`, and decides which node an Envoy of the mesh is. */
+  /** Like `authorizeProxy`, but also decides to which node an Envoy of the mesh belongs. */
   readonly authorize: (request: AuthorizeRequest) => Authorization;
   /** Takes the changes of the mesh's pods. */
   readonly observe: (events: readonly ObjectEvent[]) => void;
 };
 
 /**
- * A node is the one that its certificate names. Every node can read the shared certificate, so that one counts only for
- * a node whose pod has no other, or while no pod has.
+ * Decides which node an Envoy is: the one that its certificate names. Every node can read the shared certificate, so it
+ * is accepted only for a node whose pod gets no certificate of its own, or while no pod gets one.
  */
 export function createNodeAuthorizer(now: () => number = Date.now): NodeAuthorizer {
   const withOwn = new Set<string>();
   const nodeOfSharing = new Map<string, string>();
-  /** Made when it is needed: pods change less often than nodes are authorized again. */
+  /**
+   * The nodes that have only the shared certificate. The set is cached, because pods change less often than nodes are
+   * authorized again.
+   */
   let sharingNodes: ReadonlySet<string> | undefined;
 
   function mayShare(node: string): boolean {

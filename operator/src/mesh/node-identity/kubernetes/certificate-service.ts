@@ -10,16 +10,22 @@ import { reviewToken } from "./review-token.ts";
 export type CertificateServiceOptions = {
   readonly api: Pick<ApiServer, "request">;
   readonly identity: Pick<Identity, "certifyProxy">;
-  /** Where the DaemonSet runs. */
+  /** The namespace of the mesh's DaemonSet. */
   readonly namespace: string;
   readonly logger: Logger;
 };
 
 const certificateMs = 86_400_000;
-/** Each request costs the API server two. The limit is for each address, so that no node can hold up the others. */
+/**
+ * How many requests one address may have pending. Each costs two calls to the API server. The limit is for each
+ * address, so that no node can hold up the others.
+ */
 const maxPending = 4;
 
-/** For the `methods` of the xDS server: exchanges the token of a node's pod for a certificate that names the node. */
+/**
+ * The gRPC method that exchanges the token of a node's pod for a certificate that names the node. It goes into the
+ * `methods` of the xDS server.
+ */
 export function certificateMethods({ api, identity, namespace, logger }: CertificateServiceOptions) {
   const pending = new Map<string, number>();
 

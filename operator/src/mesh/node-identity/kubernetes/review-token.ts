@@ -2,7 +2,10 @@ import { isMeshProxy } from "../../../cluster/discovery/index.ts";
 import { apiFailure, type ApiServer, isSuccess, resourcePath } from "../../../cluster/kubernetes/index.ts";
 import { fieldOf, fieldsOf, listOf, type Sensitive, textOf } from "../../../core/lib/index.ts";
 
-/** The DaemonSet of the charts asks for it. The API server does not accept such a token, nor do we accept one of its. */
+/**
+ * The audience of the token that the charts give the mesh's pods. The API server does not accept such a token, and we
+ * accept none that is meant for the API server.
+ */
 const audience = "gatewright.dev/node";
 const timeoutMs = 4_000;
 

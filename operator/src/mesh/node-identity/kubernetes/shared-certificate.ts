@@ -6,7 +6,7 @@ import type { LeaderElection } from "../../../cluster/lease/index.ts";
 import { controllerAnnotation, deepEqual, type Logger, messageOf, systemClock } from "../../../core/lib/index.ts";
 import { type Change, objectKey } from "../../../core/store/index.ts";
 
-/** The DaemonSet of the charts mounts it. */
+/** The Secret with the shared certificate, which the mesh's DaemonSet mounts. */
 const nodeSecretName = "gatewright-node";
 
 export type SharedCertificateOptions = {
@@ -25,7 +25,7 @@ export type SharedCertificate = {
 const retryMs = 5_000;
 const renewalMs = 3_600_000;
 
-/** The leader writes the Secret in the DaemonSet's namespace, and renews it. */
+/** Keeps the Secret with the shared certificate in the DaemonSet's namespace. Only the leader writes and renews it. */
 export function keepSharedCertificate(options: SharedCertificateOptions, namespace: string): SharedCertificate {
   const { identity, election, logger } = options;
   const secret = objectKey(namespace, nodeSecretName);
@@ -41,7 +41,7 @@ export function keepSharedCertificate(options: SharedCertificateOptions, namespa
     try {
       const before = data;
       const written = await applyNodeSecret(options, namespace, before);
-      // What the watch has reported meanwhile is newer.
+      // If the watch has reported the Secret during the write, its report is newer and is kept.
       if (data === before) data = written;
     } catch (error) {
       logger.warn({ secret, err: messageOf(error) }, "the certificate of the nodes cannot be written; trying again");

@@ -8,7 +8,7 @@ const head = (type: number, size: number): Buffer => Buffer.from(type < 8 ? [(ty
 const unsigned = (type: number, bytes: number, value: number): Buffer =>
   Buffer.concat([head(type, bytes), Buffer.from(value.toString(16).padStart(2 * bytes, "0"), "hex")]);
 
-/** A number has 32 bits, and a buffer is encoded already. */
+/** Encodes a value. A number gets 32 bits, and a buffer is taken as encoded already. */
 export function encodeValue(value: Value): Buffer {
   if (Buffer.isBuffer(value)) return value;
   if (typeof value === "number") return unsigned(6, 4, value);
@@ -18,10 +18,10 @@ export function encodeValue(value: Value): Buffer {
   return Buffer.concat([head(7, entries.length), ...entries.flat().map(encodeValue)]);
 }
 
-/** For offsets below 2,048. */
+/** Encodes a pointer. The offset must be below 2,048. */
 export const pointerTo = (offset: number): Buffer => Buffer.from([0x20 | (offset >>> 8), offset & 255]);
 
-/** IPv4 lies in `::/96`. */
+/** The bits of a range's prefix in the tree, where IPv4 lies in `::/96`. */
 function bitsOf(range: string): string {
   const [address = "", length] = range.split("/");
   const binary = (parts: readonly string[], radix: number, width: number) =>
@@ -31,7 +31,7 @@ function bitsOf(range: string): string {
   return (left.padEnd(128 - right.length, "0") + right).slice(0, Number(length));
 }
 
-/** `records` are by range of addresses. The ranges must not overlap. */
+/** Builds a database from records by address range. The ranges must not overlap. */
 export function writeDatabase(
   records: Readonly<Record<string, Value>>,
   { recordBits = 24, metadata = {} }: { readonly recordBits?: number; readonly metadata?: Record<string, Value> } = {},

@@ -4,22 +4,28 @@ import { join } from "node:path";
 import { type DatabaseKind, type Logger, messageOf, pause } from "../../../core/lib/index.ts";
 import type { DatabaseOffer } from "../../../modules/index.ts";
 
-/** The databases of one Gateway at the operator. */
+/** Gets the databases of one Gateway from the operator. */
 export type DatabaseSupply = {
-  /** Undefined while the operator has none. */
+  /** The operator's current database of this kind. Undefined while it has none. */
   readonly offer: (kind: DatabaseKind, signal: AbortSignal) => Promise<DatabaseOffer | undefined>;
-  /** Whether waiting for a first offer is of no use. Default: it is not known. */
+  /**
+   * Whether the operator's fetch has failed, so that waiting for a first offer is of no use. Absent if that cannot be
+   * known.
+   */
   readonly hasFailed?: (kind: DatabaseKind) => boolean;
-  /** Throws unless the file has the hash of the offer. */
+  /** Saves the offered database at `path`. Throws unless the file has the hash of the offer. */
   readonly save: (kind: DatabaseKind, offer: DatabaseOffer, path: string, signal: AbortSignal) => Promise<void>;
 };
 
 export type LocalDatabases = {
-  /** Undefined while there is no such file. From the first call on, the database is fetched and kept up to date. */
+  /**
+   * The path of a database, or undefined while there is no such file. From the first call on, the database is fetched
+   * and kept up to date.
+   */
   readonly pathOf: (kind: DatabaseKind) => string | undefined;
   /** Resolves when the file has arrived or is late. Undefined if there is nothing to wait for. */
   readonly arrival: (kind: DatabaseKind) => Promise<unknown> | undefined;
-  /** Calls `listener` when a file exists that did not. Returns a function that unsubscribes. */
+  /** Calls `listener` when a database has its first file. Returns a function that unsubscribes. */
   readonly onArrival: (listener: () => void) => () => void;
   readonly close: () => Promise<void>;
 };
@@ -29,8 +35,8 @@ const lateMs = 10_000;
 const impatientMs = 250;
 
 /**
- * Keeps databases where an Envoy reads them. A later one is moved onto the same path, which Envoy watches, so no route changes. A file is
- * never removed: Envoy may still have routes that name it.
+ * Keeps databases in a folder where an Envoy reads them. A newer one is moved onto the same path, which Envoy watches,
+ * so no route changes. A file is never removed: Envoy may still have routes that name it.
  */
 export function createLocalDatabases(options: {
   readonly folder: string;
@@ -43,7 +49,7 @@ export function createLocalDatabases(options: {
   const { signal } = closed;
   const listeners = new Set<() => void>();
   const jobs = new Map<DatabaseKind, Promise<void>>();
-  /** Each ends when its file has arrived. */
+  /** The waits for first downloads. Each ends when its file has arrived. */
   const waits = new Map<DatabaseKind, { readonly end: () => void; readonly over: Promise<unknown> }>();
   const fileOf = (kind: DatabaseKind) => join(folder, `${kind}.mmdb`);
 

@@ -1,4 +1,5 @@
-// Routes have a script in place of each lookup, which fails closed. These functions put Envoy's own filter there.
+// In place of each GeoIP lookup, routes have a script that fails closed. These functions replace it with Envoy's own
+// filter.
 import { create, createRegistry, fromBinary, isMessage, toBinary } from "@bufbuild/protobuf";
 import { type Any, anyPack, AnySchema } from "@bufbuild/protobuf/wkt";
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
@@ -34,7 +35,7 @@ const holders = createRegistry(
 export const mayHaveLookups = ({ buffer, byteOffset, length }: Uint8Array): boolean =>
   Buffer.from(buffer, byteOffset, length).includes(standInName);
 
-/** Changes a resource, or any part of one, in place. */
+/** Replaces the scripts with lookups in a resource, or in any part of one. It changes `value` in place. */
 export function insertLookups(value: unknown, pathOf: PathOf): void {
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return;
   if (isMessage(value, TypedExtensionConfigSchema) && value.name === standInName && value.typedConfig)
@@ -49,7 +50,8 @@ export function insertLookups(value: unknown, pathOf: PathOf): void {
 }
 
 /**
- * Without settings for the address, Envoy takes the client's as the connection manager has found it.
+ * Builds Envoy's GeoIP filter from the settings of the script. It has no settings for the address, so Envoy looks up
+ * the client's as the connection manager has found it.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/geoip_filter
  */
 function buildLookup(standIn: Any, pathOf: PathOf): Any {

@@ -1,4 +1,5 @@
-// An agent asks the operator for `/databases/CLUSTER/KIND/offer`, and downloads a later database by its hash in place of `offer`.
+// How agents download databases. An agent asks the operator for `/databases/CLUSTER/KIND/offer`. If that names a newer
+// database, it fetches the same path with the hash in place of `offer`.
 import { chmod } from "node:fs/promises";
 import { gatewayOf } from "../../../core/ir/index.ts";
 import { type DatabaseKind, databaseKinds, fieldsOf, parseJson, textOf } from "../../../core/lib/index.ts";
@@ -35,7 +36,7 @@ export async function findDatabase(
 
 const what = "the operator's database";
 
-/** `nodeCluster` is that of the agent's Envoy. */
+/** Gets databases from the operator over HTTP. `nodeCluster` gives the `node.cluster` of the agent's Envoy. */
 export function mirrorSupply(access: () => OperatorAccess, nodeCluster: () => string): DatabaseSupply {
   const get = (kind: DatabaseKind, part: string, signal: AbortSignal) =>
     getFromMirror(access(), `/databases/${nodeCluster()}/${kind}/${part}`, signal);

@@ -11,7 +11,10 @@ import { decodeResponse } from "../../relay/index.ts";
 import type { LocalDatabases } from "./local-databases.ts";
 import { insertLookups, mayHaveLookups } from "./lookups.ts";
 
-/** Gives an Envoy the lookups whose databases it can read. It reconnects when one that it lacks has arrived. */
+/**
+ * Makes a relay give its Envoy the lookups whose databases that Envoy can read. When a missing database arrives, it
+ * makes the Envoy reconnect.
+ */
 export function withDatabases<R extends Relay>(
   relay: R,
   { protocol, reconnect }: Pick<RelayClient, "protocol" | "reconnect">,
@@ -26,7 +29,7 @@ export function withDatabases<R extends Relay>(
     for (const entry of resources) {
       const before = missed.length;
       insertLookups(entry.resource, (kind) => databases.pathOf(kind) ?? void missed.push(kind));
-      // Envoy states its versions when it reconnects, and then gets this resource again.
+      // The version is marked. Envoy states its versions when it reconnects, and so gets this resource again.
       if (missed.length > before && !entry.version.endsWith(substitutedSuffix)) entry.version += substitutedSuffix;
     }
     const arrivals = [...new Set(missed)].flatMap((kind) => databases.arrival(kind) ?? []);

@@ -14,7 +14,10 @@ type Base = {
   readonly close: () => Promise<void>;
 };
 
-/** Adds databases to a delivery of modules. With `sharesDisk`, it does the work of each Envoy's agent. */
+/**
+ * Adds GeoIP databases to a delivery of modules. With `sharesDisk`, it also puts them where each Envoy reads them, as
+ * an agent would.
+ */
 export function servingDatabases<D extends Base>(
   delivery: D,
   options: ModuleStoreOptions & Access & { readonly sharesDisk?: boolean },
@@ -26,7 +29,8 @@ export function servingDatabases<D extends Base>(
 
   function localFor(gateway: string): LocalDatabases {
     const supply: DatabaseSupply = {
-      // There is only this store, so what it has is the latest, also if the Gateway has moved to another class.
+      // There is no other replica, so this store's database always counts as the latest, even if the Gateway has moved
+      // to another class.
       offer: async (kind) => {
         const database = store.find(gateway, kind);
         return database && { sha256: database.sha256, fetchedAtMs: performance.now() };
@@ -57,7 +61,7 @@ export function servingDatabases<D extends Base>(
     serving: { ...delivery.serving, ...serving },
     close: async () => {
       await Promise.all([delivery.close(), store.close(), ...byGateway.values().map((local) => local.close())]);
-      // Even with `force`, removing it would throw if the cache's path is no folder.
+      // Even with `force`, `rm` would throw if the cache's path is not a folder.
       if (existsSync(folder)) await rm(folder, { recursive: true, force: true });
     },
   };
