@@ -5,7 +5,7 @@ import { type Channel, channels, type Overlay, overlays } from "./crds.ts";
 import { type Extras, readValues } from "./install-options.ts";
 import type { OperatorOptions } from "./operator-options.ts";
 
-/** What to print, or to write. */
+/** The parsed command line, which says what to print or write. */
 export type Arguments =
   | { readonly kind: "help" }
   | { readonly kind: "wrong"; readonly message: string }

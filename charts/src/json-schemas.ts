@@ -58,7 +58,7 @@ function strict(schema: Schema): Schema {
       properties: Object.fromEntries(Object.entries(properties).map(([name, each]) => [name, strict(each)])),
       additionalProperties: isOpen,
     }),
-    // The API server sets defaults before it validates.
+    // A field with a default is not required, because the API server sets defaults before it validates.
     ...(required && { required: required.filter((name) => properties?.[name]?.["default"] === undefined) }),
     ...(typeof additionalProperties === "object" && { additionalProperties: strict(additionalProperties) }),
     ...(items && { items: strict(items) }),

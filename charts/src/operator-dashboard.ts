@@ -28,7 +28,7 @@ export class OperatorDashboard extends Chart {
 
     const connect = [
       { verbs: ["list"], resources: [ApiResource.PODS] },
-      // A WebSocket starts as a GET; newer API servers ask for both verbs.
+      // Port forwarding needs both verbs: a WebSocket starts as a GET, and newer API servers also ask for `create`.
       { verbs: ["create", "get"], resources: [resource("", "pods/portforward")] },
       { verbs: ["get"], resources: [resource("", "configmaps", "gatewright-dashboard")] },
     ];

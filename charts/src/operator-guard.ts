@@ -56,7 +56,8 @@ export class OperatorGuard extends Chart {
             message: `Gatewright may only write objects with the label ${label}: gatewright`,
           },
           {
-            // The operator may restore a mark that someone removed.
+            // An object that the operator has applied passes even without its mark, so that the operator can restore a
+            // mark that someone removed.
             expression: `request.operation == 'CREATE' || ${isMarked("oldObject")} || ${isApplied("oldObject")}`,
             message: "Gatewright may only change objects that it has created",
           },

@@ -78,7 +78,8 @@ const alerts: readonly Alert[] = [
     name: "GatewrightBackendHasNoEndpoints",
     severity: "warning",
     for: "5m",
-    // The mesh also has backends that nobody calls.
+    // A backend without healthy endpoints counts only for Gateways, or if it gets requests, because the mesh also has
+    // backends that nobody calls.
     expression: [
       `max by (envoy_cluster_name) (envoy_cluster_membership_healthy{gateway=~".+/.+", ${ofBackends}}) == 0`,
       `sum by (envoy_cluster_name) (rate(envoy_cluster_upstream_cx_none_healthy{gateway="mesh"}[5m])) > 0`,

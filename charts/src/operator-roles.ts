@@ -45,7 +45,7 @@ export const readKinds: readonly KindName[] = [
   "XTelemetryPolicy",
 ];
 
-/** The kinds whose status it writes. */
+/** The kinds whose status the operator writes. */
 export const reportedKinds: readonly KindName[] = [
   "BackendTLSPolicy",
   "EnvoyFilter",
@@ -68,7 +68,7 @@ export const reportedKinds: readonly KindName[] = [
   "XTelemetryPolicy",
 ];
 
-/** The kinds that it creates in a Gateway's namespace. `OperatorGuard` limits which objects it may change. */
+/** The kinds that the operator creates in a Gateway's namespace. `OperatorGuard` limits which objects it may change. */
 export const madeKinds: readonly KindName[] = [
   "ConfigMap",
   "DaemonSet",
@@ -126,7 +126,7 @@ export class OperatorRoles extends Chart {
     const isLimited = watchesSomeNamespaces(options);
     grant(this, "cluster-role", { metadata: { name: clusterName(options), labels }, subject }, [
       ...rulesFor((kind) => !(isLimited && isNamespaced(kind))),
-      // The finalizer of a GatewayClass that Gateways use.
+      // The operator puts a finalizer on each GatewayClass that Gateways use.
       { verbs: ["patch"], resources: resourcesOf(["GatewayClass"]) },
       // Detects an operator with the same controller name in another namespace: they would undo each other's writes.
       { verbs: ["list", "watch"], resources: [ApiResource.LEASES] },

@@ -46,7 +46,7 @@ export const rateLimitEnvironment = (root: string, storeAddress: string): Readon
   REDIS_STARTUP_MAX_INTERVAL: "2s",
   DISABLE_STATS: "true",
   DEBUG_HOST: "127.0.0.1",
-  // Counts need not outlive their period.
+  // The jitter is small, because counts need not outlive their period.
   EXPIRATION_JITTER_MAX_SECONDS: "10",
 });
 

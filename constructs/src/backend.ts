@@ -26,7 +26,7 @@ export type BackendOptions<Own extends Filters = Filters> = {
   readonly filters?: Own;
 };
 
-/** A reference without filters fits every kind of route. */
+/** A reference to a backend, with filters of the type `Own`. One without filters fits every kind of route. */
 type Reference<Own extends Filters> = BackendRef & { readonly port: number; readonly filters?: Own };
 
 /** The destination of requests or connections. A Service in another namespace needs a ReferenceGrant there. */

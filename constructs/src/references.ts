@@ -31,7 +31,7 @@ export const groupOf = ({ apiGroup }: NamedObject): string => (apiGroup === "cor
 
 /** The object's namespace, for cross-namespace references. */
 export function namespaceOf(object: Pick<NamedObject, "name" | "metadata">): { readonly namespace?: string } {
-  // A literal in the place of a construct must not have fields of references, which would be dropped.
+  // A plain object in the place of a construct must not have the fields of a reference, because they would be dropped.
   if (Object.getPrototypeOf(object) === Object.prototype)
     for (const field of ["group", "namespace", "sectionName", "port", "weight", "key"])
       rejectField(
@@ -86,7 +86,7 @@ export function requireSameNamespace(
   field: string,
   references: readonly (object | undefined)[] | undefined,
 ): void {
-  // The caller's spec may contain lazy values.
+  // The value may not be a list yet, because the caller's spec may contain lazy values.
   if (!Array.isArray(references)) return;
   const here = construct.metadata.namespace;
   for (const reference of references) {

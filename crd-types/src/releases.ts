@@ -3,7 +3,7 @@ export const supportedReleases = {
   kubernetes: {
     /** Earlier API servers reject CRDs whose rules call `isIP`. */
     oldest: "1.31",
-    /** The experimental channel that Gatewright ships also calls `format`. */
+    /** The oldest Kubernetes for the experimental channel, whose CEL rules also call `format`. */
     oldestForExperimental: "1.32",
     newest: "1.37",
   },

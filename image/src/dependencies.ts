@@ -76,7 +76,7 @@ async function filesIn(folder: string): Promise<readonly string[]> {
 /** Omits files that are only for compilers, debuggers or other platforms. Keeps licences. */
 function isNeeded(name: string): boolean {
   if (/(^|\/)(licen[cs]e|notice|copying)[^/]*$/i.test(name)) return true;
-  // A model of every kind, which the bundled command leaves out.
+  // Leaves out client-node's models of all kinds, which the bundled command does not use.
   if (name.startsWith("@kubernetes/client-node/dist/gen/")) return false;
   if (/(^|\/)(\.package-lock\.json|@types|prebuilds)(\/|$)/.test(name)) return false;
   return !/\.(d\.[cm]?ts|[cm]?ts|map|md|markdown|flow|bare)$/.test(name);

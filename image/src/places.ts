@@ -17,7 +17,7 @@ export const environment: Readonly<Record<string, string>> = {
   PATH: "/usr/local/bin:/usr/bin:/usr/sbin",
   // Node trusts these CAs in addition to its built-in ones. An admin can mount another file here.
   SSL_CERT_FILE: "/etc/ssl/certs/ca-certificates.crt",
-  // The root may be read-only, and /tmp is usually a writable mount.
+  // The cache is in /tmp, which is usually a writable mount, while the root file system may be read-only.
   GATEWRIGHT_CACHE: "/tmp/gatewright",
   // The semi-space size in MiB. By default V8 sizes its young generation by the available memory (up to 128 MiB with 24 GiB, 33 MiB with 1
   // GiB), and all of it stays resident. Limiting it to 8 MiB has no measurable CPU cost.

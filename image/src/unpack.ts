@@ -54,6 +54,6 @@ async function writeEntry(root: string, entry: Entry): Promise<void> {
   if (entry.kind === "link") await symlink(entry.target, target);
   else if (entry.kind === "file") await writeFile(target, entry.content);
   else await mkdir(target, { recursive: true });
-  // The umask would apply to a mode that is set at creation.
+  // The mode is set after creation, because the umask would apply to one that is given at creation.
   if (entry.kind !== "link") await chmod(target, entry.mode);
 }

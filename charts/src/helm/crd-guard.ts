@@ -31,14 +31,15 @@ const conditions = {
   // Helm's client-side patches do not ask for validation.
   "applied-by-helm":
     "request.options.?fieldManager.orValue('') == 'helm' && request.options.?fieldValidation.hasValue()",
-  // The annotation can outlast another chart's apply, but Helm's ownership of it cannot.
+  // Helm's field ownership is checked, and not the annotation alone: the annotation can outlast another chart's apply,
+  // but Helm's ownership of it cannot.
   "from-this-chart": [
     "object.metadata.?managedFields.orValue([]).exists(entry, entry.manager == 'helm' && entry.operation == 'Apply'",
     `entry.?fieldsV1[?'f:metadata'][?'f:annotations'][?'f:${marker}'].hasValue())`,
   ].join(" && "),
   "changes-the-crd": `object.metadata.generation != oldObject.metadata.generation || ${loses("labels")} || ${loses("annotations")}`,
-  // This expression always fails, because no object has this field. No object has this field. Unless another condition
-  // is false, the API server rejects the request and quotes the expression:
+  // This expression always fails, because no object has this field. So unless another condition is false, the API
+  // server rejects the request and quotes the expression:
   // https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/#matching-requests-matchconditions
   reject: `object.replaceable == true // ${message}`,
 };

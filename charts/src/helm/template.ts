@@ -126,7 +126,10 @@ function templateOfLine(line: string): string {
   }
 }
 
-/** A boolean cannot carry a mark, so the lines that depend on one are known by their text. */
+/**
+ * The lines that depend on a boolean value, by their template condition. A boolean cannot carry a mark, so these lines
+ * are recognized by their text.
+ */
 const switchedLines = {
   [valueOf("mesh")]: "--mesh-namespace=",
   [valueOf("dashboard")]: "--dashboard-port=",

@@ -18,7 +18,7 @@ const proxies = {
   // With `usedonly`, Envoy would leave out the number of endpoints of a backend that never had one.
   path: "/stats/prometheus",
   relabelings: [
-    // An Envoy in the host's network has this port on loopback.
+    // Drops the Envoys in the host's network, which have this port only on loopback.
     { action: "dropequal", sourceLabels: [pod("ip")], targetLabel: pod("host_ip") },
     {
       sourceLabels: ["__meta_kubernetes_namespace", pod("label_gateway_networking_k8s_io_gateway_name")],

@@ -12,7 +12,7 @@ export async function filesBelow(place: string): Promise<readonly string[]> {
 
 async function filesIn(folder: string, above: ReadonlySet<string>): Promise<readonly string[]> {
   const own = await realpath(folder);
-  // A link to a parent folder would never end.
+  // A link to a parent folder is skipped, because following it would never end.
   if (above.has(own)) return [];
   const files: string[] = [];
   for (const name of (await readdir(folder)).toSorted(compare)) {

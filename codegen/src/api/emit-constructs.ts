@@ -60,7 +60,7 @@ type ConstructCode = {
   /** The name of the value with apiVersion and kind. */
   readonly identity: string;
   readonly statics: Readonly<Record<string, string>>;
-  /** The manifest of `props`. */
+  /** The code of the manifest that is built from `props`. */
   readonly merged: string;
   /** Type arguments of the base class after the props. */
   readonly baseArguments?: readonly string[];

@@ -15,7 +15,7 @@ import {
 } from "ts-morph";
 import { docsOf, literal, propertyName } from "./text.ts";
 
-/** A string is code that no input changes. */
+/** A statement of generated code: a structure of ts-morph, or a string for code that no input changes. */
 export type Statement = StatementStructures | string;
 
 const project = new Project({

@@ -14,7 +14,8 @@ const proseLines = (text: string): string[] => {
     .map((line) => untagged(line.trimEnd()));
 };
 
-// Removes control and invisible characters first, since that may produce the end of a comment.
+// Makes a text safe inside a comment. It removes control and invisible characters first, since their removal may
+// produce the end of a comment.
 const inert = (text: string): string =>
   text
     .replaceAll(/\r\n?|[\u0085\u2028\u2029]/g, "\n")

@@ -3,7 +3,7 @@ import { type CelFunc, celFunc, type CelMap, celMap, celMethod, CelScalar, mapTy
 const { BOOL, DYN, INT, STRING } = CelScalar;
 
 type Address = { readonly family: 4 | 6; readonly bits: bigint };
-/** An address alone is a network of that one address. */
+/** An IP network. An address without a prefix length is the network of that one address. */
 type Network = { readonly address: Address; readonly prefix: number };
 
 const widthOf = (family: 4 | 6): number => (family === 4 ? 32 : 128);

@@ -27,7 +27,7 @@ const functions = [
     if (!isFormat(this)) throw new Error(`no such format: ${this}`);
     return formats[this](text);
   }),
-  // A method of the optional list that a format returns.
+  // `hasValue` is a method of the optional list that a format's `validate` returns.
   celMethod("hasValue", listType(DYN), [], BOOL, function hasValue() {
     return this.size > 0;
   }),

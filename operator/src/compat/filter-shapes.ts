@@ -1,4 +1,5 @@
-// The IR of the releases tells filters apart by `kind`. Their import paths accept that shape, and return filters with both.
+// Converts filters between the released IR, which tells them apart by `kind`, and today's. The released import paths
+// accept the old shape, and return filters that have both.
 import type {
   ExtensionConfig,
   ForwardAction,

@@ -34,13 +34,15 @@ export type Inputs = {
   /** Validates an HTTPFilter's configuration. `xds` provides it, because it has Envoy's rules. */
   readonly checkExtension: ExtensionCheck;
   readonly settings: Settings;
-  /** The time in milliseconds at key `now`, for warnings about certificates. Without it there are none. */
+  /**
+   * The time in milliseconds, under the key `now`. Without it there are no warnings about the expiry of certificates.
+   */
   readonly clock?: Table<number>;
   /** Kinds that could not be read and `OptionalField`s that the cluster lacks, by name. Undefined: all are available, as with files. */
   readonly unavailable?: Table<Unavailability>;
   /** Invalid objects in files, as `HTTPFilter team-a/x`. The store has their last valid version, if any. */
   readonly invalidObjects?: Table<true>;
-  /** Where the mesh runs, at `nodesConfiguration`. Without an entry it is assumed to run. */
+  /** On how many nodes the mesh runs, under the key `nodesConfiguration`. Without an entry it is assumed to run. */
   readonly meshNodes?: Table<MeshNodes>;
   /** The roots of the mesh's own CA in PEM, at `nodesConfiguration`. Without them no connection with mTLS succeeds. */
   readonly meshRoots?: Table<string>;
@@ -53,9 +55,15 @@ export type Inputs = {
   readonly nodeReports?: Table<NodeReport>;
   /** Undefined: invalid parameters have no fallback. */
   readonly inEffect?: InEffect;
-  /** The code of each TrafficExtension, by its key and then by class. None: nothing is fetched, and fail strategies apply. */
+  /**
+   * The code of each TrafficExtension, by its key and then by class. Without this table, nothing is fetched and fail
+   * strategies apply.
+   */
   readonly modules?: Table<ReadonlyMap<string, ModuleState>>;
-  /** The keys of identity providers, by `providerStateKey`. None: nothing is fetched, and stand-ins take their place. */
+  /**
+   * The keys of identity providers, by `providerStateKey`. Without this table, nothing is fetched and stand-ins take
+   * their place.
+   */
   readonly providers?: Table<ProviderState>;
   /** The state of each class's GeoIP databases, by `databaseKey`. Undefined if nothing is fetched. */
   readonly databases?: Table<DatabaseState>;
@@ -80,7 +88,7 @@ export type UnservedRule = { readonly gateway: string; readonly field: string; r
 export type InEffect = {
   /** By class name. */
   readonly classes: Table<{ readonly mesh?: MeshConfig }>;
-  /** By XMesh name. */
+  /** Keyed by XMesh name. */
   readonly meshes?: Table<MeshConfig>;
   /** The deployment settings of served Gateways. */
   readonly deployments: Table<ProxyDeployment, GatewayKey>;
@@ -88,7 +96,7 @@ export type InEffect = {
   readonly gatewayClasses?: Table<{ readonly uid: string; readonly className: string }, GatewayKey>;
   /** Their client settings. */
   readonly clients: Table<ClientSettings, GatewayKey>;
-  /** What each listener ran after the last round, by its key. */
+  /** The extensions that each listener ran after the last round, by the listener's key. */
   readonly extensions?: Table<readonly TrafficExtension[]>;
 };
 
@@ -114,11 +122,11 @@ export type Settings = {
   readonly clusterDomain?: string;
   /** No other controller reads the objects, as with files. Those of Istio's kinds then get a status wherever they are. */
   readonly isOnlyController?: true;
-  /** The store has only some namespaces: those of which it has the Namespace. */
+  /** Set if the store has only some namespaces: those whose Namespace object it has. */
   readonly watchesSomeNamespaces?: true;
   /** The port on which the operator's pods serve xDS. Undefined: Envoys do not reach it in a pod. */
   readonly adsPort?: number;
-  /** Logins derive the keys of their sessions from it. Default: from their client secrets. */
+  /** The key from which logins derive the keys of their sessions. Without it, they use their client secrets. */
   readonly sessionKey?: Sensitive;
 };
 
@@ -137,7 +145,7 @@ export type Placement = {
   readonly unavailablePorts?: ReadonlyMap<number, string>;
   /** Where clients reach each UDP port of the Gateway. Undefined: where Envoy binds it. */
   readonly publicUdp?: Readonly<Record<number, PublicUdp>>;
-  /** The running Envoys can bind no other ports than these. Undefined: any. */
+  /** The only ports that the running Envoys can bind. If undefined, they can bind any. */
   readonly onlyPorts?: readonly number[];
   /** The paths at which every Envoy of the Gateway has a volume. Undefined: the Gateway has no pods. */
   readonly mountPaths?: readonly string[];
@@ -152,7 +160,7 @@ export type PublicUdp =
 export type PlacedAddress = {
   readonly type: "IPAddress" | "Hostname";
   readonly value: string;
-  /** It is a Service's address inside of the cluster. */
+  /** Set for a Service's address inside of the cluster. */
   readonly routability?: "Cluster";
 };
 

@@ -1,4 +1,7 @@
-/** The API allows 32,768 characters. A lower limit keeps messages readable, and users' text from filling etcd. */
+/**
+ * The longest message of a condition. The API allows 32,768 characters, but a lower limit keeps messages readable, and
+ * users' text from filling etcd.
+ */
 export const maxMessageLength = 1024;
 
 /** Shortens a message to its limit, without cutting within a character. */
@@ -21,5 +24,8 @@ export function listed(items: readonly string[], separator = ", ", shown = 5): s
 export const formatKind = ({ group, kind }: { readonly group: string; readonly kind: string }): string =>
   group === "" ? kind : `${group}/${kind}`;
 
-/** Names whose settings apply: a GatewayClass by its name. The mesh passes a phrase instead, such as `XMesh main`. */
+/**
+ * Says in a message whose settings apply. `name` is that of a GatewayClass, or for the mesh a phrase such as `XMesh
+ * main`.
+ */
 export const describeClass = (name: string): string => (name.includes(" ") ? name : `GatewayClass ${name}`);

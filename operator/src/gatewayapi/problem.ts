@@ -6,12 +6,12 @@ export type Problem = {
   readonly reason: string;
   /** Its path in the object: `spec.rules[0].filters[1]`. Undefined: the whole object. */
   readonly field?: string;
-  /** The other object that it is about, where the field refers to one. */
+  /** The other object that the problem is about, if the field refers to one. */
   readonly subject?: Subject;
   readonly message: string;
-  /** The object still works. */
+  /** Set if the object still works. */
   readonly isWarning?: true;
-  /** The problems that it summarizes, each with its own field. Empty if they are reported elsewhere. */
+  /** The problems that this one summarizes, each with its own field. Empty if they are reported elsewhere. */
   readonly parts?: readonly Problem[];
 };
 

@@ -3,7 +3,7 @@
 import { type MaybeUnread, type UnreadField, unreadFieldsOf } from "../core/store/index.ts";
 import { joinProblems, type Problem } from "./problem.ts";
 
-/** Gives the fields the reason that the API has for an object's condition. */
+/** Turns the fields that we cannot read into problems, with the reason that the API has for the object's condition. */
 export const asProblems = (unread: readonly UnreadField[], reason = "UnsupportedValue"): readonly Problem[] =>
   unread.map(({ field, message }) => ({ reason, field, message }));
 

@@ -37,7 +37,7 @@ export type DesiredCondition = Omit<Condition, "lastTransitionTime"> & {
 export type ClassView = {
   readonly conditions: readonly DesiredCondition[];
   readonly accepted: boolean;
-  /** Whether its settings apply: it is accepted, or was before its parameters became invalid. */
+  /** Whether the class's settings apply: it is accepted, or was before its parameters became invalid. */
   readonly isInEffect: boolean;
   readonly mesh?: MeshConfig;
 };
@@ -52,13 +52,16 @@ export type GatewayView = {
   readonly className: string;
   /** In the Gateway's order. */
   readonly listeners: readonly ListenerView[];
-  /** Whether it gets a proxy: its class, parameters and addresses are valid, whatever its listeners are. */
+  /** Whether the Gateway gets a proxy: its class, parameters and addresses are valid, whatever its listeners are. */
   readonly served: boolean;
   /** It lacks valid parameters, so it is not served. Its existing objects are kept. */
   readonly waits?: true;
   /** The distinct ports of its valid listeners, bindable or not, sorted by number, TCP before UDP. */
   readonly ports: readonly ProxyPort[];
-  /** The conditions that do not depend on Envoy: Accepted and ResolvedRefs. Without `observedGeneration`, here and below. */
+  /**
+   * The conditions that do not depend on Envoy: Accepted and ResolvedRefs. Like the other conditions in this file, they
+   * have no `observedGeneration` yet.
+   */
   readonly conditions: readonly DesiredCondition[];
 };
 
@@ -94,7 +97,10 @@ export type ListenerView = {
   readonly protocol: string;
   /** Lower case; undefined: any. */
   readonly hostname?: string;
-  /** Whether traffic is served. A listener in conflict, or without a usable certificate, is not; routes still attach to it. */
+  /**
+   * Whether the listener serves traffic. One in conflict, or without a usable certificate, does not; routes still
+   * attach to it.
+   */
   readonly programmable: boolean;
   /** It is not programmable, and no wider listener may serve its hostname: that would bypass its filters or its client CA. */
   readonly closesHost?: true;
@@ -108,7 +114,7 @@ export type ListenerView = {
   readonly accepted: boolean;
   /** Envoy does not terminate TLS. */
   readonly passthrough?: true;
-  /** Names in the IR's `secrets` table. */
+  /** The listener's certificates, by their names in the IR's `secrets` table. */
   readonly certificates: readonly string[];
   /** Validation of client certificates. Undefined: none is requested. */
   readonly clients?: ClientValidation;
@@ -195,7 +201,10 @@ export type RulesView = {
   readonly rules: readonly RuleView[];
   /** The clusters that the rules name. */
   readonly clusters: readonly Cluster[];
-  /** The first problem of references (`ResolvedRefs=False`), or none; and the rejected rules (`Accepted=False` or PartiallyInvalid). */
+  /**
+   * `resolvedRefs` has the first problem of a reference, if any. `accepted` says whether all, some or none of the rules
+   * are valid.
+   */
   readonly resolvedRefs: Outcome;
   /** `partial`: some rules are invalid (PartiallyInvalid). `problem`: all are. */
   readonly accepted: Outcome | { readonly kind: "partial"; readonly reason: string; readonly message: string };
@@ -215,7 +224,7 @@ export type RulesView = {
 
 export type WeightedCluster = {
   readonly cluster: Cluster;
-  /** A weight of 0 is for a cluster whose endpoints only keep the sessions that they have. */
+  /** The clusters with their weights. One with the weight 0 gets no new sessions, but keeps those that it has. */
   readonly shares: readonly { readonly cluster: string; readonly weight: number }[];
   /** The weight of the share that is dropped. */
   readonly failingWeight: number;
@@ -250,7 +259,7 @@ export type MatchRank = {
   readonly hasMethod: boolean;
   readonly headerCount: number;
   readonly queryParamCount: number;
-  /** A GRPCRoute's match of all methods. */
+  /** Set for a GRPCRoute's match of all methods. */
   readonly takesAnyCall?: true;
   readonly rule: number;
   readonly match: number;
@@ -307,7 +316,7 @@ export type FilterView =
       readonly servers?: readonly (Server & { readonly backend: string })[];
       /** That of the server that it calls by URL. */
       readonly urlCluster?: Cluster;
-      /** A typed form, which cannot express anything unsafe and needs no entry in the allow-list. */
+      /** Set for a typed form, which cannot express anything unsafe and needs no entry in the allow-list. */
       readonly typed?: true;
       readonly providers?: readonly ProviderUse[];
     }
@@ -319,7 +328,7 @@ export type FilterView =
       readonly providers?: readonly ProviderUse[];
     };
 
-/** A provider whose keys an HTTPFilter needs. The order lacks the servers of its backend. */
+/** A provider whose keys an HTTPFilter needs. Its `order` does not list the servers of `backend` yet. */
 export type ProviderUse = {
   readonly field: string;
   /** The provider's name, in a filter that has several providers. */

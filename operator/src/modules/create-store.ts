@@ -24,7 +24,7 @@ export type RunningModuleStore = ModuleStore & {
   readonly trusts: (key: string, module: Pick<ReadyModule, "verifiedUnder">) => boolean;
 };
 
-/** What one key wants. */
+/** The module that one of the caller's keys wants, and the job that fetches it. */
 type Slot = {
   readonly wanted: WantedModule;
   readonly job: string;

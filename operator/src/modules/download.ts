@@ -6,7 +6,7 @@ import { brokenOff, type HttpResponse } from "./http/index.ts";
 export type Download = {
   readonly path: string;
   readonly maxBytes: number;
-  /** What is downloaded, in messages. */
+  /** The name of the download in messages. */
   readonly what: string;
 };
 

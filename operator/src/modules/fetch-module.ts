@@ -218,7 +218,10 @@ function expectVersion(claim: VersionClaim | undefined, { envoyVersion, enforceE
   if (problem !== undefined && enforceEnvoyVersion) throw new ModuleFault("IncompatibleVersion", problem);
 }
 
-/** The first value wins. */
+/**
+ * The range of Envoy versions that a module claims. The first of `versions` that is set wins, and else the manifest
+ * decides.
+ */
 function claimOf(versions: readonly (string | undefined)[], manifest: string | undefined): VersionClaim | undefined {
   const stated = versions.find((version) => version !== undefined);
   if (stated !== undefined) return builtFor(stated);

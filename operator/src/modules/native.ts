@@ -53,7 +53,7 @@ const requiredHooks: Readonly<Record<ModuleRequest["use"], readonly string[]>> =
   ],
 };
 
-/** Reads the file, and never loads it. */
+/** Reads a native module's file without loading its code. */
 export async function readNativeModule(path: string): Promise<NativeModule> {
   const file = await open(path);
   try {
@@ -70,7 +70,7 @@ export async function readNativeModule(path: string): Promise<NativeModule> {
   }
 }
 
-/** Throws if Envoy would reject it for this use. */
+/** Throws if a module lacks a hook that Envoy requires for this use. */
 export function expectHooks({ hooks }: NativeModule, use: ModuleRequest["use"]): void {
   const missing = requiredHooks[use].filter((hook) => !hooks.has(hook));
   if (missing.length === 0) return;

@@ -119,7 +119,7 @@ export type FetchPolicy = {
 export type ModuleFailure = {
   readonly reason: ModuleFailureReason;
   readonly message: string;
-  /** An Envoy or its agent cannot get the module, and Envoy runs an earlier build. */
+  /** Set if an Envoy or its agent cannot get the module, and Envoy runs an earlier build. */
   readonly keepsPrevious?: boolean;
   /** Set if Envoy serves without the module. */
   readonly isLeftOut?: boolean;
@@ -155,7 +155,7 @@ export type ReadyModule = {
   readonly kind: "ready";
   /** Hash of the file that Envoy loads. */
   readonly sha256: string;
-  /** The settings of its request. */
+  /** The settings of the request for which the module was prepared. */
   readonly settings?: string;
   readonly source: ModuleSource;
   /** Whether a native module takes configuration of single routes. Without it Envoy rejects the whole route table. */
@@ -169,11 +169,11 @@ export type ReadyModule = {
   readonly verifiedUnder?: string;
   /** The builds that served before, the latest first. Routes keep their configuration for them while Envoys switch. */
   readonly replaced?: readonly ReadyModule[];
-  /** An earlier operator has verified the file, and this one lacks it. Only Envoys that have it can run it. */
+  /** Set if an earlier operator has verified the file, and this one lacks it. Only Envoys that have it can run it. */
   readonly isLost?: boolean;
-  /** Why it may still fail, such as a version mismatch that is not enforced. */
+  /** Why the module may still fail, such as a version mismatch that is not enforced. */
   readonly warning?: string;
-  /** Why it serves without a trial. */
+  /** Why the module serves without a trial. */
   readonly untried?: string;
   /**
    * A configuration in which an Envoy has crashed with this module. The module is not withdrawn for that, because a

@@ -109,7 +109,7 @@ export function parseFetched(text: string): Fetched | undefined {
   const keysUrl = urlOf(fieldOf(provider, "keysUrl"));
   return {
     provider: { keys: set.keys, ...(keysUrl !== undefined && { keysUrl }), ...endpointsOf(fieldsOf(provider)) },
-    // A time in the future would lift the bound on the age.
+    // The time is capped, because one in the future would let the keys outlast their maximum age.
     atMs: Math.min(atMs, Date.now()),
   };
 }

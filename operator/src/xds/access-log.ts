@@ -38,7 +38,9 @@ const defaultFormat = [
   '"%ROUTE_NAME%" "%UPSTREAM_CLUSTER%" "%UPSTREAM_HOST%"',
 ].join(" ");
 
-/** A collector gets lines each second, or when they fill a batch. Default: 16 KiB. */
+/**
+ * How lines are batched for a collector. They are sent each second, or when they reach `batchBytes`, by default 16 KiB.
+ */
 type Batching = { readonly batchBytes?: number };
 
 export function buildAccessLog(log: AccessLog & Batching, isTraced = false): Init<typeof AccessLogSchema> {

@@ -38,7 +38,7 @@ export type BootstrapOptions = {
   readonly probePort?: number;
   /** Default: all addresses. */
   readonly probeAddress?: string;
-  /** The pod's first address, at which probes arrive, and that of the operator's Service are IPv6. */
+  /** Set if the pod's first address, at which probes arrive, and that of the operator's Service are IPv6. */
   readonly prefersIPv6?: boolean;
   /** A path on the probe port that drains Envoy. If it is absent, the caller must drain Envoy in another way. */
   readonly drain?: DrainHook;

@@ -65,7 +65,7 @@ export function refuseUnreadable(
     },
     onNoMatch: allow,
   } satisfies Matcher;
-  // An address from the header has port 0.
+  // The source port tells where the address is from: one from the header has the port 0.
   const input = { name: "port", typedConfig: packAny(SourcePortInputSchema, {}) };
   const matcher = {
     matcherType: {

@@ -199,7 +199,10 @@ const mtlsIdleTimeoutMs = 60_000;
  */
 const defaultIdleTimeoutMs = 900;
 
-/** The connection holds a client's sign-in, and must outlast the round trips of its handshake. IIS keeps it for two minutes. */
+/**
+ * The idle timeout of a backend connection that belongs to one client. It holds that client's sign-in, and must outlast
+ * the round trips of its handshake. IIS keeps it for two minutes.
+ */
 const perClientIdleTimeoutMs = 30_000;
 
 const http2 = {
@@ -208,6 +211,7 @@ const http2 = {
   // The window is large because clients share the connection, and each one that stops reading blocks a stream's worth
   // of it.
   initialConnectionWindowSize: 64 * 1024 * 1024,
-  // A larger header closes the connection, with the requests of other clients.
+  // The limit is raised, because a header beyond it closes the connection, which also carries the requests of other
+  // clients.
   maxHeaderFieldSizeKb: maxHeaders.kibibytes,
 };

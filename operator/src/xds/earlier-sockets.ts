@@ -10,7 +10,7 @@ import { encodeResource } from "./resource.ts";
 export const keepingEarlierSockets = (nodeCluster: string) =>
   /^[^@]*(?:@fixed-chains)?$/.test(nodeCluster) ? withoutKeepalive : undefined;
 
-/** A listener is decoded once for all such Envoys. */
+/** Caches the variant of each listener, so that it is decoded once for all such Envoys. */
 const variants = new WeakMap<Resource, Resource>();
 
 function withoutKeepalive(listener: Resource): Resource {

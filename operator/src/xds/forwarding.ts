@@ -17,7 +17,10 @@ const remove = (value: string): Mutation => ({
   action: { case: "removeOnMatch", value: { keyMatcher: { matchPattern: { case: "exact", value } } } },
 });
 
-/** Runs for each header of each request. With `^x` in front, RE2 rejects most names by their first letter (docs/performance/envoy.md). */
+/**
+ * Removes the headers that match a pattern. That runs for each header of each request, so the pattern must begin with
+ * `^x`: RE2 then rejects most names by their first letter (docs/performance/envoy.md).
+ */
 const removeMatching = (regex: `^x${string}`): Mutation => ({
   action: { case: "removeOnMatch", value: { keyMatcher: { matchPattern: { case: "safeRegex", value: { regex } } } } },
 });

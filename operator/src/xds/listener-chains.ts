@@ -8,7 +8,7 @@ import {
 
 /** One of Envoy's filter chains. */
 export type ListenerChain = FilterChain & {
-  /** The chain is for trusted proxies only; a copy of it serves all other clients. */
+  /** Set if the chain is for trusted proxies only. A copy of it serves all other clients. */
   readonly isFromTrusted?: true;
 };
 

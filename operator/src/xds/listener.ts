@@ -40,7 +40,7 @@ export function buildListener(listener: Listener, chainOf: (name: string) => Cha
       ...(listener.receives || listener.filterChains.some(isEncrypted) ? [tlsInspector] : []),
     ],
     perConnectionBufferLimitBytes: connectionBufferBytes,
-    // A listener for captured connections has no socket, and that of QUIC is not TCP.
+    // Keepalive is for TCP sockets: a listener for captured connections has no socket, and that of QUIC is not TCP.
     tcpKeepalive: isHandedOver(listener) || listener.quic ? undefined : tcpKeepalive(listener.clients?.keepaliveMs),
     ...capturing(listener),
     ...receiving(listener),
@@ -51,7 +51,7 @@ export function buildListener(listener: Listener, chainOf: (name: string) => Cha
 
 const isHandedOver = ({ captures, receives }: Listener): boolean => (captures ?? receives) !== undefined;
 
-/** The number of `filter_chains` in Listener. */
+/** The protobuf field number of `filter_chains` in Listener. */
 const filterChainsField = ListenerSchema.field.filterChains.number;
 
 /** Copies each chain once. A `BinaryWriter` would copy megabytes again each time it grows. */

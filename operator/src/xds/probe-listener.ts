@@ -29,7 +29,10 @@ const openPaths = ["/ready", "/stats/prometheus"];
  */
 const drainPath = ({ path }: DrainHook): string => `/healthcheck/fail?${encodeURIComponent(path)}`;
 
-/** The admin interface serves only these paths, because users' code and filters run in the Envoy that has its cluster. */
+/**
+ * The paths that the admin interface serves. They are limited, because users' code and filters run in this Envoy, which
+ * has a cluster for that interface.
+ */
 export const adminPaths = (drain: DrainHook | undefined): Init<typeof StringMatcherSchema>[] => [
   ...openPaths.map((path) => ({ matchPattern: { case: "prefix", value: path } }) as const),
   ...(drain === undefined ? [] : [{ matchPattern: { case: "exact", value: drainPath(drain) } } as const]),
@@ -39,7 +42,7 @@ export const adminPaths = (drain: DrainHook | undefined): Init<typeof StringMatc
 export type DrainHook = {
   /** A GET of this path starts draining. The kubelet supports no other method. */
   readonly path: string;
-  /** The delay of the response. The kubelet waits for it and then stops Envoy. */
+  /** How long the response is delayed. The kubelet waits for it and then stops Envoy. */
   readonly seconds: number;
 };
 

@@ -44,7 +44,7 @@ export type XdsProblem = {
 };
 
 export type ProblemDetail = {
-  /** Where in the Envoy message, as `routes[0].match`; empty for the message itself. */
+  /** The path in the Envoy message, such as `routes[0].match`. Empty for the message itself. */
   readonly path: string;
   readonly message: string;
 };

@@ -144,7 +144,7 @@ const buildHealthCheck = (check: HealthCheck, cluster: Cluster): CheckInit => ({
   timeout: durationFromMs(check.timeoutMs),
   unhealthyThreshold: check.unhealthyThreshold,
   healthyThreshold: check.healthyThreshold,
-  // An open connection would hide that the endpoint accepts no new ones.
+  // Each check opens a new connection, because a kept one would hide that the endpoint accepts no new ones.
   reuseConnection: false,
   healthChecker: checker(check, cluster),
   ...(checksWithoutMtls(cluster) && { transportSocketMatchCriteria: plainCheck }),
@@ -187,7 +187,7 @@ const outlierDetection = ({ errors, ejectionMs, maxPercent }: NonNullable<Traffi
     // Envoy ends ejections at this interval.
     interval: durationFromMs(Math.min(Math.max(Math.round(ejectionMs / 3), 100), 10_000)),
     enforcingSuccessRate: 0,
-    // An endpoint may pass its health check and fail requests.
+    // A passed health check does not end an ejection, because an endpoint may pass it and still fail requests.
     successfulActiveHealthCheckUnejectHost: false,
   },
 });

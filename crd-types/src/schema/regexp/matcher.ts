@@ -28,7 +28,7 @@ const maxTransitions = 20_000;
 export function compilePattern(source: string): Matcher {
   const program = compileProgram(parsePattern(source));
   let states = new Map<string, State>();
-  /** The total over all states. */
+  /** The number of program positions in all states together. */
   let places = 0;
   let transitions = 0;
 

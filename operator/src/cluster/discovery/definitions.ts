@@ -53,7 +53,8 @@ export function watchDefinitions(options: DefinitionsOptions): {
         isOptional: true,
         onEvents: (events) => {
           if (versions.take(events)) options.onVersions();
-          // The group of `httproutes.gateway.networking.k8s.io`. CRDs in the first list are not changes.
+          // The key of a CRD is its plural and its group, as in `httproutes.gateway.networking.k8s.io`. The CRDs of the
+          // first list do not count as changes.
           if (isListed && events.some(({ key }) => options.groups.has(key.slice(key.indexOf(".") + 1)))) soon();
         },
         onState: () => {

@@ -45,7 +45,7 @@ export type Discovery = ServedKinds & {
 export type DiscoveryState = {
   /** When the last successful probe ended, in milliseconds since 1970. */
   readonly lastProbe?: number;
-  /** Why the probes since then have failed. */
+  /** Why the probes since `lastProbe` have failed. */
   readonly problem?: string;
 };
 

@@ -148,7 +148,7 @@ export async function openStoredTrust(
         : await api.request({
             method: "PUT",
             path: pathOf(secretName),
-            // The type of a Secret is immutable.
+            // The Secret keeps its type, which is immutable.
             body: secretOf(trust, secret.metadata.resourceVersion, secret.type),
           });
     // It was deleted or created meanwhile, which `observe` will report.

@@ -2,7 +2,7 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { ageOf, certificatesIn, Sensitive } from "../../core/lib/index.ts";
 import { createAuthority, type KeyPair, lifetimeFrom } from "./authority.ts";
 
-/** The CA of operator and proxies during its rotation. */
+/** The CA of the operator and its proxies, with the next one while it is rotated. */
 export type Trust = {
   /** Signs new certificates. */
   readonly authority: KeyPair;

@@ -4,7 +4,7 @@ import { ownFolders, ownPorts } from "../../core/ir/index.ts";
 export type AgentSettings = {
   readonly image: string;
   readonly adsName: string;
-  /** Where to connect. Default: `adsName`. */
+  /** The host at which the agent reaches the operator. Default: `adsName`. */
   readonly adsHost?: string;
   readonly adsPort: number;
 };

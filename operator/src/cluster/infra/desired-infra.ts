@@ -59,7 +59,7 @@ class ProxyChart extends Chart {
   private addDisruptionBudget(proxy: Proxy, metadata: Metadata): void {
     const { replicas = 1, autoscaling, disruption } = proxy.deployment;
     const least = autoscaling === undefined ? replicas : minReplicasOf(autoscaling);
-    // A budget for a single pod would block draining its node.
+    // A single pod gets no PodDisruptionBudget by default, because that would block draining its node.
     if (disruption === undefined && least < 2) return;
     new PodDisruptionBudget(this, "disruption-budget", {
       metadata,

@@ -14,7 +14,7 @@ export type InfraSettings = {
   readonly identity: Readonly<Record<string, string>>;
   /** Envoy's image if MeshConfig names none. */
   readonly image?: string;
-  /** The platform gives each pod a user, and rejects pods that name one. */
+  /** Set if the platform gives each pod a user, and rejects pods that name one. */
   readonly assignsUsers?: boolean;
   /** Undefined if the pods have no agent. */
   readonly agent?: AgentSettings;

@@ -18,7 +18,10 @@ import { infraName } from "./names.ts";
 import { networkOf } from "./network.ts";
 import { needsRoot, securityOf } from "./security.ts";
 
-/** The image has no shell and runs as a non-root user. CRI-O rejects names without a registry. */
+/**
+ * Envoy's default image, which has no shell and runs as a non-root user. Its registry is spelled out, because CRI-O
+ * rejects names without one.
+ */
 export const defaultImage = "docker.io/envoyproxy/envoy:distroless-v1.40.2";
 
 /** The default requests of Envoy, enough for 1,000 routes and 5,000 connections: docs/reference/proxies.md. */
@@ -91,7 +94,8 @@ export function podSpec(proxy: Proxy, settings: PodSettings): PodSpec {
     containers: [{ ...envoy(proxy, settings), image, securityContext: security.envoy }],
     volumes: [
       { name: "config", configMap: { name } },
-      // The user and group are not known. Only one container mounts it.
+      // The files are readable by everybody, because the container's user and group are not known. Only one container
+      // mounts them.
       { name: "identity", secret: { secretName: name, defaultMode: 0o444 } },
       { name: "work", emptyDir: {} },
       ...(settings.agent ? [{ name: agentMount.name, emptyDir: {} }] : []),
@@ -165,7 +169,10 @@ const memoryLimitLayer = (bytes: string): string =>
     layered_runtime: { layers: [{ name: "container", static_layer: { [containerMemory.runtimeKey]: bytes } }] },
   });
 
-/** The scheduler keeps pods with the same host port apart. Envoys would share it, and get each other's connections. */
+/**
+ * The ports that the pod declares. Declaring the host ports makes the scheduler keep such pods apart: on one node,
+ * their Envoys would share a port and get each other's connections.
+ */
 function portsOf(proxy: Proxy): readonly ContainerPort[] {
   const { address, port: containerPort } = bootstrapNeeds(proxy).management;
   const onNode = networkOf(proxy) === "Pod" ? [] : proxy.ports.filter(({ port }) => !reservedPorts.has(port));

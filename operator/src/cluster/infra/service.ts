@@ -5,7 +5,10 @@ import { selectorLabels } from "./metadata.ts";
 import { furtherName, infraName } from "./names.ts";
 import { isExposed, networkOf } from "./network.ts";
 
-/** A Service needs a port, and deleting the Service would release its address. Nothing listens on this port. */
+/**
+ * The port of a Service whose Gateway has none; nothing listens on it. A Service needs a port, and deleting the Service
+ * would release its address.
+ */
 const placeholder: ProxyPort = { port: 65_535, protocol: "TCP" };
 
 export type ProxyService = {
@@ -65,7 +68,7 @@ export function proxyServices(
 
 /** One address of a Gateway. */
 type Planned = {
-  /** The suffix of its name. The main Service has none. */
+  /** The suffix of the Service's name. The main Service has none. */
   readonly what?: string;
   readonly type: ServiceType;
   /** Empty: any address. */
@@ -123,7 +126,10 @@ type Plan = {
   }[];
 };
 
-/** The main Service's ability to serve an external address. Its first IP family is immutable. */
+/**
+ * Says which external addresses the main Service serves, or could. That depends on its first IP family, which is
+ * immutable.
+ */
 type OwnService = {
   /** The Service has the address already. */
   readonly isServed: (request: RequestedAddress) => boolean;

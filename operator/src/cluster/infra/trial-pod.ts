@@ -42,7 +42,7 @@ export function trialPodSpec({ secretName, sha256, architecture, operator, envoy
   };
   return {
     restartPolicy: "Never",
-    // The operator deletes the pod much earlier, unless it dies.
+    // This deadline matters only if the operator dies. Otherwise the operator deletes the pod much earlier.
     activeDeadlineSeconds: 300,
     terminationGracePeriodSeconds: 0,
     automountServiceAccountToken: false,

@@ -1,7 +1,7 @@
 import { STATUS_CODES } from "node:http";
 import type { ApiResponse } from "./api-server.ts";
 
-/** A message can list every error of an object; longer ones are truncated. */
+/** The length at which a message is truncated, since it can list every error of an object. */
 const maxLength = 2_000;
 
 export const isSuccess = ({ status }: ApiResponse): boolean => status >= 200 && status < 300;

@@ -14,7 +14,10 @@ import { readToken } from "./service-account.ts";
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-/** What a context refers to, as client-node reads it, and with the fields that it drops. */
+/**
+ * The cluster and user that a kubeconfig's context refers to: as client-node reads them, plus the fields that
+ * client-node drops.
+ */
 export type Chosen = {
   readonly cluster: Cluster & Pick<ClusterFields, "extensions">;
   readonly user: User & UserFields;

@@ -111,7 +111,8 @@ export function parseKubeconfig(bytes: Uint8Array, file: string): Kubeconfig {
 }
 
 /**
- * Removes what the parser quotes: an alias, tag or key that it does not understand may be a secret without its quotes.
+ * Removes the quoted parts from a parser's message. An alias, tag or key that the parser does not understand may be a
+ * secret that lacks its quotes.
  */
 const withoutQuotes = (message: string): string => message.replace(/\s*(?:["&]|!<|: ).*$/s, "");
 

@@ -43,7 +43,7 @@ export type ListWatchState = {
   /** Whether a complete list was read. */
   readonly isListed: boolean;
   readonly objects: number;
-  /** Lists started. More than one means that a watch could not continue. */
+  /** How many lists were started. More than one means that a watch could not continue. */
   readonly lists: number;
   /** Watches started. */
   readonly watches: number;
@@ -300,7 +300,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     const { status, retryAfterMs = 0 } = response;
     if (status === 429 && ++deferrals <= maxQuietDeferrals) logger.debug({}, `${name}: ${apiFailure(response)}`);
     else failures.note(status === 403 ? "forbidden" : status === 404 ? "missing" : "refused", apiFailure(response));
-    // The kind may return with other objects, and deletions would be missed.
+    // A missing kind is listed anew, because it may return with other objects, and a watch would miss the deletions.
     if (status === 404) restart();
     else {
       countPageFailure();

@@ -28,7 +28,9 @@ function objectsIn(parsed: unknown): readonly unknown[] {
   return Array.isArray(parsed["items"]) ? parsed["items"] : [parsed["object"] ?? parsed];
 }
 
-/** The API server omits an empty list. */
+/**
+ * Whether an object's `managedFields` were skipped. An empty list shows that, because the API server never sends one.
+ */
 function wasSkipped(object: unknown): boolean {
   const list = isFields(object) && isFields(object["metadata"]) && object["metadata"]["managedFields"];
   return Array.isArray(list) && list.length === 0;

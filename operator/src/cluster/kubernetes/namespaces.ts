@@ -4,7 +4,7 @@ import { createListWatch, type ListWatch, type ListWatchOptions, type ListWatchS
 import type { RawObject } from "./raw-object.ts";
 
 export type NamespacedWatchOptions = ListWatchOptions & {
-  /** A namespace is watched even if this kind may not be read there. */
+  /** Set if a namespace counts as watched even if this kind may not be read there. */
   readonly isDispensable?: boolean;
   /** The watch goes on for a minute in a namespace that is no longer watched, so that its reader can clean up. */
   readonly lingers?: boolean;

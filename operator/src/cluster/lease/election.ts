@@ -249,7 +249,7 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
 
   const claim = () => ({ identity, leaseDurationMs, now: options.now() });
 
-  /** The deadline leaves time for two requests. */
+  /** The timeout is half of the deadline, which leaves time for two requests. */
   const send = (request: ApiRequest): Promise<ApiResponse> =>
     api.request({ ...request, timeoutMs: renewDeadlineMs / 2 });
 

@@ -44,7 +44,10 @@ export const isOfAnother = (lease: Lease, controllerName: string): boolean =>
 export const furtherLeaseName = (name: string, controllerName: string): string =>
   `${name}-${createHash("sha256").update(controllerName).digest("hex").slice(0, 8)}`;
 
-/** Compares the API server's `creationTimestamp`, which has a resolution of seconds, then the uid. */
+/**
+ * Whether one Lease is older than another: by the API server's `creationTimestamp`, which has a resolution of seconds,
+ * and then by uid.
+ */
 export function isElder({ metadata: one }: Lease, { metadata: other }: Lease): boolean {
   const ageOf = ({ creationTimestamp = "", uid = "" }: Lease["metadata"]) => `${creationTimestamp} ${uid}`;
   return ageOf(one) < ageOf(other);

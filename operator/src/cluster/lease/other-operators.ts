@@ -35,7 +35,7 @@ export type OtherOperators = {
   readonly namesake: () => Lease | undefined;
   /** Whether another operator runs, or has run, in a namespace. */
   readonly isHome: (namespace: string) => boolean;
-  /** The namespaces in which that is so. */
+  /** The namespaces for which `isHome` is true. */
   readonly homes: () => readonly string[];
   /**
    * Whether this is the oldest running operator that watches the namespace; without a namespace, the oldest that

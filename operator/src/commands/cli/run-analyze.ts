@@ -62,7 +62,7 @@ export async function runAnalyze(paths: readonly string[], options: AnalyzeOptio
   return compatible === results.length && problems.length === 0 ? exitCodes.ok : exitCodes.problems;
 }
 
-/** The first variant that gets as far as the version decides. */
+/** Analyzes a module. The result is that of the first variant whose Envoy version can be determined. */
 async function analyze(
   { owner: module, variants }: DeclaredModule,
   envoyVersion: string,

@@ -10,9 +10,9 @@ export type Build = {
   readonly bytes: Buffer;
   readonly sha256: string;
   readonly architecture: string;
-  /** The Envoy that its ABI stands for. */
+  /** The version of Envoy whose ABI the module was built for. */
   readonly envoyVersion?: string | undefined;
-  /** What it needs and Envoy's default image lacks, in words. */
+  /** What the module needs and Envoy's default image lacks, in words. */
   readonly missing: readonly string[];
   readonly warnings: readonly string[];
 };
@@ -26,7 +26,7 @@ const staticFlags: Readonly<Record<string, string>> = {
   "libstdc++.so.6": " (-static-libstdc++)",
 };
 
-/** Reads the file, and never loads it. */
+/** Reads a module's file without loading its code. */
 export async function readBuild(file: string): Promise<Build> {
   const { expectWasm, readNativeModule, envoyOfAbi } = await loadAuthoring();
   const bytes = await readFile(file);

@@ -5,6 +5,6 @@ export class InputError extends Error {
   override readonly name = "InputError";
 }
 
-/** Whether the user's input, files or registry have caused it, and not a bug. */
+/** Whether an error comes from the user's input, files or registry, and not from a bug. */
 export const isUsersError = (error: unknown): error is Error =>
   error instanceof InputError || error instanceof ModuleFault || (error instanceof Error && "syscall" in error);

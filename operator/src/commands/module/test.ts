@@ -67,7 +67,7 @@ function forTest({ spec, ...extension }: Extension, { form }: Build): Extension 
   return { ...extension, spec: { phase: spec["phase"], [form]: code } };
 }
 
-/** Returns how many passed. */
+/** Sends the test requests, and returns how many passed. */
 async function sendAll(
   { port, problems }: Gateway,
   requests: readonly TestRequest[],

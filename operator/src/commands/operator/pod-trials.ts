@@ -64,7 +64,8 @@ export function createPodTrials(options: PodTrialsOptions): TryModule {
   const nowMs = () => options.clock.now?.() ?? performance.now();
   return async (candidate, signal, onWait = () => undefined) => {
     const { proxies = [], envoy: { image, env = {} } = {} } = candidate.wanted;
-    // The owner of a Gateway may choose its image, which must not run in this namespace.
+    // The trial uses the image and environment of the class, so it does not cover proxies with others. The owner of a
+    // Gateway may choose its image, which must not run in the operator's namespace.
     const others = proxies.filter((proxy) => {
       const own = options.deploymentOf(proxy);
       return own === undefined || own.image !== image || !deepEqual(own.env ?? {}, env);
@@ -197,7 +198,10 @@ function statusIn(answer: ApiResponse | undefined): PodStatus | undefined {
   return isPod(answer?.body) ? (answer.body.status ?? {}) : undefined;
 }
 
-/** Not if the container could not be started, or was ended from outside. */
+/**
+ * Whether the container's end says something about the module. It does not if the container could not be started, or
+ * was ended from outside.
+ */
 const isVerdict = ({ exitCode, reason }: ContainerStateTerminated): boolean =>
   ![128, 137, 143].includes(exitCode) || reason === "OOMKilled";
 

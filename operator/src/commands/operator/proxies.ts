@@ -27,7 +27,7 @@ export type ProxiesOptions = {
   /** Envoy's image, unless a MeshConfig sets one. */
   readonly image?: string;
   readonly agentImage?: string;
-  /** The platform gives each pod a user. */
+  /** Set if the platform gives each pod a user. */
   readonly assignsUsers?: boolean;
   /** Returns the proxy as it may be deployed now. Default: as it was translated. */
   readonly hold?: (key: GatewayKey, proxy: Proxy) => Proxy;

@@ -37,7 +37,7 @@ export function crashesIn(
       return where === namespace && labelValue(own) === label;
     });
     if (gateway === undefined) return [];
-    // The time has no fraction of a second.
+    // The time is rounded up, because Kubernetes drops the fraction of a second.
     const atMs = Date.parse(textOf(finishedAt)) + 999;
     const message = `${how}; see kubectl logs --previous -n ${textOf(namespace)} ${textOf(name)}`;
     const pod = {

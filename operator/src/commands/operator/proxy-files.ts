@@ -9,7 +9,7 @@ export type AdsLocation = {
   /** What proxies look up in DNS. Default: `name`. */
   readonly host?: string;
   readonly port: number;
-  /** The pods' primary address, which the kubelet probes, is IPv6. */
+  /** Set if the pods' primary address, which the kubelet probes, is IPv6. */
   readonly prefersIPv6?: boolean;
 };
 

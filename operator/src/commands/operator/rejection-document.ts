@@ -48,7 +48,10 @@ export type RejectionReading =
   | { readonly kind: "refusals"; readonly refusals: readonly SharedEntry[] }
   | { readonly kind: "unreadable"; readonly message: string };
 
-/** Validates everything: the writer may be another release, or not a replica at all. */
+/**
+ * Reads the rejections in a replica's ConfigMap. It validates everything, because the writer may be another release, or
+ * not a replica at all.
+ */
 export function decodeRejections({ data = {} }: Pick<ConfigMap, "data">): RejectionReading {
   const texts = Object.entries(data);
   if (texts.length > maxRejections)

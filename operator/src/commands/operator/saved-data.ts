@@ -17,7 +17,7 @@ export type Data = Readonly<Record<string, string>>;
 export type SavedData = {
   /** The data that the cluster has, by id. The id is the end of the ConfigMap's name. */
   readonly stored: ReadonlyMap<string, Data>;
-  /** What is still to be written; undefined: to be deleted. */
+  /** The data that is still to be written, by name. A value of undefined means that it is to be deleted. */
   readonly due: Map<string, Data | undefined>;
   /** Writes what is due, if this replica leads. */
   readonly flush: () => void;
@@ -106,7 +106,10 @@ export function createSavedData(
   };
 }
 
-/** The operator drops long values of ConfigMaps when it reads them. The names are numbers, which an object keeps in order. */
+/**
+ * Splits a text into short entries of a ConfigMap, because the operator drops long values when it reads one. The
+ * entries' names are numbers, which an object keeps in order.
+ */
 export const splitText = (text: string): Data => Object.fromEntries((text.match(/.{1,8000}/gsu) ?? []).entries());
 
 export const joinText = (data: Data): string => Object.values(data).join("");

@@ -71,7 +71,7 @@ export async function startOperator(
     isServing: later.isServing,
     failed: serving.started.then(() => new Promise<never>(() => undefined)),
     close: async () => {
-      // A port that opens after its server was closed would keep the process alive.
+      // Waits for the ports first, because one that opens after its server was closed would keep the process alive.
       await serving.opened();
       await shutDown(parts);
     },

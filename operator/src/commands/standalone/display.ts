@@ -13,7 +13,7 @@ export type Display = {
 /** At most this many lines of one type are logged at once; the rest is counted. */
 const maxLines = 20;
 
-/** Where to find the problems that are only counted. */
+/** The hint that says where to find the problems that are only counted. */
 const tellsAll = ": see `gatewright check`";
 
 /** Logs changes, for output that is not a terminal. */

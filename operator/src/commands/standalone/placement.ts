@@ -30,7 +30,7 @@ export type PortSpot =
   | {
       readonly kind: "bound";
       readonly port: number;
-      /** Why it is not the listener's port. */
+      /** Why the bound port differs from the listener's. */
       readonly note?: string;
     }
   | { readonly kind: "unavailable"; readonly reason: string };

@@ -15,7 +15,7 @@ const innerLength = 42;
 
 /** Creates a folder that only this user can access, which also protects the sockets in it. */
 export async function createRunFolder(env: NodeJS.ProcessEnv = process.env): Promise<string> {
-  // A logout removes /run/user/UID, and only root can create it again.
+  // Folders below /run/user are avoided: a logout removes them, and only root can create them again.
   const candidates = [env["XDG_RUNTIME_DIR"] ?? "", tmpdir(), "/tmp"].filter(
     (folder) => folder !== "" && !folder.startsWith("/run/user/"),
   );
@@ -52,7 +52,7 @@ export function createFolderKeeper(folder: string): FolderKeeper {
   let idle = Promise.resolve();
   function check(): Promise<void> {
     const checked = steps.reduce((before, step) => before.then(step), idle);
-    // The next start of an Envoy reports a lasting error.
+    // A failure is ignored here. If it lasts, the next start of an Envoy reports it.
     idle = checked.catch(() => undefined);
     return checked;
   }

@@ -104,7 +104,7 @@ export type UpstreamTls = {
   readonly subjectAltNames: readonly { readonly kind: "dns" | "uri"; readonly value: string }[];
 };
 
-/** The addresses of a cluster. Their changes skip the batch of route changes. */
+/** The addresses of a cluster. Their changes are published at once, without waiting for a batch of route changes. */
 export type Endpoints = {
   readonly cluster: string;
   /** Sorted by address and port. Draining ones are listed only for sessions. */

@@ -20,7 +20,7 @@ export type ConfigurationTraits = {
   readonly isInDashboard: boolean;
   /** Whether an agent may run beside Envoy, and so get pull secrets. */
   readonly hasAgent: boolean;
-  /** Whether only the installation decides what runs in the pods, so that their word about a crash counts. */
+  /** Whether only the installation decides what runs in the pods, so that we can trust their reports of a crash. */
   readonly isInstalled: boolean;
 };
 
@@ -47,7 +47,7 @@ const traits: Readonly<Record<ConfigurationOwner["kind"], ConfigurationTraits>> 
     // A table has one virtual host for all names. Clients know a Service by many names, and Envoy would ask for each.
     discoversHosts: false,
     isInDashboard: false,
-    // A node's key is in Envoy, where a dynamic module could use it.
+    // A node's key is in its Envoy, where a dynamic module could use it to get the pull secrets that agents get.
     hasAgent: false,
     isInstalled: true,
   },

@@ -1,4 +1,4 @@
-/** Names are in lower case, each in one of the lists. */
+/** Changes to headers. The names are in lower case, and each is in only one of the lists. */
 export type HeaderChange = {
   readonly set: readonly Header[];
   readonly add: readonly Header[];

@@ -26,7 +26,10 @@ export const routeTableKey = (proxy: ConfigurationKey, port: number, httpsListen
  */
 const marks = { inline: "+list", vhds: "+host" } as const;
 
-/** The filter chains of earlier releases, which read filters in another form, name tables with this mark or none. */
+/**
+ * The mark of VHDS in the route table names of earlier releases, whose filter chains read filters in another form.
+ * Their other tables have no mark.
+ */
 const earlierVhdsMark = "+vhds";
 
 /**

@@ -36,7 +36,9 @@ export type Listener = {
   readonly receives?: Pick<MeshTrust, "trustDomain">;
   /** For all its filter chains, in the order in which they run. Never empty. */
   readonly extensions?: readonly TrafficExtension[];
-  /** The code of an extension is being fetched. Other changes wait for it only `briefly`. */
+  /**
+   * Set while the code of an extension is being fetched. Other changes wait for the code only while this is `briefly`.
+   */
   readonly awaits?: "briefly" | "long";
 };
 

@@ -1,6 +1,6 @@
-// What a script gets of LuaJIT and Envoy. Nothing here leads to a file, a process or native code.
+// The parts of LuaJIT and Envoy that a user's script gets. Nothing here leads to a file, a process or native code.
 
-/** The globals that it gets as they are. */
+/** The globals that a script gets unchanged. */
 export const plainLuaGlobals: readonly string[] =
   `_VERSION assert bit collectgarbage coroutine error gcinfo ipairs math next pairs pcall print rawequal
   rawget rawlen rawset select setmetatable string table tonumber tostring type unpack xpcall`.split(/\s+/);

@@ -58,7 +58,7 @@ export type ProxyDeployment = {
   readonly kind?: "Deployment" | "DaemonSet";
   readonly network?: "Pod" | "HostPorts" | "Host";
   readonly image?: string;
-  /** Names of Secrets. */
+  /** The names of the Secrets with which the image is pulled. */
   readonly imagePullSecrets?: readonly string[];
   readonly replicas?: number;
   readonly autoscaling?: {
@@ -106,7 +106,7 @@ export type ProxyDeployment = {
     readonly udp?: { readonly annotations?: Readonly<Record<string, string>> };
     readonly externalTrafficPolicy?: "Cluster" | "Local";
     readonly ipFamilyPolicy?: "SingleStack" | "PreferDualStack" | "RequireDualStack";
-    /** The first is the primary family. */
+    /** The IP families of the Service. The first is the primary one. */
     readonly ipFamilies?: readonly ("IPv4" | "IPv6")[];
     readonly annotations?: Readonly<Record<string, string>>;
   };

@@ -6,7 +6,7 @@ export type RequestFilter<Config = unknown> = {
   readonly filter: string;
   /** For one of Envoy's filters, an `ExtensionConfig`. */
   readonly config: Config;
-  /** The servers that it calls, in the order of its references. Never empty. */
+  /** The servers that the filter calls, in the order of its references. Never empty. */
   readonly servers?: readonly Server[];
   /** The providers whose keys the operator fetches. Never empty. */
   readonly keySources?: readonly KeySource[];
@@ -62,11 +62,11 @@ export type SessionPersistence = { readonly kind: "session"; readonly name: stri
   | { readonly carrier: "header" }
   | {
       readonly carrier: "cookie";
-      /** Starts with `/`. */
+      /** The cookie's `Path`, which starts with `/`. */
       readonly path: string;
       /** Undefined: until the client's own session ends. Greater than 0. */
       readonly lifetimeSeconds?: number;
-      /** The listener decides these two. */
+      /** The cookie's attributes `Secure` and `SameSite`, which the listener decides. */
       readonly isSecure?: true;
       readonly sameSite?: string;
     }

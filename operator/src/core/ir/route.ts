@@ -15,7 +15,7 @@ export type RouteTable = {
   readonly discovery: "inline" | "vhds";
   /** The table's name in Envoy; see `routeTableName`. */
   readonly name: string;
-  /** Where its responses say that HTTP/3 is served: `:443`, or with another host. */
+  /** The authority at which responses advertise HTTP/3: a port such as `:443`, with or without a host. */
   readonly http3Authority?: string;
   /** The attributes of spans that each route must set: see `Tracing`. */
   readonly routeAttributes?: readonly string[];
@@ -55,7 +55,7 @@ export type Route = {
   readonly cors?: CorsPolicy;
   /** Run in this order, before the extensions. Never empty. */
   readonly filters?: readonly RequestFilter[];
-  /** The HTTPFilters whose order the class decides. */
+  /** The HTTPFilters that run in the order that the class sets. */
   readonly extensions: readonly RouteExtension[];
   /** Never empty. */
   readonly overrides?: readonly ModuleOverride[];

@@ -77,7 +77,7 @@ export const extensionName = ({ namespace, name }: Pick<Origin, "namespace" | "n
 /** The key of a network guard's version in the metadata of a filter chain. */
 export const guardKey = (filter: string): string => `guard ${filter}`;
 
-/** Ends the name of a dynamic module's filter. */
+/** The suffix of a dynamic module's filter name, which identifies its build. */
 export const buildSuffix = ({ sha256 }: Pick<ModuleFile, "sha256">): string => `@${sha256.slice(0, 12)}`;
 
 export const withoutBuildSuffix = (filter: string): string => filter.replace(/@\w+$/, "");

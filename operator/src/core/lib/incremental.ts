@@ -64,7 +64,7 @@ export type Graph = {
     table: Table<V>,
     bucketsOf: (value: V, key: string) => Iterable<string>,
   ) => Table<ReadonlySet<string>>;
-  /** The tables that `create` makes can wait, such as statuses. */
+  /** Marks the tables that `create` makes as ones whose computation can be put off, such as statuses. */
   readonly deferrable: <T>(create: () => T) => T;
   /** Updates all tables. */
   readonly settle: () => void;

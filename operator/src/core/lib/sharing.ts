@@ -37,7 +37,7 @@ function shareItems(previous: readonly unknown[], value: readonly unknown[]): re
  */
 function shareFields(previous: Parts, value: Parts): Parts {
   const names = Object.keys(value);
-  // The order of fields shows in hashes and output.
+  // The order of the fields must be the same too, because it shows in hashes and output.
   const hasSameNames = areIdentical(names, Object.keys(previous));
   const before = hasSameNames ? Object.values(previous) : names.map((name) => previous[name]);
   const own = Object.values(value);

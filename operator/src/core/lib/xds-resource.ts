@@ -11,7 +11,7 @@ export type Resource = {
   readonly typeUrl: string;
   /** The encoded message, as the value of an `Any`. */
   readonly body: Uint8Array;
-  /** A route table that only draining connections use. */
+  /** Set for a route table that only draining connections use. */
   readonly isDraining?: true;
   /**
    * Set if the resource has users' code, and so is sent in a response of its own. Envoy accepts a repeat of a rejected
@@ -23,7 +23,7 @@ export type Resource = {
    * resource itself.
    */
   readonly variantAt?: (location: EnvoyLocation) => Pick<Resource, "version" | "body"> | undefined;
-  /** What the builder tells the delivery of modules. */
+  /** What the xDS builder tells the code that delivers modules about this resource. */
   readonly facts?: {
     /** The names of the filters that run dynamic modules, if the resource is a filter or a route table. Each build has its own name. */
     readonly modules?: readonly string[];

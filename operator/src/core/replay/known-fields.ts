@@ -97,7 +97,7 @@ function inspect(message: ReflectMessage): void {
 export const holds = (schema: DescMessage, any: Any | undefined): boolean =>
   any?.typeUrl.endsWith(`/${schema.typeName}`) === true;
 
-/** Throws `CannotSay` for another type. */
+/** Unpacks a message for a replay. Throws `CannotSay` if it has another type. */
 export function unpack<Desc extends DescMessage>(schema: Desc, any: Any | undefined): MessageShape<Desc> {
   if (any === undefined || !holds(schema, any))
     throw new CannotSay(`${any?.typeUrl ?? "nothing"} in place of ${schema.name}`);

@@ -25,7 +25,7 @@ export type Request = {
 export type Event = {
   readonly label: string;
   readonly text: string;
-  /** The configuration of the filter that causes it. */
+  /** The configuration of the filter that gives this response. */
   readonly filter?: Any;
   /** The name of that filter. */
   readonly name?: string;

@@ -283,7 +283,9 @@ function keyOfNumber(key: number): string {
   return Number.isFinite(key) ? String(key) : key > 0 ? ".inf" : "-.inf";
 }
 
-/** Returns the existing keys that it has replaced; undefined if `value` cannot be merged. */
+/**
+ * Applies a merge key (`<<`). Returns the existing keys that it has replaced, or undefined if `value` cannot be merged.
+ */
 function merge(into: Record<string, unknown>, value: unknown, merged: Set<string>): readonly string[] | undefined {
   const replaced = new Set<string>();
   // The first of several sources wins, so it is written last.

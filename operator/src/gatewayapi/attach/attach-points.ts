@@ -15,7 +15,7 @@ export type AttachPoints = {
   /** The namespace of the Gateway or ListenerSet. */
   readonly namespace: string;
   readonly listeners: readonly AttachPoint[];
-  /** Why routes cannot attach to it. */
+  /** Set if routes cannot attach here, and says why. */
   readonly closed?: string;
 };
 

@@ -43,7 +43,7 @@ export const hostsOwnedByOthers = (
           listenersOfGateway(groups, gateway).filter((each) => each.port === port),
           host,
         );
-        // A listener that closes its host reports its own problem.
+        // A listener that refuses all requests for its host reports that problem itself.
         if (!owner?.programmable) return [];
         // A listener of another parent is not named, because the route's author may have no right to learn of another
         // team's ListenerSet.

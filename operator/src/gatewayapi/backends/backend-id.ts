@@ -14,7 +14,7 @@ export type BackendTransport = (typeof transports)[number];
 
 const transports = ["http", "grpc", "tcp", "reencrypt", "udp"] as const;
 
-/** The name of the object, then `|port`. `|transport` follows for others than HTTP. */
+/** The key of a backend's port: the name of the object, then `|port`, and then `|transport` unless that is HTTP. */
 export const formatBackendKey = (backend: BackendId, transport: BackendTransport = "http"): string =>
   `${formatBackendName(backend)}|${backend.port}${transport === "http" ? "" : `|${transport}`}`;
 

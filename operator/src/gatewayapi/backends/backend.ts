@@ -14,7 +14,7 @@ import { isReady } from "./readiness.ts";
 import { absentBackend, describeBackend, formatBackendName } from "../backend-objects.ts";
 import type { Selector } from "./selectors.ts";
 
-/** A resolved port of a backend. By `formatBackendKey`. */
+/** A resolved port of a backend, in a table keyed by `formatBackendKey`. */
 export type BackendView =
   | {
       readonly kind: "service";
@@ -75,7 +75,7 @@ type InvalidReason = "BackendNotFound" | "InvalidBackend" | "RefNotPermitted" | 
 
 /** How the endpoints of a Service's port are found in EndpointSlices. */
 export type EndpointsSource = PortSource & {
-  /** A dual-stack Service lists each pod in two slices; we use one family. */
+  /** The IP family whose endpoints are used, since a dual-stack Service lists each pod in two slices. */
   readonly preferredFamily: "IPv4" | "IPv6" | undefined;
   /** Set for a backend that selects pods itself. */
   readonly selector?: Selector;
@@ -100,7 +100,7 @@ export const missingBackend = (backend: BackendId): BackendView => ({
   ...absentBackend(formatBackendName(backend)),
 });
 
-/** For a cluster with a DNS name, but without a Service. */
+/** The backend for a cluster that has a DNS name, but no Service. */
 export const urlBackend = (cluster: Cluster): BackendView => ({
   kind: "service",
   cluster,
@@ -209,7 +209,10 @@ const clusterOf = (
   connectTimeoutMs,
 });
 
-/** Without a usable CA there is no connection to the backend: requests are answered 503. */
+/**
+ * A backend with the TLS of its policy. Without a usable CA there is no connection to the backend: requests are
+ * answered 503.
+ */
 const secured = (cluster: Cluster, endpoints: EndpointsSource, { tls }: TlsPolicy): BackendView => ({
   kind: "service",
   cluster:
@@ -257,7 +260,10 @@ const endpointsSource = (
 const asFamily = (family: string | undefined): "IPv4" | "IPv6" | undefined =>
   family === "IPv4" || family === "IPv6" ? family : undefined;
 
-/** EDS carries only addresses, so Envoy resolves FQDN endpoints by DNS. Only the alphabetically first name is used. */
+/**
+ * The host and port from EndpointSlices with FQDNs. EDS carries only addresses, so Envoy resolves such an endpoint by
+ * DNS. Only the alphabetically first name is used.
+ */
 function fqdnEndpoint(
   slices: readonly EndpointSlice[],
   source: EndpointsSource,

@@ -18,7 +18,10 @@ export type BackendGuard = {
  */
 export type Bypasses = {
   readonly ofPods: (key: string, selector: Selector, port: number, kind?: BackendKind) => string | undefined;
-  /** A ServiceImport includes the endpoints of the Service with its name. */
+  /**
+   * Says which guard a port of a ServiceImport would bypass. An import includes the endpoints of the Service with its
+   * name.
+   */
   readonly ofImport: (key: string, portName: string) => string | undefined;
 };
 

@@ -12,7 +12,7 @@ const tlsMark = "tls";
  */
 const ownTlsMarks = { server: "server-tls", mutual: "mutual-tls" } as const;
 
-/** How a cluster uses TLS. True: with the client certificate of the Gateway, if that has one. */
+/** How a cluster uses TLS. `true` means TLS with the client certificate of the Gateway, if that has one. */
 export type TlsUse = boolean | keyof typeof ownTlsMarks;
 
 const markOfTls = (use: TlsUse): string | undefined => (use === true ? tlsMark : use ? ownTlsMarks[use] : undefined);
@@ -229,5 +229,5 @@ export function backendOfCluster(cluster: string): BackendId | undefined {
 export const isSameDestination = (left: string, right: string): boolean =>
   parseClusterName(left).port === parseClusterName(right).port;
 
-/** The opposite of `presenting`. */
+/** The cluster's name without the client certificate that `presenting` adds. */
 export const withoutCertificate = (cluster: string): string => cluster.split("|", 3).join("|");

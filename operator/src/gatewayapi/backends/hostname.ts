@@ -40,7 +40,7 @@ export function hostnameProblem(stated: string, { domain, hasService }: ClusterN
   const [service = "", namespace = ""] = labels.slice(-2);
   const isOfCluster =
     isWithin(name, [domain.toLowerCase(), usualDomain, sharedDomain, ...shortDomains]) ||
-    // A third label in front names a pod of the Service.
+    // A name may have a third label in front, which names a pod of the Service.
     (labels.length <= 3 && hasService(`${namespace}/${service}`));
   return isOfCluster ? forbidden("is a name of the cluster; refer to the Service in backendRefs instead") : undefined;
 }

@@ -89,7 +89,9 @@ export function translateBackendKinds(
 export const createBackendReader = (...sources: Parameters<typeof translateBackendKinds>): BackendReader =>
   translateBackendKinds(...sources).read;
 
-/** The backend's own sessions come first. */
+/**
+ * Adds the retry budget and sessions of a policy to a backend. Sessions that the backend has itself take precedence.
+ */
 export function withTraffic(view: BackendView, { retryBudget, session }: BackendTraffic = {}): BackendView {
   if (view.kind === "invalid") return view;
   const { cluster } = view;

@@ -63,7 +63,10 @@ export const resolverFor =
       : { kind: "unresolved", reason: "RefNotPermitted", message, skipsGuard: true };
   };
 
-/** The backend that an object in `local` refers to, permitted or not; undefined: the reference names none. */
+/**
+ * The backend that an object in the namespace `local` refers to, permitted or not. Undefined if the reference names
+ * none.
+ */
 export function backendIdOf(ref: BackendObjectReference, local: string): BackendId | undefined {
   const target = targetOf(ref, local);
   const port = target && definitionOf(target.kind).portOf(ref.port);
@@ -72,7 +75,7 @@ export function backendIdOf(ref: BackendObjectReference, local: string): Backend
     : { kind: target.kind, key: objectKey(target.namespace, target.name), port };
 }
 
-/** The same as the key of a table. */
+/** Like `backendIdOf`, but returns the backend's key in tables. */
 export function backendKeyOf(
   ref: BackendObjectReference,
   local: string,
@@ -98,7 +101,7 @@ function targetOf(ref: BackendObjectReference, local: string) {
   return kind && { group: ref.group ?? "", kind, namespace: ref.namespace || local, name: ref.name };
 }
 
-/** `"Widget.example.com"`. */
+/** Names a kind with its group for messages, in quotes: `"Widget.example.com"`. */
 export const describeKind = ({
   group = "",
   kind = "Service",

@@ -24,8 +24,8 @@ const keyFor = (namespace: string, names: readonly string[], labels: Labels): st
 const namesIn = (labels: Labels): readonly string[] => Object.keys(labels).toSorted();
 
 /**
- * Returns a function that gives the `selectorKey`s that may select an object with these labels. It reads only whether selectors combine
- * the names of these labels, so a new selector recomputes few of its callers.
+ * Returns a function that gives the `selectorKey`s that may select an object with these labels. It depends only on
+ * which of these label names occur together in selectors, so a new selector makes few of its callers run again.
  */
 export function createMatcher<V>(
   graph: Graph,

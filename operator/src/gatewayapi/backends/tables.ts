@@ -13,7 +13,7 @@ import { sliceOfPod } from "./pods.ts";
 import type { PodsOf } from "./selectors.ts";
 import { backendsOfSlice, members, slicesOrImported } from "./slices.ts";
 
-/** The backends whose keys are keys of some table of `inUse`, by `formatBackendKey`. */
+/** Resolves each backend whose `formatBackendKey` is a key in one of the tables `inUse`. */
 export const createBackends = (
   graph: Graph,
   inUse: readonly Table<unknown>[],
@@ -29,7 +29,10 @@ export type NamedClusters = {
   readonly weighted?: readonly WeightedCluster[];
 };
 
-/** The clusters that `named` names, and those whose names are keys of some table of `others`, with how to find their endpoints. */
+/**
+ * Builds the clusters that are in use, each with how to find its endpoints: those that `named` lists, and those whose
+ * name is a key in one of the tables `others`.
+ */
 export function createClusters(
   graph: Graph,
   store: Store,

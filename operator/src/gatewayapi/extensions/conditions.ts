@@ -133,7 +133,7 @@ function progressOf({ isOnTrial, awaits }: ModuleState & { readonly kind: "pendi
   return awaits === undefined ? "an Envoy that serves no traffic is trying it" : `its trial waits for ${awaits}`;
 }
 
-/** One for each proxy and version if they can differ. */
+/** The failures of a module: one for each proxy and version of Envoy, if they can differ. */
 function failuresOf(state: ModuleState): readonly ModuleFailure[] {
   const ofProxies = (state.proxies ?? []).flatMap(({ proxy, envoyVersion, failure }) =>
     failure ? [{ ...failure, message: `${proxy} (Envoy ${envoyVersion}): ${failure.message}` }] : [],

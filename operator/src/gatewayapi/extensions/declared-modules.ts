@@ -10,7 +10,7 @@ import type { Problem } from "../problem.ts";
 export type DeclaredModule = {
   /** `Kind namespace/name`, for a MeshConfig with the module's name. */
   readonly owner: string;
-  /** The ways in which it may be fetched and used: one for each MeshConfig, or for each type of filter. */
+  /** The ways in which the module may be fetched and used: one for each MeshConfig, or for each type of filter. */
   readonly variants: readonly (WantedModule | Problem)[];
 };
 

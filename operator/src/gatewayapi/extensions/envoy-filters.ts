@@ -28,7 +28,7 @@ export type EnvoyFilterView = {
   readonly problems: readonly Problem[];
 };
 
-/** The EnvoyFilters whose keys `selecting` has. */
+/** Translates the EnvoyFilters whose keys are in the table `selecting`. */
 export const createEnvoyFilters = (
   graph: Graph,
   inputs: Inputs,
@@ -67,7 +67,8 @@ function translateEnvoyFilter(object: EnvoyFilter, inputs: Inputs, grants: Grant
       const isUnread = unreadFieldsOf(object, ["configPatches", index]).length > 0;
       const isBad = problem !== undefined || rejection !== undefined || isUnread;
       const spec = inputs.store.objects.TrafficExtension.get(key)?.spec;
-      // A new build can make Envoy reject an override that has been in effect.
+      // With the fail strategy `deny`, a rejected override fails closed even if it is no guard: it may have been in
+      // effect until a new build made Envoy reject it.
       const failsClosed =
         spec !== undefined && (isGuard(spec) || (rejection ?? failure) !== undefined) && fallbackOf(spec) === "deny";
       if (isBad && !failsClosed) return [];

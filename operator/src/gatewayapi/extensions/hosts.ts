@@ -25,7 +25,7 @@ export function createHostExtender(
   graph: Graph,
   { sites, running, envoyFilters, patching }: Sources,
 ): (host: VirtualHost) => VirtualHost {
-  // A table of its own, so that an edit of a script translates no host again.
+  // This is a table of its own, so that an edit of a script translates no host again.
   const needs = graph.derive("extensionsOfHosts", {
     keysOf: [running],
     compute: (site) => ({

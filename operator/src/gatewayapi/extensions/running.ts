@@ -12,7 +12,7 @@ import { matchedPorts, type Selection } from "./selection.ts";
 import type { Site } from "./sites.ts";
 import { codeOf } from "./wanted-module.ts";
 
-/** An extension at a site. */
+/** An extension as it runs at one site: a Gateway, or a Service in the mesh. */
 export type Running = {
   readonly extension: TrafficExtension;
   /**
@@ -26,7 +26,7 @@ export type Running = {
   readonly ports: readonly number[];
   /** The builds that take a route's configuration: the current one and, while Envoys switch, earlier ones. */
   readonly builds: readonly NativeCode[];
-  /** The overrides that have not passed a trial with each of them. */
+  /** The overrides that have not yet passed a trial with each of the `builds`. */
   readonly withheld: readonly RouteSettings[];
 };
 
@@ -35,7 +35,10 @@ const phases = ["AUTHN", "AUTHZ", "STATS", "UNSPECIFIED"];
 export const servingModule = (state: ModuleState | undefined): ReadyModule | undefined =>
   state?.kind === "ready" ? state : state?.previous;
 
-/** The `content` of a rejection. Code can change without an edit of the extension, and then gets another chance. */
+/**
+ * The `content` to which a rejection of this extension refers. It includes the module's code, which can change without
+ * an edit of the extension and then gets another chance.
+ */
 export function extensionContent(object: Stated, modules: Inputs["modules"]): string {
   const served = [...(modules?.get(keyOf(object))?.values() ?? [])].flatMap((state) => servingModule(state) ?? []);
   const marks = served.map(({ sha256, settings }) => hash("sha256", `${sha256}${settings}`).slice(0, 8));

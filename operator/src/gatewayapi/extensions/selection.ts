@@ -52,7 +52,10 @@ export function names(ref: PolicyTargetReference, namespace: string | undefined,
   return ref.kind === site.kind && namespace === site.namespace && ref.name === site.name;
 }
 
-/** The ports of a site that `spec.match` selects. A node's proxy stands for both the client and the server. */
+/**
+ * The ports of a site that `spec.match` selects. In the mesh, the node's proxy counts as both the client and the
+ * server.
+ */
 export const matchedPorts = ({ spec: { match = [] } }: TrafficExtension, site: Site): readonly number[] =>
   site.ports.filter(
     (port) =>

@@ -8,7 +8,10 @@ import { parsePatch } from "./patch.ts";
 
 type Stated = { readonly target: string; readonly settings: RouteSettings };
 
-/** Returns the overrides of a TrafficExtension by its key, whether or not a route uses them. They do not depend on trials. */
+/**
+ * Returns a function that gives the overrides of a TrafficExtension by its key, whether or not a route uses them or
+ * they have passed a trial.
+ */
 export function createStatedOverrides(
   graph: Graph,
   { store: { objects } }: Inputs,

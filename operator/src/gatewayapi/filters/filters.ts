@@ -91,7 +91,7 @@ const invalid = (reason: string, ...problems: readonly Omit<Problem, "reason">[]
 /** Validates an HTTPFilter by itself, whichever classes allow it. */
 export function translateFilter({ spec }: HTTPFilter, check: ExtensionCheck, values: ValueNotes): FilterView {
   const form = parseForm(spec, values);
-  // An unresolved reference would cause misleading follow-up errors.
+  // An unresolved reference is reported alone, because it would cause misleading follow-up errors.
   const [lost] = values.problems;
   if (lost !== undefined)
     return invalid(

@@ -43,18 +43,18 @@ const scopes: ReadonlyMap<string, "route" | "chain"> = new Map([
 
 const problem = (field: string, message: string): Form => ({ kind: "problem", field, message });
 
-/** The name of the backend that a target is, if any. */
+/** The name of the backend that a targetRef refers to, if it refers to one. */
 export const backendOf = (ref: TargetRef, namespace: string): string | undefined =>
   targetedBackend(ref.group === "core" ? { ...ref, group: "" } : ref, namespace);
 
 /** The scope of an HTTPFilter. Undefined for an unknown one, which a file may contain. */
 export const scopeOf = ({ scope = "route" }: HTTPFilterSpec): "route" | "chain" | undefined => scopes.get(scope);
 
-/** The filter that it configures, valid or not, or the name of its setting. */
+/** The name of the filter that an HTTPFilter configures, valid or not, or else the name of its route setting. */
 export const filterNameOf = (spec: HTTPFilterSpec): string | undefined =>
   spec.filter ?? typedForms(spec)[0]?.filter ?? builtInFieldsOf(spec)[0];
 
-/** The mistakes that leave it valid. */
+/** The mistakes in an HTTPFilter's typed form that leave it valid. */
 export const formWarnings = (spec: HTTPFilterSpec): readonly Problem[] =>
   typedForms(spec).flatMap((form) =>
     form.warnings().map(({ field, message }) => ({
@@ -87,7 +87,7 @@ function parseTyped(stated: HTTPFilterSpec, scope: "route" | "chain", values: Va
   if (traitsOfName(typed.filter).runsInCluster && !isOfBackends)
     return problem("spec.targetRefs", `${typed.field} needs targets, and all of them must be backends`);
   const spec = typed.specOf(values);
-  // The configuration of one of Envoy's filters is not encoded yet.
+  // For one of Envoy's filters, only the name can give the traits, because its configuration is not encoded yet.
   const traits = knownFilters.has(spec.filter)
     ? traitsOfName(spec.filter)
     : traitsOf({ filter: spec.filter, config: spec.typedConfig });

@@ -24,12 +24,15 @@ export function namesMeantBy(spec: HTTPFilterSpec): readonly string[] {
   ];
 }
 
-/** Whether an HTTPFilter is meant to be a certain kind of guard. A form of another release may be a guard. */
+/**
+ * Whether an HTTPFilter is meant to be a guard with certain traits. An unknown field counts too, since it may be a
+ * guard of another release.
+ */
 export const isMeantTo = (does: (traits: Traits) => boolean, spec: HTTPFilterSpec): boolean =>
   Object.keys(spec).some((field) => !knownFields.includes(field)) ||
   namesMeantBy(spec).some((name) => does(otherGuards.includes(name) ? { isGuard: true } : traitsOfName(name)));
 
-/** Whether it is meant to refuse or authenticate requests. */
+/** Whether an HTTPFilter is meant to refuse or authenticate requests. */
 export const isMeantToGuard = (spec: HTTPFilterSpec): boolean => isMeantTo(({ isGuard }) => isGuard === true, spec);
 
 /** Whether an HTTPFilter, valid or not, is meant to let only some clients through. */

@@ -23,7 +23,9 @@ type Sources = {
   readonly states: Inputs["providers"];
 };
 
-/** Adds providers to a reader. It records them in `uses`, and their problems with the reader's own. */
+/**
+ * Lets a reader also read identity providers. It records them in `uses`, and adds their problems to the reader's own.
+ */
 export function withProviders(values: ValueNotes, sources: Sources): ValueNotes & { readonly uses: ProviderUse[] } {
   const uses: ProviderUse[] = [];
   const lacking: Problem[] = [];
@@ -59,7 +61,9 @@ function tenancyProblem(
     : undefined;
 }
 
-/** Returns undefined, and records a problem, if a reference is unresolved. */
+/**
+ * Says how to fetch the keys of one provider. Returns undefined, and records a problem, if a reference is unresolved.
+ */
 function useOf(ref: ProviderRef, field: string, values: ValueNotes, sources: Sources): ProviderUse | undefined {
   const { issuer, keysURL, caFrom, backendRef } = ref;
   const { problems } = values;

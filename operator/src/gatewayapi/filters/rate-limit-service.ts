@@ -12,7 +12,7 @@ export type RateLimitService = () => BackendObjectReference & {
   readonly className?: string;
 };
 
-/** The one that the chart deploys. */
+/** The rate limit service that the chart deploys. */
 export const defaultRateLimitService = (namespace: string) => ({ namespace, name: "gatewright-ratelimit", port: 8081 });
 
 /**

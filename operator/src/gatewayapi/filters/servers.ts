@@ -18,7 +18,7 @@ function serverRefsOf({ spec }: HTTPFilter): readonly ServerRef[] {
   );
 }
 
-/** The keys of their backends, permitted or not. */
+/** The keys of the backends of an HTTPFilter's servers, whether or not it may refer to them. */
 export const serverKeysOf = (filter: HTTPFilter, rateLimitService?: RateLimitService): readonly string[] =>
   serverRefsOf(filter).flatMap(({ ref, transport }) => {
     const target = ref === "rateLimitService" ? rateLimitService?.() : ref;
@@ -33,7 +33,7 @@ export function createServerResolver(
   read: BackendReader,
   rateLimitService: RateLimitService,
 ): (filter: HTTPFilter) => Servers | Problem {
-  /** The administrator names it, so it needs no grant. */
+  /** Resolves the rate limit service. It needs no ReferenceGrant, because the administrator names it. */
   function resolveRateLimitService(from: GrantFrom, transport: ServerRef["transport"]) {
     const ref = rateLimitService();
     const target = resolverFor({ ...from, namespace: ref.namespace }, grants, read)(ref, "filterServer", transport);

@@ -18,7 +18,7 @@ import { asService, type BackendGuard, type BackendId, forTokens } from "../back
 export type ServiceFilter = {
   /** The key of the HTTPFilter. */
   readonly key: string;
-  /** The ports that it is for; undefined: all. */
+  /** The ports that the filter applies to. If undefined, it applies to all. */
   readonly ports?: readonly number[];
   /** Whether the filter is a guard: if it is unusable, requests must not be served without it. */
   readonly isGuard: boolean;
@@ -28,7 +28,7 @@ export type ServiceFilter = {
   readonly isCredential?: true;
   /** The translated filter; undefined if it is invalid. */
   readonly extension?: RouteExtension;
-  /** The keys of the backends that it calls. */
+  /** The keys of the backends that the filter calls. */
   readonly backends?: readonly string[];
   readonly need?: FilterNeed;
 };
@@ -44,7 +44,7 @@ export type ServiceFilters = {
 export const filtersAt = (table: Table<ServiceFilters> | undefined, backend: BackendId): readonly ServiceFilter[] =>
   (table?.get(formatBackendName(backend))?.filters ?? []).filter(({ ports }) => ports?.includes(backend.port) ?? true);
 
-/** The HTTPFilters that are meant to guard each backend, valid or not, by its name. */
+/** The HTTPFilters, valid or not, that are meant to guard each backend, by the backend's name. */
 export function createBackendGuards(graph: Graph, { objects: { HTTPFilter } }: Store): Table<readonly BackendGuard[]> {
   const attached = graph.index("guardsAtBackend", HTTPFilter, (filter) =>
     filter.spec.targetRefs && isMeantToGuard(filter.spec) ? targetsOf(filter).map(({ service }) => service) : [],
@@ -106,7 +106,7 @@ type Stated = {
   readonly key: string;
   readonly object: HTTPFilter;
   readonly view: FilterView;
-  /** Names of ports; undefined: all. */
+  /** The names of the targeted ports. If undefined, all are targeted. */
   readonly ports: readonly string[] | undefined;
 };
 

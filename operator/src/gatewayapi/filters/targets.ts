@@ -34,7 +34,10 @@ export const targetsOf = ({ metadata: { namespace = "" }, spec }: HTTPFilter): r
 /** A Gateway or ListenerSet that an HTTPFilter names, in its own namespace. */
 export type ParentTarget = {
   readonly parent: ParentKey;
-  /** The name of the listener; undefined: all for HTTP and HTTPS, and for a Gateway also those of its ListenerSets. */
+  /**
+   * The name of the listener. If undefined, the target is every HTTP and HTTPS listener, for a Gateway also those of
+   * its ListenerSets.
+   */
   readonly listener?: string;
   readonly field: string;
 };

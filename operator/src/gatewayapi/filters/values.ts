@@ -15,7 +15,7 @@ export function createValueReader(
 ): ValueNotes {
   const problems: Problem[] = [];
 
-  /** Returns undefined, and records a problem, if the object is unavailable. */
+  /** Reads the Secret or ConfigMap of a reference. Returns undefined, and records a problem, if it is unavailable. */
   function dataOf(ref: Pick<KeyReference, "kind" | "name" | "namespace">, field: string) {
     const { kind = "Secret", namespace = ownNamespace, name } = ref;
     const key = objectKey(namespace, name);

@@ -14,7 +14,7 @@ import type { Inputs } from "../inputs.ts";
 export type Admission = {
   /** Key of the Gateway. */
   readonly gateway: string;
-  /** Why the Gateway does not admit it. */
+  /** Why the Gateway does not admit the ListenerSet. */
   readonly refusal?: Problem;
 };
 

@@ -10,7 +10,7 @@ export type AttachedFilter = {
   readonly key: string;
   /** Whether the filter is a guard: if it is unusable, requests must not be served without it. */
   readonly isGuard: boolean;
-  /** The target as a text. All its requests count together in a limit. */
+  /** The target as a text. A rate limit counts all requests of one target together. */
   readonly target: string;
 };
 

@@ -51,7 +51,7 @@ function denial({ className, deniesNames, deniesUnverified }: BackendLimits, { n
 export const deniedNames = (limits: BackendLimits | undefined): string | undefined =>
   limits?.deniesNames ? `${describeClass(limits.className)} does not allow external names as backends` : undefined;
 
-/** The rules of a route at a Gateway with these limits. */
+/** The rules of a route as they apply at a Gateway whose class limits its backends. */
 export function rulesWithin(rules: RulesView, limits: BackendLimits | undefined): RulesView {
   if (limits === undefined || rules.resolvedRefs.kind !== "ok") return rules;
   const [problem] = rules.clusters.flatMap((cluster) => denial(limits, cluster) ?? []);

@@ -7,7 +7,7 @@ import { coreGroup, isSecret, keyOfRef, secretKind } from "./secret-refs.ts";
 import { storedKinds } from "../../core/store/index.ts";
 
 export type ListenerCertificates = {
-  /** Names of the usable ones, in the listener's order, each once. */
+  /** The names of the usable certificates, in the listener's order, each once. */
   readonly names: readonly string[];
   /** Set if any reference is invalid, even if others are served. */
   readonly problem?: Problem;

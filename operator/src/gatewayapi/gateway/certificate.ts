@@ -112,7 +112,8 @@ function misfit(certificates: readonly X509Certificate[], key: KeyObject): strin
     : `${keyField} matches certificate ${fitting + 1} of ${certificateField}, which must be the first`;
 }
 
-// The object identifier id-ecPublicKey, after which the curve follows: by its own identifier, or in full.
+// The DER encoding of the object identifier id-ecPublicKey. The curve follows it, either as its own identifier or in
+// full.
 const ecPublicKey = Buffer.from("06072a8648ce3d0201", "hex");
 const objectIdentifierTag = 0x06;
 

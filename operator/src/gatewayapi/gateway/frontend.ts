@@ -31,9 +31,9 @@ import type { DesiredCondition } from "../views.ts";
 export type FrontendView = {
   /** Undefined without a usable CA: all clients are rejected. */
   readonly clients?: ClientValidation;
-  /** Why its listeners are not accepted. */
+  /** Why the port's listeners are not accepted. */
   readonly refusal?: Problem;
-  /** Why their references are not resolved. */
+  /** Why the references of the port's listeners are not resolved. */
   readonly unresolved?: Problem;
   readonly warnings?: readonly Problem[];
 };
@@ -44,7 +44,10 @@ export type Frontend = {
   readonly perPort: ReadonlyMap<number, FrontendView | undefined>;
 };
 
-/** The setting of a port replaces the default, even if it is empty. Undefined: clients need no certificate. */
+/**
+ * The client validation of a port. Its own setting replaces the default, even if it is empty. Undefined if clients need
+ * no certificate.
+ */
 export const frontendAt = ({ fallback, perPort }: Frontend, port: number): FrontendView | undefined =>
   perPort.has(port) ? perPort.get(port) : fallback;
 
@@ -95,7 +98,7 @@ function viewOf(
       refusal: {
         reason: ListenerReasonNoValidCACertificate,
         message: "spec.tls.frontend of the Gateway has no usable CA certificate; all clients are rejected",
-        // The references have their own problems.
+        // This problem has no parts, because the references report their own problems.
         ...(problem && { parts: [] }),
       },
       ...unresolved,

@@ -16,7 +16,10 @@ export type GatewayTlsView = {
   readonly clientCertificate?: string;
   /** Why the reference to the client certificate is not resolved. */
   readonly problem?: Problem;
-  /** The unread fields outside of its listeners, which may be TLS settings of another release. They close its ListenerSets too. */
+  /**
+   * The fields outside of the Gateway's listeners that we cannot read. They may be TLS settings of another release, so
+   * they also close its ListenerSets.
+   */
   readonly unread?: readonly UnreadField[];
   /** Additional conditions for the Gateway's status. */
   readonly conditions: readonly DesiredCondition[];

@@ -28,7 +28,10 @@ import { isServing, viewListener } from "./listener-view.ts";
 import { type GatewayParameters, ignoredParameters } from "./parameters.ts";
 import type { StatedListeners } from "./stated-listeners.ts";
 
-/** The Gateways whose class is ours, by Gateway key. A served Gateway keeps its class until the one that it names exists. */
+/**
+ * The Gateways whose class is ours, by Gateway key. If a served Gateway changes to a class that does not exist, it
+ * keeps its old class until that one does.
+ */
 export const createOwnGateways = (
   graph: Graph,
   { store, inEffect }: Inputs,
@@ -141,9 +144,9 @@ function viewGateway(
 }
 
 type GatewayValidation = {
-  /** Whether anything of it is served. */
+  /** Whether any part of the Gateway is served. */
   readonly serves: boolean;
-  /** Whether invalid parameters are the only reason that it is not served. */
+  /** Set if invalid parameters are the only reason why the Gateway is not served. */
   readonly waits?: true;
   /** A problem with the whole Gateway. */
   readonly problem?: Problem;

@@ -9,7 +9,7 @@ import { classFieldsOfProxy } from "../mesh-config.ts";
  */
 const guardedFields = ["network", "image", "env", "scheduling"] as const;
 
-/** The fields in which a Gateway's settings may not differ from those of its class, but do. */
+/** The fields in which a Gateway's settings differ from those of its class, although the class does not allow that. */
 export function ungrantedFields(
   deployment: ProxyDeployment,
   namespace: string,
@@ -25,7 +25,10 @@ export function ungrantedFields(
   return (fields.includes("network") ? ["network"] : fields).map((field) => `spec.proxy.${field}`);
 }
 
-/** Replaces such fields by those of the class: a Gateway's last valid settings do not keep what the class has withdrawn. */
+/**
+ * Replaces the `ungrantedFields` by those of the class, so that a Gateway's last valid settings do not keep a right
+ * that the class has withdrawn.
+ */
 export function withinGrant(
   stated: ProxyDeployment,
   namespace: string,

@@ -37,13 +37,13 @@ export type CheckedFilters = {
   /** In the listener's order. If one is invalid, a single filter that rejects all requests replaces them. */
   readonly requests: readonly RequestFilter[];
   readonly blocked?: true;
-  /** The HTTPFilters that target it. Never empty. */
+  /** The HTTPFilters that target the listener. Never empty. */
   readonly attached?: ListenerView["attached"];
   /** Set if a guard targets this listener alone, so that the other listeners of its port may lack that guard. */
   readonly hasOwnGuard?: true;
   /** Why the listener is not accepted. */
   readonly refusal?: Problem;
-  /** Why its references are not resolved. */
+  /** Why the listener's references are not resolved. */
   readonly unresolved?: Problem;
 };
 

@@ -16,7 +16,7 @@ import { optionProblem, parseTlsOptions } from "./tls-options.ts";
 /** The Gateway's settings for a listener's port, with the listener's own options. */
 export type ListenerTls = FrontendView & {
   readonly parameters?: TlsParameters;
-  /** Why its options cannot be applied. It must then serve no route. */
+  /** Why the listener's options cannot be applied. It must then serve no route. */
   readonly invalid?: Problem;
 };
 
@@ -78,6 +78,6 @@ export function resolveListenerTls(
 const noAuthority: Problem = {
   reason: ListenerReasonNoValidCACertificate,
   message: "tls.options has no usable CA certificate; all clients are rejected",
-  // The references have their own problems.
+  // This problem has no parts, because the references report their own problems.
   parts: [],
 };

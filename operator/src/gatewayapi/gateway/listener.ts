@@ -51,16 +51,16 @@ export type CheckedListener = {
   readonly passthrough?: true;
   /** The listener's filters. If they are invalid, the listener is not accepted but still reserves its hosts. */
   readonly filters: CheckedFilters;
-  /** Why it is not accepted. */
+  /** Why the listener is not accepted. */
   readonly refusal?: Problem;
-  /** Why its references are not resolved. */
+  /** Why the listener's references are not resolved. */
   readonly unresolved?: Problem;
   readonly warnings: readonly Problem[];
-  /** Whether it reserves its port and host against later listeners, even if it cannot serve yet. */
+  /** Whether the listener reserves its port and host against later listeners, even if it cannot serve yet. */
   readonly claims: boolean;
-  /** Whether it has filters or TLS options for clients, which the other listeners of its port lack. */
+  /** Whether the listener has filters or TLS options for clients, which the other listeners of its port lack. */
   readonly isGuarded: boolean;
-  /** Whether it would serve if it were alone. */
+  /** Whether the listener would serve if it had no conflict with others. */
   readonly serves: boolean;
 };
 

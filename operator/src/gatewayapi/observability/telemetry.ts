@@ -53,7 +53,7 @@ export function createTelemetry(graph: Graph, inputs: Inputs, sources: Telemetry
   });
 }
 
-/** The first of `configs` that has a field decides it. */
+/** Translates the telemetry of one Gateway or of the mesh. The first of `configs` that has a field decides it. */
 function translate(
   key: string,
   configs: readonly MeshConfig[],
@@ -118,7 +118,9 @@ function translate(
   };
 }
 
-/** Resolves as for the servers of a listener's filters, and adds each backend to `used`. */
+/**
+ * Returns a function that resolves a collector like the server of a listener's filter, and adds its backend to `used`.
+ */
 function collectorResolver(
   key: string,
   { kind, metadata: { namespace = "" } }: Stating,

@@ -54,7 +54,7 @@ function attributesOf(
   gateway: string | undefined,
 ): Pick<Tracing, "attributes" | "integers" | "routeAttributes"> {
   const own = {
-    // Replaces Envoy's own attribute, which has the query.
+    // This replaces Envoy's own attribute, which would include the query.
     "http.url": `${origin}%PATH(NQ:ORIG_OR_PATH):256%`,
     "gatewright.route": "%ROUTE_NAME%",
     ...(gateway !== undefined && { "gatewright.gateway": gateway }),

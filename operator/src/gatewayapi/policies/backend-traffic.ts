@@ -14,7 +14,7 @@ import { createPrecedence, missingTargets, type PolicyTargets, serviceOf, stated
 
 export type BackendTrafficView = {
   readonly accepted: DesiredCondition;
-  /** The names of its backends. */
+  /** The names of the backends that the policy targets. */
   readonly services: readonly string[];
 };
 

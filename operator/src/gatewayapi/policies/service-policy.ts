@@ -13,7 +13,7 @@ import { describeBackend } from "../backend-objects.ts";
 export type ServicePolicyView = {
   /** Independent of any Gateway. */
   readonly accepted: DesiredCondition;
-  /** The names of its backends. */
+  /** The names of the backends that the policy targets. */
   readonly services: readonly string[];
   /** Whether the policy's `unverifiedTLS` applies to some target. */
   readonly isUnverified: boolean;
@@ -28,7 +28,7 @@ export type ServicePolicies = {
   readonly policyAt: (service: string, portName: string) => string | undefined;
 };
 
-/** The schema rejects all wrong values, so only targets can be a problem here. */
+/** Translates ServicePolicies. The schema rejects all wrong values, so only their targets can be a problem here. */
 export function createServicePolicies(
   graph: Graph,
   store: Store,

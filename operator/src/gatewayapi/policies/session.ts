@@ -22,7 +22,7 @@ export function parseSession(sessionPersistence: Stated, owner: string, at: stri
   return reject(".type", `${JSON.stringify(type)} is not supported`);
 }
 
-/** The fields of a cluster whose CRDs are older than v1.7. */
+/** The names that these fields have in Gateway API CRDs before v1.7. */
 type Former = { readonly sessionName?: string; readonly cookieConfig?: Stated["cookie"] };
 
 function withCurrentNames({ sessionName: name, cookieConfig, ...stated }: Stated & Former): Stated {

@@ -10,7 +10,7 @@ export type RefusedAuth = {
   readonly kind: "refused";
   readonly field: string;
   readonly message: string;
-  /** The value may come from a newer API version. */
+  /** Set if the value is unknown to us, and so may come from a newer API version. */
   readonly isUnknown?: true;
 };
 

@@ -43,7 +43,7 @@ export type Filters = {
   readonly extensions: readonly RouteExtension[];
   /** What the Gateway's class must allow. */
   readonly needs: readonly RuleNeed[];
-  /** A filter cannot be resolved, and must not be left out: the requests are answered 500. */
+  /** Whether the rule answers 500, because a filter that must not be left out cannot be resolved. */
   readonly blocked: boolean;
 };
 

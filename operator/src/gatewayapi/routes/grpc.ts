@@ -11,7 +11,7 @@ import { embedRegex, regexProblem } from "../../core/lib/index.ts";
 import type { MatchRank } from "../views.ts";
 import type { RuleReport } from "./report.ts";
 
-/** A match of either kind of route: gRPC's methods are paths of HTTP, and all else is the same. */
+/** A match of an HTTPRoute or a GRPCRoute. gRPC's methods are paths of HTTP, and all else is the same. */
 export type RequestMatch = HTTPRouteMatch & { readonly grpcMethod?: GRPCMethodMatch };
 
 /** Converts the rules of a GRPCRoute to those of an HTTPRoute. `translateGrpcMethod` translates their method matches. */

@@ -44,7 +44,7 @@ export const rankOf = ({ path, method, headers, queryParams }: RouteMatch): Omit
   queryParamCount: queryParams.length,
 });
 
-/** Whether Envoy might reject it for a reason that we cannot check. */
+/** Whether a match has a regular expression, which Envoy might reject for a reason that we cannot check. */
 export const hasRegex = ({ path, headers, queryParams }: RouteMatch): boolean =>
   path.kind === "regex" || [...headers, ...queryParams].some(({ kind }) => kind === "regex");
 
@@ -91,7 +91,10 @@ function pathProblem(value: string): string | undefined {
   return undefined;
 }
 
-/** The API specifies that the first of equivalent names wins and the others are ignored. */
+/**
+ * Translates the header matches of a rule. The API specifies that the first of equivalent names wins and the others are
+ * ignored.
+ */
 function translateHeaders(
   matches: readonly HTTPHeaderMatch[],
   field: string,

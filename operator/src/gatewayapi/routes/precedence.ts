@@ -43,7 +43,7 @@ export function comparePrecedence(left: Standing, right: Standing): number {
   return 0;
 }
 
-/** The first criterion in which the two differ. */
+/** The first criterion of precedence in which two routes differ. */
 export const decidingCriterion = (left: Standing, right: Standing): (typeof criteria)[number][0] =>
   criteria.find(([, compare]) => compare(left, right) !== 0)?.[0] ?? "place";
 
@@ -72,7 +72,7 @@ const onlyForCalls = (route: Route): Route => ({
   match: { ...route.match, headers: [...route.match.headers, isCall] },
 });
 
-/** Whether it matches every request. */
+/** Whether a route matches every request. */
 export const takesAll = ({ route: { match } }: Contender): boolean =>
   match.path.kind === "prefix" &&
   match.path.value === "/" &&

@@ -46,8 +46,8 @@ export type ListenerFacts = {
   readonly port: number;
   readonly scheme: Scheme;
   /**
-   * Whether clients are pods, whose `x-forwarded-proto` may describe a request to a proxy in front of them. The
-   * redirect is for the pod, which used `scheme`.
+   * Set if clients are pods. Their `x-forwarded-proto` may describe a request to a proxy in front of them, but the
+   * redirect is for the pod, which has used `scheme`.
    */
   readonly hasForwardingClients?: boolean;
 };

@@ -70,9 +70,9 @@ export type References = {
     transport?: BackendTransport,
   ) => FoundBackend | Unresolved;
   readonly filter: (ref: LocalObjectReference) => FoundFilter | Unresolved;
-  /** An HTTPFilter that targets the referrer, by its key. */
+  /** Resolves an HTTPFilter that targets the referring object, by the filter's key. */
   readonly attached: (key: string) => FoundFilter | Unresolved;
-  /** A cluster that `backend` gave before, or a variant of it. */
+  /** Looks up a cluster that `backend` has returned before, or a variant of it. */
   readonly cluster: (name: string) => Cluster | undefined;
 };
 

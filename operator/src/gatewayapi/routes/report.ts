@@ -6,7 +6,10 @@ import { asProblems } from "../unread.ts";
 export type RuleProblems = {
   /** The rule is invalid: its requests get a 500. */
   readonly invalid: readonly Problem[];
-  /** A reference cannot be resolved. Its place decides whether the whole rule fails or a part of its requests. */
+  /**
+   * The references that cannot be resolved. The place of each decides whether the whole rule fails, or only a part of
+   * its requests.
+   */
   readonly unresolved: readonly Problem[];
   /** Settings that have no effect. The rule is still served. */
   readonly remarks: readonly Remark[];

@@ -37,7 +37,10 @@ function accepted(rules: readonly TranslatedRule[]): RulesView["accepted"] {
   return { kind: "partial", reason, message: `${which}, ${instead}: ${describeProblems(problems)}` };
 }
 
-/** The consequence for requests. An invalid match takes none: they go on to the remaining rules. */
+/**
+ * Says what becomes of the requests of dropped rules. A rule with an invalid match takes none: they go on to the
+ * remaining rules.
+ */
 function insteadOf(dropped: readonly TranslatedRule[]): string {
   const [answer] = dropped.flatMap(({ routes }) => routes.map(({ route }) => route.action));
   if (answer?.kind !== "respond") return "so that other rules get its requests";

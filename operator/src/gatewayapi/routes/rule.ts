@@ -26,7 +26,7 @@ export type TranslatedRule = RuleProblems &
   Pick<RuleView, "routes" | "needs"> & {
     /** One of its matches is invalid for Envoy, and matches no request. */
     readonly hasLostMatch: boolean;
-    /** A cluster of its own that its routes may name. */
+    /** The rule's own weighted cluster, which its routes may name. */
     readonly weighted?: WeightedCluster;
   };
 

@@ -37,7 +37,8 @@ export function shareSessions(
     .update(JSON.stringify([rule, backends.map(({ cluster }) => cluster)]))
     .digest("hex");
   const ownName = weightedClusterName(namespace, name, share.slice(0, 16), tlsUseOf(model.name));
-  // The health check of one Service could fail all endpoints of another.
+  // The shared cluster gets a traffic policy only if all backends agree on it, because the health check of one Service
+  // could fail all endpoints of another.
   const { traffic, keepaliveMs, ...plain } = model;
   const agree = clusters.every((other) => deepEqual(other.traffic, traffic) && other.keepaliveMs === keepaliveMs);
   if (!agree)

@@ -80,7 +80,7 @@ export function createVirtualHosts(
     return view.rules.flatMap((stated) => {
       const rule = withParentFilters(stated, owners, httpKind);
       const place = { statedHost, createdAt, key };
-      // An edit of the class must not recompute all hosts.
+      // The class is read only if the rule needs it, so that an edit of the class does not recompute all hosts.
       if (!dependsOnClass(rule)) return rule.routes.map((ranked) => ({ ...ranked, ...place }));
       const filters = classFilters.get(gatewayOf(parseRouteTableKey(routeTable).proxy));
       const served = (route: Route) => routeWhere(filters, rule, route, httpKind);
@@ -156,7 +156,7 @@ function mostSpecific({ parents }: AttachmentView, routeTable: string, host: str
   return found ?? host;
 }
 
-/** The request arrived on a connection that another listener of the port should have handled. */
+/** The route that answers 421 to a request that came on a connection for another listener of the port. */
 export function misdirected(proxy: ConfigurationKey): Route {
   return {
     name: `${proxy}/misdirected`,

@@ -33,7 +33,7 @@ export type Ancestors = {
   readonly connecting: (services: readonly string[]) => readonly string[];
   /** The `connecting` Gateways, and those that pass TLS through to the Services. */
   readonly reaching: (services: readonly string[]) => readonly string[];
-  /** The Gateways that send requests there. */
+  /** The Gateways that send requests to any of these Services. */
   readonly requesting: (services: readonly string[]) => readonly string[];
   /** The Gateways whose routes to one of these ports are served. */
   readonly sending: (service: string, ports: readonly number[]) => readonly string[];

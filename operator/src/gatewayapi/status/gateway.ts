@@ -25,7 +25,7 @@ export type GatewaySurroundings = ListenerSurroundings & {
   readonly hasRoutability: boolean;
 };
 
-/** The API's limit. */
+/** The API's limit for `status.addresses`. */
 const maxAddresses = 16;
 
 export function gatewayStatus(

@@ -239,7 +239,7 @@ const notAllowed = (key: string, filter: string): Problem => ({
     : { field: "spec.filter", message: notAllowedWords(filter) }),
 });
 
-/** The consequence for requests to the targets. */
+/** Says what becomes of the requests to the targets of an HTTPFilter that cannot be used. */
 function consequence(filter: HTTPFilter): string {
   const parents = parentTargetsOf(filter).map(({ parent, listener }) =>
     listener === undefined ? parent : `listener ${listener} of ${parent}`,

@@ -11,7 +11,7 @@ import type { Inputs } from "../inputs.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 import type { DesiredCondition, FilterView } from "../views.ts";
 
-/** Whether the last fetch of each provider succeeded. None if nothing is fetched. */
+/** The condition that says whether the last fetch of each provider succeeded. Empty if nothing is fetched. */
 export function keysConditions(view: FilterView, states: Inputs["providers"]): readonly DesiredCondition[] {
   const uses = providersOf(view);
   if (states === undefined || uses.length === 0) return [];

@@ -27,7 +27,7 @@ export type ListenerSurroundings = {
   readonly http3: (listener: ListenerView) => Http3View | undefined;
 };
 
-/** The API's limit. */
+/** The API's limit for `status.listeners`. */
 const maxListeners = 64;
 
 type ListenerReport = {
@@ -65,7 +65,7 @@ export function reportListeners(
   };
 }
 
-/** The API requires omitting this condition when it is false. */
+/** The condition `OverlappingTLSConfig`, which the API requires to be omitted when it is false. */
 const overlapping = (names: readonly string[]): readonly DesiredCondition[] =>
   names.length === 0
     ? []
@@ -75,7 +75,7 @@ const overlapping = (names: readonly string[]): readonly DesiredCondition[] =>
         ]),
       ];
 
-/** The listener serves HTTP/1.1 and HTTP/2 whatever this says. */
+/** The condition `HTTP3`. The listener serves HTTP/1.1 and HTTP/2 whatever it says. */
 function http3Condition(view: Http3View | undefined): readonly DesiredCondition[] {
   if (view === undefined) return [];
   if (view.kind === "served") return [isTrue("HTTP3", ListenerReasonProgrammed, `announced as ${view.authority}`)];

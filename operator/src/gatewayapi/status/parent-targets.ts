@@ -16,7 +16,7 @@ export type Reach =
       readonly gateway: string;
       /** Why this Gateway cannot use the filter. */
       readonly problem: Problem | undefined;
-      /** Names the listeners whose traffic does not pass it. */
+      /** A problem that names the listeners whose traffic does not pass the filter. */
       readonly gap: Problem | undefined;
     };
 

@@ -15,7 +15,7 @@ import type { AttachmentView, DesiredCondition, ParentView, RulesView } from "..
 /** The conditions of a route for one of its parents. */
 export type ParentConditions = ParentView & { readonly conditions: readonly DesiredCondition[] };
 
-/** The API's limit. */
+/** The API's limit for `status.parents`. */
 const maxParents = 32;
 
 /** Combines a route's results from listeners and from rules. */

@@ -34,7 +34,7 @@ const suspectKinds = [
   "TrafficExtension",
 ];
 
-/** The limit for each configuration, because every rejection needs a search. */
+/** The most rejections that are reported for one configuration, because each needs a search for its cause. */
 const maxRejections = 10;
 
 /** Gives Envoy the configuration of each Gateway and of the mesh, and finds the objects that make it reject one. */

@@ -129,7 +129,7 @@ function parentOf(kindAndKey: string, listeners: readonly Listener[], className:
   }
   const spec = {
     gatewayClassName: className,
-    // A Gateway needs a listener. A usual port would conflict with those of ListenerSets.
+    // A Gateway needs a listener. Its port is unusual, so that it does not conflict with those of ListenerSets.
     listeners: listeners.length > 0 ? [...listeners] : [listenerFor("http", "HTTP", 19_999)],
     allowedListeners: { namespaces: { from: "All" } },
   } as const;

@@ -27,7 +27,7 @@ export function tellDeadEnds(translated: Translated, assumed: ReadonlySet<string
   }
 }
 
-/** A client must encode these in the value of a query parameter. */
+/** Matches the characters that a client must encode in the value of a query parameter. */
 const unsendable = /[^!-~]+|[&#]/gu;
 
 const unsendableQueries = ({ route, rank }: RankedRoute): readonly DeadEnd[] =>

@@ -28,7 +28,9 @@ export function replacementHint({ apiVersion, kind, metadata, spec }: Fields): s
   return `replace it with\n${dump(extension, { lineWidth: -1, skipInvalid: true }).trimEnd()}`;
 }
 
-/** The TrafficExtension with a valid hash. Examples abbreviate theirs, which would hide all their other problems. */
+/**
+ * Gives a TrafficExtension a hash of valid form. Examples abbreviate theirs, which would hide all their other problems.
+ */
 export function withAnyHash(extension: Fields): Fields {
   const complete = (code: unknown) => (isFields(code) && "sha256" in code ? { ...code, sha256: "0".repeat(64) } : code);
   const spec = Object.entries(fieldsOf(extension["spec"])).map(([name, value]) => [name, complete(value)]);

@@ -11,7 +11,10 @@ type Contender = {
   readonly key: string;
   readonly field: string;
   readonly match: Match;
-  /** An equal match of an HTTPRoute gets the requests that are not gRPC calls. */
+  /**
+   * Set for a GRPCRoute's match of all methods. An equal match of an HTTPRoute still gets the requests that are not
+   * gRPC calls.
+   */
   readonly takesAnyCall: boolean;
 };
 

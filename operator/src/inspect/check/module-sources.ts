@@ -72,7 +72,7 @@ function concernOf({ url = "", sha256 }: Source, policies: readonly Fetch[]): st
   if (server === null || allowsPlainHttp(server, insecureHosts)) return undefined;
   const advice = `add ${host} to spec.modules.fetch.insecureHosts of the MeshConfig`;
   if (scheme === "http" && !sha256) return `plain HTTP without sha256 is rejected: set sha256, or ${advice}`;
-  // A first part without dot or port is a user of Docker Hub.
+  // In an image's name, a first part without dot or port is a user of Docker Hub, and no registry.
   const isRegistry = scheme === "oci" && /[.:]/.test(host) && url.replace("://", "").includes("/");
   if (!isRegistry || !likelyPlain.test(host) || policies.some(({ caCertificates }) => caCertificates)) return undefined;
   return `if this registry has no TLS, the pull fails: ${advice}`;

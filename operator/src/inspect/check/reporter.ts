@@ -14,7 +14,7 @@ export type Told = {
   readonly message: string;
   readonly severity?: "error" | "warning";
   readonly hint?: string;
-  /** The other object that it is about. */
+  /** The other object that the finding is about. */
   readonly subject?: Subject;
 };
 
@@ -34,7 +34,7 @@ export type ReporterOptions = {
   };
   /** Reports references to objects outside the files as missing. */
   readonly isComplete: boolean;
-  /** A MeshConfig that may be in the cluster may allow more filters. */
+  /** Set if the cluster may have a MeshConfig that allows more filters than the files show. */
   readonly mayAllowMore: boolean;
 };
 

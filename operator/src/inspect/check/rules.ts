@@ -47,7 +47,10 @@ const descriptions: ReadonlyMap<string, string> = new Map(Object.entries(rules))
 export const describeRule = (id: RuleId): string =>
   descriptions.get(id) ?? `The reason in the condition of the object's status: ${id}.`;
 
-/** The Gateway API writes reasons of conditions in CamelCase. */
+/**
+ * The rule of a finding for a condition's reason. A text that is not in CamelCase, as the Gateway API writes reasons,
+ * gets `no-effect`.
+ */
 export const ruleOfReason = (reason: string): RuleId => (isReason(reason) ? reason : "no-effect");
 
 const isReason = (text: string): text is Capitalize<string> => /^[A-Z]/.test(text);

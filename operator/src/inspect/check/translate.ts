@@ -23,7 +23,7 @@ export type TranslateOptions = {
   readonly nowMs: number;
   /** Kinds that the cluster does not have. */
   readonly absent: readonly StoredKind[];
-  /** A bug in Gatewright; other objects are still translated. */
+  /** Called for a bug in Gatewright. Other objects are still translated. */
   readonly onError: (table: string, key: string, error: unknown) => void;
 };
 

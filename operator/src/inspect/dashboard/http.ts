@@ -13,7 +13,10 @@ export class HttpError extends Error {
   }
 }
 
-/** A question travels in the URL, and may be a long curl command. */
+/**
+ * The limit for a request's headers. It is high, because a question for `explain` travels in the URL, and may be a long
+ * curl command.
+ */
 export const maxHeaderSize = 256 * 1024;
 
 const securityHeaders = new Map(
@@ -41,7 +44,8 @@ const securityHeaders = new Map(
 export function checkedListener(hostnames: readonly string[], logger: Logger, handle: Handler): RequestListener {
   async function serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { host = "", upgrade, origin, "sec-fetch-site": site = "none", "sec-fetch-dest": dest } = request.headers;
-    // A foreign name that resolves to this address is DNS rebinding. Any port will do, as behind `ssh -L`.
+    // Other host names are refused, because one that resolves to this address means DNS rebinding. Any port will do, as
+    // behind `ssh -L`.
     if (!hostnames.includes(host.replace(/:\d+$/, ""))) throw new HttpError(421, "unknown host");
     if ((request.method !== "GET" && request.method !== "HEAD") || upgrade !== undefined) {
       response.setHeader("allow", "GET, HEAD");
@@ -50,7 +54,8 @@ export function checkedListener(hostnames: readonly string[], logger: Logger, ha
     const url = request.url?.startsWith("/") ? URL.parse(`http://${host}${request.url}`) : undefined;
     if (!url) throw new HttpError(400, "malformed URL");
     const isOwn = ["none", "same-origin"].includes(site) && (origin === undefined || URL.parse(origin)?.host === host);
-    // The link may be clicked in a terminal that runs in a browser. The page itself has no data.
+    // Another origin may open the page itself, which has no data: the link may be clicked in a terminal that runs in a
+    // browser.
     if (!isOwn && !(dest === "document" && url.pathname === "/")) throw new HttpError(403, "foreign origin");
     await handle(request, response, url);
   }

@@ -95,7 +95,7 @@ export type BackendItem = {
   readonly type: "backend";
   readonly id: string;
   readonly object: ObjectName;
-  /** How many are ready; undefined if Envoy resolves a DNS name. */
+  /** How many of the backend's endpoints are ready. Undefined if Envoy resolves a DNS name. */
   readonly endpoints?: number;
   /** Set if connections to it failed when Envoy last used it. */
   readonly failing?: "all" | "some";
@@ -120,7 +120,7 @@ export type EnvoyItem = {
   readonly object: ObjectName;
   /** Empty if the Gateway has no connected Envoy. */
   readonly name: string;
-  /** The replica of the operator that it is connected to. */
+  /** The replica of the operator that the Envoy is connected to. */
   readonly replica: string;
   readonly state: "current" | "behind" | "rejected" | "disconnected";
   readonly rejected: readonly Rejection[];
@@ -137,7 +137,7 @@ export type Rejection = {
 export type CertificateItem = {
   readonly type: "certificate";
   readonly id: string;
-  /** The Gateway or ListenerSet that uses it. */
+  /** The Gateway or ListenerSet that uses the certificate. */
   readonly object: ObjectName;
   /** `namespace/name`; empty if the viewer may not see it. */
   readonly secret: string;
@@ -148,7 +148,10 @@ export type CertificateItem = {
   readonly listeners: readonly string[];
 };
 
-/** A gRPC call that fails counts as an error of the client or the server, by its status. */
+/**
+ * The numbers of requests and errors. A gRPC call that fails counts as an error of the client or the server, by its
+ * status.
+ */
 export type Counts = {
   readonly requests: number;
   readonly clientErrors: number;
@@ -157,7 +160,7 @@ export type Counts = {
   readonly durations?: readonly number[];
 };
 
-/** The counts are since the Envoys started. */
+/** The counts since the Envoys started, with the current rate. */
 export type Traffic = Counts & {
   /** Requests a second, averaged over the last ten seconds. */
   readonly perSecond: number;
@@ -204,7 +207,10 @@ export type RequestItem = {
   readonly refusedBy?: readonly FilterUse[];
 };
 
-/** A viewer gets an item if they may list objects of the kind and namespace of its `object`. */
+/**
+ * Something that the dashboard shows. A viewer gets an item if they may list objects of the kind and namespace of its
+ * `object`.
+ */
 export type Item =
   | GatewayItem
   | ListenerItem

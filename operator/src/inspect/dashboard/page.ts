@@ -8,7 +8,7 @@ export const pageFiles = [
   { path: "/style.css", name: "style.css", type: "text/css" },
 ] as const;
 
-/** Where a built package has the files. */
+/** The folder with the page's files in a built package. */
 const pageFolder = new URL("page/", import.meta.url);
 
 /** Bundles `operator/page`, and returns the files by name. Needs the development dependencies. */

@@ -40,7 +40,7 @@ export type Served = {
   readonly gateways: readonly Gateway[];
 };
 
-/** What several checks need is read once. */
+/** What the checks know of the cluster. Facts that several of them need are read only once. */
 export type ClusterFacts = DoctorOptions & {
   readonly reader: Reader;
   /** Undefined before the installation. */
@@ -52,7 +52,7 @@ export type ClusterFacts = DoctorOptions & {
   readonly installedMesh: () => Promise<Mesh | undefined>;
 };
 
-/** A check that does not apply has no results. */
+/** One check of `doctor`. It returns no results if it does not apply. */
 export type Check = (cluster: ClusterFacts) => Promise<readonly Result[]>;
 
 export const crdKind = { group: "apiextensions.k8s.io", version: "v1", plural: "customresourcedefinitions" };

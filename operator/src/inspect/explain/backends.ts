@@ -79,7 +79,8 @@ function describeEndpoints(context: Context, sent: Sent, name: string): Destinat
   const ref = refOf(cluster.origin);
   const slices = { ...ref, kind: selectsPods(ref) ? "Pod" : "EndpointSlice" };
   const isShown = isVisible(context, ref) && !title.includes("another namespace");
-  // The name ends with that of the Gateway's client certificate, if it has one.
+  // The cluster's name ends with that of the Gateway's client certificate, which a user with limited rights must not
+  // see.
   const data = isShown ? { cluster: context.mayRead ? withoutCertificate(name) : name, ...sourceOf(context, ref) } : {};
   if (cluster.endpoints.kind === "eds" && (isUnread(context, slices) || isUnread(context, ref)))
     return { text: `${title}, assumed to have ready endpoints`, isEmpty: false, data };

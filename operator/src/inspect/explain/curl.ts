@@ -157,7 +157,8 @@ function splitWords(line: string): string[] | undefined {
   let length = 0;
   for (const [whole, space, ansi, single, double, escaped, plain] of text.matchAll(piece)) {
     length += whole.length;
-    // A text field turns the line break after a backslash into a space.
+    // A backslash before a space at the start of a word is a line continuation: a text field turns its line break into
+    // a space.
     if (space !== undefined || plain === "|" || (escaped === " " && word === undefined)) {
       if (word !== undefined) words.push(word);
       if (plain === "|") return words;

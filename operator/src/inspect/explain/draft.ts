@@ -14,7 +14,7 @@ export type Draft = Mutable<Omit<RequestExplanation, "steps" | "backends" | "bra
   readonly notes: string[];
 };
 
-/** How far a request has come, with nothing hidden: what other routes are compared with. */
+/** How far a request has come, including what the user may not read. Other routes are compared with this. */
 export type Position = {
   readonly entry: Entry | undefined;
   /** The host, from the Host header, or the SNI of a connection. */
@@ -26,7 +26,7 @@ export type Position = {
   /** The request as routes see it. */
   request?: Request;
   winner?: Route | undefined;
-  /** A route of a user takes it. */
+  /** Whether a user's route takes the request. */
   isRouted?: boolean;
 };
 

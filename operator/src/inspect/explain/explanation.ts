@@ -59,7 +59,7 @@ export type RequestExplanation = Common & {
   readonly branches: readonly Branch[];
   /** Routes that do not get the request, the closest first. */
   readonly lost: readonly Lost[];
-  /** How many more of them there are. */
+  /** How many more losing routes there are than `lost` lists. */
   readonly moreLost: number;
 };
 
@@ -118,7 +118,7 @@ export type Criterion =
 
 export type ObjectExplanation = Common & {
   readonly kind: "object";
-  /** Whether it affects any traffic. */
+  /** Whether the object affects any traffic. */
   readonly inEffect: boolean;
   /** For Gateways, ListenerSets and routes: what they serve, in the order in which Envoy tries it. */
   readonly served: readonly Served[];

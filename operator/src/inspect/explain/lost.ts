@@ -146,7 +146,9 @@ function standingOfRoute(context: Context, position: Position, { origin, name }:
   return standing && ranked && { ...standing, rank: ranked.rank };
 }
 
-/** The TCPRoute, TLSRoute or UDPRoute behind a filter chain, whose name Envoy is not sent. */
+/**
+ * The TCPRoute, TLSRoute or UDPRoute behind a filter chain. It is found again here, because Envoy is not sent its name.
+ */
 export const connectionWinner = (context: Context, position: Position): Candidate | undefined =>
   routesOf(context, ["TLSRoute", "TCPRoute", "UDPRoute"])
     .flatMap((ref) => {

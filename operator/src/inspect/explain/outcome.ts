@@ -40,7 +40,9 @@ const essenceOf = ({ certainty, route, path, response, backends, steps }: Reques
 export const isSameOutcome = (left: RequestExplanation, right: RequestExplanation): boolean =>
   deepEqual(essenceOf(left), essenceOf(right));
 
-/** Whether what Envoy did is one of the explained outcomes. `isGrpc`: Envoy's own responses are logged as 200. */
+/**
+ * Whether what Envoy has logged is one of the explained outcomes. With `isGrpc`, Envoy logs its own responses as 200.
+ */
 export function agreesWithLog(
   { route, response, backends, branches }: RequestExplanation,
   logged: Logged,

@@ -232,7 +232,7 @@ function handle(at: Attempt, entry: Entry, accepted: Accepted): void {
   );
 }
 
-/** Returns the listener, or else the Gateway or Service. */
+/** Adds to the explanation where the request enters. Returns the listener, or else the Gateway or Service. */
 function tellEntry(at: Attempt, entry: Entry, accepted: Accepted | undefined): Ref {
   const {
     context,

@@ -11,7 +11,7 @@ export type Reference = { readonly from: Ref; readonly to: Ref; readonly fields:
 export const objectAt = ({ objects }: Store, { kind, key }: Ref): unknown =>
   isStoredKind(kind) ? objects[kind].get(key) : undefined;
 
-/** The kinds of references that name none, by the name of their field. */
+/** The default kind of a reference, by the name of its field. */
 const defaultKinds: readonly (readonly [RegExp, string])[] = [
   [/^parentRefs?$/, "Gateway"],
   [/^((backend|target)Refs?|rateLimitService|failover|endpointPickerRef)$/, "Service"],

@@ -56,7 +56,7 @@ export type Problem = {
   readonly message: string;
   /** The referenced object, if the problem concerns one. */
   readonly subject?: Subject;
-  /** The object still works. */
+  /** Set if the object still works. */
   readonly isWarning?: boolean;
 };
 

@@ -81,7 +81,7 @@ function secretFor(uses: readonly Reference[]): Fields {
   return { type: "kubernetes.io/tls", stringData: { ...entries, ...tls } };
 }
 
-/** The entries that HTTPFilters read. The name of the field says what they contain. */
+/** The entries of a stand-in that HTTPFilters read. The name of the referring field says what each must contain. */
 const entriesFor = (uses: readonly Reference[]): Fields =>
   Object.fromEntries(
     uses

@@ -53,7 +53,7 @@ const isOwnEntry = (name: string): boolean => /^([a-f0-9]{64}\.(so|wasm|mmdb|jso
 type KnownModule = Omit<CachedModule, "path"> & { readonly file: string };
 
 export function createModuleCache(folder: string): ModuleCache {
-  /** What files looked like when they were hashed last, by hash. */
+  /** The path and state of each file when it was last hashed, by its hash. */
   const marks = new Map<string, { readonly path: string; readonly mark: string }>();
   const recordPath = (key: string): string => join(folder, `${key}.json`);
 

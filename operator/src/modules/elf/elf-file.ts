@@ -1,7 +1,7 @@
 import type { FileHandle } from "node:fs/promises";
 import { ModuleFault } from "../fault.ts";
 
-/** What is known of a shared library without loading it: its constructors would run. */
+/** What can be known of a shared library without loading it, which would run its constructors. */
 export type SharedLibrary = {
   /** The OCI architecture name, or `unknown processor N`. */
   readonly architecture: string;

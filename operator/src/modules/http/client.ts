@@ -17,7 +17,7 @@ import { type HttpRequest, type HttpResponse, sendRequest, type ServerTls, type 
 export type Via = { readonly origin: string; readonly tls?: ServerTls };
 
 export type HttpClientOptions = {
-  /** What it fetches, for messages. Default: "modules". */
+  /** What the client fetches, for messages. Default: "modules". */
   readonly content?: string;
   readonly via?: Via;
   readonly addresses?: AddressRules;
@@ -42,7 +42,10 @@ export type Get = {
   readonly authorization?: Sensitive | undefined;
   /** The credentials for other origins, to which redirects may lead. */
   readonly authorizations?: ReadonlyMap<string, Sensitive>;
-  /** The caller verifies the content by its hash. If the URL's server needs no TLS, neither do those that it redirects to. */
+  /**
+   * Set if the caller verifies the content by its hash. Then, if the URL's server may use plain HTTP, so may those that
+   * it redirects to.
+   */
   readonly isPinned?: boolean;
   /** If set, a redirect is returned as the response instead of being followed. */
   readonly keepsRedirect?: boolean;

@@ -10,7 +10,7 @@ export async function expectOk(response: HttpResponse, what: string, expected = 
   if (status === 401 || status === 403)
     throw new ModuleFault("Unauthorized", `${what}: the server does not allow it (HTTP ${status})${detail}`);
   if (status === 404) throw new ModuleFault("NotFound", `${what}: the server does not have it${detail}`);
-  // The excluded ones are permanent.
+  // The statuses 501, 505 and 511 are permanent, unlike other server errors.
   const isPassing = status === 408 || status === 429 || (status >= 500 && ![501, 505, 511].includes(status));
   throw new ModuleFault("FetchFailed", `${what}: the server answers HTTP ${status}${detail}`, {
     isPassing,

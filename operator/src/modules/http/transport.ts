@@ -30,7 +30,7 @@ export type HttpRequest = {
 export type HttpResponse = {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
-  /** The caller must read or destroy it. */
+  /** The response's body. The caller must read or destroy it. */
   readonly body: Readable;
   /** Where redirects have led. Undefined: there were none. */
   readonly url?: URL;

@@ -39,7 +39,7 @@ function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    // The parser's error would quote the credentials.
+    // The parser's error is not passed on, because it would quote the credentials.
     throw unreadable("it is no JSON");
   }
 }

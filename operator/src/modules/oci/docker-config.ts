@@ -46,7 +46,7 @@ function askHelper(program: string, server: string, env: NodeJS.ProcessEnv): Pro
       const why = error.code === "ENOENT" ? "it is not in PATH" : (stderr.trim() || stdout.trim()).slice(0, 300);
       reject(new ModuleFault("Unauthorized", `${fileOf(env)} names the helper ${program}, which fails: ${why}`));
     });
-    // A helper may exit before it reads.
+    // The write may fail, because a helper may exit before it reads.
     helper.stdin?.on("error", () => undefined).end(server);
   });
 }

@@ -43,7 +43,7 @@ export function parseJson(bytes: Buffer, name: string): Fields {
     const value: unknown = JSON.parse(bytes.toString("utf8"));
     if (isFields(value)) return value;
   } catch {
-    // The parser's error would quote the response.
+    // The parser's error is dropped, because it would quote the response.
   }
   throw new ModuleFault("InvalidModule", `${name} is no image: the registry sends something else than a manifest`);
 }

@@ -51,7 +51,7 @@ export async function pushImage(target: string, image: LocalImage, options: Push
     authorities,
     insecureHosts: isInsecure ? [reference.registry] : [],
     plainHttpAdvice: "add --insecure",
-    // A registry hashes and moves a layer before it answers.
+    // The timeout is long, because a registry hashes and moves a layer before it answers.
     stallMs: 300_000,
   });
   const retrying = { clock: commandClock, signal: new AbortController().signal };

@@ -14,7 +14,10 @@ export type Candidate = {
 };
 
 export type Collector = Taker & {
-  /** A layer that is no archive is one file called `title`: the module, another file of an artifact, or padding. */
+  /**
+   * Takes the files of one layer. A layer that is no archive is one file called `title`: the module, another file of an
+   * artifact, or padding.
+   */
   readonly forLayer: (title: string) => Taker;
   readonly candidates: () => readonly Candidate[];
   /** `manifest.yaml` at the top, as modules of the *Built on Envoy* collection have it. */

@@ -21,7 +21,10 @@ export type Taker = {
   readonly take: (file: FoundFile) => Promise<void>;
 };
 
-/** An image's layer is a compressed archive; over HTTP people also serve compressed archives of archives. */
+/**
+ * How many layers of compression and archives are opened. An image's layer is a compressed archive; over HTTP people
+ * also serve compressed archives of archives.
+ */
 const maxDepth = 4;
 
 /** Unpacks a file by its content, ignoring name and media type: any nesting of gzip, zstd and tar, or a plain file. */
@@ -34,7 +37,10 @@ export async function unpack(file: string, taker: Taker, budget: Budget): Promis
   }
 }
 
-/** Counts unpacked bytes only; the download has its own limit. */
+/**
+ * Unpacks a stream and gives its files to `taker`. The budget counts only unpacked bytes; the download has its own
+ * limit.
+ */
 async function open(source: Readable, taker: Taker, budget: Budget, depth: number): Promise<void> {
   const { head, whole } = await peek(depth === 0 ? source : metered(source, budget));
   const decompress = decompressorFor(head);

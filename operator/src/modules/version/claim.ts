@@ -45,7 +45,7 @@ const envoysOfAbi: Readonly<Record<string, VersionClaim>> = {
 export const fromAbi = (version: string): VersionClaim | undefined =>
   envoysOfAbi[version.split(".").slice(0, 2).join(".")];
 
-/** The version to state for a module of this ABI: `builtFor` then ends where the ABI does. */
+/** The Envoy version to state for a module of this ABI, so that the range of `builtFor` ends where the ABI does. */
 export function envoyOfAbi(version: string): string | undefined {
   const claim = fromAbi(version);
   const newest = claim?.kind === "range" ? claim.newest : undefined;

@@ -73,7 +73,7 @@ export class Cursor {
     this.#copiedTo = this.#at;
   }
 
-  /** Throws unless everything has been read. */
+  /** Returns the copy with the replaced indices. Throws unless everything has been read. */
   copy(): Buffer {
     if (!this.isAtEnd) throw unreadable("a section is longer than its content");
     return this.#copiedTo === 0 ? this.#bytes : Buffer.concat([...this.#copied, this.#bytes.subarray(this.#copiedTo)]);

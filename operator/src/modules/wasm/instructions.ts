@@ -81,7 +81,7 @@ const instructions = byOpcode(
   [atomic, [0xfe]],
 );
 
-/** Returns the opcode. */
+/** Reads one instruction, and replaces the function indices in it. Returns its opcode. */
 export function redirectInstruction(cursor: Cursor, redirects: Redirects): number {
   const opcode = cursor.byte();
   const operands = instructions[opcode];

@@ -25,7 +25,7 @@ export type Reviewer = {
 const maxInlineBytes = 8 * 1024;
 /** The API server's timeout, which includes time in the queue. */
 const deadlineMs = 10_000;
-/** A thread takes some 50 MiB, and starts in less than a second. */
+/** How long an idle worker thread is kept. It takes some 50 MiB, and starts again in less than a second. */
 const idleMs = 60_000;
 
 type Job = {

@@ -24,7 +24,10 @@ export function createTrustedCredentials({ issued, clock, now }: TrustedCredenti
   const listeners = new Set<() => void>();
   let current = issued.material();
   let isTold = false;
-  /** The bundle last written for API servers, and the bundle that all of them have by now. */
+  /**
+   * `latest` is the CA bundle that was last written for API servers, and `settled` the one that all of them have by
+   * now.
+   */
   let latest: string | undefined;
   let settled: string | undefined;
   let cancel: (() => void) | undefined;

@@ -70,7 +70,8 @@ function validateHttpFilter(filter: HTTPFilter, { chainFilters, allowedFilters }
   const older = chainFilters.filter((other) => isOlder(other, filter));
   const { problems, warnings, config } = validateFilter(filter, checkExtension, older);
   const { typedConfig } = filter.spec;
-  // The author of a typed form has not chosen Envoy's fields.
+  // Only an opaque form gets warnings about deprecated fields: the author of a typed form has not chosen Envoy's
+  // fields.
   const deprecated = config === undefined || typedConfig === undefined ? [] : deprecatedFields(config, typedConfig);
   const message = "is deprecated in Envoy's API: a later version of Envoy may refuse it";
   const { filter: name } = filter.spec;

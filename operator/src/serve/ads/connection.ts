@@ -25,7 +25,7 @@ export type Connection = {
   /** Handles the waiting requests and sends what is due. */
   readonly serve: () => void;
   readonly send: (bytes: Buffer) => void;
-  /** Sends past the relay. */
+  /** Writes to the client directly, without passing the relay. */
   readonly write: (bytes: Buffer) => void;
   readonly end: Call["end"];
   /**

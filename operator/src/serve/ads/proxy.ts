@@ -27,8 +27,8 @@ export class Proxy {
   }
 
   /**
-   * Applies changes; the caller then runs the streams. Returns undefined if nothing changed, otherwise the answers for
-   * content that was rejected before: it is not sent again, so no client will report it.
+   * Applies changes; the caller then runs the streams. Returns undefined if nothing changed. Otherwise it returns the
+   * earlier answers for content that was rejected before: that content is not sent again, so no client will report it.
    */
   apply(changes: readonly ResourceChange[]): readonly Answer[] | undefined {
     const first = !this.snapshot.published;

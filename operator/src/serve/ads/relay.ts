@@ -11,7 +11,7 @@ export type Relay = {
 
 export type Relayed =
   | { readonly kind: "forward"; readonly framed: Buffer }
-  /** The client gets nothing, and the server gets this NACK in its name. */
+  /** The client gets nothing, and the server gets this NACK as if the client had sent it. */
   | { readonly kind: "reject"; readonly request: Buffer }
   /** The client gets nothing until it has reconnected. */
   | { readonly kind: "drop" };

@@ -43,8 +43,9 @@ type Traits = {
    */
   readonly wildcard: boolean;
   /**
-   * Whether Envoy 1.40 stops waiting for a resource when it is told that it does not exist. For other types it waits
-   * until it gets one, even one that it rejects: and while one listener waits, a starting Envoy serves none.
+   * Whether Envoy 1.40 stops waiting for a resource when it is told that the resource does not exist. For other types
+   * it waits until it gets one, even one that it rejects. That matters because a starting Envoy serves no listener
+   * while one of them waits.
    */
   readonly goneEndsWaiting: boolean;
 };

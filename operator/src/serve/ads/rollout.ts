@@ -135,7 +135,10 @@ export class Rollouts {
     for (const clusters of this.#graces.keys()) clusters.delete(cluster);
   }
 
-  /** The client subscribed to resources. New clusters need them to become warm, so the step waits for them, too. */
+  /**
+   * Call it when the client has subscribed to resources. New clusters need them to become warm, so the step waits for
+   * them too.
+   */
   asked(type: ResourceType): void {
     if (this.#current?.step === "make" && traits[type].step === "make") this.#current.awaited.delete(type);
   }

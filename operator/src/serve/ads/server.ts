@@ -111,7 +111,7 @@ export type AdsClient = {
 export type AdsServer = {
   /** Publishes changes of a proxy's resources. Each client gets them when its rollout allows. */
   readonly publish: (proxy: string, changes: readonly ResourceChange[]) => void;
-  /** Sets how the listeners of a published proxy differ for one of its clients; undefined: not at all. */
+  /** Sets how the listeners of a published proxy differ for one of its clients. With undefined, they do not differ. */
   readonly tailor: (proxy: string, nodeId: string, tailor: Tailor | undefined) => void;
   /** Sets the amendments for one client of a proxy: bytes that are appended to some of its resources. */
   readonly amend: (proxy: string, nodeId: string, amendments: readonly Amendment[]) => void;

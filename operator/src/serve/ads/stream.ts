@@ -144,7 +144,10 @@ export class Stream {
     });
   }
 
-  /** A state-of-the-world response cannot leave a listener or cluster out. */
+  /**
+   * Whether resources of this type can be held back. A state-of-the-world response cannot leave a listener or cluster
+   * out.
+   */
   #canWait(type: ResourceType): boolean {
     return formOf(this.#options.protocol, type) !== "whole";
   }
@@ -233,8 +236,8 @@ export class Stream {
   }
 
   /**
-   * What clients should have of a resource is about to change without a publication: it was rejected, or is to be tried
-   * again. The caller then calls `run`.
+   * Call it when the version that clients should have of a resource is about to change without a publication: because
+   * it was rejected, or is to be tried again. Then call `run`.
    */
   reconsider(type: ResourceType, name: string): void {
     this.#catchUp();

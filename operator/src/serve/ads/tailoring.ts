@@ -8,7 +8,7 @@ export type Tailor = (listener: Resource) => Resource;
 
 export const hasVariants = ({ variantAt }: Resource): boolean => variantAt !== undefined;
 
-/** The response for an Envoy at this location. */
+/** The response with the variants of its resources for an Envoy at this location. */
 export const locatedDraft = (draft: Draft, location: EnvoyLocation | undefined): Draft =>
   location === undefined || !draft.resources.some(hasVariants)
     ? draft
@@ -24,7 +24,7 @@ export const locatedDraft = (draft: Draft, location: EnvoyLocation | undefined):
 export class Tailoring {
   readonly #tailors = new Map<string, Tailor>();
 
-  /** Replaces the tailor of a node, whose streams these are. The caller then runs them. */
+  /** Replaces the tailor of a node. `streams` are that node's, and the caller must run them afterwards. */
   set(nodeId: string, tailor: Tailor | undefined, streams: readonly Stream[]): void {
     const before = this.#tailors.get(nodeId);
     if (tailor === undefined) this.#tailors.delete(nodeId);
@@ -34,7 +34,7 @@ export class Tailoring {
     for (const stream of streams) stream.resend("listener", differs);
   }
 
-  /** Applies whichever tailor the node has at the time, and then `last`. */
+  /** Returns a tailor that applies whichever tailor the node has at the time, and then `last`. */
   of(nodeId: string, last: Tailor = (listener) => listener): Tailor {
     return (listener) => last(this.#tailors.get(nodeId)?.(listener) ?? listener);
   }

@@ -22,7 +22,7 @@ export type Draft = {
 export type TypeSessionOptions = {
   readonly type: ResourceType;
   readonly form: Form;
-  /** What to do about a resource, given what the client has. */
+  /** Says what to do about a resource, given what the client has. */
   readonly desired: (name: string, have: Have) => Desired;
   /** All names that may be sent, for `whole` responses. */
   readonly names: () => Iterable<string>;
@@ -54,7 +54,7 @@ export class TypeSession {
   readonly #behind = new Map<string, Have>();
   #wildcard = false;
   #answerDue = false;
-  /** The last response left out resources that go alone. */
+  /** Whether the last response left out resources that must be sent alone. */
   #isPartial = false;
   #flight: Flight | undefined;
   #nonce = "";
@@ -122,7 +122,10 @@ export class TypeSession {
     this.#behind.set(name, have);
   }
 
-  /** What the client should have of a resource may have changed; `before` is what it should have had until now. */
+  /**
+   * Call it when the version that the client should have of a resource may have changed. `before` is what it should
+   * have had until now.
+   */
   touch(name: string, before: Resource | undefined): void {
     if (!this.wants(name)) return;
     if (this.#flight?.items.has(name)) {
@@ -182,8 +185,8 @@ export class TypeSession {
   }
 
   /**
-   * Sends the next response by `deliver`, which returns its nonce, if one is due and the last was answered. Returns the
-   * resources that are or may be new to the client; undefined if nothing was sent.
+   * Sends the next response if one is due and the last was answered. `deliver` sends it and returns its nonce. Returns
+   * the resources that are or may be new to the client, or undefined if nothing was sent.
    */
   send(deliver: (draft: Draft) => string): readonly Resource[] | undefined {
     if (this.#flight !== undefined || this.#isWaiting()) return undefined;
@@ -312,7 +315,10 @@ export class TypeSession {
     return this.#apart(this.#collect());
   }
 
-  /** A resource that was rejected before, or that goes alone, is sent last and alone. */
+  /**
+   * Chooses the items of the next response. A resource that was rejected before, or that must be sent alone, goes last
+   * and in a response of its own.
+   */
   #apart(items: Item[]): Item[] {
     const { isRejected } = this.#options;
     const others = items.filter(

@@ -20,7 +20,10 @@ export type Desired = Resource | "gone" | "leave";
 export class View {
   readonly #snapshot: Snapshot;
   readonly #rejections: Rejections;
-  /** What hidden changes show instead of the snapshot's content; undefined: whatever the client has. */
+  /**
+   * For each change that a rollout has yet to reveal, the content that is shown instead of the snapshot's. Undefined
+   * means whatever the client has.
+   */
   readonly #hidden = perType(() => new Map<string, Resource | undefined>());
 
   constructor(snapshot: Snapshot, rejections: Rejections) {

@@ -37,7 +37,7 @@ export class Warming {
     }
   }
 
-  /** The endpoints have arrived, or never will. */
+  /** Ends a cluster's wait for its endpoints: they have arrived, or never will. */
   done(name: string): void {
     this.#names.delete(name);
   }

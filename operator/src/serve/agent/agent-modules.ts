@@ -13,7 +13,7 @@ import {
 /** The modules that the operator has ordered. They outlive connections to it. */
 export type AgentModules = ModuleSupply & {
   readonly order: (orders: AgentOrders) => void;
-  /** A new Envoy has connected, which runs no module yet. */
+  /** Call it when a new Envoy has connected, which runs no module yet. */
   readonly reset: () => void;
   readonly onChange: (listener: () => void) => () => void;
 };
@@ -65,7 +65,7 @@ export function createAgentModules(store: RunningModuleStore, architecture = own
       if (resolution.kind === "ready") offered.set(id, resolution);
       return resolution;
     },
-    // The dynamic loader finds a loaded library by its path, even if the file was deleted.
+    // A deleted file is still offered, because the dynamic loader finds a library that it has loaded by its path.
     lost: (id) => {
       const file = offered.get(id);
       return file && !existsSync(file.path) ? file : undefined;

@@ -73,7 +73,7 @@ export async function startAgent(options: AgentOptions): Promise<Agent> {
   try {
     await removeStaleSocket(socket);
     await server.listen(`unix:${socket}`);
-    // A client that connects gets the Gateway's certificates.
+    // Only this user may connect, because a client gets the Gateway's certificates.
     await chmod(socket, 0o600);
     const endpoint = metricsPort === undefined ? undefined : await serveMetrics(metricsPort, metrics);
     logger.info({ socket }, "waiting for Envoy");

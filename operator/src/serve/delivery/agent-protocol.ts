@@ -6,10 +6,10 @@ import { readFailure } from "./trial-record.ts";
 
 export const ordersMethod = "/gatewright.modules.v1.Modules/StreamOrders";
 
-/** An agent adds it to Envoy's `node.client_features`: the operator then leaves modules to the agent. */
+/** The feature that an agent adds to Envoy's `node.client_features`. The operator then leaves modules to the agent. */
 export const agentFeature = "dev.gatewright.agent";
 
-/** An agent sends it first, and again whenever its failures change. */
+/** What an agent tells the operator: when it connects, and again whenever its failures change. */
 export type AgentReport = {
   readonly nodeId: string;
   readonly nodeCluster: string;
@@ -22,7 +22,7 @@ export type AgentOrders = ReadonlyMap<string, AgentOrder>;
 
 export type AgentOrder = WantedModule &
   Omit<Order, "id" | "wanted"> & {
-    /** The module was to come from the operator, which cannot get it. */
+    /** Set if the module was to come from the operator, which cannot get it. */
     readonly isUnavailable?: boolean;
     /** The operator's copy, for an agent that cannot reach the source. */
     readonly mirrored?: { readonly request: WantedModule["request"]; readonly architecture: string };
@@ -72,6 +72,9 @@ export function parseOrders(bytes: Buffer): AgentOrders | undefined {
   return orders;
 }
 
-/** The agent trusts the operator for the other fields, as Envoy trusts it for its whole configuration. */
+/**
+ * Checks only the fields that identify an order. The agent trusts the operator for the others, as Envoy trusts it for
+ * its whole configuration.
+ */
 const isOrder = (value: unknown): value is AgentOrder =>
   typeof fieldOf(fieldOf(value, "request"), "url") === "string" && isFields(fieldOf(value, "policy"));

@@ -79,7 +79,8 @@ function orderFor({ id, wanted }: Order, envoyVersion: string, store: RunningMod
   const request = { kind, use, requester, failOpen, url: "" };
   const state = store.state(buildKey(id, envoyVersion));
   const sha256 = usableOf(state)?.sha256;
-  // The operator has checked the version against annotations that the bare file lacks.
+  // The copy states the Envoy version, because the operator has checked it against annotations that the bare file
+  // lacks.
   const copy = sha256 && {
     ...request,
     url: formatReference({ order: id, sha256 }),

@@ -31,7 +31,7 @@ import { Trials, type TrialsOptions } from "./trials.ts";
 
 export type DeliveryOptions = ModuleStoreOptions &
   TrialsOptions & {
-    /** The same function as the xDS server's. */
+    /** Decides whose modules a client may get. It must be the same function as the xDS server's. */
     readonly authorize?: DeliveryParts["authorize"];
     /** Whether a client may copy the whole cache. Default: none may. */
     readonly isReplica?: DeliveryParts["isReplica"];

@@ -58,7 +58,10 @@ export function revisionOf({ request, settings = "{}" }: WantedModule): Revision
   return { url, sha256, use, settings, ...(builtForEnvoy !== undefined && { builtForEnvoy }), ...ofPlugin };
 }
 
-/** The fail strategy, the credentials and the targets are always the current ones. */
+/**
+ * The wanted module with the build and settings of a revision. The fail strategy, the credentials and the targets are
+ * always the current ones.
+ */
 function withRevision(wanted: WantedModule, revision: Revision): WantedModule {
   const { url, sha256, pull, settings, builtForEnvoy } = revision;
   const build = sha256 === "" ? { revision: pull ?? "" } : { sha256 };
@@ -188,7 +191,8 @@ function passed(life: Life, event: LifeEvent & { readonly kind: "tried" }, nowMs
   };
   const earlier = life.served.filter((each) => !isWanted(life, each));
   const recent = earlier.slice(0, maxServed[isStuck ? "stuck" : "usual"] - 2);
-  // The oldest stays for as long as none of the later ones has outlasted its probation.
+  // The latest earlier revision that has outlasted its probation stays as a fallback. While there is none, the oldest
+  // stays.
   const proven = earlier.find(({ sinceMs }) => nowMs - sinceMs >= probationMs) ?? earlier.at(-1);
   return { ...life, served: [...new Set([latest, ...recent, ...(proven ? [proven] : [])])] };
 }

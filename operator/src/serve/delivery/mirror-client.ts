@@ -14,7 +14,10 @@ export type OperatorAccess = {
   readonly key: Buffer;
 };
 
-/** A Service without ready pods may drop packets, and a starting replica must not wait long for it. */
+/**
+ * How long a request may go without data. It is short, because a Service without ready pods may drop packets, and a
+ * starting replica must not wait long.
+ */
 const stallMs = 3_000;
 
 /** Sends a GET request to the operator, on a connection of its own. */

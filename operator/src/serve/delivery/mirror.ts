@@ -5,11 +5,14 @@ import { buildKey } from "./orders.ts";
 
 export const cachePath = (key: string, part: "record" | "file"): string => `/cache/${key}/${part}`;
 
-/** The pod of a trial has a certificate for this configuration. No Gateway has it: it has no slash. */
+/** The configuration that the certificate of a trial's pod names. No Gateway has this key, because it has no slash. */
 export const trialConfiguration = "trial";
 export const trialPath = (sha256: string): string => `/trial/${sha256}`;
 
-/** Finds the file for a GET request. A proxy gets the modules of its own configuration, a trial any by its hash, a replica the whole cache. */
+/**
+ * Finds the file for a GET request. A proxy may get the modules of its own configuration, a trial's pod any module by
+ * its hash, and a replica the whole cache.
+ */
 export async function findMirrored(
   path: string,
   peer: Peer,

@@ -76,7 +76,10 @@ const signedAs = (wanted: WantedModule, { signatures }: WantedModule["policy"]):
 
 /** How long Envoys may take to switch to a new build. */
 const switchMs = 60_000;
-/** A route table with overrides keeps each of these builds loaded. */
+/**
+ * How many replaced builds are kept: usually, and while an Envoy is stuck on one. A route table with overrides keeps
+ * each of them loaded.
+ */
 const maxReplaced = { usual: 2, stuck: 8 };
 
 /** Failures of the source. A file that was verified earlier stays valid. */
@@ -103,7 +106,7 @@ export class Orders {
     this.#roster = roster;
   }
 
-  /** The caller then calls `sync`. */
+  /** Sets the wanted modules. The caller must then call `sync`. */
   want(modules: ReadonlyMap<string, WantedModule>, lastGood?: ReadonlyMap<string, LastGood>): void {
     const before = this.#slots;
     // An extension that is created again must not inherit what the store has verified for the deleted one.
@@ -280,7 +283,10 @@ export class Orders {
     return this.#byProxy;
   }
 
-  /** Whether no version can load one of this configuration's modules, and this version has not been checked yet. */
+  /**
+   * Whether a verdict on this Envoy version is still open: no version so far can load one of the configuration's
+   * modules, and this one has not been checked yet.
+   */
   isUndecided(proxy: string, envoyVersion: string): boolean {
     return this.#slots
       .values()

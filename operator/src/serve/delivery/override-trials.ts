@@ -8,7 +8,7 @@ export type Verdicts = Readonly<Record<string, Verdict>>;
 type Judged = { readonly wanted: WantedModule; readonly verdicts: Verdicts };
 type Pair = { readonly id: string; readonly override: RouteSettings; readonly verdict: Verdict | undefined };
 
-/** The bootstrap of a trial has to fit into a Secret. */
+/** The size limit of one batch of overrides, since the bootstrap of a trial has to fit into a Secret. */
 const maxBatchLength = 200_000;
 
 /** Caches the overrides by their hashes, since one may have 64 KiB, and is looked up at each change of any module. */

@@ -17,7 +17,7 @@ export type Revision = {
 };
 
 export type Served = Revision & {
-  /** When it was given to Envoys, since 1970. */
+  /** When the revision was given to Envoys, in milliseconds since 1970. */
   readonly sinceMs: number;
   /** Set while only these Envoys have the revision. */
   readonly first?: readonly string[];
@@ -27,7 +27,7 @@ export type Served = Revision & {
   readonly envoy?: string;
   /** The hash of what was tried, if the revision has none. */
   readonly file?: string;
-  /** Why no Envoy has loaded it first. */
+  /** Why the revision serves without a trial. */
   readonly untried?: string;
 };
 
@@ -42,13 +42,13 @@ export type Withdrawal = Pick<ModuleFailure, "reason" | "message"> & {
 /** How a trial has ended. Empty if it has passed. */
 export type Verdict = { readonly failure?: ModuleFailure; readonly untried?: string };
 
-/** What outlives the operator, for one extension and class. */
+/** The state of trials that is saved beyond the operator's process, for one extension and class. */
 export type TrialRecord = {
   /** The edit of the extension that the writer of this record knew. */
   readonly edit?: string;
   /** Whether the writer of this record runs a trial, or has queued one. */
   readonly isTrying?: boolean;
-  /** The latest is first, and serves. */
+  /** The revisions that Envoys were given, the latest first. The first one serves now. */
   readonly served: readonly Served[];
   readonly withdrawal?: Withdrawal | undefined;
   /** Keyed by the id of a build with an override. */

@@ -28,7 +28,7 @@ import { type Crash, isSameRuntime, type Runtime, Witnesses } from "./witnesses.
 export type TrialsOptions = {
   /** Undefined: Envoys get modules at once, and none is withdrawn. */
   readonly tryModule?: TryModule;
-  /** The time since 1970. */
+  /** The wall clock, in milliseconds since 1970. */
   readonly nowMs?: () => number;
   readonly clock?: Clock;
   /** What only an operator in a cluster has. It is absent in standalone mode. */

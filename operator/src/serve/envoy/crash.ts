@@ -1,7 +1,7 @@
 import { constants } from "node:os";
 import { rejectionMessage } from "../../core/lib/index.ts";
 
-/** What a process gets for its own faults. Envoy's watchdog aborts it if a thread hangs. */
+/** The signals that a process gets for its own faults. Envoy's watchdog also sends SIGABRT if a thread hangs. */
 const faults = ["SIGSEGV", "SIGABRT", "SIGBUS", "SIGILL", "SIGFPE", "SIGTRAP"] as const;
 /** The exit code of Go's runtime after a panic. */
 const panicCode = 2;

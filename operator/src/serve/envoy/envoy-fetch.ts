@@ -186,7 +186,8 @@ async function lock(file: string, wanted: string, report: (line: string) => void
       if (!(error instanceof Error && "code" in error && error.code === "EEXIST")) throw error;
     }
     if (await exists(wanted)) return async () => undefined;
-    // An empty file was created a moment ago. A dead holder left its file behind.
+    // If the lock file is empty, its holder has created it a moment ago. If the holder is dead, it has left the file
+    // behind.
     const holder = Number((await readFile(file, "utf8").catch(() => "")) || Number.NaN);
     if (!Number.isNaN(holder) && !isAlive(holder)) await rm(file, { force: true });
     else if (tries === 0) report("another process is downloading Envoy; waiting for it");

@@ -13,7 +13,7 @@ const expected = [
   "AggregatedResources gRPC config stream to",
   // Envoy always rejects this listener. Its only job is to make Envoy load code before that code serves.
   "gatewright-download-probe",
-  // The only field for this purpose that is not deprecated.
+  // We use this field despite Envoy's warning, because it is the only one for this purpose that is not deprecated.
   "udp_proxy.v3.UdpProxyConfig.matcher\\' is marked as work-in-progress",
   // The filter's page in the docs says this already, and Envoy repeats it for each use, at each edit.
   "api_key_auth.proto\\' marked as work-in-progress",

@@ -71,7 +71,7 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
   let child: ChildProcess | undefined;
   let isServing = false;
   let restarts = 0;
-  /** The next Envoy reports it to the operator, which may withdraw a module. */
+  /** Envoy's last crash. The next Envoy reports it to the operator, which may withdraw a module. */
   let lastCrash: { readonly atMs: number; readonly message: string } | undefined;
   const done = keepRunning();
 

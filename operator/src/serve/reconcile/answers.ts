@@ -62,7 +62,10 @@ export function createAnswers(
     clock,
   });
 
-  /** Whether Envoy accepts an override depends on the builds of its module too. */
+  /**
+   * Whether a suspect overrides a module's configuration. Whether Envoy accepts such an object also depends on the
+   * builds of that module.
+   */
   function isOverride(suspect: string): boolean {
     const { kind, key } = parseQuarantineKey(suspect);
     if (kind !== "HTTPFilter") return kind === "EnvoyFilter";

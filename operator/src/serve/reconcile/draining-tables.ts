@@ -109,7 +109,7 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
       compute: (key) => {
         const { proxy, name } = parseUseKey(key);
         const table = configurationTraits(proxy).parentKind === "Service" ? buildForNodes(name) : buildForGateway(name);
-        // The publisher notices the flag only with a new version.
+        // The version changes too, because the publisher notices `isDraining` only with a new version.
         return table && { ...table, name, version: `${table.version}-draining`, isDraining: true };
       },
     }),

@@ -10,7 +10,10 @@ export type Edit = {
   readonly next: Extensions;
   /** Whether nothing else is on its way to the listener's Envoys. */
   readonly isAlone: boolean;
-  /** When routes configure the extension. `throughout`: their table owns its instances, so two versions cannot overlap. */
+  /**
+   * When routes configure the extension, relative to the edit. With `throughout`, their table owns its instances, so
+   * two versions cannot overlap.
+   */
   readonly overridden: (extension: TrafficExtension) => "never" | "before" | "after" | "throughout";
   readonly isRejected: (extension: TrafficExtension) => boolean;
 };

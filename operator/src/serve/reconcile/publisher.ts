@@ -18,7 +18,10 @@ export type Publisher = {
   readonly retry: (proxy: ConfigurationKey, type: ResourceType, name: string) => void;
   /** Calls `listener` for every answer of an Envoy. Returns a function that unsubscribes. */
   readonly onVerdict: (listener: (answer: Answer) => void) => () => void;
-  /** Returns a function that tells whether the connected Envoys have applied all that is published now. Without it, guards do not overlap. */
+  /**
+   * Returns a function that tells whether the connected Envoys have applied all that is published now. If a publisher
+   * lacks it, an edit removes old guards without waiting for the new ones.
+   */
   readonly barrier?: (proxy: ConfigurationKey) => () => boolean;
   /** Sets where the Envoy with this node ID runs. Without it, topology hints have no effect. */
   readonly locate?: (nodeId: string, location: EnvoyLocation | undefined) => void;

@@ -29,7 +29,7 @@ export type ReconcilerOptions = {
   readonly needsHost?: ((host: string) => boolean) | undefined;
   /** Fetches the code of TrafficExtensions. Without it their fail strategies apply. It may also fetch the databases of classes. */
   readonly modules?: ModuleStore & { readonly databases?: DatabaseStore };
-  /** Fetches the keys of identity providers. Without it they have keys that no token matches. */
+  /** Fetches the keys of identity providers. Without it, providers get stand-in keys that verify no token. */
   readonly providers?: Omit<ProviderStore, "fetchKeys">;
   /** How long changes wait for each other during a burst. Default: 100. */
   readonly maxDelayMs?: number;
@@ -63,7 +63,7 @@ export type Reconciler = {
   readonly prepare: () => void;
   /** Starts the rounds; call it when all objects have been read. */
   readonly synced: () => void;
-  /** Ends the start of `startsFast`. Resolves after the round that has computed all statuses. */
+  /** Ends the fast start that `startsFast` asks for. Resolves after the round that has computed all statuses. */
   readonly started: () => Promise<void>;
   /** Sets the addresses of a Gateway's Envoys; undefined removes the Gateway's configuration. */
   readonly place: (gateway: GatewayKey, placement: Placement | undefined) => void;

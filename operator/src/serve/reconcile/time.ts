@@ -1,6 +1,6 @@
 import type { Clock, Graph, Table } from "../../core/lib/index.ts";
 
-/** The wall clock may jump, and timers do not follow it. */
+/** The longest time that one timer waits. The wall clock may jump, and timers do not follow it. */
 const maxWaitMs = 3_600_000;
 
 /**

@@ -63,7 +63,10 @@ type Options = {
  * must be polled.
  */
 const checkMs = 100;
-/** An Envoy that does not answer holds up the others for a minute at most. */
+/**
+ * How often a transition is checked before it ends anyway, so that an Envoy that does not answer holds up the others
+ * for a minute at most.
+ */
 const maxChecks = 600;
 
 const keyOf = ({ origin }: TrafficExtension): string => objectKey(origin.namespace, origin.name);

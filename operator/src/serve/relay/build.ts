@@ -14,7 +14,7 @@ export const buildOf = (reference: ModuleReference, { request, settings = "{}" }
   settings,
 });
 
-/** The filter for a probe, or in place of a later build. */
+/** The filter that loads a build: for a probe, or to run in place of a later build. */
 export function filterOf(build: Build): Any {
   const settings: Omit<NativeCode, "file"> = JSON.parse(build.settings);
   const file = { url: formatReference(build), cluster: mirrorCluster, sha256: build.sha256 };

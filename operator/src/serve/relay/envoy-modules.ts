@@ -143,7 +143,7 @@ export class EnvoyModules {
     if (wanted === undefined || !needsSubstitute) return own;
     const [previous] = this.#earlier(id).flatMap((each) => this.#standIn(each) ?? []);
     if (previous !== undefined) return previous;
-    // What is new and no guard may come later: its absence is no worse than before.
+    // A new module that is no guard need not be waited for: its absence is no worse than before.
     const mayWait = state !== "overdue" && !wanted.isGuard && !this.#expected.has(wanted.request.requester);
     return { kind: "failed", failOpen: mayWait || wanted.request.failOpen === true };
   }

@@ -28,7 +28,7 @@ export type ModuleRelay = {
   readonly refresh: () => void;
 };
 
-/** The Envoys of a configuration share their responses, and so the work of converting them. */
+/** Caches the conversions of each response, which the Envoys of a configuration share. */
 const conversions = new WeakMap<Buffer, readonly Conversion[]>();
 
 /** How often a resource is postponed at most. With the server's growing pauses, that makes about three seconds. */

@@ -85,7 +85,7 @@ function rewriteFields(value: unknown, resolve: Resolve, isInRoutes: boolean): O
   for (const [name, field] of Object.entries(value)) {
     const outcome = rewriteFields(field, inner, isInRoutes);
     if (outcome === "unusable") {
-      // The entry of `typed_per_filter_config` is removed, with all that wraps the module.
+      // The whole entry of `typed_per_filter_config` is removed, including the messages that wrap the module.
       if (isMessage(value) || Array.isArray(value)) return outcome;
       Reflect.deleteProperty(value, name);
     }
@@ -128,7 +128,7 @@ function useOf(message: Message): Use | undefined {
   return undefined;
 }
 
-/** Returns an `Any` if another filter takes the module's place. */
+/** Rewrites one place that names a module. Returns an `Any` if another filter takes the module's place. */
 function rewriteUse(use: Use, resolve: Resolve): Outcome | Any {
   const { place, source } = use;
   if (source?.specifier.case === undefined) throw new Error("a module has neither a local nor a remote source");

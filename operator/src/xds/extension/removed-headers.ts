@@ -10,8 +10,8 @@ const ofRequests = [":authority", ":method", ":path", ":protocol", ":scheme", "h
 const ofResponses = [":status", ...framingHeaders];
 
 /**
- * Checks patterns of headers to remove. Envoy applies them to the request's host and path too. Without those, later
- * filters do not act and backends get no request target.
+ * Checks patterns of headers to remove. Envoy applies them to the request's `:authority` and `:path` too, without which
+ * later filters do not act and backends get no request target.
  */
 export const removedHeadersCheck = (read: ReadRegex): MessageCheck =>
   checkEach(MutationsSchema, ({ requestMutations, responseMutations }, report) => {

@@ -34,7 +34,7 @@ import {
 
 const caseOfRegex = "has no effect on safeRegex; write (?i) into the expression";
 
-/** What fits into 64 bits as nanoseconds. */
+/** The longest duration, in seconds, that fits into 64 bits as nanoseconds. */
 const maxSeconds = 9_223_372_035n;
 
 /** Rejects data sources that read the proxy's files or environment, which contain its keys. */

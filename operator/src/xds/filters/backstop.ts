@@ -38,7 +38,10 @@ const maxBuckets = 100_000;
  */
 const markOf = (mode: Counting["mode"]) => ({ key: `x-gatewright-${mode}`, value: "true" });
 
-/** A limit before a login counts failed attempts, and one after it does not. So each side has its backstops. */
+/**
+ * The two sides of a login, each with its own backstops: a limit before a login counts failed attempts, and one after
+ * it does not.
+ */
 const sides = ["anonymous", "authenticated"] as const;
 
 type Side = (typeof sides)[number];

@@ -119,7 +119,7 @@ function sharesOf(host: VirtualHost) {
 
 const asWithoutBackend = (step: Step): Step => ({ ...step, filters: step.withoutBackend ?? step.filters });
 
-/** The list of a route replaces the filters of its host's list by name. */
+/** A step as it runs for upgrades. A route's list replaces the filters of its host's list by name. */
 function asForUpgrades(step: Step): Step {
   const { filters, forUpgrades = filters } = step;
   const skipped = filters.filter(({ name }) => !forUpgrades.some((filter) => filter.name === name));

@@ -30,7 +30,10 @@ export const earlierSlots = {
   last: slotsOf("backend-last", 11),
 } as const;
 
-/** The only slot before extensions of phase AUTHZ. It is for authentication, unless a Service needs all its slots. */
+/**
+ * The only slot that runs before extensions of phase AUTHZ. It is for authentication, unless a Service needs all its
+ * slots.
+ */
 export const earlyPlace = "gatewright.backend-first.0";
 
 export const needsEarlyPlace = (first: readonly RequestFilter[] = []): boolean =>
@@ -58,7 +61,7 @@ export const earlierRule = (filters: readonly RequestFilter[], first: readonly N
 export const earlierBackend = ({ first, last }: BackendFilters): Placed =>
   merged(fill(earlierSlots.first.slice(needsEarlyPlace(first) ? 0 : 2), first), fill(earlierSlots.last, last));
 
-/** The chain of release 0.1 has an entry for each filter instead of slots. */
+/** Whether the chain of release 0.1, which had no slots, has an entry for this filter. */
 const hasEntry = (filter: RequestFilter): boolean => knownFilters.get(filter.filter)?.isInOldChains === true;
 
 export const earlierLayout: Layout = {

@@ -50,7 +50,7 @@ export const limitsOf = ({ filters = [], routes }: VirtualHost, layout: Layout):
       .filter((route) => filtersOfRoute(route).some(isLimit))
       .flatMap((route) => [
         layout.route(route, []),
-        // The last one is the share that fails.
+        // `undefined` stands for the share of requests that fails.
         ...[...backendFiltersOf(route), undefined].map((backend) => layout.share(route, [], backend)),
       ]),
   ].flatMap(({ limits }) => limits);

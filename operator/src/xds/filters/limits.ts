@@ -9,7 +9,7 @@ import { packAny } from "../../core/proto/index.ts";
 
 /** One instance of a limit. */
 export type Limit = {
-  /** The name of its slot, or its `nameInList`. */
+  /** Where the limit runs: the name of its slot, or its `nameInList`. */
   readonly place: string;
   readonly counter: string;
   /** For a slot, the `ExecuteFilterAction` that runs it. For a list, its configuration. */

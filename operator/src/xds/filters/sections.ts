@@ -149,7 +149,7 @@ export function withoutUnusedSlots(used: ReadonlySet<string>): FilterConfigs {
   );
 }
 
-/** Gives each part of the section its steps. `first` has all if there is no limit. */
+/** Divides the steps among the parts of a section. Without a limit, `first` gets them all. */
 function divide(section: Section, steps: readonly Step[]) {
   const { parts, ...split } = splitAtBackstops(section.last.name, steps);
   const [first = [], ...rest] = parts;

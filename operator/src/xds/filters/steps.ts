@@ -72,7 +72,7 @@ export function buildRequestFilter(filter: RequestFilter): readonly NamedFilter[
 
 const mayWait = (filter: RequestFilter): boolean => traitsOf(filter).isInstant !== true || asksForKeys(filter);
 
-/** Whether a request is sure to leave it with the same path and method. */
+/** Whether a request is sure to leave this filter with the same path and method. */
 export const keepsPath = (filter: RequestFilter): boolean =>
   (traitsOf(filter).isInstant ?? traitsOf(filter).keepsPath) === true;
 

@@ -3,7 +3,7 @@ import type { AsyncDataSourceSchema } from "@gatewright/crd-types/proto/envoy/co
 import type { ModuleFile } from "../../core/ir/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 
-/** The delivery replaces this with a local file for Envoys that have an agent. */
+/** Where Envoy downloads a module. For Envoys that have an agent, this is replaced with a local file. */
 export const buildModuleFile = ({ url, cluster, sha256 }: ModuleFile): Init<typeof AsyncDataSourceSchema> => ({
   specifier: {
     case: "remote",

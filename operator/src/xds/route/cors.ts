@@ -34,7 +34,7 @@ export const varyByOrigin = { header: { key: "vary", value: "Origin" } };
 
 export const variesByOrigin = (filter: RequestFilter): boolean => traitsOf(filter).variesByOrigin === true;
 
-/** Whether it is a CORS policy that does not allow credentials. */
+/** Whether a filter is a CORS policy that does not allow credentials. */
 export function forbidsCredentials(filter: RequestFilter): boolean {
   if (!isEnvoyFilter(filter) || filter.filter !== corsFilter) return false;
   const { allowCredentials, filterEnabled } = fromBinary(CorsPolicySchema, filter.config.value);
@@ -47,7 +47,10 @@ export function forbidsCredentials(filter: RequestFilter): boolean {
  */
 export const credentialsHeader = "access-control-allow-credentials";
 
-/** A route removes no headers from the response that a filter takes from its server, such as a denial. */
+/**
+ * Removes the CORS header for credentials from responses. It must be a filter, because a route removes no headers from
+ * a response that a filter takes from its server, such as a denial.
+ */
 export const removeCredentialsHeader: NamedFilter = {
   name: "envoy.filters.http.header_mutation",
   typedConfig: packAny(HeaderMutationSchema, {

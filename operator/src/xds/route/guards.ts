@@ -3,7 +3,7 @@ import { isEnvoyFilter, traitsOf } from "../../filters/index.ts";
 import { knownFilters } from "../extension/index.ts";
 import { filtersOfBackends, filtersOfRule } from "../filters/index.ts";
 
-/** A body limit in bytes, or a text that is the same for the same guard. */
+/** Identifies a guard: a body limit in bytes, or a text that is equal for equal guards. */
 type Guard = number | string;
 
 /** Everything that a route has in order to reject or throttle requests. */
@@ -14,7 +14,10 @@ export type Guards = {
   readonly all: readonly Guard[] | undefined;
 };
 
-/** Whether a request that is meant for a route with `wanted` misses no guard in a route with `given`. */
+/**
+ * Whether a route with the guards `given` has all that `wanted` has, so that a request for the second misses no guard
+ * in the first.
+ */
 export const satisfies = ({ all: given }: Guards, { some: wanted }: Guards): boolean =>
   given === undefined || wanted.every((guard) => enforces(given, guard));
 

@@ -3,9 +3,9 @@ import { hasLetteredCode, pathPattern } from "./regex.ts";
 
 /** A path change in Envoy's terms. Every kind keeps the query. */
 export type PathEdit =
-  /** The whole path. */
+  /** Replaces the whole path. */
   | { readonly kind: "replace"; readonly path: string }
-  /** What the route matched. */
+  /** Replaces the prefix that the route has matched. */
   | { readonly kind: "prefix"; readonly prefix: string }
   | { readonly kind: "regex"; readonly pattern: string; readonly substitution: string };
 

@@ -26,7 +26,7 @@ const pinned = (how: "exact" | "prefix", value: string) => [
 export const pinFilters = (route: Route): readonly NamedFilter[] =>
   needsPin(route) ? [setFilterState(key, pinOf(route))] : [];
 
-/** The copy of the route. It keeps the match of the path, on which rewrites depend. */
+/** The copy of a route that needs a pin, if it does. It keeps the match of the path, on which rewrites depend. */
 export function pinnedRoutes(built: RouteInit, route: Route): readonly RouteInit[] {
   if (!needsPin(route)) return [];
   const { pathSpecifier } = buildMatch(route.match);

@@ -7,7 +7,7 @@ import { type FilterConfigs, type Limit, tableLimits } from "../filters/index.ts
 import { adsConfigSource, encode, typeUrl } from "../../core/proto/index.ts";
 import { type Encoded, encodedBody } from "../resource.ts";
 
-/** The number of `virtual_hosts` in RouteConfiguration. */
+/** The protobuf field number of `virtual_hosts` in RouteConfiguration. */
 const virtualHostsField = RouteConfigurationSchema.field.virtualHosts.number;
 
 /**

@@ -6,12 +6,14 @@ export type Segment =
 
 /** A rule that a message breaks. */
 export type Violation = {
-  /** Where, as `routes[0].match` or `filter_metadata["envoy.lb"]`; empty for the message itself. */
+  /**
+   * The path of the field, such as `routes[0].match` or `filter_metadata["envoy.lb"]`. Empty for the message itself.
+   */
   readonly path: string;
   readonly segments: readonly Segment[];
-  /** The rule, as `string.min_len`, `required` or `oneof.required`. */
+  /** The name of the rule, such as `string.min_len`, `required` or `oneof.required`. */
   readonly rule: string;
-  /** What is wrong, as `must be at least 1 characters`. */
+  /** What is wrong, such as `must be at least 1 characters`. */
   readonly message: string;
 };
 

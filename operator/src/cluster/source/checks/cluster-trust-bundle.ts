@@ -4,7 +4,10 @@ import { labelViolations, subdomainViolations } from "./names.ts";
 
 // https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests/#cluster-trust-bundles
 
-/** The name of a signer's bundle starts with the signer: `example.com/signer` has `example.com:signer:v1`. */
+/**
+ * Returns the check of a bundle's name. With a signer, the name must start with it: `example.com/signer` has
+ * `example.com:signer:v1`.
+ */
 export function bundleNameViolations(bundle: Fields): (name: string) => readonly string[] {
   const signer = textOf(fieldsOf(bundle["spec"])["signerName"]);
   if (signer === "")

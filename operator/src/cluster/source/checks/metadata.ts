@@ -101,7 +101,7 @@ function nameProblems(
 function namespaceProblems(namespace: unknown, isNamespaced: boolean): Violation[] {
   const path = ["metadata", "namespace"];
   if (typeof namespace !== "string" || namespace === "") return [];
-  // The API server drops the namespace, which many tools write for every kind.
+  // A cluster-scoped object may have a namespace: many tools write one for every kind, and the API server drops it.
   if (!isNamespaced) return [];
   return labelViolations(namespace).map((violation) => invalid(path, namespace, violation));
 }

@@ -12,7 +12,10 @@ import { namespaceViolations } from "./namespace.ts";
 import { overlaySchemaOf } from "./overlay.ts";
 import { serviceViolations } from "./service.ts";
 
-/** The API server decodes the base64 of built-in kinds in Go, not by their schema: see `data.ts`. */
+/**
+ * Removes `format: byte` from a schema. The API server decodes the base64 of built-in kinds in Go, not by their schema:
+ * see `data.ts`.
+ */
 const withoutByteFormat = (schema: Schema): Schema =>
   JSON.parse(JSON.stringify(schema, (key, value) => (key === "format" && value === "byte" ? undefined : value)));
 

@@ -25,7 +25,7 @@ export const countProblem = (count: number): string | undefined =>
 /** Measured memory for translating a route with one rule, and for each further rule. */
 const bytesPerObject = 13_000;
 const bytesPerRule = 2_000;
-/** The rest of the heap is needed for parsing and garbage. */
+/** The share of the heap that objects may take. The rest is needed for parsing and garbage. */
 const usableShare = 0.75;
 
 /** Reports objects that are too many to translate in this process's memory, instead of running out of it halfway. */

@@ -30,7 +30,7 @@ export async function listFolder(folder: string, seen: ReadonlySet<string> = new
   try {
     const { dev, ino } = await stat(folder);
     const identity = `${dev}:${ino}`;
-    // A link to a parent folder would never end.
+    // A link to a parent folder is skipped, because following it would never end.
     if (seen.has(identity)) return { files, folders: [], failures };
     const entries = await readdir(folder, { withFileTypes: true });
     for (const entry of entries.toSorted((left, right) => compareText(left.name, right.name))) {

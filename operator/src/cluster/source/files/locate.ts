@@ -13,7 +13,7 @@ export type Placed = {
   readonly source?: string;
 };
 
-/** A document may be a single long line. */
+/** The length at which `lineText` is truncated, since a document may be a single long line. */
 const maxLineText = 10_000;
 
 /**

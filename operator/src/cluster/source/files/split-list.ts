@@ -28,7 +28,7 @@ export type ListText = {
 export function splitYamlList(text: string): ListText | undefined {
   if (!/^kind: *["']?List\b/m.test(text) || !/^apiVersion: *["']?\w/m.test(text)) return undefined;
   const key = /^items:[ \t\r]*(?:#.*)?\n(?:[ \t\r]*(?:#.*)?\n)*(?= *-\s)/m.exec(text);
-  // An alias may refer to an anchor in another item.
+  // A List with an anchor is not split, because an alias may refer to it from another item.
   if (key === null || /(?:^|[\s,[{])&\w/.test(text)) return undefined;
   const begin = key.index + key[0].length;
   const column = text.indexOf("-", begin) - begin;

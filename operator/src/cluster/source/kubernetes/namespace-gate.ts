@@ -5,9 +5,9 @@ import { type Change, storedKinds } from "../../../core/store/index.ts";
  * with them: translation takes a namespace without one as not watched.
  */
 export type NamespaceGate = {
-  /** Returns the change, unless it has to wait. */
+  /** Returns the change, or nothing if it has to wait until its namespace is open. */
   readonly pass: (change: Change) => readonly Change[];
-  /** Returns the changes that have waited. */
+  /** Opens a namespace, and returns the changes that have waited for it. */
   readonly open: (namespace: string) => readonly Change[];
   /**
    * Closes the gate for a namespace, and returns the removal of its Namespace object. Call it after its objects have

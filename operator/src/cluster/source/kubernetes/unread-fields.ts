@@ -1,4 +1,5 @@
-// A cluster's CRDs may be from another release or channel than our schemas. docs/adr/0046.
+// Finds the fields that we cannot read, because a cluster's CRDs may be from another release or channel than our
+// schemas: docs/adr/0046.
 import { formatPath, type Schema, type SchemaProblem, unknownFields, validate } from "@gatewright/crd-types/schema";
 import { fieldsOf } from "../../../core/lib/index.ts";
 import { type StoredKind, storedKinds, type UnreadField } from "../../../core/store/index.ts";

@@ -177,7 +177,8 @@ function throughIngress(
 ): UrlTarget | string {
   const location = findLocation(server, pathname);
   if (location?.backend === undefined) return `no Ingress in the input serves ${server.host}${pathname}`;
-  // A request straight to the Service would skip these.
+  // Checks that the location has no authentication or statements of its own, which a request straight to the Service
+  // would skip.
   const isPlain =
     !["auth-type", "auth-url"].some(location.settings.get) &&
     statementsAt(server, location).every((each) => each.kind === "header" || server.statements.includes(each));

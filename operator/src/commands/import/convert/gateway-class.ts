@@ -13,7 +13,7 @@ import { type Conversion, formatSeconds } from "./scope.ts";
 const envoyFilter = (name: string): string => `envoy.filters.http.${name}`;
 const maxTrustedRanges = 64;
 
-/** Returns the name of the class. */
+/** Adds the GatewayClass and its MeshConfig. Returns the name of the class. */
 export function addGatewayClass(conversion: Conversion): string {
   const { controller, options, output, notes, needs } = conversion;
   confirmExposure(conversion);

@@ -62,7 +62,7 @@ export function createOutput() {
   return {
     add,
     specOf,
-    /** Returns the filter that refers to the HTTPFilter. */
+    /** Adds an HTTPFilter, and returns the route's filter that refers to it. */
     addFilter(file: string, metadata: Metadata & Reference, spec: HTTPFilterSpec) {
       const isFree = deepEqual(specOf("HTTPFilter", metadata) ?? spec, spec);
       const name = isFree ? metadata.name : nameOf(metadata.name, shortHash(spec));

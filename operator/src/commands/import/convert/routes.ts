@@ -16,7 +16,7 @@ import { findProblem, isTooLong } from "./validate.ts";
 export type Parents = { readonly http: ParentReference; readonly https: ParentReference | undefined };
 
 const maxRules = 16;
-/** A route can have 128 matches. */
+/** The most matches in one rule, so that 16 rules stay within the 128 matches of a route. */
 const maxMatches = 8;
 
 type Placed = PathRules & { readonly listener: Scheme; readonly isOffloaded: boolean };

@@ -32,7 +32,7 @@ type Arguments = {
 const usualController = "k8s.io/ingress-nginx";
 const lastMinor = 15;
 
-/** The command line of a workload that runs the controller. */
+/** The command line of the controller in a workload. Undefined if the workload does not run it. */
 export function argumentsOf(workload: SourceObject): Arguments | undefined {
   for (const container of listOf(dig(workload.value, "spec", "template", "spec", "containers"))) {
     const words = [...listOf(dig(container, "command")), ...listOf(dig(container, "args"))].map(textOf);
@@ -54,7 +54,7 @@ export function argumentsOf(workload: SourceObject): Arguments | undefined {
   return undefined;
 }
 
-/** The names that the chart and the static manifests give to the ConfigMap. */
+/** Whether an object is the controller's ConfigMap, by the names that the chart and the static manifests give to it. */
 export const isControllerConfig = ({ kind, name }: SourceObject): boolean =>
   kind === "ConfigMap" && /(?:ingress-nginx|nginx-ingress)(?:.*-controller)?$|^nginx-configuration$/.test(name);
 

@@ -2,7 +2,7 @@ import { listOf, textOf } from "../../../core/lib/index.ts";
 import { dig, type SourceObject, textsOf } from "../input/objects.ts";
 import { isHostname, isLabel, isName, isReference, type Reference } from "./values.ts";
 
-/** A port is a number, or the name of a port of the Service. */
+/** A port of a Service, by its number or its name. */
 export type Backend = Reference & { readonly port: number | string };
 
 export type IngressPath = {

@@ -38,7 +38,7 @@ export function regexOf({ locations }: Server, location: Location): string {
   return `(?i)^${hasExactTwin ? path.replace(/\/?$/, "/") : path}`;
 }
 
-/** The location `/docs/` answers `/docs` with a redirect, unless that is a location too. */
+/** The location to which nginx redirects a path: `/docs/` for `/docs`, unless `/docs` is a location too. */
 export const slashLocation = ({ isRegex, locations }: Server, path: string): Location | undefined =>
   isRegex || path === "" || locations.some((each) => each.path === path)
     ? undefined
@@ -63,7 +63,10 @@ export function statementsAt(server: Server, { path, settings }: Location): read
   return [...server.statements, ...settings.statements, ...rewrite];
 }
 
-/** The first rule that matches decides. A location with rules inherits none. */
+/**
+ * The `allow` and `deny` rules of a location, of which the first match decides. A location with rules of its own
+ * inherits none from its server.
+ */
 export function addressRulesAt(server: Server, { settings }: Location): readonly AddressRule[] {
   const own = ofKind(settings.statements, "address");
   return own.length > 0 ? own : ofKind(server.statements, "address");

@@ -36,7 +36,7 @@ function compileBacktracking(pattern: string): Search {
   }
 }
 
-/** The match and its groups. */
+/** Searches a text for a pattern, and returns the match and its groups. */
 export const search = (pattern: string, text: string): readonly string[] | undefined => compile(pattern).search(text);
 
 /** The number of groups; undefined if RE2, which Envoy uses, does not support the pattern. */

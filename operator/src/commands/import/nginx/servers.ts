@@ -22,7 +22,7 @@ export type Server = {
   readonly host: string;
   /** Its Ingresses without canaries, the oldest first. */
   readonly members: readonly [Settings, ...Settings[]];
-  /** The longest path first. */
+  /** The server's locations, with the longest path first. */
   readonly locations: readonly Location[];
   /** Whether the paths of the host are regular expressions. If one is, all are. */
   readonly isRegex: boolean;
@@ -157,7 +157,7 @@ export function errorBackend({ get, ingress }: Settings, { flags, lookup }: Cont
   return isReference(service) ? { ...service, port: typeof port === "number" ? port : "first" } : undefined;
 }
 
-/** The controller finds a port of a Service by its number, its name or its target. */
+/** Resolves the port of a backend as the controller does: by its number, its name or its target port. */
 export function resolvePort(backend: Backend, { lookup }: Controller): Backend {
   const ports = listOf(dig(lookup("Service", keyOf(backend))?.value, "spec", "ports"));
   const port = dig(
@@ -171,7 +171,8 @@ function tlsOf(host: string, members: readonly Settings[]): Server["tls"] {
   const settings = members.find(({ ingress }) => ingress.tls.length > 0);
   if (settings === undefined || host === anyHost) return undefined;
   const { tls, namespace } = settings.ingress;
-  // The controller compares the other certificates with the host. Their Secrets are not read here.
+  // The controller also compares the other certificates with the host. That is left out here, because their Secrets are
+  // not read.
   const entry =
     tls.find(({ hosts }) => hosts.includes(host)) ??
     tls.find(({ hosts }) => hosts.length === 0 || hosts.includes(wildcardOf(host)));

@@ -119,7 +119,10 @@ function addressList(topic: string, get: Setting, allows: boolean): readonly Sta
     : rules;
 }
 
-/** The controller denies all requests if one of these is empty, as when a chart lacks a value. */
+/**
+ * A denial for each address list that is empty, as when a chart lacks a value. The controller then refuses all
+ * requests.
+ */
 function emptyAddressLists(own: Settings["own"]): readonly Statement[] {
   const advice = "the list is empty, so nginx answers 503; fill it or remove the annotation";
   return ["denylist-source-range", ...(own.get("whitelist-source-range") ? [] : ["allowlist-source-range"])]
@@ -217,7 +220,10 @@ export function canaryShare({ get }: Settings): { readonly weight: number; reado
   return { weight: Math.min(total, parseCount(get("canary-weight")) ?? 0), total };
 }
 
-/** The controller requires a client certificate for any value that it does not know. */
+/**
+ * The mode of `auth-tls-verify-client`. For a value that it does not know, the controller requires a client
+ * certificate.
+ */
 export const verifyClient = ({ get }: Settings) =>
   (["off", "optional", "optional_no_ca"] as const).find((mode) => mode === get("auth-tls-verify-client")) ?? "on";
 

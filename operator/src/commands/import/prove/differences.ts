@@ -1,4 +1,5 @@
-// How each known difference looks in a proof. The tests are narrow, so that a difference does not hide a mistake.
+// How each known difference from nginx shows in the results of a proof. The tests are narrow, so that a known
+// difference does not hide a mistake.
 import { findLocation, redirectsToHttps } from "../nginx/locations.ts";
 import { literalStart } from "../nginx/patterns.ts";
 import type { Site } from "../nginx/servers.ts";

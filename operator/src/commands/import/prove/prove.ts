@@ -96,7 +96,10 @@ const mismatchOf = ({ trial: { host, rule, probe, expected }, got }: Result, asp
   got: formatAspects(got, aspects),
 });
 
-/** The old controller serves real applications, so it gets only plain GET and HEAD requests, and none from logs. */
+/**
+ * Whether a trial may be sent to the old controller. That serves real applications, so it gets only plain GET and HEAD
+ * requests, and none from logs.
+ */
 const isHarmless = ({ probe, isFromLog }: Trial): boolean =>
   !isFromLog &&
   ["GET", "HEAD"].includes(probe.method) &&

@@ -49,7 +49,8 @@ export async function planProof(
       host,
       rule: location ? `${host} ${location.path} (Ingress ${keyOf(location.settings.ingress)})` : host,
       probe: pastCache(probe, prediction),
-      // The model does not know the guard that closed the rule, but no request may pass it.
+      // A closed rule must answer 403. The model cannot predict that, because it does not know the guard that could not
+      // be imported.
       expected: isClosed ? { status: "403", service: "" } : prediction.expected,
       explain: (got, aspect) => {
         const named = [host, ""].flatMap((each) => byHost.get(each) ?? []).map(({ note }) => note);

@@ -8,7 +8,7 @@ import type { Notes, Subject } from "./notes.ts";
 type Ruling = readonly [verdict: "same" | "differs" | "no effect" | "decide", message: string];
 type Table = readonly (readonly [RegExp, ...Ruling])[];
 
-/** The first row applies whose pattern matches the name, or `name=value`. */
+/** Builds a table of rulings. The first row whose pattern matches a setting's name, or `name=value`, applies. */
 const table = (rows: readonly (readonly [string, ...Ruling])[]): Table =>
   rows.map(([names, ...ruling]) => [new RegExp(`^(?:${names})$`, "s"), ...ruling]);
 

@@ -1,11 +1,11 @@
 import { ImportError } from "../import-error.ts";
 import { keyOf, type SourceObject } from "../input/objects.ts";
 
-/** The most urgent first. */
+/** The verdicts of notes, the most urgent first. */
 export const verdicts = ["blocked", "decide", "not served", "differs", "no effect", "decided", "same"] as const;
 export type Verdict = (typeof verdicts)[number];
 
-/** A difference from nginx that a proof can observe. It passes only where a note names it. */
+/** A difference from nginx that a proof can observe. The proof accepts it only where a note names it. */
 export type Difference =
   | "blocked"
   | "left-out"

@@ -60,7 +60,7 @@ export async function connectToDashboard(options: DashboardClientOptions): Promi
       request.setTimeout(30_000, () => request.destroy(new Error(`pod ${pod.name} does not answer`)));
       return await responseTo(request.on("close", () => socket.destroy()));
     } catch (error) {
-      // The pod or the CA may have been replaced.
+      // The target is looked up again, because the pod or the CA may have been replaced.
       target = undefined;
       throw error;
     }
@@ -139,7 +139,7 @@ function dashboardPortOf(pod: unknown): number {
   return Number(/--dashboard-port[= ](\d+)/.exec(args.join(" "))?.[1] ?? 0);
 }
 
-/** The shortest time that the API server allows. */
+/** The lifetime of a token: the shortest that the API server allows. */
 const tokenSeconds = 600;
 
 /** The user's own token if it says who they are, and otherwise a short-lived one of the viewer ServiceAccount. */

@@ -6,7 +6,7 @@ export const authorityConfigMap = "gatewright-dashboard";
 /** The ServiceAccount for users who have no token. */
 export const viewerAccount = "gatewright-viewer";
 
-/** A token for this audience opens the dashboard, and is useless at the API server. */
+/** The audience of tokens for the dashboard. Such a token is useless at the API server. */
 export const audience = "gatewright.dev/dashboard";
 
 export const operatorService = "gatewright";

@@ -4,7 +4,9 @@ import type { Translation } from "../../../gatewayapi/index.ts";
 import type { LogService } from "../../../serve/ads/index.ts";
 import { createRecentRequests, type RecentRequests } from "../model/requests.ts";
 
-/** Keeps the requests that Envoys log to this replica. An Envoy speaks only for the Gateway of its certificate. */
+/**
+ * Keeps the requests that Envoys log to this replica. An Envoy can log only for the Gateway that its certificate names.
+ */
 export function receiveRequests(
   logs: Pick<LogService, "onRecords"> | undefined,
   translation: Translation,

@@ -79,7 +79,7 @@ function createViewer(api: Api, { username, uid, groups, extra }: Fields): Viewe
   };
 }
 
-/** Resolves to the review's status. */
+/** Asks the API server for a review of a token or of a user's rights, and resolves to the review's status. */
 async function review(api: Api, group: string, kind: string, spec: Fields): Promise<Fields> {
   const fail = (why: string) => new HttpError(503, `the operator cannot create a ${kind}: ${why}`);
   const body = { apiVersion: `${group}/v1`, kind, spec };

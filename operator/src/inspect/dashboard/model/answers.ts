@@ -9,8 +9,9 @@ const maxExplained = 200;
 type Parents = AttachmentView["parents"];
 
 /**
- * Returns a function for the status with which Envoy answers for a rule without backends. A filter can answer before the rule does, so
- * with filters it is what `explain` says of the rule's sample request, if that is certain and the same on all listeners.
+ * Returns a function that gives the status with which Envoy answers for a rule without backends. A filter can answer
+ * before the rule does. So for a rule with filters, it asks `explain` about the rule's sample request, and uses the
+ * answer if that is certain and the same on all listeners.
  */
 export function createAnswers(tables: Tables) {
   const { ir, listenerGroups, store } = tables;

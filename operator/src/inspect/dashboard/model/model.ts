@@ -16,7 +16,7 @@ export type ModelOptions = {
   readonly controllerName: string;
   /** The reports of all replicas; undefined for one that does not answer. */
   readonly reports: () => Promise<readonly (Report | undefined)[]>;
-  /** How often to ask for them while a page is open. */
+  /** How often to ask for the replicas' reports while a page is open. */
   readonly reportIntervalMs: number;
   readonly files?: ServedFiles;
   readonly requests?: RecentRequests;
@@ -24,7 +24,7 @@ export type ModelOptions = {
 };
 
 export type Snapshot = {
-  /** A section stays the same array until it is computed again. */
+  /** The items, in sections. A section stays the same array until it is computed again. */
   readonly sections: readonly (readonly Item[])[];
   readonly gaps: readonly string[];
 };
@@ -114,7 +114,7 @@ export function createModel(options: ModelOptions): Model {
 
 const maxPauseMs = 5_000;
 
-/** An older report is from the last time that a page was open. */
+/** The age at which a report is outdated. An older one is from the last time that a page was open. */
 const maxReportAgeMs = 30_000;
 
 /**

@@ -20,7 +20,10 @@ export type RecentRequests = {
   readonly items: () => readonly RequestItem[];
 };
 
-/** Keeps the last requests. The most frequent route and status make room, so that a rare failure stays. */
+/**
+ * Keeps the last requests. To make room, it drops those with the most frequent route and status, so that a rare failure
+ * stays.
+ */
 export function createRecentRequests(translation?: Translation): RecentRequests {
   /** The group that has gone longest without a request comes first. */
   const groups = new Map<string, { readonly id: number; readonly line: Line; item?: RequestItem }[]>();
@@ -28,7 +31,7 @@ export function createRecentRequests(translation?: Translation): RecentRequests 
   return {
     add: (text) => {
       const line = readLine(fieldsOf(typeof text === "string" ? parseJson(text) : text));
-      // A malformed request, or lines of two Envoys that ran into each other.
+      // Skips a malformed request, or lines of two Envoys that ran into each other.
       if (line.host === "" || line.path === "") return;
       const key = `${line.route} ${line.status} ${line.grpcStatus}`;
       const group = [...(groups.get(key) ?? []), { id: count++, line }];

@@ -77,7 +77,7 @@ export function createMeter(): (
       const before = last.get(envoy);
       for (const [id, counts] of table) {
         total.set(id, addCounts(total.get(id) ?? noCounts, counts));
-        // What an Envoy counted before it was first read may be of any age.
+        // An Envoy's first reading does not count as recent, because what it counted before may be of any age.
         if (before !== undefined) seen.set(id, addCounts(seen.get(id) ?? noCounts, growth(before.get(id), counts)));
       }
     }

@@ -9,9 +9,9 @@ type Plugin = {
   readonly name: string;
   /** The name of its DaemonSet. */
   readonly agent: string;
-  /** Whether it translates Services before netfilter. Default: always. */
+  /** Whether the plugin translates the addresses of Services before netfilter sees them. By default it always does. */
   readonly translates?: (reader: Reader, agent: DaemonSet) => Promise<boolean>;
-  /** How it leaves Services to kube-proxy. */
+  /** How to make the plugin leave Services to kube-proxy. */
   readonly remedy?: string;
 };
 

@@ -18,7 +18,7 @@ export function standInsFor(
   );
   const objects = [...Map.groupBy(unread, ({ to }) => `${to.kind} ${to.key}`).values()].flatMap((uses) => {
     const to = uses[0]?.to;
-    // The data of a filter decides what it does, and cannot be assumed.
+    // A Secret or ConfigMap of a filter gets no stand-in, because its data decides what the filter does.
     const isData = !isBackendKind(to?.kind ?? "") && uses.some(({ from }) => from.kind === "HTTPFilter");
     return to === undefined || isData ? [] : standInFor(to, uses, controllerName);
   });

@@ -40,12 +40,12 @@ export type Level = { readonly typedPerFilterConfig: Readonly<Record<string, Any
 
 export type ChainRun = {
   readonly sent: Sent;
-  /** The most specific first. */
+  /** The levels that can configure filters, the most specific first. */
   readonly levels: readonly Level[];
   readonly request: Request;
   readonly events: Event[];
   readonly isSecret: (filter: Any) => boolean;
-  /** The CORS filter ignores routes that redirect or respond. */
+  /** Whether the route forwards the request. The CORS filter ignores routes that redirect or respond. */
   readonly isForwarded: boolean;
 };
 

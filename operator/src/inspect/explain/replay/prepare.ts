@@ -29,14 +29,14 @@ import {
 } from "../../../core/replay/index.ts";
 import { withoutDotSegments } from "../target.ts";
 
-/** Whether Envoy accepts other methods depends on the version of HTTP. */
+/** The methods that Envoy always accepts. Whether it accepts others depends on the version of HTTP. */
 const methods = new Set(
   "GET HEAD POST PUT DELETE OPTIONS TRACE PATCH COPY LOCK MKCOL MOVE PROPFIND PROPPATCH PURGE REPORT SEARCH UNLOCK".split(
     " ",
   ),
 );
 
-/** Returns a response if the request ends here. */
+/** Replays what the connection manager does before routing. Returns a response if the request ends here. */
 export function prepareRequest(
   manager: HttpConnectionManager,
   request: Request,

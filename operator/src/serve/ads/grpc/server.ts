@@ -80,7 +80,7 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
       if (open === undefined) refuseCall(stream, status.unimplemented, `unknown method ${path}`);
       else createCall(stream, headers, maxReceiveBytes, open);
     });
-    // A failed handshake concerns the client alone.
+    // A failed handshake is ignored, because it concerns only the client.
     server.on("sessionError", () => undefined);
     server.on("tlsClientError", () => undefined);
   }

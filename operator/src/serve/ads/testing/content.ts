@@ -4,7 +4,7 @@ import { type ResourceType, traits } from "../resource-types.ts";
 
 /** The content of test resources, in place of Envoy's messages: as much as the order of responses depends on. */
 export type Content = {
-  /** The client rejects it. */
+  /** Set if the client rejects this content. */
   readonly bad?: boolean;
   /** Clusters that a route table or virtual host routes to. */
   readonly clusters?: readonly string[];

@@ -46,7 +46,7 @@ export class FakeEnvoy {
   readonly protocol: Protocol;
   /** The active configuration. */
   readonly config = perType(() => new Map<string, Held>());
-  /** What it applied of rejected responses. It does not list these on a new stream. */
+  /** What the client has applied of rejected responses. It does not list these on a new stream. */
   readonly strays = new Set<string>();
   /** How often each content was sent, by `type name content`. */
   readonly sends = new Map<string, number>();
@@ -95,7 +95,8 @@ export class FakeEnvoy {
     this.#forsaken.clear();
     // A state-of-the-world client can hang while it waits for removed endpoints, until its own timeout.
     if (this.protocol === "sotw") this.#warming.clear();
-    // Virtual hosts of a table that it does not claim are sent again, whatever it claims of them.
+    // The virtual hosts of a table that the client does not claim to have are sent again, even if it claims to have
+    // them.
     for (const table of this.#interest.route.names)
       if (!this.#interest.route.versions.has(table))
         for (const name of this.#interest.virtualHost.versions.keys())

@@ -39,7 +39,7 @@ export class Loopback {
     this.#stepTimeoutMs = stepTimeoutMs;
   }
 
-  /** The test calls `run` later. */
+  /** Publishes changes without running the stream: the test calls `run` later. */
   publish(...changes: readonly ResourceChange[]): void {
     this.#publications.add(this.snapshot.apply(changes));
   }

@@ -4,7 +4,10 @@ const grpcService = { timeout: "1s", initialMetadata: [{ key: "x-tenant", value:
 const names = (exact: string) => ({ patterns: [{ exact }] });
 const byUser = { actions: [{ requestHeaders: { headerName: "x-user", descriptorKey: "user" } }] };
 
-/** Envoy rejects each of these messages until it has its server, so there are no refused cases. */
+/**
+ * The cases for filters that call a server. None is refused, because Envoy rejects each of these messages anyway until
+ * it names its server.
+ */
 export const serverCases: Cases = {
   good: [
     ...good("ext_authz", "ext_authz.v3.ExtAuthz", {

@@ -15,7 +15,7 @@ export function differences(desired: unknown, observed: unknown, path = ""): rea
   return desired === undefined || Object.is(desired, observed) || isSameAmount(desired, observed, path) ? [] : [path];
 }
 
-/** The API server normalizes quantities: `0.5` becomes `500m`. */
+/** Whether two values are the same resource quantity. The API server normalizes quantities: `0.5` becomes `500m`. */
 function isSameAmount(desired: unknown, observed: unknown, path: string): boolean {
   if (typeof desired !== "string" || typeof observed !== "string" || !/\.(requests|limits)\.[^.]+$/.test(path))
     return false;

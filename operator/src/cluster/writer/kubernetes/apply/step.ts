@@ -15,8 +15,8 @@ export type Step =
 export const done: Step = { kind: "done" };
 
 /**
- * Turns a failed Service into a missing address, if the Service exists only for that. `services` maps its name to the
- * `requestKey`.
+ * Reports a failed Service as a missing address instead, if the Service exists only for that address. `services` maps
+ * the names of such Services to their `requestKey`.
  */
 export function addressed(
   services: ReadonlyMap<string, string> | undefined,

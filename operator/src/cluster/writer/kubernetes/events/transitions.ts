@@ -13,7 +13,7 @@ export type Happening = {
   readonly note: string;
 };
 
-/** The API's limit. */
+/** The API's limit for the note of an event. */
 const maxNoteBytes = 1_024;
 
 const onFirstEnvoy = "OnFirstEnvoy";
@@ -50,7 +50,8 @@ export function happeningsIn(
     if (!isFailure(then.condition)) return [];
     const now = are.find((candidate) => isSame(candidate, then));
     if (now !== undefined) return isFault(now.condition) ? [] : [recovery(then, now.condition.reason)];
-    // A condition that reports a fault recovers by being removed, if its subject still exists.
+    // A condition that reports a fault is removed when the fault ends. That counts as a recovery only if its subject
+    // still exists.
     const isThere = are.some(({ place }) => deepEqual(place, then.place));
     return faultConditions.has(then.condition.type) && isThere ? [recovery(then, then.condition.reason)] : [];
   });

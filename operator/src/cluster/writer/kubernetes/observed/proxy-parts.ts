@@ -35,7 +35,7 @@ export type Observed = {
 export type ProxyParts = {
   /** Sorted by name. */
   readonly services: readonly Service[];
-  /** The oldest first. There are two while one replaces the other. */
+  /** The Gateway's Deployments and DaemonSets, oldest first. There are two while one replaces the other. */
   readonly workloads: readonly Workload[];
   readonly secret?: Secret;
   /** Problems of pods. */

@@ -9,7 +9,7 @@ export type ProxyPlace = {
   /** The addresses of nodes by name, for host ports and Services of type NodePort. */
   readonly nodeAddresses: ReadonlyMap<string, readonly string[]>;
   readonly readyPods: readonly ReadyPod[];
-  /** The proxies are to take ports of their nodes. */
+  /** Whether the proxies are meant to take ports of their nodes. */
   readonly hasHostPorts?: boolean;
   /** Ports that the proxy itself needs, with the reason. */
   readonly reservedPorts: ReadonlyMap<number, string>;

@@ -10,7 +10,7 @@ export type Workload = {
   readonly ready: number;
   /** The number of pods that have been ready for `minReadySeconds`. */
   readonly available: number;
-  /** Why it has no pods, such as a quota or a policy. */
+  /** Why the workload cannot create pods, such as a quota or a policy. */
   readonly failures: readonly string[];
   readonly hasHostPorts: boolean;
 };

@@ -11,7 +11,10 @@ export type Gate = {
 
 const pauses = { firstMs: 500, maxMs: 30_000 };
 
-/** The gate opens again after a pause that doubles each time, and calls `onOpen`. */
+/**
+ * Creates the gate that pauses all writes while the API server is unavailable. It opens again after a pause that
+ * doubles each time, and then calls `onOpen`.
+ */
 export function createGate(
   { clock, monotonicMs, random }: { clock: Clock; monotonicMs: () => number; random: () => number },
   onOpen: () => void,

@@ -2,7 +2,10 @@ import { growingPause } from "../../../../core/lib/index.ts";
 
 /** The earlier writes of one status, which limit when it may be written again. */
 export type History = {
-  /** How long to wait before a write with this effect; 0 if it may start at once. `isMinor`: it gets no burst. */
+  /**
+   * How long to wait before a write with this effect; 0 if it may start at once. A write with `isMinor` may not use the
+   * burst.
+   */
   readonly delayMs: (effect: string, isMinor?: boolean) => number;
   /** Records a write with this effect. Returns how often in a row another client has reverted it. */
   readonly written: (effect: string) => number;

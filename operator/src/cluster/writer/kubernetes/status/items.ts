@@ -14,7 +14,7 @@ export type PatchStep =
  * them.
  */
 export function itemPatch({ uid, status: before }: Observed, after: Status): readonly PatchStep[] {
-  // The object may have been replaced by one with the same name.
+  // The patch tests the uid, because the object may have been replaced by one with the same name.
   const isSame = { op: "test", path: "/metadata/uid", value: uid } as const;
   if (before === undefined) return [isSame, ...put("/status", undefined, after)];
   const steps = Object.keys({ ...before, ...after }).flatMap((field): readonly PatchStep[] => {

@@ -13,7 +13,10 @@ export type Observed = {
 };
 
 export type Plan =
-  /** The cluster has the desired status, except for entries that others left no room for. */
+  /**
+   * The cluster has the desired status, except for entries that do not fit into lists that other controllers have
+   * filled.
+   */
   | { readonly kind: "stands"; readonly status: Status }
   /** The desired status was computed from an older version of the object; the next round brings a newer one. */
   | { readonly kind: "outdated" }

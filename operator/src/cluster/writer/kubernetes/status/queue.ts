@@ -38,7 +38,7 @@ export function createStatusQueue(): StatusQueue {
       }
       const first = patient.size === 0 ? undefined : oldest.next().value;
       if (first !== undefined) patient.delete(first);
-      // An unused iterator keeps the set's earlier tables alive.
+      // The iterator is renewed, because an unused one keeps the set's earlier hash tables alive.
       if (patient.size === 0) oldest = patient.values();
       return first;
     },
