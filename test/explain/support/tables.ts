@@ -12,6 +12,7 @@ import {
 import { silentLogger } from "../../../operator/src/core/lib/index.ts";
 import { withDefaultClass } from "../../../operator/src/inspect/overview/index.ts";
 import { loadText } from "../../../operator/src/cluster/source/index.ts";
+import { bareManifest, manifestText } from "../../support/manifest.ts";
 
 const settings = { controllerName: "gatewright.dev/gateway-controller", rootNamespace: "gatewright-system" };
 
@@ -51,9 +52,11 @@ export function askAbout(tables: Tables, line: string, options: ExplainOptions =
   return answer;
 }
 
-/** A document of a manifest. `key` is `namespace/name`, or a name. */
+const asDocument = (text: string): string => `\n---\n${text}\n---\n`;
+
+/** `manifestText` as a document that `+` joins with others. The kind gives the apiVersion; `key` is `namespace/name`. */
 export function manifest(kind: string, key: string, spec: object, metadata: object = {}): string {
-  const [name, namespace] = key.split("/").toReversed();
+  const [namespace = "", name = ""] = key.split("/");
   const apiVersion =
     {
       HTTPFilter: "config.aether.io/v1",
@@ -62,13 +65,19 @@ export function manifest(kind: string, key: string, spec: object, metadata: obje
       Secret: "v1",
       Service: "v1",
     }[kind] ?? "gateway.networking.k8s.io/v1";
-  return `\n---\n${JSON.stringify({ apiVersion, kind, metadata: { name, namespace, ...metadata }, ...(kind === "Secret" ? spec : { spec }) })}\n---\n`;
+  return asDocument(
+    manifestText(apiVersion, kind, name, kind === "Secret" ? spec : { spec }, { namespace, ...metadata }),
+  );
 }
 
 /** A GatewayClass with a MeshConfig. */
 export const classWith = (name: string, spec: object): string =>
   manifest("MeshConfig", `gatewright-system/${name}`, spec) +
-  manifest("GatewayClass", name, {
-    controllerName: settings.controllerName,
-    parametersRef: { group: "config.aether.io", kind: "MeshConfig", namespace: "gatewright-system", name },
-  });
+  asDocument(
+    JSON.stringify(
+      bareManifest("gateway.networking.k8s.io/v1", "GatewayClass", name, {
+        controllerName: settings.controllerName,
+        parametersRef: { group: "config.aether.io", kind: "MeshConfig", namespace: "gatewright-system", name },
+      }),
+    ),
+  );
