@@ -26,7 +26,7 @@ export type OperatorOptions = {
   readonly imagePullPolicy?: PullPolicy;
   /** Secrets in the operator's namespace, for its own image. Those for Envoy's image are in a MeshConfig. */
   readonly imagePullSecrets?: readonly LocalObjectReference[];
-  /** Undefined: 100m CPU and 256Mi requested, 1Gi of memory at most. */
+  /** The operator's resources. By default it requests 100m CPU and 256Mi, and is limited to 1Gi of memory. */
   readonly resources?: ResourceRequirements;
   readonly nodeSelector?: Readonly<Record<string, string>>;
   readonly tolerations?: readonly Toleration[];
@@ -34,7 +34,7 @@ export type OperatorOptions = {
   /** Annotations for the operator's pods. They replace the chart's own annotations of the same name. */
   readonly podAnnotations?: Readonly<Record<string, string>>;
   readonly priorityClassName?: string;
-  /** Undefined: `info`. */
+  /** The operator's log level. Default: `info`. */
   readonly logLevel?: string;
   /** `json` for programs that collect logs; undefined: `text`. */
   readonly logFormat?: string;

@@ -15,7 +15,10 @@ export abstract class KubernetesObject<
   Props extends { readonly metadata?: ApiObjectMetadata },
   Kind extends string = string,
 > extends ApiObject {
-  /** Only for the compiler, which checks targets by it. It has no value. */
+  /**
+   * Tells the compiler the object's kind, so that it can check the targets of policies and filters. It has no value at
+   * run time.
+   */
   declare readonly kindOfTarget?: Kind;
 
   protected constructor(scope: Construct, id: string, { apiVersion, kind }: Identity, props: Props) {

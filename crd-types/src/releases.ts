@@ -7,7 +7,7 @@ export const supportedReleases = {
     oldestForExperimental: "1.32",
     newest: "1.37",
   },
-  /** Both channels, with all patches. */
+  /** The supported releases of the Gateway API, in both channels and with all patches. */
   gatewayApi: { oldest: "v1.3", newest: "v1.7" },
 } as const;
 

@@ -9,7 +9,7 @@ import { withLock } from "../../codegen/src/run/lock.ts";
 const root = path.resolve(import.meta.dirname, "../..");
 const stateFolder = path.join(root, ".cache/build");
 
-/** Each package is compiled against those before it. */
+/** The packages in the order in which they are built. Each is compiled against those before it. */
 const packages = ["crd-types", "codegen", "check", "constructs", "charts", "operator"] as const;
 
 export type PackageName = (typeof packages)[number];

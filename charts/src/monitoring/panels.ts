@@ -23,7 +23,7 @@ export type Graph = {
 
 export type Panels = {
   readonly id: string;
-  /** Each label is a variable, with the values that it has in this metric. */
+  /** The dashboard's variables: one for each of the labels, with the values that it has in this metric. */
   readonly variables: { readonly metric: string; readonly labels: readonly string[] };
   readonly panels: readonly Panel[];
 };

@@ -4,7 +4,7 @@ import type { Problem } from "./problem.ts";
 /** A port of a Service or ServiceImport whose ServicePolicy sets `mtls`. `service` is the name of that backend. */
 export type Enrolment = CapturedPort & {
   readonly portName: string;
-  /** For a ServiceImport: this cluster only calls it, and the clusters that export it have the receivers. */
+  /** Set for a ServiceImport. This cluster only calls it, and the clusters that export it have the receivers. */
   readonly isImported?: true;
   /** The key of the ServicePolicy that enrols the port. */
   readonly policy: string;

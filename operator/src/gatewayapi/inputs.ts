@@ -53,7 +53,9 @@ export type Inputs = {
   readonly enrolmentSteps?: Table<EnrolledPort>;
   /** What each node of the mesh says about mTLS, by its name. Only statuses read it. */
   readonly nodeReports?: Table<NodeReport>;
-  /** Undefined: invalid parameters have no fallback. */
+  /**
+   * The last valid settings, which stay in effect while parameters are invalid. Without it, there is no such fallback.
+   */
   readonly inEffect?: InEffect;
   /**
    * The code of each TrafficExtension, by its key and then by class. Without this table, nothing is fetched and fail
@@ -86,7 +88,7 @@ export type UnservedRule = { readonly gateway: string; readonly field: string; r
  * https://gateway-api.sigs.k8s.io/reference/spec/#gatewayclass
  */
 export type InEffect = {
-  /** By class name. */
+  /** The MeshConfig in effect for each class, by class name. */
   readonly classes: Table<{ readonly mesh?: MeshConfig }>;
   /** Keyed by XMesh name. */
   readonly meshes?: Table<MeshConfig>;
@@ -94,7 +96,7 @@ export type InEffect = {
   readonly deployments: Table<ProxyDeployment, GatewayKey>;
   /** The class of each of our Gateways. */
   readonly gatewayClasses?: Table<{ readonly uid: string; readonly className: string }, GatewayKey>;
-  /** Their client settings. */
+  /** The client settings of served Gateways. */
   readonly clients: Table<ClientSettings, GatewayKey>;
   /** The extensions that each listener ran after the last round, by the listener's key. */
   readonly extensions?: Table<readonly TrafficExtension[]>;
@@ -116,11 +118,14 @@ export type Settings = {
   readonly rootNamespace: string;
   /** Overrides the access log path of MeshConfigs. */
   readonly accessLogPath?: string;
-  /** For the listeners of all Gateways; undefined if the dashboard is off. */
+  /** What the listeners of all Gateways report for the dashboard. Undefined if the dashboard is off. */
   readonly observation?: Observation;
   /** The domain of the cluster's DNS. `cluster.local` unless given. */
   readonly clusterDomain?: string;
-  /** No other controller reads the objects, as with files. Those of Istio's kinds then get a status wherever they are. */
+  /**
+   * Set if no other controller reads the objects, as with files. Those of Istio's kinds then get a status wherever they
+   * are.
+   */
   readonly isOnlyController?: true;
   /** Set if the store has only some namespaces: those whose Namespace object it has. */
   readonly watchesSomeNamespaces?: true;
@@ -131,7 +136,7 @@ export type Settings = {
 };
 
 export type Placement = {
-  /** Its default addresses. Empty if it is served but has no address yet. */
+  /** The Gateway's default addresses. Empty if it is served but has no address yet. */
   readonly addresses: readonly PlacedAddress[];
   /** Addresses that the status lists only on request, such as the cluster IP of an exposed Gateway. */
   readonly furtherAddresses?: readonly PlacedAddress[];
@@ -152,7 +157,7 @@ export type Placement = {
 };
 
 export type PublicUdp =
-  /** Without a `host`, it is at the addresses of the TCP ports. */
+  /** Clients can reach the port. Without a `host`, they do so at the addresses of the TCP ports. */
   | { readonly kind: "open"; readonly host?: string; readonly port: number }
   | { readonly kind: "pending" }
   | { readonly kind: "closed"; readonly message: string };
@@ -166,7 +171,7 @@ export type PlacedAddress = {
 
 export type ProxyState =
   | { readonly kind: "ready" }
-  /** `message` says what it waits for. */
+  /** The proxy is not ready yet, and `message` says what it waits for. */
   | { readonly kind: "pending"; readonly message: string };
 
 export type MeshNodes =

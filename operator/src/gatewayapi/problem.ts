@@ -4,7 +4,7 @@ import { listed } from "./messages.ts";
 export type Problem = {
   /** The reason of the condition that reports it. */
   readonly reason: string;
-  /** Its path in the object: `spec.rules[0].filters[1]`. Undefined: the whole object. */
+  /** The path of the field, such as `spec.rules[0].filters[1]`. Undefined if the problem is about the whole object. */
   readonly field?: string;
   /** The other object that the problem is about, if the field refers to one. */
   readonly subject?: Subject;
@@ -20,9 +20,9 @@ export type Subject = {
   readonly key: string;
   readonly trouble: /** It does not exist. */
     | "missing"
-    /** No ReferenceGrant in its namespace permits the reference. */
+    /** No ReferenceGrant in the subject's namespace permits the reference. */
     | "not-granted"
-    /** It has a problem of its own. */
+    /** The subject has a problem of its own. */
     | "invalid"
     /** The class of the Gateway does not allow it. */
     | "not-allowed";

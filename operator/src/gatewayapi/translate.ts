@@ -123,7 +123,10 @@ export type Translation = {
   readonly extensionPlans: ExtensionPlans;
   /** Keyed by HTTPFilter key. */
   readonly providerOrders: Table<readonly ProviderOrder[]>;
-  /** By the name of the class. Programs of earlier releases build a translation without it. */
+  /**
+   * The GeoIP databases to fetch, by the name of the class. Programs of earlier releases build a translation without
+   * it.
+   */
   readonly databaseOrders?: Table<readonly DatabaseOrder[]>;
   readonly sitesSelectedBy: Extensions["selectedBy"];
   /** Keyed by `statusKey`. */

@@ -54,7 +54,7 @@ export type GatewayView = {
   readonly listeners: readonly ListenerView[];
   /** Whether the Gateway gets a proxy: its class, parameters and addresses are valid, whatever its listeners are. */
   readonly served: boolean;
-  /** It lacks valid parameters, so it is not served. Its existing objects are kept. */
+  /** Set if the Gateway lacks valid parameters, and so is not served. Its existing objects are kept. */
   readonly waits?: true;
   /** The distinct ports of its valid listeners, bindable or not, sorted by number, TCP before UDP. */
   readonly ports: readonly ProxyPort[];
@@ -83,7 +83,7 @@ export type ListenerSetView = {
 
 /** The listeners of a Gateway or of a ListenerSet: all that serving and attachment need to know of either. By `parentKey`. */
 export type ListenerGroup = Pick<GatewayView, "proxy" | "namespace" | "listeners" | "ports"> & {
-  /** Key of the Gateway that serves them. */
+  /** The key of the Gateway that serves the listeners. */
   readonly gateway: string;
   readonly closed?: string;
 };
@@ -102,9 +102,15 @@ export type ListenerView = {
    * attach to it.
    */
   readonly programmable: boolean;
-  /** It is not programmable, and no wider listener may serve its hostname: that would bypass its filters or its client CA. */
+  /**
+   * Set if the listener is not programmable, and no wider listener may serve its hostname: that would bypass its
+   * filters or its client CA.
+   */
   readonly closesHost?: true;
-  /** Its request filters are invalid. It keeps its hosts and answers 500, so that no request bypasses them. */
+  /**
+   * Set if the listener's request filters are invalid. It keeps its hosts and answers 500, so that no request bypasses
+   * them.
+   */
   readonly blocked?: true;
   /** Run in this order before route selection. Never empty. */
   readonly filters?: readonly RequestFilter[];
@@ -121,9 +127,12 @@ export type ListenerView = {
   readonly tlsParameters?: TlsParameters;
   readonly supportedKinds: readonly { readonly group: string; readonly kind: string }[];
   readonly allowedNamespaces: AllowedNamespaces;
-  /** Key of the table that its routes go to: of the IR's route tables for HTTP and HTTPS. Undefined for protocols that we do not serve. */
+  /**
+   * The key of the table that the listener's routes go to. For HTTP and HTTPS, that is a route table of the IR.
+   * Undefined for protocols that we do not serve.
+   */
   readonly routeTable?: string;
-  /** All but Programmed, which depends on Envoy. */
+  /** All conditions but Programmed, which depends on Envoy. */
   readonly conditions: readonly DesiredCondition[];
 };
 
@@ -141,7 +150,7 @@ export type AttachmentView = {
 
 export type ParentView = {
   readonly parentRef: ParentReference;
-  /** Key of the Gateway that serves it. */
+  /** The key of the Gateway that serves this parent. */
   readonly gateway: string;
   /** `parentKey` of the Gateway or ListenerSet that is referred to. */
   readonly parent: string;
@@ -153,7 +162,7 @@ export type ParentView = {
 
 export type AttachedListener = {
   readonly proxy: ConfigurationKey;
-  /** Its name in its Gateway or ListenerSet. */
+  /** The listener's name in its Gateway or ListenerSet. */
   readonly listener: string;
   readonly port: number;
   readonly routeTable: string;
@@ -214,7 +223,7 @@ export type RulesView = {
   readonly remarks?: readonly { readonly field: string; readonly message: string }[];
   /** The backends of a TCPRoute or TLSRoute. */
   readonly tcp?: TcpProxy;
-  /** Likewise, if the listener terminates TLS: policies decide about TLS to the backend. */
+  /** Like `tcp`, for a listener that terminates TLS. There, policies decide about TLS to the backend. */
   readonly reencrypted?: TcpProxy;
   /** The backend of a UDPRoute. */
   readonly udp?: UdpProxy;
@@ -232,14 +241,14 @@ export type WeightedCluster = {
 
 export type RuleView = {
   readonly name?: HTTPRouteRule["name"];
-  /** One for each match of the rule, with what is needed to put routes of several objects in order. */
+  /** One route for each match of the rule, with what is needed to put the routes of several objects in order. */
   readonly routes: readonly RankedRoute[];
   /** The filters that a Gateway's class must allow. */
   readonly needs?: readonly RuleNeed[];
 };
 
 export type RuleNeed = FilterNeed & {
-  /** The field that refers to it: `spec.rules[0].filters[1].extensionRef`. */
+  /** The field that refers to the HTTPFilter, such as `spec.rules[0].filters[1].extensionRef`. */
   readonly at: string;
   /**
    * What fails if the filter is not allowed: the requests to the backends that have it, or only the filter itself.
@@ -254,7 +263,7 @@ export type RankedRoute = { readonly route: Route; readonly rank: MatchRank };
 export type MatchRank = {
   /** Exact before regex before prefix. The API leaves the rank of regexes to us; their authors expect them to win over a prefix. */
   readonly path: "exact" | "regex" | "prefix";
-  /** Of a prefix or regex, the longest first; 0 for an exact path. */
+  /** The length of a prefix or regex, of which the longest comes first. It is 0 for an exact path. */
   readonly pathLength: number;
   readonly hasMethod: boolean;
   readonly headerCount: number;
@@ -278,7 +287,7 @@ export type ClassFilters = {
   readonly order: readonly string[];
   /** The namespaces that may have scripts, or `*`. Default: none. */
   readonly luaNamespaces?: readonly string[];
-  /** By the name of the filter. Undefined: the defaults. */
+  /** The class's settings for filters, by the name of the filter. If undefined, the defaults apply. */
   readonly settings?: Readonly<Record<string, unknown>>;
   /** The kinds of GeoIP databases that the class names, if any. */
   readonly databases?: readonly DatabaseKind[];
@@ -312,9 +321,9 @@ export type FilterView =
       readonly filter: string;
       readonly scope: "route" | "chain";
       readonly config: unknown;
-      /** The servers that it calls, each with the key of its backend. Never empty. */
+      /** The servers that the filter calls, each with the key of its backend. Never empty. */
       readonly servers?: readonly (Server & { readonly backend: string })[];
-      /** That of the server that it calls by URL. */
+      /** The cluster of the server that the filter calls by URL. */
       readonly urlCluster?: Cluster;
       /** Set for a typed form, which cannot express anything unsafe and needs no entry in the allow-list. */
       readonly typed?: true;
@@ -366,7 +375,7 @@ export type DesiredStatus = {
   readonly problems?: readonly Problem[];
 };
 
-/** By Gateway key, and at `nodesConfiguration`. */
+/** The telemetry of one Gateway, or of the mesh. */
 export type TelemetryView = Telemetry & {
   /** The key of the XTelemetryPolicy that applies. */
   readonly policy?: string;

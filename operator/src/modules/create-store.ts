@@ -28,7 +28,7 @@ export type RunningModuleStore = ModuleStore & {
 type Slot = {
   readonly wanted: WantedModule;
   readonly job: string;
-  /** The id of its signature policy. */
+  /** The id of the module's signature policy. */
   readonly policyId: string | undefined;
   /** The previous module, until the job is done. */
   readonly previous: ReadyModule | undefined;

@@ -6,7 +6,7 @@ import type { ModuleRequest } from "./types.ts";
 
 /** The metadata in a native module's file. */
 export type NativeModule = Pick<SharedLibrary, "architecture" | "libraries" | "glibcMinor"> & {
-  /** The Envoy hooks that it exports, without their common prefix. */
+  /** The Envoy hooks that the module exports, without their common prefix. */
   readonly hooks: ReadonlySet<string>;
   readonly abiVersion: string | undefined;
   readonly startsThreads: boolean;

@@ -12,7 +12,10 @@ export type ModuleRequest = {
   readonly url: string;
   /** The expected hash, as 64 lower-case hex digits. Always present for a native module. */
   readonly sha256?: string;
-  /** Undefined: `Always` for an OCI image with tag `latest`, else `IfNotPresent`. */
+  /**
+   * When to pull the module. If undefined, it is `Always` for an OCI image with the tag `latest`, and else
+   * `IfNotPresent`.
+   */
   readonly pullPolicy?: "IfNotPresent" | "Always";
   /** The extension's `resourceVersion`. Under `Always`, a change triggers a new pull. */
   readonly revision?: string;
@@ -90,7 +93,7 @@ export type ModulePolicy = {
   /** The processor architecture of the proxies, as OCI names it. Default: that of this machine. */
   readonly architecture?: string;
   readonly fetch?: FetchPolicy;
-  /** Undefined: modules need no signature. */
+  /** The signatures that modules need. If undefined, they need none. */
   readonly signatures?: SignaturePolicy | undefined;
 };
 
@@ -232,7 +235,7 @@ export type ModuleFailureReason = (typeof failureReasons)[number];
 export type ModuleStore = {
   /** Replaces the set of wanted modules, by the caller's keys. Starts new downloads and releases unused modules. */
   readonly want: (modules: ReadonlyMap<string, WantedModule>) => void;
-  /** Undefined: the key is not wanted. Never waits. */
+  /** The state of a wanted module, without waiting. Undefined if the key is not wanted. */
   readonly state: (key: string) => ModuleState | undefined;
   /** Calls `listener` with the keys whose state has changed. Returns a function that unsubscribes. */
   readonly onChange: (listener: (keys: readonly string[]) => void) => () => void;

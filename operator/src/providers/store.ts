@@ -53,7 +53,7 @@ type Job = {
   order: ProviderOrder;
   fetched: Fetched | undefined;
   savedAtMs: number;
-  /** Undefined before the first attempt. */
+  /** The result of the last attempt. Undefined before the first. */
   outcome?: { readonly failure?: string };
   /** Ends the pause before the next attempt. */
   wake: AbortController;

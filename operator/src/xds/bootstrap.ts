@@ -36,7 +36,7 @@ export type BootstrapOptions = {
   readonly admin: SocketLocation;
   /** A port that serves `/ready` and `/stats/prometheus` without authentication. Default: none. */
   readonly probePort?: number;
-  /** Default: all addresses. */
+  /** The address on which `probePort` is bound. By default, it is all addresses. */
   readonly probeAddress?: string;
   /** Set if the pod's first address, at which probes arrive, and that of the operator's Service are IPv6. */
   readonly prefersIPv6?: boolean;

@@ -31,7 +31,7 @@ export type ChainContext = {
 
 /** A filter chain, built apart from its listener. */
 export type ChainBuild = {
-  /** Undefined if Envoy would reject it. */
+  /** The encoded filter chain. Undefined if Envoy would reject it. */
   readonly encoded: Encoded | undefined;
   readonly violations: readonly ProblemDetail[];
 };

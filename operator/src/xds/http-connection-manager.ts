@@ -29,7 +29,7 @@ import { buildRequestLogs } from "./request-logs.ts";
 import { withTracing } from "./tracing.ts";
 
 export type HttpOptions = {
-  /** Prefix of its metrics: the listener's name. */
+  /** The prefix of the connection manager's metrics, which is the listener's name. */
   readonly statPrefix: string;
   /** Name in Envoy of the route table. Undefined: there is none, and every request is answered 404. */
   readonly routeTable: string | undefined;
@@ -40,7 +40,7 @@ export type HttpOptions = {
   readonly isHttp3?: true;
   /** Set for a chain that receives mTLS from the Envoys of the mesh or of Gateways. */
   readonly isReceiver?: true;
-  /** Set if its chain asks for client certificates. */
+  /** How client certificates are validated. Set if the filter chain asks for them. */
   readonly validation?: ClientValidation;
 };
 

@@ -32,9 +32,9 @@ export type XdsProblem = {
   readonly type: ResourceType;
   /** The name of the affected resource. */
   readonly resource: string;
-  /** Undefined: it concerns every proxy that uses the resource. */
+  /** The proxy that the problem concerns. If undefined, it concerns every proxy that uses the resource. */
   readonly proxy?: ConfigurationKey;
-  /** The object behind it, where one is known. */
+  /** The object that causes the problem, if that is known. */
   readonly origin?: Origin;
   readonly effect: /** The route's requests are answered 500. */
     | "answers-500"
@@ -51,7 +51,7 @@ export type ProblemDetail = {
 
 /** The result of building a resource. */
 export type Build = {
-  /** Undefined: the resource is left out. */
+  /** The encoded resource. Undefined if it is left out. */
   readonly encoded: Encoded | undefined;
   readonly problems: readonly XdsProblem[];
 };

@@ -28,7 +28,7 @@ export function createSharedEntries(graph: Graph, ir: Ir, limitedHosts: Table<un
   });
 }
 
-/** All proxies share these bytes. */
+/** Caches the encoded entries, which all proxies share. */
 const built = new Map<string, Encoded>();
 
 function buildEntry(name: string, hasBackstops: boolean): Encoded {

@@ -21,7 +21,7 @@ export type MeshPod = {
   /** What the pod is for. An `earlier proxy` is of an earlier release, and does not answer the capture test. */
   readonly role: "test" | "proxy" | "earlier proxy";
   readonly isReady: boolean;
-  /** When its readiness last changed. */
+  /** When the pod's readiness last changed. */
   readonly sinceMs: number;
 };
 

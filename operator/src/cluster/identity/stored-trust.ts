@@ -4,7 +4,7 @@ import { createTrust, formatTrust, parseTrust, renewTrust, type SecretData, type
 
 export type StoredTrustOptions = {
   readonly api: ApiServer;
-  /** For reading or creating the Secret the first time. Default: `api`. */
+  /** The API server through which the Secret is first read or created. Default: `api`. */
   readonly apiAtStart?: ApiServer;
   readonly logger: Logger;
   /** The namespace of the CA's Secret. */

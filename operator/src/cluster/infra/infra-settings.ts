@@ -16,6 +16,6 @@ export type InfraSettings = {
   readonly image?: string;
   /** Set if the platform gives each pod a user, and rejects pods that name one. */
   readonly assignsUsers?: boolean;
-  /** Undefined if the pods have no agent. */
+  /** The settings of the agent beside Envoy. Undefined if the pods have none. */
   readonly agent?: AgentSettings;
 };

@@ -71,7 +71,7 @@ type Planned = {
   /** The suffix of the Service's name. The main Service has none. */
   readonly what?: string;
   readonly type: ServiceType;
-  /** Empty: any address. */
+  /** The requested address. If empty, any address will do. */
   readonly value: string;
   /** The Service's first IP family. */
   readonly first?: string;

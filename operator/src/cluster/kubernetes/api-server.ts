@@ -1,6 +1,6 @@
 /** A Kubernetes API server over HTTP. */
 export type ApiServer = {
-  /** For messages, for example `https://10.96.0.1:443`. */
+  /** The server's URL as messages show it, for example `https://10.96.0.1:443`. */
   readonly address: string;
   /**
    * Resolves with any response, errors included; rejects with `ApiUnreachableError` if no complete response arrives.

@@ -15,7 +15,7 @@ export type ConnectOptions = {
    * order.
    */
   readonly kubeconfig?: string;
-  /** Default: the kubeconfig's current context. */
+  /** The kubeconfig context to use. By default it is the current one. */
   readonly context?: string;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly logger: Logger;
@@ -25,7 +25,7 @@ export type ConnectOptions = {
 
 export type Cluster = {
   readonly api: ApiServer;
-  /** For connections that `api` does not make, such as port forwarding. */
+  /** The credentials for connections that `api` does not make, such as port forwarding. */
   readonly credentials: Credentials;
   /** `POD_NAMESPACE`, the pod's namespace, or that of the context. */
   readonly namespace?: string;

@@ -113,7 +113,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
   const known = new Map<string, string>();
   const pageSize = createPageSize();
   const backoff = createBackoff({ firstMs: 200, maxMs: 10_000, random });
-  /** For failures that last until somebody fixes them, such as missing permissions. */
+  /** The longer pauses for failures that last until somebody fixes them, such as missing permissions. */
   const patience = createBackoff({ firstMs: 500, maxMs: 30_000, random });
   const failures = createReadFailures(name, options.isOptional ? quiet(logger) : logger, () => options.onState?.());
   let path = options.path;

@@ -6,7 +6,7 @@ export type Claim = {
   readonly now: Date;
 };
 
-/** Empty if nobody holds the Lease. */
+/** The identity of the Lease's holder. Empty if nobody holds it. */
 export const holderOf = (lease: Lease | undefined): string => lease?.spec?.holderIdentity ?? "";
 
 /** The spec of a Lease that this replica acquires or renews. */

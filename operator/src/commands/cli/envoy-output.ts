@@ -13,7 +13,7 @@ type Json = JsonObject[string];
 
 export type OutputOptions = {
   readonly gateway: GatewayKey;
-  /** Undefined: a whole configuration. */
+  /** The type of resources to print. If undefined, a whole configuration is printed. */
   readonly kind: ResourceType | undefined;
   readonly showSecrets: boolean;
 };

@@ -11,7 +11,7 @@ export function moduleCommand(io: Io, finish: Finish): Command {
   const tell = (line: string) => io.err(`${printableLines(line)}\n`);
   const shared = { env: io.env, print, tell, rootNamespace };
 
-  /** The action returns whether it has found no problems. */
+  /** Runs a subcommand and sets the exit code. `action` resolves to true if it has found no problems. */
   async function run(action: (commands: typeof Commands) => Promise<boolean>): Promise<void> {
     const commands = await import("../module/index.ts");
     try {

@@ -15,7 +15,7 @@ import { createNotes, type Decisions, type Note, type Notes } from "./report/not
 
 export type ImportOptions = ConvertOptions & {
   readonly className: string | undefined;
-  /** Undefined selects all. */
+  /** The hosts to import. If undefined, all are imported. */
   readonly hosts: ReadonlySet<string> | undefined;
   readonly decisions: Decisions;
 };

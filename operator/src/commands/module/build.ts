@@ -5,7 +5,7 @@ import { InputError } from "./input-error.ts";
 
 /** A file with a dynamic module or a wasm plugin. */
 export type Build = {
-  /** Its field in a TrafficExtension. */
+  /** The field of a TrafficExtension that names such a module. */
   readonly form: "dynamicModule" | "wasm";
   readonly bytes: Buffer;
   readonly sha256: string;

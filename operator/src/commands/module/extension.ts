@@ -8,7 +8,7 @@ import { findYamlFile } from "./yaml-file.ts";
 export type ExtensionOptions = {
   /** The file with the TrafficExtension. Default: `extension.yaml` beside the module, if it exists. */
   readonly extension?: string;
-  /** For a TrafficExtension that states none. */
+  /** The namespace of a TrafficExtension that states none. */
   readonly rootNamespace: string;
 };
 

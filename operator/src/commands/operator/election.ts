@@ -16,7 +16,7 @@ export const instanceOf = ({ env }: Pick<OperatorOptions, "env">): string => env
 
 export type Candidacy = {
   readonly election: LeaderElection;
-  /** Undefined for an operator that runs alone. */
+  /** The other operators of the cluster. Undefined for an operator that runs alone. */
   readonly others?: OtherOperators;
 };
 

@@ -18,9 +18,9 @@ export type OperatorOptions = {
   readonly adsName?: string;
   readonly healthPort: number;
   readonly metricsPort: number;
-  /** Undefined: no admission webhook is served. */
+  /** The port of the admission webhook. If undefined, none is served. */
   readonly webhookPort?: number;
-  /** Undefined: no dashboard is served. */
+  /** The port of the dashboard. If undefined, none is served. */
   readonly dashboardPort?: number;
   /** Envoys count and time requests by route, unless a MeshConfig says otherwise. */
   readonly routeMetrics?: boolean;

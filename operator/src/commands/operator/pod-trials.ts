@@ -31,7 +31,7 @@ export type PodTrialsOptions = Pick<TrialPod, "assignsUsers"> & {
   readonly namespace: string;
   readonly controllerName: string;
   readonly identity: Pick<Identity, "proxySecretData">;
-  /** Undefined if the operator does not know its image. */
+  /** The operator's own image, for the pods of trials. Undefined if the operator does not know it. */
   readonly operator: TrialPod["operator"] | undefined;
   /** This replica's pod. What a trial leaves behind is deleted with it. */
   readonly owner: { readonly name: string; readonly uid: string } | undefined;

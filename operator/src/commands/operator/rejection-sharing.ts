@@ -74,9 +74,12 @@ export function createRejectionSharing(options: RejectionSharingOptions): Reject
   const others = new Map<string, Other>();
   /** The last known data of our ConfigMap; undefined if it does not exist. */
   let standing: Readonly<Record<string, string>> | undefined;
-  /** Entries of an earlier process with this name are adopted once all objects are known. */
+  /**
+   * Set while the entries of an earlier process with this name wait to be adopted, which happens once all objects are
+   * known.
+   */
   let isHeir = false;
-  /** After our first write, the watch may be behind our own state. */
+  /** Whether this process has written its ConfigMap. From then on, the watch may be behind our own state. */
   let hasWritten = false;
   let isClosed = false;
   let cancelWrite: (() => void) | undefined;

@@ -39,7 +39,7 @@ export type Member = {
   readonly state: ProxyState;
   readonly pid: number | undefined;
   readonly adminSocketPath: string | undefined;
-  /** How often its Envoy has exited by itself. */
+  /** How often the Gateway's Envoy has exited by itself. */
   readonly restarts: number;
 };
 

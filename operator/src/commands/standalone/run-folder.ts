@@ -75,7 +75,7 @@ export const requestPipe = "requests.pipe";
 
 /** A pipe for the output of all Envoys, read line by line. */
 export type OutputPipe = {
-  /** For `stdio` of a child process. */
+  /** The file descriptor to pass in `stdio` of a child process. */
   readonly fd: number;
   readonly close: () => void;
 };

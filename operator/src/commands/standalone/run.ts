@@ -48,7 +48,7 @@ export type StandaloneOptions = {
   readonly strict: boolean;
   /** The terminal for the table; undefined to log changes instead. */
   readonly terminal: Terminal | undefined;
-  /** Without a level, only warnings are logged beside a table, and everything otherwise. */
+  /** How to log. Without a level, only warnings are logged while the table is shown, and everything otherwise. */
   readonly log: { readonly level: LogLevel | undefined; readonly format: LogFormat };
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;

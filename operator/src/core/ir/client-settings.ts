@@ -20,7 +20,7 @@ export type ClientSettings = {
   readonly streamIdleTimeoutMs?: number;
   /** The timeout of a proxied TCP connection. */
   readonly tcpIdleTimeoutMs?: number;
-  /** Undefined: headers with `_` in their name are allowed. */
+  /** What happens to headers with `_` in their name. If undefined, they are allowed. */
   readonly underscores?: "drop" | "reject";
   readonly keepsRequestId?: true;
   readonly maxHeadersKibibytes?: number;

@@ -22,7 +22,7 @@ export type Cluster = {
     | { readonly kind: "pod"; readonly port: number }
     /** An external name: resolved by Envoy. */
     | { readonly kind: "dns"; readonly hostname: string; readonly port: number };
-  /** From the Service port's `appProtocol`. */
+  /** The protocol of the backend, from the Service port's `appProtocol`. */
   readonly protocol: "http1" | "http2" | "websocket" | "tcp" | "udp";
   readonly connectTimeoutMs: number;
   /**
@@ -50,7 +50,7 @@ export type Cluster = {
   readonly mtls?: UpstreamMtls;
   /** Connections begin with a header of this version of the PROXY protocol. */
   readonly proxyProtocol?: "V1" | "V2";
-  /** As in `ClientSettings`. */
+  /** The silence before TCP keepalive probes, as in `ClientSettings`. */
   readonly keepaliveMs?: number;
   /** Set if each connection of a client gets its own connections to the backend. */
   readonly isPerClient?: true;
@@ -73,7 +73,7 @@ export type FailoverMember = Pick<Cluster, "credentials"> & {
   readonly cluster: string;
   readonly label: string;
   readonly isHttp2?: true;
-  /** Replaces the host of its requests. */
+  /** Replaces the host of the requests to this member. */
   readonly host?: string;
   readonly shedding?: Shedding;
 };
@@ -96,7 +96,7 @@ export type UpstreamTls = {
     | { readonly kind: "system" }
     /** Any certificate is accepted. */
     | { readonly kind: "unverified" }
-    /** Never empty. */
+    /** The CAs of a PEM bundle, which is never empty. */
     | { readonly kind: "bundle"; readonly pem: string };
   /** The client certificate for backends that request one: a name in the `secrets` table. */
   readonly clientCertificate?: string;

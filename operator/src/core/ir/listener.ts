@@ -11,7 +11,7 @@ import type { TrafficExtension } from "./traffic-extension.ts";
 /** One Envoy listener: everything that a Gateway serves on one port, or that nodes do with connections to one port of a Service. */
 export type Listener = {
   readonly proxy: ConfigurationKey;
-  /** Unique in its proxy, also the name in Envoy: `http-80`, `tls-443`. */
+  /** The listener's name in Envoy, such as `http-80` or `tls-443`. It is unique in its proxy. */
   readonly name: string;
   /** The Gateway's port. `Proxy.bindings` has the port that Envoy binds. */
   readonly port: number;
@@ -34,7 +34,7 @@ export type Listener = {
   readonly captures?: CapturedConnections;
   /** Set if the listener receives the mTLS connections to `meshPort` of the node's pods. */
   readonly receives?: Pick<MeshTrust, "trustDomain">;
-  /** For all its filter chains, in the order in which they run. Never empty. */
+  /** The TrafficExtensions of all the listener's filter chains, in the order in which they run. Never empty. */
   readonly extensions?: readonly TrafficExtension[];
   /**
    * Set while the code of an extension is being fetched. Other changes wait for the code only while this is `briefly`.

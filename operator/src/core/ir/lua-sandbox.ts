@@ -5,7 +5,7 @@ export const plainLuaGlobals: readonly string[] =
   `_VERSION assert bit collectgarbage coroutine error gcinfo ipairs math next pairs pcall print rawequal
   rawget rawlen rawset select setmetatable string table tonumber tostring type unpack xpcall`.split(/\s+/);
 
-/** All its globals. */
+/** The names of all globals that a script has. */
 export const luaGlobals: readonly string[] = [
   ...plainLuaGlobals,
   ..."_G EnvoyTimestampResolution getmetatable load loadstring os require".split(" "),

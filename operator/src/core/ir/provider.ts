@@ -11,7 +11,7 @@ export type Provider = {
   readonly authorizationEndpoint?: string;
   readonly tokenEndpoint?: string;
   readonly endSessionEndpoint?: string;
-  /** Its token endpoint takes a client secret only by Basic authentication. */
+  /** Set if the provider's token endpoint takes a client secret only by Basic authentication. */
   readonly needsBasicAuth?: true;
   /**
    * Set if each tenant has an issuer of its own. That issuer is this text, with the tenant's ID in place of
@@ -29,7 +29,7 @@ export type ProviderOrder = {
   readonly keysUrl?: string;
   /** CAs to trust besides the public ones, in PEM. */
   readonly authorities?: string;
-  /** All calls go to one of these servers. */
+  /** If set, all calls to the provider go to one of this backend's servers. */
   readonly backend?: {
     readonly service: string;
     readonly servers: readonly { readonly address: string; readonly port: number }[];
@@ -44,7 +44,7 @@ export type ProviderOrder = {
 };
 
 export type ProviderState = {
-  /** Undefined: it was never fetched, or too long ago. */
+  /** What the provider has published. Undefined if it was never fetched, or too long ago. */
   readonly provider?: Provider;
   /** Why the last fetch failed. */
   readonly failure?: string;

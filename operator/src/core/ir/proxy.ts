@@ -36,7 +36,7 @@ export type ProxyPort = {
 
 export type RequestedAddress = {
   readonly type: "IPAddress" | "Hostname";
-  /** Empty: any of its type. */
+  /** The requested address. If empty, any address of its type will do. */
   readonly value: string;
   /** `Cluster`: inside of the cluster only. Empty: the deployment's default. https://gateway-api.sigs.k8s.io/geps/gep-5093/ */
   readonly routability: "" | "Cluster";
@@ -113,7 +113,10 @@ export type ProxyDeployment = {
   readonly scheduling?: {
     readonly nodeSelector?: Readonly<Record<string, string>>;
     readonly tolerations?: readonly Toleration[];
-    /** As in a pod, like the constraints, which can have further fields. */
+    /**
+     * The pod's `affinity`, as Kubernetes defines it. Like the spread constraints, it is passed on with whatever fields
+     * it has.
+     */
     readonly affinity?: object;
     readonly topologySpreadConstraints?: readonly {
       readonly topologyKey: string;

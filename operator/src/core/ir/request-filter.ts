@@ -4,7 +4,7 @@ import type { Origin } from "./origin.ts";
 export type RequestFilter<Config = unknown> = {
   /** Envoy's name of the filter, or our own, such as `forwardAuth`. */
   readonly filter: string;
-  /** For one of Envoy's filters, an `ExtensionConfig`. */
+  /** The filter's configuration. For one of Envoy's filters, it is an `ExtensionConfig`. */
   readonly config: Config;
   /** The servers that the filter calls, in the order of its references. Never empty. */
   readonly servers?: readonly Server[];
@@ -64,7 +64,7 @@ export type SessionPersistence = { readonly kind: "session"; readonly name: stri
       readonly carrier: "cookie";
       /** The cookie's `Path`, which starts with `/`. */
       readonly path: string;
-      /** Undefined: until the client's own session ends. Greater than 0. */
+      /** How long the cookie lasts, more than 0. If undefined, it lasts until the client's own session ends. */
       readonly lifetimeSeconds?: number;
       /** The cookie's attributes `Secure` and `SameSite`, which the listener decides. */
       readonly isSecure?: true;

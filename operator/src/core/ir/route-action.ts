@@ -21,7 +21,10 @@ export const isClosed = (action: RouteAction): boolean => action.kind === "respo
 
 export type ForwardAction = {
   readonly kind: "forward";
-  /** Never empty. Weights are > 0, except for a backend that only keeps the sessions that it has. */
+  /**
+   * The backends, of which there is at least one. Weights are above 0, except for a backend that only keeps the
+   * sessions that it has.
+   */
   readonly backends: readonly WeightedBackend[];
   /**
    * Set if some backends are invalid: their share of the requests (`weight` of `total`) is answered 500, or `status`.
@@ -35,7 +38,7 @@ export type ForwardAction = {
   readonly backendTimeoutMs?: number;
   /** Limits silence in both directions. 0 disables it; undefined uses the listener's. */
   readonly idleTimeoutMs?: number;
-  /** Undefined: only requests that reached no endpoint are retried, on another one. */
+  /** The rule's retries. If undefined, only requests that reached no endpoint are retried, on another one. */
   readonly retry?: RetryPolicy;
 };
 
@@ -94,13 +97,13 @@ export type PathChange =
 
 export type RedirectAction = {
   readonly kind: "redirect";
-  /** Undefined: that of the request. */
+  /** The scheme to redirect to. If undefined, it is that of the request. */
   readonly scheme?: "http" | "https";
-  /** Undefined: that of the request. */
+  /** The host to redirect to. If undefined, it is that of the request. */
   readonly host?: string;
   /**
-   * Undefined: the request's port if the host is unchanged, otherwise none. Translation has already applied the Gateway API's defaults, and
-   * omitted the scheme's default port if `host` is set.
+   * The port to redirect to. If undefined, it is the request's port if the host is unchanged, and otherwise none.
+   * Translation has already applied the Gateway API's defaults, and omitted the scheme's default port if `host` is set.
    */
   readonly port?: number;
   readonly path?: PathChange;

@@ -27,7 +27,7 @@ export type VirtualHost = {
   readonly routeTable: string;
   /** `*`, `*.example.com` or `a.example.com`. */
   readonly host: string;
-  /** In order of precedence: the first match wins. Empty: every request is answered 404. */
+  /** The routes in order of precedence: the first match wins. If there are none, every request is answered 404. */
   readonly routes: readonly Route[];
   /** The listener's filters, which run in this order before route selection. Never empty. */
   readonly filters?: readonly RequestFilter[];
@@ -45,7 +45,7 @@ export type VirtualHost = {
 };
 
 export type Route = {
-  /** For logs and metrics: `namespace/name/rule-or-index/match-index`. */
+  /** The route's name in logs and metrics: `namespace/name/rule-or-index/match-index`. */
   readonly name: string;
   readonly origin: Origin;
   readonly match: RouteMatch;
@@ -57,7 +57,7 @@ export type Route = {
   readonly filters?: readonly RequestFilter[];
   /** The HTTPFilters that run in the order that the class sets. */
   readonly extensions: readonly RouteExtension[];
-  /** Never empty. */
+  /** The route's own configurations of dynamic modules. Never empty. */
   readonly overrides?: readonly ModuleOverride[];
 };
 

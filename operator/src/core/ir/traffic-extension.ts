@@ -62,7 +62,7 @@ export type ModuleOverride = {
   /** The `extensionName` of the TrafficExtension. */
   readonly extension: string;
   readonly config: string;
-  /** Default: that of the extension. */
+  /** The name of the filter within the module. By default it is the one that the extension names. */
   readonly filterName?: string;
   /** The builds of the module that get this configuration. Empty where the module does not run. */
   readonly builds: readonly NativeCode[];

@@ -1,8 +1,8 @@
 /** How a cluster chooses among its endpoints, and protects them. */
 export type TrafficPolicy = {
-  /** Undefined: least requests. */
+  /** The algorithm of load balancing. If undefined, it is least requests. */
   readonly algorithm?: "round-robin" | "random" | "ring-hash";
-  /** For `ring-hash`. Never empty. */
+  /** What `ring-hash` hashes. Never empty. */
   readonly hashBy?: readonly HashSource[];
   readonly slowStart?: { readonly windowMs: number; readonly minPercent: number };
   readonly healthCheck?: HealthCheck;

@@ -8,7 +8,7 @@ export type AddressRules = {
   readonly allowed?: readonly string[];
   /** Additional CIDRs that the administrator blocks. */
   readonly refused?: readonly string[];
-  /** On a developer's machine the registry often runs on localhost. */
+  /** Whether loopback addresses are allowed. On a developer's machine the registry often runs on localhost. */
   readonly allowsLoopback?: boolean;
 };
 

@@ -27,7 +27,7 @@ export type Resource = {
   readonly facts?: {
     /** The names of the filters that run dynamic modules, if the resource is a filter or a route table. Each build has its own name. */
     readonly modules?: readonly string[];
-    /** The names of the resources of its network guards, if the resource is a listener. */
+    /** For a listener, the resource names of its network guards. */
     readonly guards?: readonly string[];
   };
 };

@@ -5,7 +5,7 @@ import type { Request } from "./request.ts";
 
 /** What a filter does with a request, besides changing it. */
 export type Effect = {
-  /** Default: the description of the filter. */
+  /** What `explain` says of the filter. By default it is the filter's description. */
   readonly text?: string;
   /** Set if the filter is certain to answer the request itself. */
   readonly response?: LocalResponse;

@@ -22,7 +22,7 @@ export type ExternalAuth = {
   readonly requestHeaders: readonly string[];
   /** For `http`: lowercase names of the headers to copy from the server's response to the request. */
   readonly responseHeaders: readonly string[];
-  /** Also sends the body, up to this size; larger requests get 413. Greater than 0. */
+  /** If set, the server also gets the body, up to this size, which is above 0. Larger requests get 413. */
   readonly maxBodyBytes?: number;
 };
 

@@ -59,5 +59,5 @@ const bodyModes = {
   FullDuplex: BodyMode.FULL_DUPLEX_STREAMED,
 } as const;
 
-/** In full duplex, trailers tell the server that the body has ended. */
+/** Whether the server gets trailers. It does in full duplex, where they tell it that the body has ended. */
 const trailerMode = ({ body }: Parts) => (body === "FullDuplex" ? HeaderMode.SEND : HeaderMode.SKIP);

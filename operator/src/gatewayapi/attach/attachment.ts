@@ -31,7 +31,7 @@ export type AttachableRoute = {
 
 export type AttachContext = {
   readonly kind: RouteKind;
-  /** By `parentKey`; undefined where the Gateway is not ours. */
+  /** Looks up a parent by its `parentKey`. Undefined if the Gateway is not ours. */
   readonly parent: (key: string) => AttachPoints | undefined;
   readonly labels: (namespace: string) => Labels;
   /** Resolves Service parents. Undefined: they get no status. */

@@ -12,7 +12,7 @@ import type { RouteKindName } from "../route-objects.ts";
 export type RouteKind = {
   readonly group: string;
   readonly kind: RouteKindName;
-  /** Protocols of the listeners that accept it. */
+  /** The protocols of the listeners that accept this kind of route. */
   readonly protocols: readonly string[];
 };
 

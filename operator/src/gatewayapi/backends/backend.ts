@@ -40,7 +40,7 @@ export type EnrolledBackend = {
    * filters. `exporter`: it is in another cluster, and runs the filters of the Service there.
    */
   readonly receiver?: "own" | "exporter";
-  /** Its `callers` name a node, which calls for the filters of every namespace. */
+  /** Set if the port's `callers` name a node, which calls for the filters of every namespace. */
   readonly admitsNodes?: true;
   /** The cluster that the port would have without mTLS. */
   readonly plain: Cluster;

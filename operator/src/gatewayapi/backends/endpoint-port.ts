@@ -3,7 +3,7 @@ import type { EndpointPort, EndpointSlice } from "@gatewright/crd-types/discover
 
 /** How a Service's port is found in EndpointSlices. */
 export type PortSource = {
-  /** Slices name their ports after the Service's; empty for a port without a name. */
+  /** The name of the Service's port, which slices also use for theirs. Empty for a port without a name. */
   readonly portName: string;
   readonly protocol: "TCP" | "UDP";
   /** Set if the Service's `targetPort` is a number. */

@@ -16,7 +16,7 @@ export type Extensions = Selection & {
   /** Keys of the sites that a TrafficExtension or an EnvoyFilter selects; none for other kinds. */
   readonly selectedBy: (kind: string, key: string) => Iterable<string>;
   readonly envoyFilters: Table<EnvoyFilterView>;
-  /** Their keys are the clusters that extensions call, and the backends of those. */
+  /** Tables whose keys are the clusters that extensions call, and the backends of those clusters. */
   readonly callouts: { readonly clusters: Table<unknown>; readonly backends: Table<unknown> };
   readonly extendListener: (key: string, listener: Listener | undefined) => Listener | undefined;
   readonly extendHost: (host: VirtualHost) => VirtualHost;

@@ -20,7 +20,7 @@ type Sources = {
   readonly virtualHosts: Table<VirtualHost>;
 };
 
-/** Undefined if the object selects nothing. */
+/** Gives the conditions of an extension by its key. Undefined if it selects nothing. */
 type ConditionsOf = (key: string, missed: readonly Problem[]) => readonly DesiredCondition[] | undefined;
 
 const noRoute: Problem = {

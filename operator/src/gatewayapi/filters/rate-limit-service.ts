@@ -8,7 +8,7 @@ import type { ClassView } from "../views.ts";
 /** Returns the Service that keeps the counts of all global limits. A table that calls it follows its changes. */
 export type RateLimitService = () => BackendObjectReference & {
   readonly namespace: string;
-  /** Set if a MeshConfig names it. */
+  /** The class whose MeshConfig names this Service, if one does. */
   readonly className?: string;
 };
 

@@ -12,7 +12,7 @@ import type { ValueNotes } from "./values.ts";
 
 /** The result of validating an HTTPFilter without Services, Secrets and classes. */
 export type FilterValidation = {
-  /** Problems that make it unusable for every Gateway. */
+  /** The problems that make the HTTPFilter unusable for every Gateway. */
   readonly problems: readonly Omit<Problem, "reason">[];
   /** Parts without effect. */
   readonly warnings: readonly Problem[];

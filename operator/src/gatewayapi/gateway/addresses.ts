@@ -22,7 +22,7 @@ export type StatusAddress = { readonly type: string; readonly value: string; rea
 
 export type AddressOutcome = {
   readonly addresses: readonly StatusAddress[];
-  /** Undefined if it is not known yet. */
+  /** The condition that says whether the Gateway has its addresses. Undefined if that is not known yet. */
   readonly condition?: DesiredCondition;
   /** Why the Gateway is not programmed. */
   readonly problem?: Problem;

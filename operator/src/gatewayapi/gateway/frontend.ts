@@ -29,7 +29,7 @@ import type { DesiredCondition } from "../views.ts";
 
 /** A Gateway's client certificate validation for one port. */
 export type FrontendView = {
-  /** Undefined without a usable CA: all clients are rejected. */
+  /** How client certificates are validated. Undefined without a usable CA, and then all clients are refused. */
   readonly clients?: ClientValidation;
   /** Why the port's listeners are not accepted. */
   readonly refusal?: Problem;

@@ -150,7 +150,7 @@ type GatewayValidation = {
   readonly waits?: true;
   /** A problem with the whole Gateway. */
   readonly problem?: Problem;
-  /** Further remarks about it. */
+  /** Further remarks about the Gateway. */
   readonly note?: string | readonly Problem[];
 };
 

@@ -17,7 +17,7 @@ import type { Problem } from "../problem.ts";
 
 /** HTTP/3 for an HTTPS listener. */
 export type Http3View =
-  /** `authority` is where clients find it: `:443`, or with another host. */
+  /** HTTP/3 is served. `authority` is where clients find it: a port such as `:443`, with or without a host. */
   | { readonly kind: "served"; readonly authority: string }
   | { readonly kind: "pending"; readonly message: string }
   | { readonly kind: "refused"; readonly problem: Problem };

@@ -34,7 +34,10 @@ import type { AttachedFilter, AttachedFilters } from "./attached-filters.ts";
 
 /** The translated filters of a listener. https://gateway-api.sigs.k8s.io/geps/gep-5224/ */
 export type CheckedFilters = {
-  /** In the listener's order. If one is invalid, a single filter that rejects all requests replaces them. */
+  /**
+   * The request filters, in the listener's order. If one is invalid, a single filter that refuses all requests replaces
+   * them.
+   */
   readonly requests: readonly RequestFilter[];
   readonly blocked?: true;
   /** The HTTPFilters that target the listener. Never empty. */

@@ -68,7 +68,7 @@ export type CheckedListener = {
 export type ListenerOwner = {
   readonly kind: "Gateway" | "ListenerSet";
   readonly namespace: string;
-  /** Key of the Gateway that serves them. */
+  /** The key of the Gateway that serves the listeners. */
   readonly gateway: string;
   /** The owner's key, if it is a ListenerSet. */
   readonly set?: string;

@@ -15,7 +15,7 @@ import { unreadFieldsOf } from "../../core/store/index.ts";
 
 /** The listeners that one object states, each checked by itself. By `parentKey`. */
 export type StatedListeners = {
-  /** Key of the Gateway that serves them. */
+  /** The key of the Gateway that serves the listeners. */
   readonly gateway: string;
   /**
    * A sort key for conflicts, in which the smallest wins: the Gateway's own listeners come first, then those of its

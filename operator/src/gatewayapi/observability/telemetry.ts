@@ -31,7 +31,7 @@ type Stating = MeshConfig | XTelemetryPolicy;
 
 type Noted = { readonly problem?: Problem | undefined; readonly warnings?: readonly Problem[] };
 
-/** By Gateway key, and at `nodesConfiguration`. */
+/** The telemetry of each Gateway by its key, and that of the mesh under `nodesConfiguration`. */
 export function createTelemetry(graph: Graph, inputs: Inputs, sources: TelemetrySources): Table<TelemetryView> {
   const { backendLimits, classes, mesh, parameters } = sources;
   const policyOf = createPolicyChoice(graph, inputs.store.objects.XTelemetryPolicy);

@@ -25,7 +25,7 @@ import { listed } from "../messages.ts";
 
 /** A translated BackendTLSPolicy, by its key. */
 export type BackendTlsView = {
-  /** Undefined without a usable CA: Envoy must not connect to the backends. */
+  /** The TLS settings. Undefined without a usable CA, and then Envoy must not connect to the backends. */
   readonly tls: UpstreamTls | undefined;
   readonly conditions: readonly DesiredCondition[];
   /** The names of the targeted backends. */

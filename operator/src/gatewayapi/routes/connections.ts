@@ -23,7 +23,7 @@ const maxWeight = 1_000_000;
 export function translateConnections(
   { kind, object }: ConnectionRoute,
   references: References,
-  /** For listeners that terminate TLS. It resolves to the same backends. */
+  /** The references for listeners that terminate TLS. They resolve to the same backends. */
   reencrypting?: References,
 ): RulesView {
   const report = createRuleReport(0, unreadFieldsOf(object));

@@ -24,7 +24,7 @@ const maxWeight = 1_000_000;
 export type RuleContext = Omit<FilterContext, "level"> & {
   /** The response to requests whose backend is missing. */
   readonly unavailable: Unavailable;
-  /** Whether its requests may be upgrades, such as WebSockets. */
+  /** Whether the rule's requests may be upgrades, such as WebSockets. */
   readonly hasUpgrades?: boolean;
   /** Set if the rule has session persistence. */
   readonly sessionOwner?: SessionOwner;
@@ -44,7 +44,7 @@ export type Forwarding = {
 
 type Share = {
   readonly weight: number;
-  /** Undefined: the backend is invalid, and its share of the requests is answered 500. */
+  /** The backend of this share. Undefined if it is invalid, and then the share's requests are answered 500. */
   readonly backend?: WeightedBackend;
   readonly path?: PathChange;
   readonly needs?: readonly RuleNeed[];

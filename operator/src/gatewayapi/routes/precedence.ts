@@ -5,11 +5,11 @@ import type { MatchRank, RankedRoute } from "../views.ts";
 
 /** A route that competes with those of other objects in one virtual host. */
 export type Contender = RankedRoute & {
-  /** The hostname as its object states it. */
+  /** The hostname as the route's object states it. */
   readonly statedHost: string;
-  /** The creation time of its object. Empty counts as oldest. */
+  /** The creation time of the route's object. Empty counts as oldest. */
   readonly createdAt: string;
-  /** The `namespace/name` of its object. */
+  /** The `namespace/name` of the route's object. */
   readonly key: string;
 };
 

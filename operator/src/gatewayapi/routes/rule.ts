@@ -24,7 +24,7 @@ export type RulePlace = {
 
 export type TranslatedRule = RuleProblems &
   Pick<RuleView, "routes" | "needs"> & {
-    /** One of its matches is invalid for Envoy, and matches no request. */
+    /** Whether one of the rule's matches is invalid for Envoy, and so matches no request. */
     readonly hasLostMatch: boolean;
     /** The rule's own weighted cluster, which its routes may name. */
     readonly weighted?: WeightedCluster;

@@ -30,8 +30,8 @@ import { type ListenerFacts, settleRedirect } from "./redirect.ts";
 import { settleCookie } from "./session-cookie.ts";
 
 /**
- * By `virtualHostKey`: the routes of one host in one route table, of whichever objects, in order of precedence. `live` has the
- * keys of the route tables that are served.
+ * The routes of each host in each route table, from all objects and in order of precedence, by `virtualHostKey`. `live`
+ * has the keys of the route tables that are served.
  */
 export function createVirtualHosts(
   graph: Graph,

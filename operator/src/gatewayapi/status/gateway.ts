@@ -19,7 +19,7 @@ import type { Problem } from "../problem.ts";
 export type GatewaySurroundings = ListenerSurroundings & {
   /** How many ListenerSets are accepted. */
   readonly attachedListenerSets: number;
-  /** The ports of its listeners and those of its ListenerSets. */
+  /** The ports of the Gateway's listeners, and of those of its ListenerSets. */
   readonly ports: () => readonly ProxyPort[];
   /** Whether the API has `routability` of addresses. */
   readonly hasRoutability: boolean;

@@ -20,7 +20,7 @@ export type ListenerSurroundings = {
   readonly state: ProxyState | undefined;
   /** Envoy's error, if it rejected the listener's configuration. */
   readonly refusal: (listener: ListenerView) => string | undefined;
-  /** By the listener's name. */
+  /** The number of routes that are attached to the listener with this name. */
   readonly attachedRoutes: (listener: string) => number;
   /** Names of listeners with hosts in common. */
   readonly overlaps: (listener: ListenerView) => readonly string[];

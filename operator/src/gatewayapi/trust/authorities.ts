@@ -37,7 +37,7 @@ export type AuthorityProblem = {
 
 /** The CAs of several references. Valid references are used even if others are invalid. */
 export type Trust = {
-  /** In PEM, each certificate once; empty: no usable CA. */
+  /** The CA certificates in PEM, each once. Empty if there is no usable CA. */
   readonly bundle: string;
   /** Set if `bundle` ends with revocation lists. */
   readonly revocation?: Revocation["scope"];
@@ -64,7 +64,7 @@ type Usable = {
   readonly kind: "usable";
   readonly certificates: readonly string[];
   readonly names: readonly NamedAuthority[];
-  /** Its revocation lists, or why they cannot be used. */
+  /** The object's revocation lists, or why they cannot be used. */
   readonly lists: readonly RevocationList[] | string;
   readonly warning?: string;
   readonly warningForClients?: string;

@@ -12,7 +12,7 @@ export type Source = {
   readonly isNamespaced: boolean;
   /** Reads the object's certificates; undefined if it does not exist. */
   readonly read: (objects: Store["objects"], key: string) => CertificatesReading | undefined;
-  /** The text of its revocation lists; undefined if it has none. */
+  /** Reads the text of the object's revocation lists. Undefined if it has none. */
   readonly readLists?: (objects: Store["objects"], key: string) => string | undefined;
 };
 

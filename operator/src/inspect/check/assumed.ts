@@ -7,7 +7,7 @@ import { type Change, objectKey, type StoredKind } from "../../core/store/index.
  */
 export type Assumed = {
   readonly changes: readonly Change[];
-  /** By `kind key`. */
+  /** The assumed objects, each as `kind key`. */
   readonly names: ReadonlySet<string>;
 };
 

@@ -24,7 +24,7 @@ export type CheckOptions = {
   /** The GatewayClass that is assumed to exist. */
   readonly gatewayClass: string;
   readonly rootNamespace: string;
-  /** For warnings about the validity of certificates. */
+  /** The current time, for warnings about the validity of certificates. */
   readonly nowMs: number;
 };
 

@@ -26,7 +26,7 @@ export type Reporter = {
 
 export type ReporterOptions = {
   readonly tally: Tally;
-  /** By `kind key`. */
+  /** The objects in the files, by `kind key`. */
   readonly written: {
     readonly get: (name: string) => (Omit<WrittenObject, "value"> & Identity) | undefined;
     readonly has: (name: string) => boolean;

@@ -8,7 +8,7 @@ export type GatewayItem = {
   readonly id: string;
   readonly object: ObjectName;
   readonly addresses: readonly string[];
-  /** The reason why it is not programmed. */
+  /** Why the Gateway is not programmed. */
   readonly failure?: string;
 };
 
@@ -17,7 +17,7 @@ export type ListenerItem = {
   readonly id: string;
   /** A Gateway, a ListenerSet, or a Service in the mesh. */
   readonly object: ObjectName;
-  /** The id of its Gateway; empty in the mesh, and if the viewer may not see it. */
+  /** The id of the listener's Gateway. Empty in the mesh, and if the viewer may not see it. */
   readonly gateway: string;
   readonly name: string;
   readonly protocol: string;
@@ -25,9 +25,9 @@ export type ListenerItem = {
   readonly hostname?: string;
   /** Counts the routes of all namespaces, as in the status. */
   readonly attachedRoutes: number;
-  /** The HTTPFilters that target it or its Gateway, and are in effect. */
+  /** The HTTPFilters that target the listener or its Gateway, and are in effect. */
   readonly filters?: readonly ObjectName[];
-  /** Set if its hostname is no wildcard, and none of its certificates covers it. */
+  /** Set if the listener's hostname is no wildcard, and none of its certificates covers it. */
   readonly isUncovered?: true;
   readonly failure?: string;
 };
@@ -38,7 +38,7 @@ export type RouteItem = {
   readonly object: ObjectName;
   readonly attachments: readonly Attachment[];
   readonly rules: readonly Rule[];
-  /** Why it has no attachments. */
+  /** Why the route has no attachments. */
   readonly failure?: string;
 };
 
@@ -55,7 +55,7 @@ export type Attachment = {
 };
 
 export type FilterUse = {
-  /** Such as `basicAuth`; empty if the viewer may not see it. */
+  /** The filter's short name, such as `basicAuth`. Empty if the viewer may not see it. */
   readonly name: string;
   /** What the filter is for. `guard` stands for the guards that are neither a login nor a limit. */
   readonly role: "login" | "guard" | "limit" | "other";
@@ -64,7 +64,7 @@ export type FilterUse = {
 };
 
 export type Rule = {
-  /** Its name, or its index. */
+  /** The rule's name, or else its index. */
   readonly name: string;
   /** In words, such as `GET /api`. */
   readonly matches: readonly string[];
@@ -97,7 +97,7 @@ export type BackendItem = {
   readonly object: ObjectName;
   /** How many of the backend's endpoints are ready. Undefined if Envoy resolves a DNS name. */
   readonly endpoints?: number;
-  /** Set if connections to it failed when Envoy last used it. */
+  /** Set if connections to the backend failed when Envoy last used it. */
   readonly failing?: "all" | "some";
 };
 
@@ -116,9 +116,9 @@ export type ProblemItem = {
 export type EnvoyItem = {
   readonly type: "envoy";
   readonly id: string;
-  /** Its Gateway; for the Envoy of a node, the kind is `Nodes`. */
+  /** The Envoy's Gateway. For the Envoy of a node, the kind is `Nodes`. */
   readonly object: ObjectName;
-  /** Empty if the Gateway has no connected Envoy. */
+  /** The Envoy's name. Empty in the entry for a Gateway that has no connected Envoy. */
   readonly name: string;
   /** The replica of the operator that the Envoy is connected to. */
   readonly replica: string;
@@ -144,7 +144,7 @@ export type CertificateItem = {
   readonly hostnames: readonly string[];
   /** When the first certificate of its chain expires. */
   readonly expiresMs: number;
-  /** Empty for the certificate that a Gateway presents to backends. */
+  /** The listeners that use the certificate. Empty for the one that a Gateway presents to backends. */
   readonly listeners: readonly string[];
 };
 
@@ -195,9 +195,9 @@ export type RequestItem = {
   readonly durationMs: number;
   readonly grpcStatus?: string;
   readonly fault?: "client" | "server";
-  /** Its IP address, as trusted proxies report it. */
+  /** The client's IP address, as trusted proxies report it. */
   readonly client?: string;
-  /** As in `RuleBackend`. */
+  /** The backend that got the request, named as in `RuleBackend`. */
   readonly backend?: string;
   /** `address:port`; empty if the request reached none. */
   readonly endpoint?: string;

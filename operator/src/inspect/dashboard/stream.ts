@@ -7,7 +7,7 @@ import type { Viewer } from "./viewer.ts";
 
 /** How long the stream pauses after an update, and after a look that found no change. */
 const pauseMs = { sent: 250, idle: 100 };
-/** Without changes, an update still tells the page that it is up to date. */
+/** How often an update is sent even without changes, to tell the page that it is up to date. */
 const heartbeatMs = 1_000;
 
 type Sent = { readonly section: readonly Item[]; readonly viewer: Viewer; readonly items: ReadonlyMap<string, Item> };

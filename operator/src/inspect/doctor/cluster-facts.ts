@@ -43,12 +43,12 @@ export type Served = {
 /** What the checks know of the cluster. Facts that several of them need are read only once. */
 export type ClusterFacts = DoctorOptions & {
   readonly reader: Reader;
-  /** Undefined before the installation. */
+  /** The operator's installation. Undefined if there is none yet. */
   readonly installation: () => Promise<Installation | undefined>;
   /** The classes of the operator, and their Gateways. Undefined before the installation. */
   readonly served: () => Promise<Served | undefined>;
   readonly crds: () => Promise<readonly CrdMetadata[]>;
-  /** Undefined if it is not installed. */
+  /** The mesh's installation. Undefined if there is none. */
   readonly installedMesh: () => Promise<Mesh | undefined>;
 };
 

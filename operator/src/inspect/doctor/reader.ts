@@ -31,7 +31,7 @@ export type Reader = {
   readonly dryRun: (method: "POST" | "PATCH", path: ResourcePath, body: object) => Promise<string | undefined>;
   /** Returns the rights that the subject lacks. The default subject is the user. */
   readonly lacking: (rights: readonly Right[], subject?: Subject) => Promise<readonly Right[]>;
-  /** Empty if it cannot be read. */
+  /** The last line of a pod's log. Empty if it cannot be read. */
   readonly lastLogLine: (namespace: string, pod: string) => Promise<string>;
 };
 

@@ -16,7 +16,7 @@ export type ExplainOptions = {
    * cluster-scoped kinds.
    */
   readonly mayRead?: (kind: string, namespace: string) => boolean;
-  /** Objects that the tables lack because they could not be read. */
+  /** Whether the tables lack the objects of this kind and namespace because they could not be read. */
   readonly isUnread?: (kind: string, namespace: string) => boolean;
   /** How many losing routes are listed. Default: 50. With 0 none are compared. */
   readonly maxLost?: number;

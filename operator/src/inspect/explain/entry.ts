@@ -19,12 +19,12 @@ export type Entry = {
   /** The Gateway or Service. */
   readonly owner: Ref;
   readonly port: number;
-  /** Undefined if Envoy does not listen there. */
+  /** The listener on that port. Undefined if Envoy does not listen there. */
   readonly listener: Listener | undefined;
   /** The Gateway's listeners on that port, served or not. */
   readonly listeners: readonly GatewayListener[];
   readonly peer: string | undefined;
-  /** As in `Connection`. */
+  /** The filter chain that the client's node selects for its address, as in `Connection`. */
   readonly chain?: string;
 };
 

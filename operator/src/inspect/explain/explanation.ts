@@ -53,7 +53,7 @@ export type RequestExplanation = Common & {
   readonly path?: string;
   /** Set if Envoy answers without a backend. */
   readonly response?: LocalResponse;
-  /** Empty without a `response`: the connection is refused or closed. */
+  /** The backends that get the request. If there are none and no `response`, the connection is refused or closed. */
   readonly backends: readonly Backend[];
   /** What can happen instead. */
   readonly branches: readonly Branch[];
@@ -66,7 +66,7 @@ export type RequestExplanation = Common & {
 /** A share of the requests. With a `status` Envoy answers them itself. */
 export type Backend = Source &
   Partial<LocalResponse> & {
-    /** From 0 to 1. */
+    /** The backend's share of the requests, from 0 to 1. */
     readonly share: number;
     readonly cluster?: string;
     /** `address:port`. Absent if they are not known. */
@@ -88,7 +88,10 @@ export type Branch = Source & {
 };
 
 export type Lost = Source & {
-  /** As in `RequestExplanation`; `namespace/name` if all rules lose for the same reason. */
+  /**
+   * The losing route, named as in `RequestExplanation`, or just `namespace/name` if all its rules lose for the same
+   * reason.
+   */
   readonly route: string;
   /** In the form `demo/shop, rule user`. */
   readonly label: string;

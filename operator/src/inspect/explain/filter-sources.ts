@@ -19,7 +19,10 @@ export type FilterSources = {
 const isAuxiliary = (name: string, source: RequestFilter | undefined): boolean =>
   name === "set_filter_state" && source?.filter.endsWith(name) !== true;
 
-/** All HTTPFilters of a form have the same final script, so its context names the HTTPFilter. */
+/**
+ * Finds the HTTPFilter behind a final script. All HTTPFilters of a form have the same script, so its context names the
+ * HTTPFilter.
+ */
 function ownerOfScript(config: Any, name = ""): Ref | undefined {
   const key = finalScriptNames.includes(name) ? contextOf(config)["filter"] : undefined;
   return typeof key === "string" ? { kind: "HTTPFilter", key } : undefined;

@@ -188,7 +188,7 @@ type Told = Omit<Backend, "share"> & { readonly text: string };
 const isFailure = ({ status, details }: LocalResponse): boolean =>
   details === "cluster_not_found" || (details === "direct_response" && status >= 500);
 
-/** Undefined unless the response is the one that an HTTPFilter of the rule states. */
+/** Explains a response that an HTTPFilter of the rule states. Undefined for any other response. */
 function toAnswer(scene: HttpScene, response: LocalResponse, { action, responseHeaders }: Route): Told | undefined {
   const isStated = action.kind === "respond" && action.status === response.status;
   if (!isStated || action.answer === undefined || response.details !== "direct_response") return undefined;

@@ -14,7 +14,7 @@ export type RequestQuestion = {
   readonly headers: readonly string[];
   /** `1.1` or `2`. If it is set, as for a curl command, the query is sent as it is written. */
   readonly httpVersion?: string;
-  /** Default: the URL's host, unless that is an IP address. Empty: none. */
+  /** The TLS server name, or empty for none. By default it is the URL's host, unless that is an IP address. */
   readonly sni?: string;
   /** The client's IP address. */
   readonly from?: string;
@@ -28,7 +28,7 @@ export type ObjectQuestion = {
   readonly kind: "object";
   readonly objectKind: StoredKind;
   readonly name: string;
-  /** Default: any, if the name is unique. */
+  /** The object's namespace. It can be left out if the name is unique. */
   readonly namespace?: string;
 };
 

@@ -11,7 +11,7 @@ export type GatewayRow = {
   readonly name: string;
   /** Key of the Gateway. */
   readonly gateway: string;
-  /** In words: `serving`, or what it waits for. */
+  /** The state in words: `serving`, or what the Gateway waits for. */
   readonly state: string;
   readonly isServing: boolean;
   readonly listeners: readonly ListenerRow[];
@@ -89,7 +89,7 @@ type ListenerOwner = "Gateway" | "ListenerSet";
 
 /** The displayed part of a Gateway's or ListenerSet's spec. */
 export type ListenersSpec = {
-  /** Key of the Gateway that serves them. */
+  /** The key of the Gateway that serves the listeners. */
   readonly gateway: string;
   readonly listeners: readonly {
     readonly name: string;

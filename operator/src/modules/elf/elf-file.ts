@@ -7,9 +7,9 @@ export type SharedLibrary = {
   readonly architecture: string;
   /** Exported functions and data. */
   readonly exports: ReadonlySet<string>;
-  /** The symbols that it needs from other libraries. */
+  /** The symbols that the library needs from others. */
   readonly imports: ReadonlySet<string>;
-  /** The libraries that it links, such as `libc.so.6`. */
+  /** The other libraries that it links, such as `libc.so.6`. */
   readonly libraries: readonly string[];
   /** The minor version of the oldest glibc 2 that has all it needs, or 0. */
   readonly glibcMinor: number;

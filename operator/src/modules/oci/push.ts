@@ -12,7 +12,7 @@ import { type Descriptor, digestOf, openRepository, referrersTag, type Repositor
 type Part = Pick<Descriptor, "mediaType" | "digest">;
 
 export type LocalImage = {
-  /** Its manifest or index. */
+  /** The image's manifest or index. */
   readonly root: Part;
   /** Returns the part with a digest, such as `sha256:…`. */
   readonly read: (digest: string) => Buffer | Promise<Buffer>;

@@ -7,7 +7,7 @@ import type { FoundFile, Taker } from "./unpack.ts";
 
 /** A file that may be the module, on disk under a name of our own. */
 export type Candidate = {
-  /** Its path in the archive, without a leading `./` or `/`. Undefined outside an archive. */
+  /** The file's path in the archive, without a leading `./` or `/`. Undefined outside an archive. */
   readonly archivePath: string | undefined;
   readonly path: string;
   readonly sha256: string;

@@ -8,7 +8,7 @@ import type { Budget } from "./budget.ts";
 
 /** A regular file, which must be read to its end before the next one. */
 export type FoundFile = {
-  /** In an archive: its path there. */
+  /** The file's path in its archive. Undefined outside an archive. */
   readonly path: string | undefined;
   /** Outside an archive: its first four bytes. */
   readonly magic?: string;

@@ -11,7 +11,10 @@ type Restriction = {
 
 const [notFound, badArgument, parseFailure] = [1, 2, 4];
 
-/** All but `set_envoy_filter_state`, which can select the cluster or the address of a connection. */
+/**
+ * The foreign functions that a plugin may call: all but `set_envoy_filter_state`, which can select the cluster or the
+ * address of a connection.
+ */
 const foreignFunctions =
   "clear_route_cache compress declare_property expr_create expr_delete expr_evaluate sign uncompress verify_signature";
 

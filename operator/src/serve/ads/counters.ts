@@ -6,7 +6,7 @@ export type AdsCounters = {
     open: number;
     total: number;
     refused: number;
-    /** Disconnected because they stopped reading. */
+    /** How many clients were disconnected because they stopped reading. */
     stuck: number;
   };
   readonly types: Readonly<Record<ResourceType, TypeCounters>>;

@@ -5,7 +5,7 @@ import { type Call, type CallHandlers, frameMessage, type Peer, status } from ".
 export type LogRecord = Readonly<Record<string, string>>;
 
 export type LogService = {
-  /** For the `methods` of the xDS server. */
+  /** The gRPC methods of this service, which go into the `methods` of the xDS server. */
   readonly methods: Readonly<Record<string, (call: Call) => CallHandlers>>;
   readonly onRecords: (listener: (records: readonly LogRecord[], peer: Peer) => void) => void;
 };

@@ -30,7 +30,7 @@ export type PolicyStream = {
   readonly hasAsked: (type: ResourceType) => boolean;
   /** Whether the client has yet to get or to answer the published resource. */
   readonly lacks: (type: ResourceType, name: string) => boolean;
-  /** All such resources. */
+  /** All published resources of a type that the client has yet to get or to answer. */
   readonly lacking: (type: ResourceType) => IteratorObject<Resource>;
   /** Whether the client has just subscribed to the resource, and waits for it. */
   readonly awaits: (type: ResourceType, name: string) => boolean;

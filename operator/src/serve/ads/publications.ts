@@ -12,7 +12,7 @@ export class Publications {
   #first = 0;
   #readers = 0;
 
-  /** For tests. */
+  /** The number of entries that are kept. Only tests read it. */
   get size(): number {
     return this.#entries.length;
   }

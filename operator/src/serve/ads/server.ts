@@ -100,7 +100,7 @@ export type ConnectionEvent = {
 export type AdsClient = {
   readonly proxy: string;
   readonly nodeId: string;
-  /** As in `Peer`. */
+  /** The client's address, as in `Peer`. */
   readonly address: string;
   /** Whether the client has answered every response, and none is pending. */
   readonly isCurrent: boolean;

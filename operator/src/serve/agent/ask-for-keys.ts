@@ -2,7 +2,7 @@ import { keysMethod } from "../ads/index.ts";
 import type { OperatorAccess } from "../delivery/index.ts";
 import { connectToOperator, type OperatorClient } from "./operator-client.ts";
 
-/** As long as Envoy waits for the answer. */
+/** The timeout of a request to the operator, which is as long as Envoy waits for the answer. */
 const timeoutMs = 4_000;
 
 /** Passes on Envoy's question for the keys of a provider. Undefined if the operator does not answer. */

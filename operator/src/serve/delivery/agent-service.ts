@@ -19,7 +19,7 @@ export type DeliveryParts = {
   readonly roster: Roster;
   readonly authorize: (request: AuthorizeRequest) => Authorization;
   readonly isReplica: (subjectAltName: string | undefined) => boolean;
-  /** Each is called when orders or their states have changed. */
+  /** The functions to call when orders or their states have changed. */
   readonly watchers: Set<() => void>;
 };
 

@@ -50,7 +50,7 @@ export type Delivery = ModuleStore & {
   readonly databases?: DatabaseStore;
   /** Resolves when every module is verified or has failed. A download from the source has ten seconds for that. */
   readonly fetched: () => Promise<void>;
-  /** Also waits for trials. */
+  /** Like `fetched`, but also waits for trials. */
   readonly settled: () => Promise<void>;
   readonly trials: Pick<Trials, "crashed" | "records" | "restore" | "withdrawals" | "adopt" | "heldBack">;
   /** The Envoys with modules that are connected to this replica. */

@@ -12,7 +12,7 @@ export type EnvoyPod = {
   /** The Envoy's ID as a client of xDS. */
   readonly envoy: string;
   readonly isReady: boolean;
-  /** Its image and environment. Undefined if the pod also differs in other ways from what the operator deploys. */
+  /** The pod's image and environment. Undefined if it also differs in other ways from what the operator deploys. */
   readonly runtime: Runtime | undefined;
   /** Reads the Envoy's counts of responses. Undefined if it does not answer. */
   readonly answers: () => Promise<Answers | undefined>;

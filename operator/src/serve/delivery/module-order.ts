@@ -61,7 +61,10 @@ export function createModuleOrder(stream: PolicyStream): Policy {
     return stream.isRollingOut() || waits.get(name)?.isOver === false;
   }
 
-  /** After a reconnect Envoy subscribes to filters before routes. */
+  /**
+   * Whether the client has its routes. It may not have asked for them yet: after a reconnect, Envoy subscribes to
+   * filters first.
+   */
   const hasRoutes = () =>
     stream.hasAsked("route") &&
     stream.isSettled() &&

@@ -8,7 +8,9 @@ export const idOf = (...parts: readonly unknown[]): string => hash("sha256", JSO
 export type Revision = {
   readonly kind?: "wasm";
   readonly url: string;
-  /** Empty for a plugin without a hash, which has the `revision` of its request as `pull`. */
+  /**
+   * The hash of the module. Empty for a plugin without one, which has the `revision` of its request as `pull` instead.
+   */
   readonly sha256: string;
   readonly pull?: string;
   readonly use: "http" | "network";

@@ -26,7 +26,7 @@ import { idOf, type Served, type TrialRecord, type Verdict, type Withdrawal } fr
 import { type Crash, isSameRuntime, type Runtime, Witnesses } from "./witnesses.ts";
 
 export type TrialsOptions = {
-  /** Undefined: Envoys get modules at once, and none is withdrawn. */
+  /** Runs the trial of a module. If undefined, Envoys get modules at once, and none is withdrawn. */
   readonly tryModule?: TryModule;
   /** The wall clock, in milliseconds since 1970. */
   readonly nowMs?: () => number;

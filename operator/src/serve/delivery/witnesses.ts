@@ -19,7 +19,7 @@ export type Crash = {
     /** The Envoy's ID as a client of xDS. */
     readonly envoy: string;
     readonly startedMs: number;
-    /** Its image and environment. Undefined if the pod also differs in other ways from what the operator deploys. */
+    /** The pod's image and environment. Undefined if it also differs in other ways from what the operator deploys. */
     readonly runtime: Runtime | undefined;
   };
 };
@@ -27,7 +27,7 @@ export type Crash = {
 /** A module that has reached Envoys. */
 type Suspect = Pick<Served, "sinceMs" | "first"> & {
   readonly proxies: readonly string[];
-  /** The image and environment of its class. */
+  /** The image and environment of the extension's class. */
   readonly runtime: Runtime;
 };
 
@@ -52,7 +52,7 @@ type History = { streams: readonly Stream[]; crashesMs: readonly number[] };
 export class Witnesses {
   readonly #nowMs: () => number;
   readonly #histories = new Map<string, History>();
-  /** By configuration: when its Envoys last lost a revision that may crash them. */
+  /** When the Envoys of each configuration last lost a revision that may crash them. */
   readonly #withdrawnMs = new Map<string, number>();
   readonly #startMs: number;
   #sweptMs = 0;

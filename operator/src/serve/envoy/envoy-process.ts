@@ -30,7 +30,7 @@ export type EnvoyProcessOptions = {
 
 export type EnvoyState =
   | { readonly kind: "ready" }
-  /** `message` says what it is waiting for. */
+  /** Envoy is not ready yet, and `message` says what it is waiting for. */
   | { readonly kind: "pending"; readonly message: string };
 
 /** An Envoy that is restarted until it is stopped. */

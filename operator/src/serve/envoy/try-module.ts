@@ -29,7 +29,7 @@ export type TrialFailure = {
 };
 
 export type TrialOptions = {
-  /** Default: that of this process. */
+  /** The environment of the trial's Envoy. By default it is that of this process. */
   readonly env?: NodeJS.ProcessEnv;
   readonly timeoutMs?: number;
   readonly clock?: Clock;

@@ -93,8 +93,8 @@ export function createAnswers(
   }
 
   /**
-   * All configurations share a cluster of the same name, so an answer about it applies to all of them, until a later
-   * answer replaces it.
+   * Records an answer about clusters. All configurations share a cluster of the same name, so the answer applies to all
+   * of them, until a later one replaces it.
    */
   function handleClusters({ kind, proxy, resources, message }: Answer): boolean {
     let changed = false;

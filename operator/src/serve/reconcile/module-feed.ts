@@ -32,7 +32,7 @@ export function createModuleFeed(
 ): ModuleFeed {
   const changedPlans = plans.watch();
   const changedStates = states.watch();
-  /** Each cancels the timer of a pending extension. */
+  /** For each pending extension, the function that cancels its timer. */
   const timers = new Map<string, () => void>();
   /**
    * The namespaces for whose modules other changes wait. Once a namespace's time `isOver`, nobody waits for it, so that

@@ -30,6 +30,9 @@ export type Publisher = {
    * method, mTLS reaches no pod.
    */
   readonly amend?: (proxy: ConfigurationKey, nodeId: string, amendments: readonly Amendment[]) => void;
-  /** Without it, removed route tables are not kept up to date for draining connections. */
+  /**
+   * Tells which route tables Envoys subscribe to. Without it, removed tables are not kept up to date for draining
+   * connections.
+   */
   readonly tableSubscriptions?: TableSubscriptions;
 };

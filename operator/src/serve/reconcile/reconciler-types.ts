@@ -23,7 +23,7 @@ export type ReconcilerOptions = {
   readonly logger: Logger;
   readonly settings: Settings;
   readonly checkExtension: ExtensionCheck;
-  /** Undefined if nothing is served, as in `translate`. */
+  /** The xDS server. Undefined if nothing is served, as in `translate`. */
   readonly publisher?: Publisher;
   /** For commands that serve nothing, such as `explain`: says which virtual hosts must be built. Default: all. */
   readonly needsHost?: ((host: string) => boolean) | undefined;
@@ -35,7 +35,7 @@ export type ReconcilerOptions = {
   readonly maxDelayMs?: number;
   /** For a fast start: rounds follow each other at once and compute no statuses, until `started` is called. */
   readonly startsFast?: boolean;
-  /** For retries. */
+  /** The clock for retries. */
   readonly clock?: Clock;
 };
 

@@ -14,7 +14,9 @@ import { listenerKeyOfTable, type RemovedTable } from "./removed-tables.ts";
 export type Successor = {
   /** The key of the table that new connections get instead. */
   readonly table: string | undefined;
-  /** For each domain, the key of the virtual host that it copies. Undefined: it answers 421. */
+  /**
+   * For each domain, the key of the virtual host that the removed table copies. With undefined, the domain answers 421.
+   */
   readonly hosts: ReadonlyMap<string, string | undefined>;
 };
 

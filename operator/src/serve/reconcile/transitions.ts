@@ -24,7 +24,7 @@ type Transition = {
   readonly proxy: ConfigurationKey;
   /** Keys of the TrafficExtensions that are new or changed. */
   readonly coming: ReadonlySet<string>;
-  /** Undefined until the edit is published. */
+  /** Tells whether the Envoys have applied the edit. Undefined until the edit is published. */
   isApplied: (() => boolean) | undefined;
   checks: number;
 };

@@ -12,7 +12,7 @@ export type Limit = {
   /** Where the limit runs: the name of its slot, or its `nameInList`. */
   readonly place: string;
   readonly counter: string;
-  /** For a slot, the `ExecuteFilterAction` that runs it. For a list, its configuration. */
+  /** What runs the limit: in a slot an `ExecuteFilterAction`, and in a list the filter's configuration. */
   readonly action: Any;
   readonly origin: Origin;
 };

@@ -31,7 +31,10 @@ const basic = [
 
 const calling = words("proxy_", "http_call grpc_call grpc_cancel grpc_close grpc_send grpc_stream");
 
-/** All plugins share the queues, and foreign functions run outside the sandbox. */
+/**
+ * The capabilities that only privileged plugins get: all plugins share the queues, and foreign functions run outside
+ * the sandbox.
+ */
 const privileged = words(
   "proxy_",
   "call_foreign_function register_shared_queue resolve_shared_queue enqueue_shared_queue dequeue_shared_queue",

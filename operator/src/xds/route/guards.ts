@@ -8,9 +8,9 @@ type Guard = number | string;
 
 /** Everything that a route has in order to reject or throttle requests. */
 export type Guards = {
-  /** The guards that some of its requests pass. */
+  /** The guards that some of a route's requests pass. */
   readonly some: readonly Guard[];
-  /** The guards that all of its requests pass. Undefined if it lets no request through. */
+  /** The guards that all of a route's requests pass. Undefined if it lets no request through. */
   readonly all: readonly Guard[] | undefined;
 };
 

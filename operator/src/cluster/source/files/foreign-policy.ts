@@ -5,7 +5,7 @@ import { isStoredKind, storedKinds } from "../../../core/store/index.ts";
 /** Objects of one kind: the one with the name, or else all that the selector matches. */
 export type PolicyTarget = {
   readonly kind: string;
-  /** Undefined: the target may be in any namespace. */
+  /** The target's namespace. If undefined, the target may be in any. */
   readonly namespace?: string;
   readonly name?: string;
   /** The name of a listener, if the target has listeners. */

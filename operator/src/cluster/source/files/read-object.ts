@@ -203,7 +203,7 @@ const problemIn =
 type RuledViolation = Violation & { readonly rule: ObjectRule };
 
 type Validation = {
-  /** Undefined if the API server would reject the object. */
+  /** The object with its defaults. Undefined if the API server would reject it. */
   readonly whole: ReadObject["object"] | undefined;
   readonly violations: readonly RuledViolation[];
 };

@@ -35,7 +35,7 @@ export type KubernetesSourceOptions = {
    * served.
    */
   readonly served: ServedKinds;
-  /** Default: all. */
+  /** The namespaces to watch. By default, all are watched. */
   readonly namespaces?: Namespaces;
   readonly logger: Logger;
   readonly onChanges: (changes: readonly Change[]) => void;

@@ -28,7 +28,10 @@ function unreadField({ kind, path, message }: SchemaProblem): UnreadField {
     : { field, reason: "UnsupportedValue", message: message.replace(`${field}: `, "") };
 }
 
-/** Only the CRDs of the experimental channel have this pattern. Translation validates header values itself. */
+/**
+ * The pattern for header values that only the CRDs of the experimental channel have. Translation validates header
+ * values itself.
+ */
 const headerValuePattern = String.raw`^[!-~]+([\t ]?[!-~]+)*$`;
 
 const relaxedSchemas = new WeakMap<Schema, Schema>();

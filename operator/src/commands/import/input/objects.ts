@@ -13,7 +13,7 @@ export type SourceObject = {
   readonly namespace: string;
   readonly name: string;
   readonly value: Fields;
-  /** Undefined for objects from a cluster. */
+  /** Finds a field's place in its file. Undefined for objects from a cluster. */
   readonly locate?: (path: Path) => Place;
 };
 

@@ -6,11 +6,11 @@ import { isLabel, parseFlag, parseList, parseRange } from "./values.ts";
 /** An installation of ingress-nginx, for one IngressClass. */
 export type Controller = {
   readonly className: string;
-  /** The names by which Ingresses select it. */
+  /** The class names by which Ingresses select the controller. */
   readonly classNames: readonly string[];
   readonly servesClassless: boolean;
   readonly prefix: string;
-  /** The Service through which clients reach it. */
+  /** The Service through which clients reach the controller. */
   readonly service: SourceObject | undefined;
   /** False: its Deployment is not in the input, so its flags are unknown. */
   readonly hasWorkload: boolean;

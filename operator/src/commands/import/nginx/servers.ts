@@ -20,13 +20,13 @@ export type Location = IngressPath & {
 
 export type Server = {
   readonly host: string;
-  /** Its Ingresses without canaries, the oldest first. */
+  /** The server's Ingresses except canaries, the oldest first. */
   readonly members: readonly [Settings, ...Settings[]];
   /** The server's locations, with the longest path first. */
   readonly locations: readonly Location[];
   /** Whether the paths of the host are regular expressions. If one is, all are. */
   readonly isRegex: boolean;
-  /** Without a Secret, the host has the default certificate. */
+  /** The Ingress that gives the host TLS, and its Secret. Without a Secret, the host has the default certificate. */
   readonly tls: { readonly settings: Settings; readonly secret: Reference | undefined } | undefined;
   /** The statements that apply to all locations of the server. */
   readonly statements: readonly Statement[];

@@ -19,7 +19,7 @@ export type RateLimit = {
 
 export type Settings = {
   readonly ingress: Ingress;
-  /** Its annotations for this controller, without the prefix. */
+  /** The Ingress's annotations for this controller, without the prefix. */
   readonly own: ReadonlyMap<string, string>;
   readonly get: Setting;
   readonly isOn: (name: string, byDefault?: boolean) => boolean;

@@ -8,7 +8,7 @@ import type { Outcome, Probe } from "./proof.ts";
 
 export type Target = {
   readonly address: string;
-  /** Undefined if nothing listens for the probe. */
+  /** The port to which a probe is sent. Undefined if nothing listens for it. */
   readonly portOf: (probe: Probe) => number | undefined;
   readonly usesProxyProtocol: boolean;
   readonly credentials?: Credentials;

@@ -30,11 +30,11 @@ export type Difference =
   | "sign-in-encoding";
 
 export type Subject = {
-  /** Undefined if the note is about the whole import. */
+  /** The object that the note is about. Undefined if it is about the whole import. */
   readonly source?: SourceObject | undefined;
   /** An annotation without its prefix, a key of the ConfigMap, or a field of the spec. */
   readonly topic: string;
-  /** Empty or undefined if the note is about all hosts. */
+  /** The hosts that the note is about. Empty or undefined if it is about all. */
   readonly hosts?: readonly string[];
   readonly difference?: Difference;
 };

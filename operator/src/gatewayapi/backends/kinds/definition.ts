@@ -31,7 +31,7 @@ export type BackendDefinition<Stored> = {
    * selects.
    */
   readonly sliceLabel: string | undefined;
-  /** Whether it has no endpoints without EndpointSlices. */
+  /** Whether the backend has no endpoints unless there are EndpointSlices for it. */
   needsSlices(object: Stored): boolean;
   /** The kinds of policies that cannot target such a backend, each with the reason for messages. */
   readonly refusedPolicies: Readonly<Partial<Record<BackendPolicyKind, string>>>;

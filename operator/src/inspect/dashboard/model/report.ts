@@ -14,7 +14,7 @@ export type Report = {
   readonly failing?: FailingClusters;
   /** How many Envoys did not send their counters. */
   readonly unread: number;
-  /** In a cluster, the requests that its Envoys have logged to it. */
+  /** In a cluster, the requests that the replica's Envoys have logged to it. */
   readonly requests?: readonly RequestItem[];
 };
 

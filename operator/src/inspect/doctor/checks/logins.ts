@@ -120,7 +120,7 @@ class MissingError extends Error {}
 
 const acknowledgement = "gatewright.dev/refresh-tokens";
 
-/** These providers keep a refresh token valid after it is redeemed. */
+/** Matches the issuers that keep a refresh token valid after it is redeemed. */
 const reusing = /^https:\/\/(?:accounts\.google\.com|login\.microsoftonline\.com)(?:\/|$)/;
 
 /**

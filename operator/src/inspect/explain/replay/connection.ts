@@ -45,7 +45,7 @@ export type Handler =
   | { readonly kind: "proxy"; readonly clusters: readonly Weighted[] };
 
 export type Accepted = {
-  /** Empty for UDP. */
+  /** The name of the filter chain. Empty for UDP. */
   readonly chain: string;
   readonly handler: Handler;
   /** A network filter closes the connection before the handler gets it. */

@@ -75,7 +75,7 @@ export type ApplierOptions = {
   readonly now?: () => number;
   /** How many Gateways are processed at the same time. Default: 8. */
   readonly maxInFlight?: number;
-  /** Default: all. */
+  /** The namespaces to watch. By default, all are watched. */
   readonly namespaces?: Pick<Namespaces, "watch">;
   /** Replaces the list-watch in tests. */
   readonly watch?: (options: ListWatchOptions) => Pick<ListWatch, "state" | "close">;

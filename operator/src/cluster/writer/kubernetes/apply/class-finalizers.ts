@@ -31,7 +31,7 @@ export function createClassFinalizers(options: ClassFinalizersOptions): ClassFin
   /** The class of each Gateway, and the number of Gateways of each class. */
   const classOf = new Map<string, string>();
   const uses = new Map<string, number>();
-  /** Until all Gateways are known, any class may be in use. */
+  /** Whether all Gateways are known. Until then, any class may be in use. */
   let isComplete = false;
   let isTold = false;
   const queue = createApplyQueue({

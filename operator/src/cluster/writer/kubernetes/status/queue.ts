@@ -8,7 +8,7 @@ export type StatusQueue = {
 };
 
 export function createStatusQueue(): StatusQueue {
-  /** In order of arrival; the last one is next. */
+  /** The urgent keys in order of arrival. The last one is taken next. */
   let urgent: string[] = [];
   const patient = new Set<string>();
   /**

@@ -236,7 +236,8 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
   }
 
   /**
-   * Undefined if the object does not exist, another operator writes its status, or the cluster does not serve its kind.
+   * Where to write a status. Undefined if the object does not exist, another operator writes its status, or the cluster
+   * does not serve its kind.
    */
   function targetOf(key: string): Target | undefined {
     const { kind, objectKey } = parseKey(key);
