@@ -9,7 +9,10 @@ export type SharedEntry = SharedRejection | (Omit<SharedRejection, "of"> & { rea
 export const rejectionsPrefix = "gatewright-refusals-";
 export const rejectionsLabel = "gatewright.dev/refusals";
 export const renewedAnnotation = "gatewright.dev/renewed-at";
-/** The replica's release. Another release may translate the same object to valid configuration. */
+/**
+ * The annotation with the replica's release. It matters because another release may translate a rejected object to
+ * valid configuration.
+ */
 export const versionAnnotation = "gatewright.dev/version";
 
 /** The maximum number of shared entries: about 200 kB. */

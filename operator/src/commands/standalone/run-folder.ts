@@ -109,7 +109,10 @@ export async function openOutputPipe(
   };
 }
 
-/** A pipe that Envoys open by its path. `restore` creates another if the file was deleted; running Envoys keep writing to theirs. */
+/**
+ * Keeps a named pipe that Envoys open by its path. If the file is deleted, `restore` creates a new pipe, and running
+ * Envoys keep writing to the old one.
+ */
 export function keepPipe(folder: string, onLine: (line: string) => void, name: string) {
   const pipes: OutputPipe[] = [];
   return {

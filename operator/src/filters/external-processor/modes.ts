@@ -1,4 +1,4 @@
-// In its answer to headers, a server can ask for other processing modes. It may only ask for less of a body than is
+// In its answer to headers, a server can ask for other processing modes. It may not ask for more of a body than is
 // configured, because the limits for bodies and upgrades follow from the configured modes.
 import { create } from "@bufbuild/protobuf";
 import {

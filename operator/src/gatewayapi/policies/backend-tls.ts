@@ -182,7 +182,7 @@ function distrust({ wellKnownCACertificates }: BackendTLSPolicyValidation, { pro
 const reasons: Readonly<Record<AuthorityProblem["kind"], string>> = {
   "unknown-kind": BackendTLSPolicyReasonInvalidKind,
   "absent-kind": BackendTLSPolicyReasonInvalidKind,
-  // References stay in the policy's namespace, so they need no ReferenceGrant.
+  // This problem does not occur: references stay in the policy's namespace, so they need no ReferenceGrant.
   "not-permitted": BackendTLSPolicyReasonInvalidCACertificateRef,
   invalid: BackendTLSPolicyReasonInvalidCACertificateRef,
 };

@@ -220,8 +220,8 @@ function announce(key: string, { limit, seconds, cost }: Charge): readonly Named
 }
 
 /**
- * Treats a request that a backstop has marked as the limit itself would. `Retry-After` is the time in which a bucket
- * gains one request.
+ * Refuses or audits a request that a backstop has marked as over the limit, just as the limit itself would.
+ * `Retry-After` is the time in which a bucket gains one request.
  */
 function answerMarked({ config, mode, perSecond }: Counted): readonly NamedFilter[] {
   const { statPrefix, filterEnforced, status, rateLimitedAsResourceExhausted, enableRetryAfterHeader } = config;

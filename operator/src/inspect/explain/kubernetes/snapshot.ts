@@ -25,7 +25,10 @@ export type Snapshot = {
 /** Objects of these kinds are read only if something refers to them. */
 const readByName: readonly StoredKind[] = ["Secret", "ConfigMap"];
 
-/** Lists each kind in all namespaces, or else in those that are given, can be listed, or are referred to. */
+/**
+ * Reads what the user may read of a cluster. It lists each kind in all namespaces. If that is forbidden, it tries them
+ * one by one: `ownNamespaces`, those that the user can list, and those that objects refer to.
+ */
 export async function readSnapshot(api: ApiServer, ownNamespaces: readonly string[]): Promise<Snapshot> {
   const served = await discover(api);
   const changes: Change[] = [];
