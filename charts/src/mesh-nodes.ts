@@ -18,7 +18,7 @@ import type { Construct } from "constructs";
 import { addCaptureTest, testServiceHost } from "./mesh-capture-test.ts";
 import { meshNamespace, name as product, type OperatorOptions, ports } from "./operator-options.ts";
 import { grant, resource } from "./roles.ts";
-import { noCapabilities, probesAt, specOf, startupTiming } from "./workload.ts";
+import { livenessAt, noCapabilities, probesAt, specOf, startupTiming } from "./workload.ts";
 
 /** The name of the DaemonSet, and of the Secret that the operator writes for the nodes. */
 const name = "gatewright-node";
@@ -162,6 +162,9 @@ const agent = (scope: Construct, envoy: Volume, options: OperatorOptions): Conta
   // During an update, the old pod answers on the ports, so the probe looks for a file instead. `ip` is the image's
   // smallest program that can tell whether this empty file exists.
   startup: Probe.fromCommand(["ip", "-batch", "/tmp/gatewright-node/started"], startupTiming(5)),
+  // That file outlasts a restart of the container, after which the startup probe passes at once. Without a delay, the
+  // kubelet would then end a slow start again and again.
+  liveness: livenessAt(hostPorts.health, Duration.minutes(5)),
   securityContext: { ensureNonRoot: false, capabilities: { ...noCapabilities, add: [Capability.NET_ADMIN] } },
   volumeMounts: [
     { volume: envoy, path: "/opt/envoy", readOnly: true },

@@ -23,6 +23,10 @@ describe("the probes of our containers", () => {
     assert.deepEqual(Object.fromEntries(seconds), { operator: 3_600, node: 3_600, test: 3_600 });
   });
 
+  it("give a restarted node five minutes, although the file of its first start is still there", () => {
+    assert.equal(containers.find(({ name }) => name === "node")?.livenessProbe?.initialDelaySeconds, 300);
+  });
+
   it("never start Node, which would take the CPU from the container", () => {
     const probes = containers.flatMap((each) => [each.startupProbe, each.readinessProbe, each.livenessProbe]);
     assert.deepEqual(

@@ -26,13 +26,18 @@ export const probesAt = (port: number, startedPath: "/healthz" | "/readyz" = "/h
     periodSeconds: Duration.seconds(5),
     timeoutSeconds: Duration.seconds(2),
   }),
-  liveness: Probe.fromHttpGet("/healthz", {
+  liveness: livenessAt(port),
+});
+
+/** The liveness probe of `probesAt`. It begins `delay` after the container's start, at the earliest. */
+export const livenessAt = (port: number, delay?: Duration): Probe =>
+  Probe.fromHttpGet("/healthz", {
     port,
+    ...(delay && { initialDelaySeconds: delay }),
     periodSeconds: Duration.seconds(10),
     timeoutSeconds: Duration.seconds(5),
     failureThreshold: 6,
-  }),
-});
+  });
 
 export const noCapabilities = { drop: [Capability.ALL] };
 
