@@ -107,7 +107,10 @@ const runGo = (args: readonly string[], options: { readonly cwd: string }) =>
 
 const goFolder = path.join(import.meta.dirname, "../../go");
 
-/** Compiles the program that reads Go types, once per machine. This takes a minute if Go's cache is empty. */
+/**
+ * Compiles the program that reads Go types, and returns its path. Each call runs `go build`, which takes a minute if
+ * Go's cache is empty, and is quick otherwise.
+ */
 async function buildReader(report: (line: string) => void): Promise<string> {
   const cache = path.join(process.env["XDG_CACHE_HOME"] ?? path.join(homedir(), ".cache"), "gatewright-codegen");
   // Each installation has its own binary, since another version may be in use at the same time.

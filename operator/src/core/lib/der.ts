@@ -1,7 +1,10 @@
 /** An element in DER encoding. https://www.itu.int/rec/T-REC-X.690 */
 export type DerElement = { readonly tag: number; readonly content: Buffer };
 
-/** Splits DER into its elements. Returns none for BER, which OpenSSL also accepts. */
+/**
+ * Splits DER into its elements. Returns none if the input is truncated, or if a length takes more than four bytes or is
+ * indefinite. Indefinite lengths are BER, which OpenSSL also accepts.
+ */
 export function derElements(der: Buffer = Buffer.alloc(0)): readonly DerElement[] {
   const elements: DerElement[] = [];
   for (let at = 0; at < der.length; ) {

@@ -201,8 +201,8 @@ function extend(
   if (replacesResponses) return void draft.requests.unshift(extension);
   if (level === "rule" && isLoginServer(extension)) return askServer(draft, extension);
   const twin = [...draft.requests, ...draft.extensions].find(({ filter }) => filter === extension.filter);
-  // Envoy keeps one configuration per filter and route, and dropping one of two might drop a guard. Compressors, one
-  // per encoding, negotiate which of them acts.
+  // A second filter of the same kind is an error: Envoy keeps one configuration per filter and route, and dropping one
+  // of the two might drop a guard. Kinds with the trait `isRepeatable`, such as compressors and Lua, are the exception.
   if (twin !== undefined && !isRepeatable)
     report.refuse(
       `${at}.extensionRef`,

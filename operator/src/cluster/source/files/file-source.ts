@@ -208,7 +208,8 @@ export function createFileSource(options: FileSourceOptions): FileSource {
   const currentProblems = (): readonly SourceProblem[] => [...listing.values(), ...catalog.problems()];
 
   function startWatching(): void {
-    // The parents of these folders are not watched, so compare their identity.
+    // If one of these folders is replaced, no watch may report it, since the folder above it may not be watched. So each
+    // poll checks that their paths still lead to the same folders.
     const anchors = new Set(roots.flatMap((root) => [root, dirname(root)]));
     const unwatched = new Set<string>();
     const poll = () => {

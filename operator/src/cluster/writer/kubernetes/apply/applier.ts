@@ -232,7 +232,8 @@ export function createApplier(options: ApplierOptions): Applier {
       if (step.kind === "failed" && step.message === undefined) return conclude(gateway, steps);
     }
     const wanted = new Set(objects.map(({ kind, metadata }) => refOf(kind, metadata.namespace, metadata.name)));
-    // The watch reports when the new workload has its pods.
+    // After a switch between Deployment and DaemonSet, the old workload stays until the new one has enough pods. That
+    // needs no retry, because the watch reports when the pods are there.
     const kept = awaitsReplacement(objects, observed.partsOf(gateway).workloads);
     for (const ref of observed.ownedBy(gateway))
       if (!wanted.has(ref) && !kept(ref)) steps.push(await remove(gateway, ref));
