@@ -23,31 +23,6 @@ import { scale } from "./scale.ts";
 import { benchStandalone, type StandaloneResult } from "./standalone.ts";
 import { traffic } from "./traffic/index.ts";
 
-if (process.argv[2] === "check") process.exit(await benchChecks(process.argv[3]));
-if (process.argv[2] === "explain")
-  process.exit(await benchChecks(process.argv[3], ["explain", "http://r0.example.com/"]));
-const [verb, ...verbArgs] = process.argv.slice(2);
-if (verb === "cluster") process.exit(await benchCluster(verbArgs));
-const comparison = [traffic, listenerSets, scale, failover, publicBenchmark].find(({ name }) => name === verb);
-if (comparison !== undefined) process.exit(await runComparison(comparison, verbArgs));
-if (verb === "endpoints") {
-  const [routes = 1000, perSecond = 50, changes = 60] = verbArgs.map(Number);
-  console.log(JSON.stringify(await benchEndpoints(routes, perSecond, changes), undefined, 2));
-  process.exit(0);
-}
-if (verb === "import") process.exit(await benchImport());
-if (verb === "chain") process.exit(await benchChain(verbArgs));
-if (verb === "requests") {
-  console.table(await countRequests(verbArgs[0]));
-  process.exit(0);
-}
-if (verb === "unused") process.exit(await benchUnused(verbArgs[0]));
-if (verb === "dashboard") process.exit(await benchDashboard(...verbArgs.map(Number)));
-if (verb === "modules") process.exit(await benchModules(verbArgs.map(Number)));
-if (verb === "mesh") process.exit(await benchMesh());
-if (verb === "mtls") process.exit(await benchMtls(verbArgs));
-if (verb === "property") process.exit(await runProperty(verbArgs));
-
 const usage = `Usage: npm run bench -- [options]
 
 Measures standalone mode with a real Envoy: start-up, and edits of one route among many. \`npm run bench -- cluster --help\`: implementations
@@ -74,20 +49,42 @@ beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,
 CPU times are those of the scheduler and steady on a busy machine; wall times are not: compare them within one run only.
 `;
 
+const [verb, ...verbArgs] = process.argv.slice(2);
+if (verb === "cluster") process.exit(await benchCluster(verbArgs));
+const comparison = [traffic, listenerSets, scale, failover, publicBenchmark].find(({ name }) => name === verb);
+if (comparison !== undefined) process.exit(await runComparison(comparison, verbArgs));
+if (process.argv.includes("--help")) {
+  console.log(usage);
+  process.exit(0);
+}
+if (verb === "check") process.exit(await benchChecks(verbArgs[0]));
+if (verb === "explain") process.exit(await benchChecks(verbArgs[0], ["explain", "http://r0.example.com/"]));
+if (verb === "endpoints") {
+  const [routes = 1000, perSecond = 50, changes = 60] = verbArgs.map(Number);
+  console.log(JSON.stringify(await benchEndpoints(routes, perSecond, changes), undefined, 2));
+  process.exit(0);
+}
+if (verb === "import") process.exit(await benchImport());
+if (verb === "chain") process.exit(await benchChain(verbArgs));
+if (verb === "requests") {
+  console.table(await countRequests(verbArgs[0]));
+  process.exit(0);
+}
+if (verb === "unused") process.exit(await benchUnused(verbArgs[0]));
+if (verb === "dashboard") process.exit(await benchDashboard(...verbArgs.map(Number)));
+if (verb === "modules") process.exit(await benchModules(verbArgs.map(Number)));
+if (verb === "mesh") process.exit(await benchMesh());
+if (verb === "mtls") process.exit(await benchMtls(verbArgs));
+if (verb === "property") process.exit(await runProperty(verbArgs));
+
 const { values } = parseArgs({
   options: {
     n: { type: "string", default: "10,1000,10000" },
     layout: { type: "string", default: "files,one-file" },
     edits: { type: "string", default: "30" },
     json: { type: "string" },
-    help: { type: "boolean", default: false },
   },
 });
-
-if (values.help) {
-  console.log(usage);
-  process.exit(0);
-}
 
 const isLayout = (name: string): name is Layout => name === "files" || name === "one-file";
 const counts = values.n.split(",").map(Number);
