@@ -20,7 +20,7 @@ const replay: FilterReplay = (config, request) => {
 export const setFilterState = envoyFilter({
   name: "envoy.filters.http.set_filter_state",
   does: "keeps a text with the request, for access logs and other filters",
-  reason: "writes texts with names of its own, none that Envoy acts on",
+  reason: "stores only strings, and cannot write the keys that Envoy or Gatewright act on",
   byDefault: true,
   traits: { isInstant: true },
   perRoute: SetFilterStateSchema,
