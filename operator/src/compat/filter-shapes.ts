@@ -1,5 +1,5 @@
-// Converts filters between the released IR, which tells them apart by `kind`, and today's. The released import paths
-// accept the old shape, and return filters that have both.
+// Converts filters between the IR of earlier releases, which tells them apart by `kind`, and today's IR. The package's
+// import paths accept the old shape, and return filters with the fields of both shapes.
 import type {
   ExtensionConfig,
   ForwardAction,
@@ -27,7 +27,7 @@ export type EarlierFilter =
 
 export type EitherFilter = EarlierFilter | RequestFilter;
 
-// The parts of the IR that contain filters, with another type for these.
+// The parts of the IR that contain filters, with the type of those filters as a parameter.
 export type BackendFiltersWith<Filter> = { readonly first: readonly Filter[]; readonly last: readonly Filter[] };
 export type BackendWith<Filter> = Omit<WeightedBackend, "filters"> & { readonly filters?: BackendFiltersWith<Filter> };
 export type ForwardWith<Filter> = Omit<ForwardAction, "backends"> & {

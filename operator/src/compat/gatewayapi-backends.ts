@@ -32,7 +32,7 @@ export const indexXBackendAuthorities = (graph: Graph, { objects }: Store): Tabl
 export const backendKey = (namespace: string, service: string, port: number, transport?: BackendTransport): string =>
   formatBackendKey({ kind: "Service", key: `${namespace}/${service}`, port }, transport);
 
-/** `service` is deprecated: a backend has a `kind` and a `key`. */
+/** Parses the key of a backend. The result's `service` is deprecated: use its `kind` and `key`. */
 export function parseBackendKey(key: string): ReturnType<typeof parse> & { readonly service: string } {
   const backend = parse(key);
   return { ...backend, service: backend.key };
@@ -53,7 +53,8 @@ export function createResolver(...sources: Parameters<typeof resolverFor>): Back
 type ReaderSources = Parameters<typeof createReader>[2] & { readonly xbackends?: Table<XBackendView> };
 
 /**
- * Keeps the released signature. Its source `xbackends` is deprecated, since the reader now translates XBackends itself.
+ * Keeps the signature of earlier releases. The option `xbackends` is deprecated, since the reader now translates
+ * XBackends itself.
  */
 export function createBackendReader(
   graph: Graph,

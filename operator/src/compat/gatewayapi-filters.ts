@@ -19,8 +19,8 @@ export const createFilterServers = (graph: Graph, filters: Table<HTTPFilter>): T
   });
 
 /**
- * Whether an HTTPFilter is meant as a guard, with the released signature. With `guards`, only `forwardAuth` and these
- * filters of Envoy count.
+ * Whether an HTTPFilter is meant as a guard. `guards` is the argument of earlier releases: if it is given, only
+ * `forwardAuth` and the Envoy filters that it names count.
  */
 export const isMeantToGuard = (spec: HTTPFilterSpec, guards?: readonly string[]): boolean =>
   guards

@@ -7,7 +7,9 @@ export * from "../gatewayapi/gateway/index.ts";
 /** @deprecated Filter chains no longer depend on their routes. */
 export type TableFeatures = { readonly extensions: readonly string[]; readonly cors: boolean };
 
-/** @deprecated A Gateway's own MeshConfig can have `paths` too, so they come with its client settings. */
+/**
+ * @deprecated `paths` is now translated with a Gateway's client settings, because its own MeshConfig can set it too.
+ */
 export const managerOf = (routeTable: string, mesh: MeshConfig | undefined): HttpConnectionManager => ({
   routeTable,
   ...keptSlashes(mesh?.spec?.paths),

@@ -8,7 +8,7 @@ export * from "../gatewayapi/status/index.ts";
 
 type Sources = Parameters<typeof create>[2] & { readonly xbackends?: Table<XBackendView> };
 
-/** Keeps the released signature. Its source `xbackends` is deprecated: use `backendReports`. */
+/** Keeps the signature of earlier releases. The option `xbackends` is deprecated: use `backendReports`. */
 export const createStatuses = (
   graph: Graph,
   inputs: Inputs,

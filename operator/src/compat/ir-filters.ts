@@ -1,5 +1,5 @@
-// The shapes that filters had in the IR of earlier releases. Today they have one shape, and traits instead of lists of
-// names.
+// The shapes that filters had in the IR of earlier releases, and those releases' lists of filter names. Today all
+// filters have one shape, and traits replace the lists.
 import type { RequestFilter } from "../core/ir/index.ts";
 import {
   type ExternalAuth as Auth,
@@ -36,7 +36,7 @@ export const mayWait = (filter: RequestFilter): boolean => traitsOf(filter).isIn
 const namesWhere = (has: (traits: Traits) => boolean | undefined): readonly string[] =>
   extensionFilterNames.filter((name) => has(traitsOfName(name)));
 
-/** @deprecated Like the following lists, it lacks our own filters. */
+/** @deprecated This list and the following ones name only Envoy's filters, and lack Gatewright's own. */
 export const guardFilters = [...namesWhere(({ isGuard }) => isGuard), ...otherGuards];
 export const accessGuards = [...namesWhere(restrictsAccess), ...otherGuards];
 export const authenticationFilters = namesWhere(({ authenticates }) => authenticates);

@@ -37,7 +37,7 @@ export function originOfRequestFilter(resource: string): Origin | undefined {
   return namespace === undefined || name === undefined || filter === undefined ? undefined : { kind, namespace, name };
 }
 
-/** @deprecated Only Services have a limit. */
+/** @deprecated Use `maxWaitingOfService`: only the filters of Services are still limited in number. */
 export const maxWaiting = {
   listener: Infinity,
   rule: Infinity,

@@ -26,10 +26,12 @@ type Filters = readonly EitherFilter[];
 
 export * from "../xds/filters/index.ts";
 
-/** @deprecated The filter chain has no entry for each filter. */
+/** @deprecated No longer needed, because the filter chain no longer has an entry for each filter. */
 export type NeutralConfig = (filter: string) => ExtensionConfig | undefined;
 
-/** @deprecated Only for the filter chain of earlier releases, as are the following. Use `buildVirtualHost`. */
+/**
+ * @deprecated This and the following exports serve only the filter chain of earlier releases. Use `buildVirtualHost`.
+ */
 export const listenerFilters = (filters: Filters): FilterConfigs =>
   earlierListener(filters.map(currentFilterOf)).configs;
 

@@ -1,4 +1,7 @@
 export * from "../xds/route/index.ts";
 
-/** The name of the route that an upgrade has until it has passed the filters of its listener. */
+/**
+ * The name of the route that an upgrade request, such as a WebSocket's, has until it has passed the filters of its
+ * listener.
+ */
 export const upgradeRoute = "upgrade";

@@ -15,7 +15,7 @@ export { buildRequestFilter } from "./xds-filters.ts";
 export { upgradeRoute } from "./xds-route.ts";
 export type { NeutralConfig };
 
-/** @deprecated Has no effect: the filter chain has no entry for each filter. */
+/** @deprecated Has no effect, because the filter chain no longer has an entry for each filter. */
 export type XdsOptions = { readonly neutralConfig?: NeutralConfig };
 
 /**

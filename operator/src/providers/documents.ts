@@ -23,7 +23,8 @@ const algorithms: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /**
- * Keeps the public keys for signatures, in a form that depends neither on their order nor on their certificates. Other keys are ignored:
+ * Parses a JSON Web Key Set, and keeps only the public keys for signatures. They are sorted and lose their
+ * certificates, so that the same keys always give the same text. Other keys are ignored:
  * https://www.rfc-editor.org/rfc/rfc7517#section-5
  */
 export function parseKeySet(

@@ -39,7 +39,10 @@ export async function fetchProvider(
   return { keys: set.keys, keysUrl, ...discovered?.endpoints };
 }
 
-/** A client with the administrator's rules. For a Service, each `turn` takes the next of its servers. */
+/**
+ * Creates an HTTP client that obeys the administrator's fetch policies. If the provider is reached through a Service,
+ * `turn` (the number of the attempt) selects its endpoints in rotation.
+ */
 export function clientFor({ authorities, backend }: ProviderOrder, rules: Rules, turn: number): HttpClient {
   const { policies, allowsLoopback } = rules;
   return createHttpClient({
@@ -76,8 +79,8 @@ function viaOf({ service, servers, tls }: NonNullable<ProviderOrder["backend"]>,
 }
 
 /**
- * Whether a certificate has one of the expected names. As in Envoy, only subject alternative names count. Node escapes
- * the commas within them.
+ * Whether a certificate has one of the expected names. As in Envoy, only subject alternative names count. Splitting
+ * their list at commas is safe, because Node escapes commas within a name.
  */
 function hasName(certificate: PeerCertificate, { subjectAltNames }: UpstreamTls): boolean {
   const names = certificate.subjectaltname?.split(", ") ?? [];

@@ -16,7 +16,10 @@ import { type FetchPolicy, ModuleFault } from "../modules/index.ts";
 import { type Fetched, parseFetched } from "./documents.ts";
 import { clientFor, fetchProvider } from "./fetch-provider.ts";
 
-/** Where the last good fetch of each order outlasts the process. It reports its own failures. */
+/**
+ * Saves the last good fetch of each provider, so that it outlasts the process. Its functions log their failures instead
+ * of throwing.
+ */
 export type ProviderMemory = {
   readonly read: (id: string) => string | undefined;
   readonly write: (id: string, text: string) => void;
@@ -27,7 +30,7 @@ export type ProviderStoreOptions = {
   readonly memory: ProviderMemory;
   readonly allowsLoopback?: boolean;
   readonly clock?: Clock;
-  /** The time of day. */
+  /** Milliseconds since 1970. Default: `Date.now`. */
   readonly nowMs?: () => number;
 };
 
@@ -104,7 +107,7 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
         noteFailure(job, result.message);
         pauseMs = Math.min(pauseMs, Math.max(backoff.next(), result.retryAfterMs, job.order.minPauseMs ?? 0));
       }
-      // With each failure the keys may have become too old.
+      // Also notify after each failure, even a repeated one, because the keys may have passed their maximum age by now.
       if (result.kind === "failed" || !deepEqual(before, [job.fetched?.provider, job.outcome]))
         for (const listener of listeners) listener();
       job.tried.resolve();
@@ -147,7 +150,7 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
     if (job.outcome?.failure === undefined)
       logger.warn({ url: sourceOf(job.order), reason: failure }, "keys cannot be fetched");
     job.outcome = { failure };
-    // Another replica may reach the provider.
+    // Take the saved keys if they are newer, since another replica may still reach the provider.
     const saved = recall(job.order.id);
     if (saved !== undefined && saved.atMs > (job.fetched?.atMs ?? 0)) job.fetched = saved;
   }
@@ -177,7 +180,8 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
       const job = jobs.get(id);
       if (job === undefined) start(order);
       else {
-        // Each new provider of a namespace changes the pauses of the others, which is no reason to fetch them.
+        // Fetch at once if the rules or the order have changed. `minPauseMs` does not count, because it changes
+        // whenever the namespace gains a provider.
         if (hasNewRules || !deepEqual({ ...job.order, minPauseMs: 0 }, { ...order, minPauseMs: 0 })) job.wake.abort();
         job.order = order;
       }
@@ -247,7 +251,7 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
   };
 }
 
-/** Of two orders with the same id, takes the more frequent one, so that no namespace slows down another. */
+/** Of two orders with the same id, takes the one that refreshes more often, so that no namespace slows down another. */
 const mostFrequent = (order: ProviderOrder, other = order): ProviderOrder => ({
   ...(other.refreshMs < order.refreshMs ? other : order),
   minPauseMs: Math.min(order.minPauseMs ?? 0, other.minPauseMs ?? 0),

@@ -20,8 +20,8 @@ const pauseMs = 2_000;
 const timeoutMs = 2_000;
 
 /**
- * Sends requests from a pod to a Service that only the node's Envoy answers for, and is ready while they succeed. Throws if the port
- * cannot be opened. docs/adr/0059-a-pod-tests-each-nodes-capture.md
+ * Runs in a pod, and keeps sending requests to a Service that only the node's Envoy answers for. The pod is ready while
+ * they succeed. Throws if the health port cannot be opened. docs/adr/0059-a-pod-tests-each-nodes-capture.md
  */
 export async function runCaptureTest({
   service,

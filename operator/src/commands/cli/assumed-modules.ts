@@ -1,6 +1,9 @@
 import type { ModuleStore, WantedModule } from "../../modules/index.ts";
 
-/** Reports each module as ready without fetching it. Otherwise translation would apply the fail strategies. */
+/**
+ * Reports each module as ready without fetching it. For a module that is not ready, translation would apply its
+ * extension's `failStrategy`.
+ */
 export function createAssumedModules(): ModuleStore & { readonly isUsed: () => boolean } {
   let wanted: ReadonlyMap<string, WantedModule> = new Map();
   const source = { kind: "http", url: "https://assumed.invalid/", cluster: "assumed" } as const;

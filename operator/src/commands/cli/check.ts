@@ -3,7 +3,7 @@ import type { Finish, Io } from "./io.ts";
 import { classOption, controllerOption } from "./options.ts";
 import type { CheckCommandOptions } from "./run-check.ts";
 
-// Repeated here, so that help and usage errors need not load the product.
+// Copies of the checker's constants, so that help and usage errors need not load its code.
 const formats = ["text", "json", "sarif", "junit"];
 const minors = { oldest: 30, newest: 37 };
 

@@ -2,10 +2,10 @@ import { type Cluster, type ConnectOptions, connectToCluster, retryWhenBusy } fr
 import { silentLogger } from "../../core/lib/index.ts";
 import type { Io } from "./io.ts";
 
-/** Connects a command that reads a cluster once. */
+/** Connects to the cluster, for a command that reads it once and exits. */
 export async function connectCommand(where: Pick<ConnectOptions, "context" | "kubeconfig">, io: Io): Promise<Cluster> {
   const cluster = await connectToCluster({ ...where, env: io.env, logger: silentLogger });
-  // Signing in can take longer than a request may.
+  // Get the credentials before the first request, because signing in can take longer than a request's timeout.
   await cluster.credentials.current();
   return retryWhenBusy(cluster, () => {
     if (io.terminal !== undefined) io.err("The API server is busy; waiting…\n");

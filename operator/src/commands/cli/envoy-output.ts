@@ -39,7 +39,10 @@ const isObject = (json: Json | undefined): json is JsonObject =>
 const staticSecrets = (whole: JsonObject): readonly JsonObject[] =>
   list(members(whole["static_resources"])["secrets"]).filter(isObject);
 
-/** Removes private keys by referring to secrets over ADS, as the running product does. Envoy would reject a placeholder key. */
+/**
+ * Removes the secrets, with their private keys, and makes the configuration request them over ADS, as a running Gateway
+ * does. Placeholders would not do, because Envoy rejects an invalid key.
+ */
 function withoutSecrets(whole: JsonObject, configuration: ConfigurationKey): JsonObject {
   const { secrets, ...resources } = members(whole["static_resources"]);
   if (secrets === undefined) return whole;

@@ -5,7 +5,7 @@ import type { Explainer, SourceOptions } from "./explainers.ts";
 import type { Io } from "./io.ts";
 import { productVersion } from "./version.ts";
 
-/** Asks the operator, which knows what Envoys have rejected and which modules have loaded. */
+/** For `explain --live`: asks the operator, which knows what Envoys have rejected and which modules have loaded. */
 export async function explainLive(options: SourceOptions, io: Io): Promise<Explainer> {
   const client = await connectToDashboard({
     ...options,

@@ -44,7 +44,7 @@ export async function explainFiles(paths: readonly string[], options: SourceOpti
   const manifests = await readManifests(paths, options, io);
   if (manifests.kind === "unreadable") throw new ExplainError(manifests.message);
   const errors = manifests.problems.filter(({ isWarning }) => !isWarning).map(formatProblem);
-  // The first object is the default GatewayClass.
+  // The default GatewayClass is always added, so fewer than two objects means that the files gave none.
   if (manifests.changes.length < 2) throw new ExplainError(errors[0] ?? `no objects in ${paths.join(", ")}`);
   const explainer = await translate(
     manifests.changes.map(withClusterIP),
@@ -115,7 +115,7 @@ async function translate(
 ): Promise<Explainer> {
   const logger = createLogger({ level: "warn", format: "text", write: io.err });
   const modules = createAssumedModules();
-  // Files mean what they mean to standalone mode and to `check`.
+  // As in standalone mode and `check`, no other controller is assumed to read objects that come from files.
   const settings = { controllerName, rootNamespace: operatorNamespace, ...(isFiles && { isOnlyController: isFiles }) };
   const { translation, store, xds, ir, close } = await translateObjects(changes, {
     invalid,

@@ -8,13 +8,16 @@ export type Io = {
   /** Reads standard input, and stops once it exceeds the size limit. */
   readonly readStdin: () => Promise<Uint8Array>;
   readonly env: NodeJS.ProcessEnv;
-  /** Standard output, where it is a terminal. */
+  /** Standard output, if it is a terminal. */
   readonly terminal: Terminal | undefined;
   /** Calls `listener` on each termination signal. Returns a function that unsubscribes. */
   readonly onEndRequest: (listener: () => void) => () => void;
 };
 
-/** Larger than the size limit of a file. It is a literal, so that help need not load the product. */
+/**
+ * Larger than the size limit of a file, so that input which is cut off here is rejected as too large. That limit is not
+ * imported, so that help loads fast.
+ */
 const maxStdinBytes = 64 * 1024 * 1024;
 
 export const processIo: Io = {

@@ -41,7 +41,8 @@ export async function runAnalyze(paths: readonly string[], options: AnalyzeOptio
   for (const problem of problems) io.err(`${printable(formatProblem(problem))}\n`);
 
   const store = createStore(createGraph());
-  // An invalid extension is in the store only to close its targets. Its errors have been printed already.
+  // Skip invalid extensions, which are marked `unread`: the reader keeps them only so that their targets fail closed.
+  // Their errors have been printed already.
   store.apply(manifests.changes.filter(({ object }) => object === undefined || !("unread" in object)));
   const modules = declaredModules({ store, settings: { controllerName, rootNamespace } });
   if (modules.length > 0) io.err(`fetching modules to check them against Envoy ${envoyVersion}\n`);
@@ -62,7 +63,9 @@ export async function runAnalyze(paths: readonly string[], options: AnalyzeOptio
   return compatible === results.length && problems.length === 0 ? exitCodes.ok : exitCodes.problems;
 }
 
-/** Analyzes a module. The result is that of the first variant whose Envoy version can be determined. */
+/**
+ * Checks a module against a version of Envoy. The first of its variants that proves compatible or incompatible decides.
+ */
 async function analyze(
   { owner: module, variants }: DeclaredModule,
   envoyVersion: string,

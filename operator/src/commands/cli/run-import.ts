@@ -55,7 +55,7 @@ async function run(paths: readonly string[], stated: ImportCommandOptions, io: I
   if (paths.length === 0) throw new ImportError("give files, folders, - or --context");
   const read = await collectInputs(paths, io.readStdin);
   if (read.kind === "unreadable") throw new ImportError(read.message);
-  // Without a part of the input, hosts would lack rules and guards, and the folder would lose files.
+  // Stop if a file cannot be read: otherwise hosts would lack rules and guards, and the output folder would lose files.
   const lost = read.inputs.flatMap((input) => ("message" in input ? `${input.name}: ${input.message}` : []));
   if (lost.length > 0) throw new ImportError([...lost, "nothing is imported"].join("\n"));
   return runImport(parseInputs(read.inputs), options);

@@ -67,7 +67,7 @@ function formatYaml(output: unknown): string {
   visit(document, {
     Scalar: (_, scalar) => {
       const { value } = scalar;
-      // Only within double quotes can an escape stand for a character.
+      // Unprintable characters are escaped later, and YAML understands escapes only within double quotes.
       if (typeof value === "string" && printableLines(value) !== value) scalar.type = "QUOTE_DOUBLE";
     },
   });
@@ -105,7 +105,7 @@ function chooseGateway(
     : { kind: "none", message: `several Gateways; select one with --gateway: ${list}` };
 }
 
-/** Why one of our objects is not served. */
+/** Says why an object that `isMeant` selects is not served. Undefined if no such object has an error. */
 function rejectionAmong(problems: readonly Problem[], isMeant: (object: string) => boolean): string | undefined {
   const found = problems.find(({ object = "", isWarning }) => !isWarning && isMeant(object));
   return found && `${found.object} is invalid: ${found.message}`;

@@ -39,7 +39,7 @@ function isMadeOf(pattern: string, value: string): boolean {
   return value.length >= minPartLength && words.length > 0;
 }
 
-/** Removes these values from Envoy's configuration, whichever filter and field has them. */
+/** Replaces the values of Secrets in Envoy's configuration by placeholders, whichever filter and field has them. */
 export function withoutSecretValues(json: unknown, store: Store): unknown {
   const placeholders = placeholdersIn(store);
   const hide = (stated: string): string =>

@@ -4,7 +4,7 @@ import type { Finish, Io } from "./io.ts";
 import { classOption, controllerOption, objectName } from "./options.ts";
 import type { TranslateOptions } from "./run-translate.ts";
 
-// Repeated here, so that help and usage errors need not load the product.
+// A copy of the list of resource types, so that help and usage errors need not load the code of translation.
 const kinds: readonly ResourceType[] = [
   "listener",
   "route",

@@ -13,7 +13,9 @@ const ownFile = /^(?:[a-z0-9-]+\/)?\w[\w.-]*\.yaml$/;
 
 export type Index = { readonly hosts: readonly string[]; readonly hashes: ReadonlyMap<string, string> };
 
-/** Ignores how the file was saved: Git on Windows changes line ends, which is not an edit. */
+/**
+ * Reads a file, whatever its encoding and line ends. Git on Windows changes line ends, which must not count as an edit.
+ */
 export function readIfPresent(file: string): string | undefined {
   try {
     return existsSync(file) ? decodeLeniently(readFileSync(file)).replaceAll("\r\n", "\n") : undefined;

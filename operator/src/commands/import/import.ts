@@ -37,7 +37,10 @@ export type Imported = {
   readonly notes: readonly Note[];
 };
 
-/** The result depends only on the objects, and not on their order. */
+/**
+ * Converts Ingresses to files of manifests, and notes for the report. The order of the objects does not affect the
+ * result.
+ */
 export function importObjects(objects: readonly SourceObject[], options: ImportOptions): Imported {
   const notes = createNotes(options.decisions);
   const output = createOutput();
@@ -88,7 +91,7 @@ function confirmDenial(server: Server, notes: Notes): void {
   notes.confirm(subject, "as in nginx, the host refuses every request");
 }
 
-/** Paths without a backend answer 404 anyway. */
+/** Whether the server has paths with a backend, and `test` holds for all of them. The other paths answer 404 anyway. */
 function isEveryPath({ locations }: Server, test: (location: Location) => boolean): boolean {
   const served = locations.filter(({ backend }) => backend !== undefined);
   return served.length > 0 && served.every(test);

@@ -80,7 +80,7 @@ function convert({ objects, unreadable }: Sources, options: RunOptions, decision
   const { out, host, gatewayNamespace = ownNamespace } = options;
   const text = readIfPresent(decisionsFile) ?? "";
   const decisions = parseDecisions(decisionsFile, text);
-  // Hosts that have moved already stay.
+  // `--host` adds to the hosts that earlier runs have imported into the folder.
   const hosts = host && new Set([...host, ...(out === undefined ? [] : readIndex(out).hosts)]);
   const imported = importObjects(objects, { ...options, className: options.class, gatewayNamespace, hosts, decisions });
   const known = new Set([...hostsOf(imported), ...imported.notes.flatMap((note) => note.hosts ?? [])]);

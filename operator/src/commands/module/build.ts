@@ -34,7 +34,8 @@ export async function readBuild(file: string): Promise<Build> {
   try {
     if (file.endsWith(".wasm")) {
       await expectWasm(file);
-      // Istio pulls plugins for this platform.
+      // Wasm runs on any processor. Its image is labelled amd64, because that is the platform for which Istio pulls
+      // plugins.
       return { ...content, form: "wasm", architecture: "amd64", missing: [], warnings: [] };
     }
     const { architecture, abiVersion = "", libraries, glibcMinor } = await readNativeModule(file);

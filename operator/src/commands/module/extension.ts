@@ -14,12 +14,18 @@ export type ExtensionOptions = {
 
 export type Extension = Fields & { readonly metadata: Fields; readonly spec: Fields };
 
-/** Returns the module's TrafficExtension with these fields of its source. Throws an `InputError` if that is invalid. */
+/**
+ * Returns the module's TrafficExtension with this URL and hash filled in. Throws an `InputError` if the result is
+ * invalid.
+ */
 export type Completing = (source: { readonly url: string; readonly sha256: string }) => Extension;
 
 const kind = "TrafficExtension";
 
-/** Reads the author's TrafficExtension. Without one, the module's file names the extension and the filter. */
+/**
+ * Reads the author's TrafficExtension. If there is none, the extension and its filter are named after the module's
+ * file.
+ */
 export async function readExtension(
   file: string,
   form: Build["form"],
@@ -38,7 +44,7 @@ export async function readExtension(
   return (source) => {
     const apiVersion = "extensions.istio.io/v1alpha1";
     const whole = { apiVersion, kind, ...stated, metadata, spec: { ...spec, [form]: { ...code, ...source } } };
-    // Warnings count too: a cluster rejects the spellings that they are about.
+    // Warnings count as errors here, because they are about spellings that a cluster rejects.
     const { problems } = readObjects(whole);
     written?.reject(problems);
     if (problems[0]) throw new InputError(`${file}: ${problems[0].message}`);

@@ -17,7 +17,7 @@ export async function initModule(folder: string, language: string): Promise<stri
     for (const entry of await readdir(template, { recursive: true, withFileTypes: true })) {
       if (!entry.isFile()) continue;
       const source = join(entry.parentPath, entry.name);
-      // npm does not pack files of this name.
+      // The templates have `gitignore` without the dot, because npm does not pack files named `.gitignore`.
       const target = join(folder, relative(template, source).replace(/^gitignore$/, ".gitignore"));
       const text = await readFile(source, "utf8");
       await mkdir(dirname(target), { recursive: true });

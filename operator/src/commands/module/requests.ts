@@ -42,7 +42,10 @@ export type Outcome = { readonly status: number; readonly mismatches: readonly s
 
 const timeoutMs = 30_000;
 
-/** Sends the request to a port of loopback, and compares the response with what it expects. Throws if there is none. */
+/**
+ * Sends the request to a port of loopback, and compares the response with the request's `expect`. Rejects if no
+ * response comes.
+ */
 export function tryRequest(port: number, sent: TestRequest): Promise<Outcome> {
   const { method, path, headers = {}, body, expect = {} } = sent;
   return new Promise((resolve, reject) => {

@@ -12,7 +12,7 @@ export async function signerFor(source: string, env: NodeJS.ProcessEnv) {
 }
 
 async function readKey(source: string, env: NodeJS.ProcessEnv): Promise<string> {
-  // Otherwise the key would be taken for a file name, and the error for the missing file would print it.
+  // Catch a key that is given in place of its file name, because the error for the missing file would print it.
   if (source.includes("PRIVATE KEY")) throw new InputError("--key takes a file or env://NAME, not the key itself");
   const [, scheme, name = ""] = /^(\w+):\/\/(.*)$/.exec(source) ?? [];
   if (scheme === undefined) return readFile(source, "utf8");

@@ -10,7 +10,7 @@ import { readRequests, type TestRequest, titleOf, tryRequest } from "./requests.
 export type TestModuleOptions = ExtensionOptions & {
   /** The file with the requests. Default: `requests.yaml` beside the module, if it exists. */
   readonly requests?: string;
-  /** The proxies have another image than the default one. */
+  /** Set if the proxies do not run Envoy's default image, so the module may need libraries that this image lacks. */
   readonly customImage: boolean;
   readonly envoy?: string;
   readonly env: NodeJS.ProcessEnv;
@@ -21,7 +21,10 @@ export type TestModuleOptions = ExtensionOptions & {
 };
 
 const maxLogLines = 40;
-/** The panic of Go's runtime when a module hands Envoy a pointer, as Envoy's SDK does. */
+/**
+ * Matches the panic of Go's runtime when a module passes a Go pointer to Envoy, which modules built with Envoy's Go SDK
+ * do.
+ */
 const cgoCheck = /\bcgo\b.*Go pointer/;
 const godebug = "spec.proxy.env: {GODEBUG: cgocheck=0} in the MeshConfig";
 

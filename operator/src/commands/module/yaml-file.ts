@@ -11,7 +11,10 @@ export type YamlFile = {
   readonly reject: (problems: readonly { readonly path: Path; readonly message: string }[]) => void;
 };
 
-/** Reads the file that an option states, else the one of the usual name beside the module. Undefined: there is neither. */
+/**
+ * Reads the file `stated`, or else the file `usualName` beside the module. Undefined if none is stated and the usual
+ * one does not exist.
+ */
 export async function findYamlFile(
   stated: string | undefined,
   module: string,

@@ -37,11 +37,15 @@ export type KeeperOptions = {
 };
 
 /**
- * How long captures that fail closed last after SIGTERM. They must expire, because the signal may mean an uninstall.
+ * How long captures that fail closed last after SIGTERM. They must expire, because the signal may mean that the mesh is
+ * being uninstalled, and then nothing would ever remove them.
  */
 const uninstallTimeout = "10m";
 
-/** The table of charts/host/gatewright-mesh.nft. While it exists, captures that fail closed never expire. */
+/**
+ * The table that administrators can create at boot with charts/host/gatewright-mesh.nft. While it exists, captures that
+ * fail closed never expire.
+ */
 const stayClosedTable = "inet gatewright_stay_closed";
 
 /** Creates the keeper of a node's rules. It calls `onChange` with the captures once the kernel has them. */
@@ -61,7 +65,7 @@ export function createCaptureKeeper(
     await applyRules(run, formatClosedExpiry(await listTable(run), timeout));
   }
 
-  /** Writes until the kernel has what was wanted last. */
+  /** Writes the rules, and does so again if the wanted ones have changed during the write. */
   async function write(): Promise<void> {
     // While Envoy waits for its first configuration, existing captures that fail closed must not expire.
     if (wanted === undefined) await expireClosed(undefined);
@@ -72,7 +76,8 @@ export function createCaptureKeeper(
       const mtls = await enforcer.prepare();
       if (captures.length > 0 || tested !== undefined || mtls.isEnforced) await routeReplies(point, run);
       const startedMs = performance.now();
-      // The table is written as well: somebody may have deleted it, or all rules of the node.
+      // Each write also declares the table and its chains, because somebody may have deleted it, or flushed all rules
+      // of the node.
       await applyRules(
         run,
         formatTable(point) +

@@ -31,9 +31,10 @@ export function followTestService(host: string, port: number, logger: Logger): (
 }
 
 /**
- * Captures the test's target. Envoy has no listener for it, and so passes the connection on. A rule sends that
- * connection back to the address that it comes from: to the pod, whose replies then need the return path, or to the
- * node. These commands must follow those of `formatCaptures`.
+ * The nft commands that capture the test's target. Envoy has no listener for it, and so opens its own connection to the
+ * target. A rule redirects that connection to its source address. That is the testing pod if Envoy uses clients'
+ * addresses, which also tests the return path, and otherwise the node. These commands must follow those of
+ * `formatCaptures`.
  */
 export function formatCaptureTest(
   { addresses, transparentMark }: CapturePoint,

@@ -18,8 +18,8 @@ export type KnownPod = {
 };
 
 /**
- * An address and port of a Service whose connections are captured: either those of all pods, or only those of pods with
- * consumer routes.
+ * An address and port of a Service whose connections are captured: either those of all pods, or only those of pods
+ * whose namespace has consumer routes (routes for a Service of another namespace).
  */
 export type Capture = {
   readonly address: string;
@@ -35,8 +35,8 @@ export type Capture = {
 };
 
 /**
- * What to capture, from the listeners that Envoy has in use (`/config_dump?resource=dynamic_listeners`): a listener that is still warming up
- * could not take connections yet.
+ * Reads what to capture from Envoy's `/config_dump?resource=dynamic_listeners`. Only active listeners count, because
+ * one that is still warming up cannot take connections yet.
  */
 export function readCaptures(dump: unknown): readonly Capture[] {
   return list(dump, "configs").flatMap((entry) => capturesOf(field(entry, "active_state", "listener")));

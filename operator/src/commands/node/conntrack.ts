@@ -8,7 +8,9 @@ export type TrackedConnection = {
   readonly sourcePort: number;
   readonly destination: string;
   readonly port: number;
-  /** The port that replies, after address translation. */
+  /**
+   * The source port of replies. It differs from `port` if the destination was translated, as for a captured connection.
+   */
   readonly replyPort: number;
   readonly mark: number;
   /** The time since the connection's last packet. */
@@ -20,7 +22,8 @@ const established = "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_establishe
 const line = /^tcp\s+6 (\d+) (ESTABLISHED|SYN_\w+) src=(\S+) dst=(\S+) sport=(\d+) dport=(\d+) .*? sport=(\d+)/;
 
 /**
- * The kernel's timeout for a connection with unacknowledged data. It replaces the timeout of established connections.
+ * While a connection has unacknowledged data, the kernel lowers its timer to this. So a connection with no more time
+ * left than this counts as busy, not as long idle.
  */
 const unacknowledgedSeconds = 300;
 

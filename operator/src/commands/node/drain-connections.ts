@@ -25,8 +25,8 @@ export async function stopAccepting(admin: AdminAddress, flags: Flags): Promise<
 }
 
 /**
- * Makes HTTP connections close after their next response. Then waits up to `drainMs` until all connections have ended,
- * or with `tcp` only those of TCPRoutes and TLSRoutes.
+ * Makes HTTP connections close after their next response. Then waits up to `drainMs` until the `awaited` connections
+ * have ended: all, or only those of TCPRoutes and TLSRoutes.
  */
 export async function drainConnections(admin: AdminAddress, awaited: "all" | "tcp", drainMs: number): Promise<void> {
   const deadline = performance.now() + drainMs;

@@ -20,8 +20,8 @@ export type Enforcement =
   | { readonly kind: "unknown" };
 
 /**
- * The path at which Envoy's admin interface dumps the filter with the pods' identities. With the parameter `resource`,
- * it would list only HTTP filters.
+ * The path at which Envoy's admin interface dumps the network filter with the pods' identities. It uses `mask`, because
+ * the parameter `resource` would list only HTTP filters.
  */
 export const callersPath = `/config_dump?mask=ecds_filters&name_regex=${callerFilter}`;
 
@@ -39,7 +39,8 @@ export async function readEnforcement(dump: unknown, readCallers: () => Promise<
     return { kind: isInUse ? "unknown" : "none" };
   }
   const node: MeshNode = JSON.parse(text);
-  // Envoy gets the listener and the filter separately.
+  // Envoy gets the receiver's listener and the filter with the identities separately, so the filter may still lack some
+  // of the listener's pods.
   const callers = identified.length === 0 ? undefined : await readCallers();
   const pending = node.pods.filter((pod) => callers?.includes(callerText(pod)) === false);
   return { kind: "enforced", ...node, identified, pending: pending.map(({ address }) => address) };
@@ -55,7 +56,9 @@ const isWantedReceiver = (entry: unknown): boolean =>
 
 const identifiesPods = (listener: unknown): boolean => list(listener, "filter_chains").some(hasCallerFilter);
 
-/** The pods that may call and take connections, as `address incarnation`. */
+/**
+ * The pods whose connections the kernel need not hold, because Envoy has their identity. Each is `address incarnation`.
+ */
 export const releasedPods = (enforced: Enforced | undefined): ReadonlySet<string> =>
   new Set(
     enforced?.pods

@@ -92,8 +92,8 @@ export function createEnforcer(
 }
 
 /**
- * Chooses one pod of each enrolled port for the testing pod to dial. It prefers a ready pod, since another may refuse
- * connections by itself.
+ * Chooses one pod of each enrolled port for the testing pod to dial. It prefers a ready pod: one that is not ready may
+ * refuse connections even without our rules.
  */
 function targetsOf({ pods }: Enforced): readonly DialTarget[] {
   const all = pods.flatMap(({ address, ports = [] }) => ports.map((port) => ({ address, ...port })));
@@ -104,8 +104,9 @@ function targetsOf({ pods }: Enforced): readonly DialTarget[] {
 }
 
 /**
- * The interfaces that lead to other nodes: those with the node's addresses or a default route. Their kind does not
- * tell, because in a node that is a container they are of the same kind as those of pods.
+ * The interfaces that lead to other nodes: those with the node's addresses or a default route. They cannot be
+ * recognized by their type, because if the node is itself a container, they have the same type as the interfaces to
+ * pods.
  */
 async function findUplinks({ addresses }: CapturePoint, run: RunProgram): Promise<readonly string[]> {
   const names = Object.entries(networkInterfaces()).flatMap(([name, own = []]) =>

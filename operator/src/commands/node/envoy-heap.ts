@@ -1,6 +1,8 @@
 import { defaultHeapBytes } from "../../core/ir/index.ts";
 
-/** The part of the container's memory that is not for Envoy's heap: this process, and what Envoy needs besides. */
+/**
+ * The part of the container's memory that is kept for this Node.js process, and for Envoy's memory outside its heap.
+ */
 const otherBytes = 160 * 2 ** 20;
 
 /**

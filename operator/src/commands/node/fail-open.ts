@@ -1,5 +1,5 @@
-// The rules that let connections bypass an Envoy that is gone. Missing renewals cannot show that, because a stalled
-// process renews no rules either. But a connection to the capture port is refused only if Envoy is gone:
+// The rules that let connections bypass an Envoy that is gone. That this process has stopped renewing the rules is not
+// proof enough, since it may only be stalled. So a connection to the capture port must also have been refused:
 // docs/adr/0068-hung-and-stalled-processes.md
 import type { Capture } from "./captures.ts";
 import { addSet, elementOf, type Family, openTimeout, replaceElements, table } from "./nft.ts";
@@ -11,8 +11,8 @@ export const failOpenSets = (families: readonly Family[]): readonly string[] => 
 ];
 
 /**
- * A rule for the output hook, which notices that Envoy refuses connections. A reset with the sequence number 0 answers
- * a SYN for which no socket listens.
+ * A rule for the output hook, which fills the set `down` if a captured connection is refused while the flag `alive` has
+ * expired. A refusal is a reset with the sequence number 0: the kernel's answer to a SYN for which no socket listens.
  */
 export const noticeRefusal = ({ ip }: Family, address: string, port: number, capturedMark: number): string =>
   `${ip} saddr ${address} tcp sport ${port} tcp flags & (rst | ack) == rst | ack tcp sequence 0 ` +

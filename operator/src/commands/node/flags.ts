@@ -1,10 +1,13 @@
-// In an update, two processes run on a node. They signal to each other through sets of the table, which only NET_ADMIN can write.
+// During a rolling update, the old and the new `gatewright node` run on the same node. They signal to each other
+// through sets in our nftables table, which only processes with NET_ADMIN can write.
 import { applyRules, lines, replaceElements, table } from "./nft.ts";
 import type { RunProgram } from "./run-program.ts";
 
 /** How long each flag stays raised. Flags expire, because the process that raised one may be killed. */
 const timeouts = {
-  /** The process that writes the rules is able to hand them over. Earlier versions are not. */
+  /**
+   * The process that writes the rules is able to hand them over. Earlier releases cannot, and never raise this flag.
+   */
   owner: "30s",
   /** The process that writes the rules is running, so it releases the captures itself if Envoy ends. */
   alive: "6s",

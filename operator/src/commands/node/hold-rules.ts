@@ -3,7 +3,10 @@
 import type { Capture } from "./captures.ts";
 import { addDynamicSet, addSet, deleteElements, elementOf, type Family, replaceChain, replaceElements } from "./nft.ts";
 
-/** In a mesh that fails open, a new connection is held for at most this long: the operator may be down, or the client may be no pod. */
+/**
+ * In a mesh that fails open, an unknown client is held for at most this long. It may never become known: the operator
+ * may be down, or the client may not be a pod.
+ */
 const maxHold = "4s500ms";
 
 /**
@@ -13,8 +16,9 @@ const maxHold = "4s500ms";
 export const probePort = 9;
 
 /**
- * What tells two pods with one address apart: on a bridge the MAC address, and otherwise also the node's interface to the pod. The set
- * `seen` lists the addresses whose trait is known, and the set `values` pairs each address with that trait.
+ * The traits that tell a pod from an earlier one with the same IP address: its MAC address, and the node's interface to
+ * it (unless pods share a bridge). For each trait, the set `seen` lists the addresses whose trait is known, and the set
+ * `values` pairs each address with its trait.
  */
 const traits = [
   { seen: "seen", values: "macs", field: "ether saddr", type: "ether_addr" },
@@ -66,8 +70,8 @@ function holdChain({ suffix, ip }: Family): readonly string[] {
     `update @held${suffix} { ${source} }`,
     `${source} @holding${suffix} counter drop`,
     `${port} @closed${suffix} counter drop`,
-    // Envoy would apply the routes of the address's previous owner. So the client bypasses Envoy, unless that would
-    // skip filters.
+    // The hold is over, and the address is still listed for the consumer routes of its previous pod, which Envoy would
+    // apply. So the client bypasses Envoy, or is dropped if that would skip the port's filters.
     `${asConsumer} ${port} @filtered${suffix} counter drop`,
     `${asConsumer} counter accept`,
   ];

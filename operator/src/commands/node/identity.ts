@@ -19,7 +19,8 @@ export type IdentityOptions = {
 };
 
 /**
- * Writes the files with which Envoy proves to the operator who it is. The returned `own` renews the node's certificate.
+ * Writes the files with which Envoy proves to the operator who it is. If the node gets a certificate of its own, the
+ * result's `own` keeps renewing it until it is closed.
  */
 export async function prepareIdentity({
   ads,

@@ -12,8 +12,8 @@ export type Lapses = {
   /** Call it when the node gives up the captures that fail open. */
   readonly onRelease: (reason: string) => void;
   /**
-   * A message that captures have expired, for a while after they have. Giving them up on purpose needs no such message,
-   * because its cause already keeps the node unready.
+   * For a while after captures have expired, a message that says so. Captures that were given up on purpose
+   * (`onRelease`) need none, because the cause of that already keeps the node unready.
    */
   readonly problem: () => string | undefined;
   /** The metrics of lapses, in Prometheus' text format. */
@@ -21,8 +21,8 @@ export type Lapses = {
 };
 
 /**
- * How long a lapse is reported as a problem. The kubelet marks a pod as unready only after three probes, five seconds
- * apart.
+ * How long a lapse is reported as a problem. It must outlast the three probes, five seconds apart, after which the
+ * kubelet marks a pod as unready.
  */
 const shownMs = 30_000;
 

@@ -6,7 +6,10 @@ import { callersPath, type Enforcement, readEnforcement } from "./enforcement.ts
 /** Counters that change whenever a listener comes into use, changes or goes. */
 const counters = "/stats?usedonly&filter=%5Elistener_manager%5C.(listener_|total_listeners_)";
 
-/** The pause between two polls grows with the time that Envoy needs for one, since that grows with its number of Services. */
+/**
+ * The pause between two polls is `factor` times the duration of the last poll, within these bounds. Polls cost Envoy
+ * more as the number of Services grows.
+ */
 const pause = { minMs: 150, maxMs: 1_000, factor: 50 };
 
 const timeoutMs = 15_000;

@@ -18,8 +18,8 @@ export const addMtlsChains: readonly string[] = Object.values(mtlsChains).map((n
 export const jumpTo = (chain: keyof typeof mtlsChains): string => `jump ${mtlsChains[chain]}`;
 
 /**
- * The sets by which mTLS redirects, refuses or holds connections. They expire after an uninstall, as captures that fail
- * closed do.
+ * The sets by which mTLS redirects, refuses or holds connections. Like captures that fail closed, their elements get a
+ * timeout when this process stops, so that they do not outlast an uninstall.
  */
 export const closingMtlsSets: readonly string[] = [
   "mtls_refused",

@@ -10,8 +10,8 @@ import { marks } from "./ruleset.ts";
 type Rules = Readonly<Record<keyof typeof mtlsChains, readonly string[]>>;
 
 /**
- * The family with a suffix for mTLS's own sets of known pods. It cannot share those of consumer routes, which list
- * other pods.
+ * Changes a family's suffix, so that the rules of `hold-rules.ts` use separate sets of known pods for mTLS. The sets
+ * for consumer routes cannot be shared, because they list other pods.
  */
 const ownSets = (family: Family): Family => ({ ...family, suffix: `_mtls${family.suffix}` });
 
@@ -111,22 +111,23 @@ function rulesOf(family: Family, { addresses, port }: CapturePoint, uplinks: rea
     forward: [
       holdNewServers,
       `${refused} ct direction reply return`,
-      // A forwarded packet has not passed the receiver. That also holds if kube-proxy has translated its address.
+      // A forwarded packet goes straight to the pod without passing the receiver, so it is refused. That includes
+      // packets to a Service's address that kube-proxy has translated.
       `${refused} counter reject with tcp reset`,
     ],
     input: [`ct mark & ${receivedMark} != 0 ${holdNewServers}`],
     output: [
-      // On the receiver's sockets, `receivedMark` has replaced the mark for the return path, so the connection gets
-      // both.
+      // A socket has only one mark, and the receiver's have `receivedMark` instead of `marks.transparent`. Their
+      // connections need the return path too, so they get both bits in conntrack.
       `meta mark ${receivedMark} ct mark set ct mark | ${receivedMark + marks.transparent} return`,
       `tcp dport @mtls_held${suffix} meta skgid != 0 ct mark set ct mark | ${receivedMark}`,
       `${refused} ct direction reply return`,
-      // The kubelet runs in the group root, so its probes pass. Envoy runs in another group, or any route could lead it
-      // past the receiver.
+      // Sockets of the group root may connect in plaintext, so that the kubelet's probes pass. Envoy must run in
+      // another group, or any route could make it connect to the pod without passing the receiver.
       `${refused} meta skgid 0 return`,
       `${refused} meta skgid != 0 counter reject with tcp reset`,
-      // Some packets have no socket, and so no group. Those of IPVS are refused. Those of a closed socket pass, so that
-      // its connection can end properly.
+      // Some packets have no socket, and so no group. New connections among them, which come from IPVS, are refused.
+      // The last packets of a closed socket pass, so that its connection can end properly.
       `${refused} ct state new counter reject with tcp reset`,
     ],
   };

@@ -15,9 +15,9 @@ export const families: readonly Family[] = [
 export const isOf = ({ ip }: Family, address: string): boolean => isIPv6(address) === (ip === "ip6");
 
 /**
- * Declares the key of a set. nft 1.1.3 stores a key of a single `type` in a form that crashes nft 1.0.6 whenever it
- * reads the sets of any table. That would stop a kube-proxy with such a version. Concatenations and `typeof` are safe.
- * https://github.com/kubernetes/kubernetes/issues/136786
+ * Declares the key of a set, by `typeof` if it is a single address. nft 1.1.3 stores a key of a single `type` in a form
+ * that crashes nft 1.0.6 whenever it reads the sets of any table, which would stop a kube-proxy that uses that version.
+ * Concatenations and `typeof` are safe. https://github.com/kubernetes/kubernetes/issues/136786
  */
 function declare(key: string): string {
   const family = families.find(({ type }) => type === key);

@@ -31,7 +31,9 @@ export const marks = {
   transparent: 0x10,
   /** Marks the replies on `transparent` connections, which the kernel must deliver to Envoy instead of the client. */
   reply: 0x20,
-  /** Set together with `reply`, and only in firewall marks: the reply has arrived from another network. */
+  /**
+   * Set together with `reply`, and only in firewall marks: the reply has arrived on an interface other than loopback.
+   */
   arrived: 0x40,
   captured: 0x40,
   /**
@@ -42,8 +44,9 @@ export const marks = {
 } as const;
 
 /**
- * The table without captures, as input of `nft -f`. Captures that exist are kept. Kube-proxy's rules have priority
- * -100: the first rule that translates a connection's address counts, so ours run before them.
+ * The table's sets and chains, as input of `nft -f`. The captures are elements of those sets: none are added here, and
+ * existing ones are kept. Our NAT chains run before kube-proxy's (priority -100), because only the first rule that
+ * translates a connection's address counts.
  */
 export function formatTable({ addresses, port, transparentMark }: CapturePoint): string {
   const receiving = families.flatMap((family) => {
@@ -70,7 +73,8 @@ export function formatTable({ addresses, port, transparentMark }: CapturePoint):
       jumpTo("newcomers"),
       ...receiving.map(learnRule),
     ]),
-    // Learns the traits of pods that open no connection, from their answers to a client's SYN or to the node's probe.
+    // Learns the traits (MAC address and interface) of pods that open no connection, from their answers to a client's
+    // SYN or to the node's probe.
     ...replaceChain("servers", "filter hook prerouting priority -106", [
       jumpTo("servers"),
       ...receiving.flatMap((family) =>
@@ -87,7 +91,8 @@ export function formatTable({ addresses, port, transparentMark }: CapturePoint):
         ...receiving.map(bypassRule),
       ]),
     ),
-    // Replacing this chain also ends the hold at boot, because charts/host/gatewright-mesh.nft declares the same chain.
+    // charts/host/gatewright-mesh.nft can fill this chain at boot with rules that hold connections to Services.
+    // Replacing the chain ends that hold.
     ...replaceChain("capture", "nat hook prerouting priority -105", [
       jumpTo("capture"),
       ...receiving.flatMap((family) => {
@@ -146,8 +151,8 @@ function returnPath(receiving: readonly (Family & { readonly address: string })[
       // This rule is for the replies of backends in the node's own network.
       markReply(marks.reply),
     ]),
-    // A reply would never pass the node if the backend is the client itself, or shares a bridge with it. So these
-    // backends see the node's address.
+    // If the backend is the client itself, or shares a bridge with it, a reply to the client's address would never pass
+    // the node's rules. So for these backends the source is changed to the node's address.
     ...replaceChain(
       "hairpin",
       "nat hook postrouting priority 95",

@@ -28,7 +28,10 @@ export type RunNodeOptions = {
   readonly folder: string;
   readonly concurrency: number;
   readonly drainSeconds: number;
-  /** The drain time after a handover. Without it, the process does not start beside another one. */
+  /**
+   * The drain time after a handover to the node's next process. If unset, this process cannot take over from a running
+   * one.
+   */
   readonly handoverSeconds?: number;
   readonly logger: Logger;
   readonly env: NodeJS.ProcessEnv;
@@ -53,7 +56,8 @@ export async function runNode(options: RunNodeOptions): Promise<NodeEnd> {
   const missing = await findMissingProgram();
   if (missing !== undefined) return failed(missing);
 
-  // A client's address cannot be the source of a connection to an endpoint of the other family.
+  // A dual-stack node cannot keep the client's address as the source, because the endpoint may be of the other IP
+  // family.
   const isTransparent = options.sourceAddress === "client" && others.length === 0;
   if (options.sourceAddress === "client" && !isTransparent)
     logger.warn({}, "this node is dual-stack: backends see its address instead of the client's");

@@ -14,7 +14,10 @@ export type ServeOptions = NodeOptions & {
   readonly healthPort: number;
   readonly metricsPort: number;
   readonly drainMs: number;
-  /** The drain time after a handover. Undefined: this process does not start beside another one. */
+  /**
+   * The drain time after a handover to the node's next process. If undefined, this process cannot take over from a
+   * running one.
+   */
   readonly handoverMs: number | undefined;
   /** Resolves when the process is asked to end. */
   readonly ending: Promise<void>;
@@ -57,7 +60,8 @@ export async function serveNode(options: ServeOptions): Promise<string | undefin
   }
 
   async function startBeside(): Promise<void> {
-    // An earlier version removes the rules when it ends, which would break the connections of a second Envoy.
+    // Without the flag `owner`, the old process is of a release that removes the rules when it ends, which would break
+    // the connections of a second Envoy. So our Envoy starts only afterwards, and new connections are held in between.
     if (!(await flags.has("owner"))) {
       await applyRules(run, formatUpgradeHold(await listTable(run)));
       return await writeFile(startedFile, "");

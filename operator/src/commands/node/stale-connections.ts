@@ -18,14 +18,17 @@ export type StaleConnections = {
 const sweepMs = 1_000;
 
 /**
- * The filter chain that a new connection would take, by `address port client`. The client is empty unless it has
- * consumer routes.
+ * The filter chain that a new connection would take, by `address port client`. `client` is the address of a pod with
+ * consumer routes, or empty in the entry for all other pods.
  */
 type Paths = ReadonlyMap<
   string,
   Chain & {
     readonly isFiltered: boolean;
-    /** The id of the pod, which may have bypassed Envoy until it was reported. */
+    /**
+     * The pod's id. It makes the paths differ when a new pod gets the address, which starts a sweep: that pod may have
+     * bypassed Envoy until it was reported.
+     */
     readonly id: string;
   }
 >;
@@ -43,8 +46,9 @@ const pathOf = (paths: Paths, { source, destination, port }: TrackedConnection) 
   paths.get(`${destination} ${port} ${source}`) ?? paths.get(`${destination} ${port} `);
 
 /**
- * The filter chain that a connection took under the earlier `paths`, or undefined if it is newer than they are. A held
- * pod connects right after its consumer route is captured, perhaps before the sweep; the connection's mark shows that.
+ * The filter chain that a connection took under the earlier `paths`. Undefined if its mark shows a consumer route that
+ * those paths lack: the connection is then newer than they are. That happens when a held pod connects as soon as its
+ * route is captured, before the next sweep.
  */
 function earlierPathOf(paths: Paths, connection: TrackedConnection): Chain | undefined {
   const path = pathOf(paths, connection);
@@ -52,8 +56,9 @@ function earlierPathOf(paths: Paths, connection: TrackedConnection): Chain | und
 }
 
 /**
- * Whether a connection must be reset because it has `taken` another filter chain than the one that is `due`. When a
- * consumer's routes are deleted, its HTTP connections follow the producer's routes without a reset.
+ * Whether a connection must be reset because its filter chain (`taken`) is not the one that a new connection would get
+ * (`due`). When a namespace's consumer routes are deleted, its HTTP connections switch to the Service's own routes
+ * without a reset.
  */
 const isOutdated = (taken: Chain, due: Chain): boolean =>
   taken.isHttp !== due.isHttp ||
@@ -101,7 +106,7 @@ export function createStaleConnections(run: RunProgram, envoyPort: number, logge
    * remain.
    */
   async function sweep(paths: Paths): Promise<boolean> {
-    // Clients in the node's own network are never captured.
+    // Skip clients in the node's own network, because they are never captured.
     const local = new Set(Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address)));
     const connections = (await listConnections(run)).filter(({ source }) => !local.has(source));
     const remaining = new Map<string, Observed>();

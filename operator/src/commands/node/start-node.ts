@@ -29,7 +29,10 @@ export type Node = {
   /** The statistics of this process, and those of Envoy while it runs, in Prometheus' text format. */
   readonly metrics: () => Promise<string>;
   readonly report: () => NodeReport;
-  /** Starts to write the node's rules. Until then, Envoy shares the connections that another process captures. */
+  /**
+   * Starts to write the node's rules. Until then, the old process writes them, and its Envoy and ours share the
+   * captured connections.
+   */
   readonly takeOver: () => void;
   /** Leaves the rules and new connections to another process, calls `onLeft`, and ends Envoy within `drainMs`. */
   readonly handOver: (drainMs: number, onLeft: () => Promise<unknown>) => Promise<void>;
@@ -71,7 +74,10 @@ export async function startNode(options: NodeOptions): Promise<Node> {
     return release();
   }
 
-  /** Gives up the captures that fail open. Those that fail closed stay without Envoy. */
+  /**
+   * Gives up the captures that fail open. Those that fail closed stay, so their connections are refused while Envoy is
+   * down.
+   */
   async function release(): Promise<void> {
     const kept = keeper?.wanted()?.filter(({ isClosed }) => isClosed);
     if (kept !== undefined) await keeper?.set(kept);
@@ -141,7 +147,8 @@ export async function startNode(options: NodeOptions): Promise<Node> {
       if (current !== undefined) await stopAccepting(envoy.admin, flagsOf(point.port, run));
       await keeper?.leave();
       await onLeft();
-      // Closing an idle connection races with its next request, so this waits for idle connections too.
+      // Wait for idle HTTP connections too, instead of closing them: a client may be sending its next request at that
+      // moment.
       await drainConnections(envoy.admin, "all", drainMs);
       await envoy.stop(0);
       watchdog.close();

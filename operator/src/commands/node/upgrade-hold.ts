@@ -1,5 +1,5 @@
-// A version that cannot hand over releases its captures when it ends, and deletes its table. A second table holds those connections until
-// the next process captures them.
+// For an upgrade from a release that cannot hand over, and deletes its table with all captures when it ends. A second
+// table holds new connections to the captured ports until the new process captures them again.
 import { families, lines, listedElements, table } from "./nft.ts";
 
 const holdTable = `${table}_upgrade`;

@@ -104,7 +104,8 @@ export function createAdmission(options: AdmissionOptions): Admission {
   const { translation, onRound } = options.reconciler;
   const stops = [
     identity.onChange(registration.update),
-    // Tables must not be read during a round.
+    // A review may arrive during a round of the reconciler, when tables must not be read. So the list is copied after
+    // each round.
     onRound(() => void (allowedFilters = allowedAnywhere(translation.classes, translation.mesh))),
   ];
   others?.onChange(registration.update);

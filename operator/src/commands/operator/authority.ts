@@ -33,7 +33,10 @@ export type AuthorityKeeperOptions = {
   readonly onRenewed: () => void;
 };
 
-/** Keeps the CA's Secret equal to the CA in memory, and renews it before it expires. Only the leader writes. */
+/**
+ * Restores the CA's Secret from memory if it is deleted or damaged, and renews the CA before it expires. Only the
+ * leader writes.
+ */
 export type AuthorityKeeper = {
   /** Receives created, updated and deleted objects. */
   readonly observe: (changes: readonly Change[]) => void;
@@ -76,7 +79,8 @@ export function createAuthorityKeeper(options: AuthorityKeeperOptions): Authorit
       const stored = await identity.mend(isLeader());
       if (stored !== undefined) tellOf(stored, damage.message);
     } finally {
-      // If another replica wrote first, the next watch event has the result.
+      // Try again if the Secret still looks damaged. If another replica has restored it first, the next watch event
+      // shows that.
       if (identity.damage() !== undefined) cancelRetry = clock.after(retryMs, mendNow);
     }
   }

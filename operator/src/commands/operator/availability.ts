@@ -56,7 +56,10 @@ export function createAvailability(options: AvailabilityOptions): Availability {
     options.onChange(unavailable);
   }
 
-  /** The state of a served kind. The previous state applies until it has been listed. */
+  /**
+   * Why a kind that the cluster serves is unavailable, or undefined if it is available. Until the kind's objects have
+   * been listed, the previous answer stands.
+   */
   function stateOf(kind: StoredKind, state: KindState | undefined): Unavailability | undefined {
     const before = told === undefined ? ({ kind: "absent" } as const) : told.get(kind);
     if (state === undefined) return before;

@@ -102,12 +102,15 @@ export function createEndpointEvents({ reconciler, events, isLeader, clock }: En
   };
 }
 
-/** Identifies a cluster by its backend, because Envoys may have another variant of the cluster than the rule names. */
+/**
+ * Identifies an Envoy cluster by its backend. Its name would not do, because Envoys may have another variant of the
+ * cluster than the one that the rule names.
+ */
 const destinationOf = (cluster: string): string => JSON.stringify(backendOfCluster(cluster) ?? cluster);
 
 /**
- * Describes the backends of a route that have no endpoints; empty if there are none. A standby without endpoints does
- * no harm, and is never named.
+ * Describes the backends of a route that have no endpoints; empty if there are none. A standby (a backend used only for
+ * failover) does no harm without endpoints, and is never named.
  */
 function describeLacks(route: string, view: RulesView, isEmpty: (cluster: string) => boolean): string {
   const members = new Set<string>();

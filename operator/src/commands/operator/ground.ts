@@ -11,7 +11,7 @@ import type { OperatorOptions } from "./options.ts";
 import { retryAtStart } from "./retry-at-start.ts";
 import { findSessionKey } from "./session-key.ts";
 
-/** The prerequisites for reading the cluster. */
+/** What the operator gets at its start, before it can create its other parts and watch the cluster. */
 export type Ground = {
   readonly api: ApiServer;
   readonly namespace: string;
@@ -39,7 +39,7 @@ export async function prepareGround(
     logger: options.logger,
     intervalMs: options.discoveryIntervalMs,
   });
-  // Discovery mostly waits for the API server, and certificates mostly need the CPU.
+  // Discovery runs while the CA is read: it mostly waits for the API server, whereas certificates mostly need the CPU.
   const discovered = discovery.start();
   try {
     onStep("reading the CA");

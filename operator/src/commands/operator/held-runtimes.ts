@@ -11,8 +11,8 @@ export type HeldRuntimesOptions = {
 };
 
 /**
- * Holds back a new image or environment of a class: each Gateway keeps its current ones until its modules have passed a
- * trial in the new ones.
+ * Holds back a class's change of Envoy's image or environment variables. Each Gateway keeps what it runs now, until its
+ * modules have passed a trial with the new image and variables.
  */
 export function createHeldRuntimes({ trials, podSpecOf, proxyImage = defaultImage }: HeldRuntimesOptions) {
   const held = new Set<GatewayKey>();

@@ -107,8 +107,8 @@ export function createSecretKeeper(options: SecretKeeperOptions, kept: KeptSecre
     });
   }
 
-  // The source drops the data of Secrets that nothing refers to, so a change only prompts us to read the Secret from
-  // the API server.
+  // Reads the Secret from the API server. A watch event only prompts this, because our watch drops the data of Secrets
+  // that no object refers to.
   async function compare(): Promise<void> {
     cancelRetry?.();
     if (!isNeeded || isClosed) return;
@@ -132,7 +132,7 @@ export function createSecretKeeper(options: SecretKeeperOptions, kept: KeptSecre
     );
   }
 
-  // The Secret may have been deleted before the source listed Secrets, and then no change reports that.
+  // Check once even without a watch event: there is none if the Secret was deleted before the watch began.
   if (isNeeded) cancelRetry = clock.after(retryMs, update);
 
   return {

@@ -22,11 +22,14 @@ export type MeshAuthority = {
   readonly onChange: (listener: () => void) => void;
   readonly observe: (changes: readonly Change[]) => void;
   /**
-   * Sets whether the cluster should have a ClusterTrustBundle with the roots. Until the first call, the bundle is left
-   * as it is.
+   * Sets whether to publish the CA's root certificates as a ClusterTrustBundle, or to delete that bundle. Until the
+   * first call, it is left as it is.
    */
   readonly publishRoots: (isWanted: boolean) => void;
-  /** Resolves after the first attempt to open the Secret: a damaged one must not keep Gateways from being served. */
+  /**
+   * Resolves after the first attempt to read the Secret, even if it fails: a damaged Secret must not keep Gateways from
+   * being served.
+   */
   readonly synced: () => Promise<void>;
   readonly close: () => void;
 };

@@ -19,8 +19,8 @@ export type MetricSources = {
 };
 
 /**
- * The buckets for the duration of a round. They reach from a change of one route, which takes a few milliseconds, to
- * the first translation of ten thousand.
+ * The buckets for the duration of a round. They range from a change of one route, which takes a few milliseconds, to
+ * the first translation of ten thousand routes.
  */
 const roundBuckets = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10];
 

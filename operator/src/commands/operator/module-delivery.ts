@@ -52,7 +52,7 @@ export function createOperatorDelivery(
   });
 }
 
-/** The cache of the replicas at an address. */
+/** Returns a function that fetches an entry from the module cache of the other replicas, which are behind `server`. */
 export function createPeerCache(
   server: Pick<OperatorAccess, "address" | "servername">,
   identity: Pick<Identity, "bundle" | "replicaCertificate" | "proxySecretData">,
@@ -71,7 +71,7 @@ export function createPeerCache(
   return async (key: string, part: "record" | "file", signal: AbortSignal) => {
     const get = async (pair: typeof asReplica) =>
       getFromMirror({ ...server, ca: Buffer.from(identity.bundle()), ...(await pair()) }, cachePath(key, part), signal);
-    // During a rollout the Service may pick a replica that is just ending, or one of either version.
+    // Try twice, because during a rollout the Service may pick a replica that is just ending.
     const ask = (pair: typeof asReplica) => get(pair).catch(() => get(pair));
     let response = await ask(asReplica);
     for (let attempt = 1; response.status === 404 && attempt < peerAttempts; attempt++) {
@@ -85,8 +85,8 @@ export function createPeerCache(
 const peerAttempts = 12;
 
 /**
- * Extends what replicas share about rejected resources by the versions of their Envoys, the failures of their agents,
- * and withdrawn modules.
+ * Wraps the reconciler, so that replicas share more than rejected resources: also the versions of their Envoys, the
+ * failures of their agents, and withdrawn modules.
  */
 export const withSightings = (
   reconciler: Pick<Reconciler, "refusals" | "adopt" | "inherit">,
@@ -119,8 +119,8 @@ export const withSightings = (
 });
 
 /**
- * The key of an entry that stands for a withdrawal. No proxy has this key, so earlier releases ignore the entry. A new
- * value of `of` would make them reject the whole document.
+ * A withdrawal is shared as an entry with `of: "proxy"` and this key. No proxy has the key, so earlier releases ignore
+ * the entry. A new value of `of` would make them reject the whole ConfigMap.
  */
 const withdrawn = "withdrawn";
 

@@ -63,8 +63,9 @@ export function createModuleRecords(options: ModuleRecordsOptions): ModuleRecord
       if (!isServing()) modules.restore(new Map(Object.entries(stored.get(hashes) ?? {}).flatMap(parseRecord)));
       const copies = parsed.get(hashes) ?? [];
       const own = [...parsed].flatMap(([id, records]) => (id === hashes ? [] : records));
-      // Later entries win. A record without `edit` can only come from an earlier release, which must then have been the
-      // last leader, so such a copy replaces our own record.
+      // Later entries win, so an extension's own ConfigMap replaces its copy in the ConfigMap of hashes. The exception
+      // is a copy without `edit`: only an earlier release writes those, so it was the last leader, and its copy is
+      // newer.
       modules.trials.restore(new Map([...copies, ...own, ...copies.filter(([, { edit }]) => edit === undefined)]));
       update();
     },

@@ -12,7 +12,7 @@ export type OperatorOptions = {
   /** With this or `watchNamespaceLabel`, only the chosen namespaces, the operator's and the mesh's are watched. */
   readonly watchNamespaces?: readonly string[];
   readonly watchNamespaceLabel?: { readonly name: string; readonly value: string };
-  /** 0 picks a free port, here and below. */
+  /** The port of the xDS server. For this and the following ports, 0 picks a free one. */
   readonly adsPort: number;
   /** The DNS name by which proxies reach this operator. Default: its Service's. */
   readonly adsName?: string;
@@ -26,7 +26,7 @@ export type OperatorOptions = {
   readonly routeMetrics?: boolean;
   /** If false, this process writes without holding the Lease. */
   readonly leaderElection: boolean;
-  /** The Secret with the authority for operator and proxies. */
+  /** The name of the Secret with the CA for mTLS between the operator and its proxies. */
   readonly identitySecret: string;
   /** Where the DaemonSet of the mesh runs. Undefined: nodes get no certificate. */
   readonly meshNamespace?: string;
@@ -37,7 +37,7 @@ export type OperatorOptions = {
   /** The folder for downloaded modules. Default: one in the temporary folder. */
   readonly moduleCache?: string;
   readonly discoveryIntervalMs: number;
-  /** If false, the operator acts as if the cluster lacked the kind. */
+  /** If false, the operator acts as if the cluster did not serve ClusterTrustBundles. */
   readonly clusterTrustBundles: boolean;
   readonly logger: Logger;
   readonly env: NodeJS.ProcessEnv;

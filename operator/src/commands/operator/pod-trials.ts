@@ -64,8 +64,9 @@ export function createPodTrials(options: PodTrialsOptions): TryModule {
   const nowMs = () => options.clock.now?.() ?? performance.now();
   return async (candidate, signal, onWait = () => undefined) => {
     const { proxies = [], envoy: { image, env = {} } = {} } = candidate.wanted;
-    // The trial uses the image and environment of the class, so it does not cover proxies with others. The owner of a
-    // Gateway may choose its image, which must not run in the operator's namespace.
+    // `others` are the proxies that the trial does not cover, because their image or environment differs from the
+    // class's. They get no trial of their own: a Gateway's owner may choose its image, which must not run in the
+    // operator's namespace.
     const others = proxies.filter((proxy) => {
       const own = options.deploymentOf(proxy);
       return own === undefined || own.image !== image || !deepEqual(own.env ?? {}, env);
@@ -144,8 +145,8 @@ async function create({ api, clock, signal, onWait, nowMs, askedMs, pods }: Run,
 }
 
 /**
- * Whether a refusal may be temporary. A quota answers 403, or 409 if two pods claim it at once. A new namespace has no
- * service account yet.
+ * Whether the API server's refusal may be temporary: an exhausted quota (403, or 409 if two pods claim it at once), a
+ * new namespace that has no service account yet, or a server that is busy or failing.
  */
 const mayPass = (answer: ApiResponse): boolean =>
   answer.status >= 500 ||

@@ -59,10 +59,11 @@ export function createProxies(options: ProxiesOptions): Proxies {
     if (proxies.get(key) === undefined) {
       asked.delete(key);
       issued.delete(key);
-      // The applier still reports the placement of the existing objects.
+      // A `waiting` Gateway lacks valid parameters. Its objects are kept, and the applier still reports their
+      // addresses.
       return applier.want(key, reconciler.waiting.get(key) ? { kind: "keep" } : undefined);
     }
-    // Only the leader issues certificates.
+    // Computing the objects includes issuing a certificate, which only the leader does.
     if (!isLeader()) return applier.want(key, { kind: "keep" });
     const serial = (asked.get(key) ?? 0) + 1;
     asked.set(key, serial);
@@ -78,7 +79,8 @@ export function createProxies(options: ProxiesOptions): Proxies {
   }
 
   async function desire(key: GatewayKey, isLast: () => boolean): Promise<void> {
-    // Register the Gateway at once, so that it has a placement before anything is applied.
+    // Register the Gateway with the applier at once, so that it has a placement while its objects are still being
+    // computed.
     applier.want(key, { kind: "keep" });
     const [{ desiredInfra }] = await Promise.all([loadDesiredInfra(), applier.synced]);
     const data = await identity.proxySecretData(configurationOf(key), applier.secretData(key) ?? issued.get(key));

@@ -6,8 +6,8 @@ import type { Crash, Runtime } from "../../serve/delivery/index.ts";
 import { crashOf } from "../../serve/envoy/index.ts";
 
 /**
- * The signals with which a container's first process ends when it calls `abort()`, since it ignores its own SIGABRT:
- * the first on x64, the second on arm64.
+ * The signals that end a container's first process when it calls `abort()`: SIGSEGV on x64, SIGTRAP on arm64. SIGABRT
+ * cannot, because the kernel does not deliver it to process 1.
  */
 const failedAborts = ["SIGSEGV", "SIGTRAP"];
 

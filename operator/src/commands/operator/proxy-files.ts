@@ -3,7 +3,7 @@ import { agentSocket, bootstrapNeeds, containerMemory, proxyFolders } from "../.
 import type { Proxy } from "../../core/ir/index.ts";
 import { adsIdentityFiles, buildBootstrap } from "../../xds/index.ts";
 
-/** The address at which proxies reach the operator. Its certificate has the same name. */
+/** The address at which proxies reach the operator. `name` is also the name in the operator's certificate. */
 export type AdsLocation = {
   readonly name: string;
   /** What proxies look up in DNS. Default: `name`. */

@@ -19,7 +19,7 @@ export const versionAnnotation = "gatewright.dev/version";
 const maxRejections = 200;
 /**
  * The longest text of an entry. It exceeds any name or message that a replica writes, but is below the size at which
- * the source drops ConfigMap values.
+ * the operator's watch drops the values of ConfigMaps.
  */
 const maxLength = 2_048;
 
@@ -28,7 +28,7 @@ export const rejectionsName = (instance: string): string =>
   `${rejectionsPrefix}${instance.toLowerCase().replaceAll(/[^a-z0-9-]/g, "-")}`.slice(0, 253).replace(/-+$/, "");
 
 export type RejectionDocument = {
-  /** One entry for each key, because the source drops large values. */
+  /** The ConfigMap's data. Each entry has a key of its own, because the operator's watch drops large values. */
   readonly data: Readonly<Record<string, string>>;
   /** The number of entries that did not fit. */
   readonly leftOut: number;

@@ -54,7 +54,7 @@ export type RejectionSharing = {
   readonly observe: (changes: readonly Change[]) => void;
   /** Call it when this replica's rejections may have changed. */
   readonly update: () => void;
-  /** Withdraws this replica's entries. */
+  /** Stops sharing, and deletes this replica's ConfigMap. */
   readonly close: () => Promise<void>;
 };
 
@@ -197,7 +197,7 @@ export function createRejectionSharing(options: RejectionSharingOptions): Reject
 
   function observeOwn(object: ConfigMap | undefined): void {
     if (hasWritten) return;
-    // Left by an earlier process with this name.
+    // We have not written yet, so a ConfigMap with our name was left by an earlier process.
     standing = object && (object.data ?? {});
     const reading = object && isOfThisRelease(object) ? decodeRejections(object) : undefined;
     const left = reading?.kind === "refusals" ? reading.refusals.filter(({ of }) => of === "object") : undefined;

@@ -2,9 +2,10 @@ import type { OtherOperators } from "../../cluster/lease/index.ts";
 import type { StoredKind } from "../../core/store/index.ts";
 
 /**
- * Decides which of several operators writes a status. Most statuses have an entry for each controller or belong to one, but HTTPFilter,
- * ServicePolicy and MeshConfig have a shared one. An operator writes it for the MeshConfigs in its namespace; the first operator that
- * watches a namespace writes the rest.
+ * Decides whether this operator writes an object's status, in a cluster with several operators. Most statuses have an
+ * entry for each controller, or belong to one controller. HTTPFilter, ServicePolicy and MeshConfig have one status for
+ * all: a MeshConfig in an operator's namespace gets it from that operator, and any other object from the oldest
+ * operator that watches its namespace.
  */
 export const createReporter =
   (namespace: string, { isHome, isFirst }: Pick<OtherOperators, "isHome" | "isFirst">) =>

@@ -7,7 +7,10 @@ import {
 } from "../../cluster/kubernetes/index.ts";
 import { type Clock, createBackoff, type Logger, retry } from "../../core/lib/index.ts";
 
-/** An API server that has just started denies requests until it has loaded service accounts and roles. */
+/**
+ * How long 401 and 403 are retried. An API server that has just started denies requests until it has loaded service
+ * accounts and roles.
+ */
 const deniedGraceMs = 15_000;
 
 export type RetryAtStartOptions = {

@@ -17,7 +17,7 @@ export type Data = Readonly<Record<string, string>>;
 export type SavedData = {
   /** The data that the cluster has, by id. The id is the end of the ConfigMap's name. */
   readonly stored: ReadonlyMap<string, Data>;
-  /** The data that is still to be written, by name. A value of undefined means that it is to be deleted. */
+  /** The data that is still to be written, by id. A value of undefined means that the ConfigMap is to be deleted. */
   readonly due: Map<string, Data | undefined>;
   /** Writes what is due, if this replica leads. */
   readonly flush: () => void;

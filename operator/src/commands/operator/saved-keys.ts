@@ -17,7 +17,10 @@ export type SavedKeys = ProviderMemory & {
  */
 const sweepMs = 600_000;
 
-/** Keeps the last good keys of each provider in a ConfigMap, which the leader writes, restores if it is lost, and all replicas read. */
+/**
+ * Keeps the last good keys of each identity provider in a ConfigMap. All replicas read it. The leader writes it, and
+ * restores it if it is lost.
+ */
 export function createSavedKeys(options: SavedKeysOptions): SavedKeys {
   const { isWanted, isLeader, clock } = options;
   const { stored, due, flush, observe, close } = createSavedData("keys", options);
@@ -48,7 +51,8 @@ export function createSavedKeys(options: SavedKeysOptions): SavedKeys {
     if (text === "") {
       if (known !== undefined && isWanted(id)) due.set(id, splitText(known));
     } else if (!isLeader() || known === undefined) {
-      // The leader's fetch is newer than what this replica would write after an election.
+      // Take the keys that the leader has saved, and drop our pending write: if this replica became the leader, it
+      // would overwrite them with older keys.
       due.delete(id);
       newest.set(id, text);
     }

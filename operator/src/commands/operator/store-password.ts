@@ -3,7 +3,10 @@ import type { KeptSecret } from "./kept-secret.ts";
 
 const name = "gatewright-ratelimit-store";
 
-/** The password of the chart's Valkey. It is text without a colon, which the rate limit service would read as `user:password`. */
+/**
+ * The password of the Valkey that the chart installs. It is generated as hex, because the rate limit service would read
+ * a password with a colon as `user:password`.
+ */
 export const storePassword: KeptSecret = {
   name,
   entry: "password",

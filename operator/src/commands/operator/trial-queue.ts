@@ -1,4 +1,7 @@
-/** Runs a few jobs at a time. Their owners take turns, and the jobs of each run in the order in which they were asked for. */
+/**
+ * Runs up to `width` jobs at a time. The owners of waiting jobs take turns, and each owner's jobs run in the order in
+ * which they were queued.
+ */
 export function createTrialQueue(width: number) {
   /** The waiting jobs of each owner, in the order of the owners' turns. No set is empty. */
   const waiting = new Map<string, Set<() => void>>();

@@ -18,8 +18,8 @@ export type BoardFeedOptions = {
 };
 
 /**
- * Updates the board with changed statuses, in slices: at the start there may be ten thousand, and Envoys must not wait
- * for the table.
+ * Updates the board (the rows of the status table) with changed statuses. It works in slices, because at the start
+ * there may be ten thousand, and serving Envoys must not wait for them.
  */
 export function createBoardFeed({ board, statusOf, show, sliceSize = 400 }: BoardFeedOptions): BoardFeed {
   const pending = new Set<string>();

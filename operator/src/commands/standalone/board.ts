@@ -11,7 +11,10 @@ import {
 
 export type RowChange = { readonly before: Row | undefined; readonly after: Row | undefined };
 
-/** Keeps a row for each object, so that an update costs only the changed rows. */
+/**
+ * The rows of the status table that standalone mode shows, one for each object. An update computes only the rows of
+ * changed objects.
+ */
 export type Board = {
   /** Updates rows by changed statuses. Returns the rows that look different. */
   readonly update: (statuses: Iterable<readonly [string, DesiredStatus | undefined]>) => readonly RowChange[];

@@ -13,7 +13,7 @@ import { keepPipe, requestPipe } from "./run-folder.ts";
 import type { Session } from "./session.ts";
 
 export type LocalDashboardOptions = {
-  /** 0: any that is free. */
+  /** The dashboard's port. 0 picks a free one. */
   readonly port: number;
   readonly version: string;
   readonly controllerName: string;
@@ -42,7 +42,8 @@ export async function startDashboard(session: Session, options: LocalDashboardOp
     requests,
     reports: async () => [await report()],
     reportIntervalMs: 1_000,
-    // The server has checked the key.
+    // `serveOnLoopback` has already checked the random key of the dashboard's link, so the caller is the user who runs
+    // this process.
     authenticate: async () => ownerOfFiles,
   });
   const pipe = keepPipe(options.folder, requests.add, requestPipe);

@@ -5,7 +5,7 @@ import type { RowChange } from "./board.ts";
 /** Shows the current state: as a table that is redrawn, or as log lines for changes. */
 export type Display = {
   readonly show: (changes: readonly RowChange[]) => void;
-  /** Sets all problems of files. */
+  /** Replaces the list of problems that were found in reading the files. */
   readonly showFileProblems: (problems: readonly Problem[]) => void;
   readonly close: () => void;
 };

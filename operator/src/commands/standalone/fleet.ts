@@ -126,7 +126,7 @@ export function createFleet(options: FleetOptions): Fleet {
   }
 
   function settle(key: GatewayKey, spot: Spot, before: Spot | undefined): void {
-    // The status shows it, too; the log helps if there are no statuses.
+    // Log each new problem, but only at debug level, because the Gateway's status shows it too.
     for (const problem of problemsOf(spot)) {
       if (before === undefined || !problemsOf(before).includes(problem)) logger.debug({ gateway: key }, problem);
     }
@@ -151,8 +151,8 @@ export function createFleet(options: FleetOptions): Fleet {
       envoys.set(key, envoy);
       setState(key, { kind: "pending", message: "Envoy is starting" });
     };
-    // If a Gateway is recreated at once, its old Envoy still has the sockets.
-    // An Envoy that connects before its listeners are published gets none, and reports itself ready without them.
+    // Wait for two things. If the Gateway was just recreated, its old Envoy must release the sockets. And the listeners
+    // must be published, or the new Envoy would report itself ready without them.
     void Promise.all([leaving.get(key), options.published()]).then(launch);
   }
 

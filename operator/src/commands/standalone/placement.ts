@@ -48,7 +48,7 @@ export type PlanInput = {
 
 export const socketKey = (address: string, port: number): string => `${address} ${port}`;
 
-/** Added to ports that the user may not bind. */
+/** Added to a port that needs privileges which the user lacks: 80 becomes 10080. */
 const lowPortShift = 10_000;
 
 /**
@@ -170,7 +170,10 @@ function formatProblem(entry: GatewaySpecAddress): readonly string[] {
   return why === undefined ? [] : [`an address of routability ${entry.routability} cannot be assigned: ${why}`];
 }
 
-/** Why each requested address would be unavailable. Translation ignores the one that is assigned. */
+/**
+ * For each requested address, the reason to report if the Gateway does not get it. The assigned address has an entry
+ * too, which translation ignores.
+ */
 const whyUnusable = ({ requested }: Want, host: Host): UnusableAddresses =>
   new Map(
     requested.map((entry) => {

@@ -46,7 +46,7 @@ export type FolderKeeper = {
 
 const checkEveryMs = 2_000;
 
-/** Restores the folder and its files after a cleaner has deleted them. */
+/** Restores the folder and its files if something, such as systemd-tmpfiles, deletes them. */
 export function createFolderKeeper(folder: string): FolderKeeper {
   const steps = [() => restoreRunFolder(folder)];
   let idle = Promise.resolve();

@@ -39,7 +39,7 @@ export type StandaloneOptions = {
   readonly statusFolder: string | undefined;
   readonly bindAddress: string;
   readonly adminPort: number | undefined;
-  /** Port 0 is any that is free. Default: no dashboard. */
+  /** If set, a dashboard is served. Port 0 picks a free one. */
   readonly dashboard?: { readonly port: number; readonly version: string };
   readonly concurrency: number;
   readonly drainMs: number;
@@ -48,7 +48,7 @@ export type StandaloneOptions = {
   readonly strict: boolean;
   /** The terminal for the table; undefined to log changes instead. */
   readonly terminal: Terminal | undefined;
-  /** How to log. Without a level, only warnings are logged while the table is shown, and everything otherwise. */
+  /** How to log. The default level is `warn` while the table is shown, and `info` otherwise. */
   readonly log: { readonly level: LogLevel | undefined; readonly format: LogFormat };
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
@@ -166,7 +166,8 @@ async function serve(
       session.display.showFileProblems(fileProblems());
       dashboard?.filesChanged();
     };
-    // The warning about such a policy names routes, which must be attached first.
+    // The warning about a policy of another implementation names the routes that it was meant to cover, so wait until
+    // routes are attached.
     if (hasForeignPolicy) void reconciler.settled().then(show);
     else show();
   }
@@ -203,7 +204,7 @@ async function serve(
     return { kind: "ended" };
   } finally {
     await source.close();
-    // A second request ends everything at once.
+    // A second signal kills the Envoys without waiting for them to drain.
     await Promise.race([session.close(), request.second.then(session.kill)]);
     dashboard?.close();
     await statusFiles?.close();

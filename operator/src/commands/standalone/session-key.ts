@@ -3,7 +3,10 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Logger, Sensitive } from "../../core/lib/index.ts";
 
-/** Reads or creates the key from which logins derive the keys of their sessions. Without the file, sessions end with the process. */
+/**
+ * Reads or creates the key from which logins derive the keys of their sessions. If it cannot be saved in its file,
+ * sessions end with the process.
+ */
 export function findSessionKey(folder: string, logger: Logger): Sensitive {
   const file = join(folder, "session-key");
   const made = randomBytes(32).toString("base64");

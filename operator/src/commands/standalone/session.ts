@@ -29,7 +29,7 @@ export type SessionOptions = {
   /** A folder for sockets that only this user can access. */
   readonly folder: string;
   readonly guard: Watchdog;
-  /** Locates the caches and registry credentials. Default: that of this process. */
+  /** The environment, which locates the caches and registry credentials. Default: `process.env`. */
   readonly env?: NodeJS.ProcessEnv;
   /** File descriptor for the standard output of Envoys. */
   readonly stdout?: number;
@@ -44,7 +44,7 @@ export type SessionOptions = {
   readonly place: RowContext["place"];
 };
 
-/** Everything between objects and Envoys: `reconciler.apply` changes what is served. */
+/** Serves objects with Envoys on this host. Pass objects to `reconciler.apply` to change what is served. */
 export type Session = {
   readonly reconciler: Reconciler;
   readonly board: Board;
@@ -131,7 +131,7 @@ export async function startSession(options: SessionOptions): Promise<Session> {
     },
   });
 
-  // A filter that targets a listener does not change the listener's status.
+  // The table shows each listener's filters, which can change without a change of status. So listeners are watched too.
   const changedListeners = reconciler.translation.listenerGroups.watch();
   const stopRounds = reconciler.onRound(({ statuses }) => {
     fleet.refresh();

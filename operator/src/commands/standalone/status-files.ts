@@ -51,7 +51,7 @@ export function keepStatusFiles(
   const cancel = clock.after(patienceMs, open);
   return {
     open,
-    // If the run ends early, no files are written, because not all objects are known.
+    // If the keeper was never opened, closing it writes no files, because not all objects may be known.
     close: async () => {
       cancel();
       await files.close();

@@ -15,7 +15,7 @@ export type TableInput = {
 
 type Style = Parameters<typeof styleText>[0];
 
-/** Renders the table for the size of the terminal. What does not fit is counted. */
+/** Renders the table for the size of the terminal. Rows that do not fit are summed up as "… and 3 more routes". */
 export function renderTable({ title, gateways, routes, problems, size, color }: TableInput): readonly string[] {
   const paint = (style: Style, text: string) =>
     color ? styleText(style, printable(text), { validateStream: false }) : printable(text);
@@ -41,7 +41,7 @@ export function renderTable({ title, gateways, routes, problems, size, color }: 
     (problem) => `${problem.isWarning ? paint("yellow", "!") : paint("red", "✗")} ${printable(formatProblem(problem))}`,
   );
 
-  // Lines for the title, and for heads and blank lines of each part.
+  // The lines that are left for rows, after the title and each part's heading and blank lines.
   const room = Math.max(6, size.rows - 9 - (problems.length > 0 ? 2 : 0));
   const forProblems = Math.min(problemLines.length, Math.max(2, Math.floor(room / 3)));
   const forGateways = Math.min(gatewayLines.length, Math.max(2, Math.floor((room - forProblems) / 2)));

@@ -12,7 +12,7 @@ export type RootsBundleOptions = {
   readonly api: Pick<ApiServer, "request">;
   /** The version in which the cluster serves ClusterTrustBundles. Undefined while it does not. */
   readonly kind: () => ServedKind | undefined;
-  /** The roots to publish, in PEM. Undefined if there should be no bundle. */
+  /** The roots to publish, in PEM. Undefined if no bundle is wanted. */
   readonly roots: () => string | undefined;
   readonly isLeader: () => boolean;
   readonly controllerName: string;
@@ -32,7 +32,10 @@ const signerName = "gatewright.dev/mesh";
 const name = "gatewright.dev:mesh:roots";
 const retryMs = 5_000;
 
-/** Publishes the roots of the mesh for other clusters and programs. Our Envoys get them from the operator. */
+/**
+ * Publishes the root certificates of the mesh as a ClusterTrustBundle, for other clusters and programs. Our Envoys get
+ * them from the operator instead.
+ */
 export function createRootsBundle(options: RootsBundleOptions): RootsBundle {
   const { api, controllerName, logger, clock } = options;
   let stored: { readonly roots: string; readonly isOurs: boolean } | undefined;

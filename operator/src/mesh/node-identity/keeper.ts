@@ -34,7 +34,10 @@ export type NodeIdentity = {
    * nodes share.
    */
   readonly pairFile: string;
-  /** Why the node has no certificate that proves its name. While it has one, an operator that is down is no problem. */
+  /**
+   * Why the node has no certificate that proves its name. Undefined while it has a valid one, even if renewing it
+   * fails.
+   */
   readonly problem: () => string | undefined;
   readonly close: () => void;
 };
@@ -94,7 +97,8 @@ export async function keepNodeIdentity(options: NodeIdentityOptions): Promise<No
         : undefined;
     if (failure === undefined || isProven) problem = undefined;
     else if (reply.kind === "refused" || problem !== undefined) problem = failure;
-    // Failed connections are compared only by their kind, because their messages differ in nothing but the time.
+    // Log a failure only if it is new. Failed connections all count as the same, because their messages differ only in
+    // the time.
     const news = reply.kind === "refused" ? failure : reply.kind;
     if (reply.kind === "issued") logger.info({ node: nodeOf(pair) }, "got a certificate for this node");
     else if (news !== logged) logger.warn({}, failure ?? "this operator gives nodes no certificates of their own");

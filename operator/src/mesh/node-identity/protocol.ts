@@ -26,8 +26,9 @@ export function parseRequest(message: Buffer): CertificateRequest | undefined {
 const prefix = "node:";
 
 /**
- * The common name that names a node, as in a kubelet's certificate. The certificate's alternative name stays that of
- * all nodes, so that an operator of an earlier release accepts it after a rollback.
+ * The common name of a node's certificate, with a prefix like that in a kubelet's. The subject alternative name is the
+ * same as in the shared certificate, so that an operator of an earlier release accepts the certificate after a
+ * rollback.
  */
 export const commonNameOf = (node: string): string => `${prefix}${node}`;
 

@@ -16,7 +16,7 @@ type Options = {
 };
 
 const tickMs = 1_000;
-/** A node that passes is asked only once in this many ticks, unless a port is enrolling or leaving. */
+/** A node that passes its test is asked only once in this many ticks, unless a port is switching to or from mTLS. */
 const quietTicks = 10;
 const timeoutMs = 4_000;
 /** It takes this many bad reports in a row to replace a good one, since a pod may end while it is tested. */

@@ -45,7 +45,8 @@ export function createNodes(options: NodesOptions): Nodes | undefined {
   const count = countNodes(options, options.meshNamespace);
   const secret = keepSharedCertificate(options, options.meshNamespace);
   const pods = watchPods(options);
-  // While the mesh is disabled, nodes must still get a response: it makes them ready, and removes the listeners that they have.
+  // Publish an empty configuration, so that nodes get a response even while the mesh is disabled. It makes them ready,
+  // and removes any listeners that they still have.
   options.ads.publish(nodesConfiguration, []);
   const timer = setInterval(() => options.ads.reauthorize(nodesConfiguration), reauthorizeMs).unref();
   return {
@@ -97,8 +98,8 @@ function countNodes(options: NodesOptions, namespace: string): Omit<Nodes, "obse
 }
 
 /**
- * Watches pods, and gives each node's Envoy the addresses of its own. Only consumer routes need them, so the watch runs
- * only while those are allowed.
+ * Watches pods, and gives each node's Envoy the addresses of the pods on that node. Only consumer routes need them, so
+ * the watch runs only while such routes are allowed.
  */
 function watchPods({ api, namespaces, logger, reconciler, ads }: NodesOptions): Omit<Nodes, "observe"> {
   const onEvents = createPodAddresses((node, pods) =>

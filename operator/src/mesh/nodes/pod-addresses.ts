@@ -62,8 +62,8 @@ const restartsOf = (status: unknown): number =>
     .reduce((sum: number, container) => sum + Number(fieldOf(container, "restartCount") ?? 0), 0);
 
 /**
- * Reads the node and addresses of a pod. Undefined if it has no address of its own, or has finished: it then still
- * reports the one that it has released.
+ * Reads the node and addresses of a pod. Undefined if it has no address of its own, or has finished: a finished pod
+ * still reports the address that it has released.
  */
 function readPod({ metadata: { namespace = "", uid }, spec, status }: RawObject): Pod | undefined {
   const [phase, podIPs, startTime] = ["phase", "podIPs", "startTime"].map((name) => fieldOf(status, name));

@@ -1,4 +1,5 @@
-// Address lists and denying snippets. A rule takes one rbac filter, so they are merged.
+// Converts nginx's address lists, and snippets that deny requests. A rule can have only one rbac filter, so they are
+// merged into one.
 import { addressRulesAt, holds, type Scheme } from "../nginx/locations.ts";
 import { wholeMatch } from "../nginx/patterns.ts";
 import { type AddressRule, type Condition, ofKind, type Statement } from "../nginx/snippet.ts";
@@ -13,8 +14,8 @@ export const denyAll: Filter = {
 const maxEntries = 32;
 
 /**
- * The filters that allow or deny clients. In nginx a redirect runs before the address lists, so a rule that redirects
- * gets no such filter.
+ * The filters that allow or deny clients. In nginx a redirect runs before the address lists, so for a rule that
+ * redirects, `hasAddresses` is false and the lists are left out.
  */
 export function accessFilters(
   scope: Scope,
@@ -46,7 +47,9 @@ export function accessFilters(
   return [{ purpose: "access", spec: { filter: "envoy.filters.http.rbac", typedConfig } }];
 }
 
-/** The typed form, for a list that only allows or only denies. */
+/**
+ * The HTTPFilter with the simple `rbac` field, for a list that only allows or only denies. Undefined for other lists.
+ */
 function plainList(rules: readonly AddressRule[]): Filter | undefined {
   const isAllowlist = rules.at(-1)?.range === "all" && rules.at(-1)?.allows === false;
   const listed = isAllowlist ? rules.slice(0, -1) : rules;
@@ -87,7 +90,7 @@ const deniedClients = (rules: readonly AddressRule[]): readonly object[] =>
 function permission(when: Condition | undefined): object {
   if (when === undefined || when.variable === "scheme") return any;
   const { variable, pattern, isNegated } = when;
-  // $host is in lower case and has no port.
+  // nginx's $host is in lower case and has no port, so the pattern for `:authority` must accept any case and a port.
   const regex =
     variable === "host"
       ? `(?i)${wholeMatch(pattern.replaceAll("$", String.raw`\.?(?::\d*)?$$`))}`

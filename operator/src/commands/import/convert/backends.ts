@@ -40,7 +40,7 @@ function policyTarget({ controller }: Conversion, backend: Backend) {
   };
 }
 
-/** Adds a ServicePolicy for a backend. As in the controller, the first setting for a Service counts. */
+/** Adds fields to a backend's ServicePolicy. A field that is already set keeps its value, as in ingress-nginx. */
 export function addPolicy(
   conversion: Conversion,
   backend: Backend,
@@ -145,7 +145,10 @@ function addBalancing(scope: Scope, backend: Backend): void {
 /** The backend and path behind a URL. Without `host`, the request keeps its own host. */
 export type UrlTarget = { readonly backend: Backend; readonly path: string; readonly host?: string };
 
-/** Finds the Service behind a URL: by its name in the cluster, through the Ingresses, or as an external name. Else says why there is none. */
+/**
+ * Finds the Service behind a URL: by its name in the cluster, through the Ingresses, or as an external name. If there
+ * is none, returns a string that says why.
+ */
 export function traceUrl(scope: Scope, stated: string, topic = "auth-url"): UrlTarget | string {
   const { server, servers, controller } = scope;
   const own = "own.invalid";

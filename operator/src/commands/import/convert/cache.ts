@@ -1,4 +1,5 @@
-// The statements of nginx's cache: https://nginx.org/en/docs/http/ngx_http_proxy_module.html#proxy_cache
+// Converts nginx's cache directives to our `cache` filter:
+// https://nginx.org/en/docs/http/ngx_http_proxy_module.html#proxy_cache
 import { statementsAt } from "../nginx/locations.ts";
 import { ofKind, type Statement } from "../nginx/snippet.ts";
 import { about, type Filter, formatSeconds, type Scope } from "./scope.ts";
@@ -7,7 +8,10 @@ import { about, type Filter, formatSeconds, type Scope } from "./scope.ts";
 const keyedVariables =
   /\$\{?(?:scheme|host|http_host|proxy_host|server_name|request_method|request_uri|uri|is_args|args|query_string)\b/g;
 
-/** Whether `cache` could store what nginx did not, or give a response to other clients than nginx did. */
+/**
+ * Whether a statement limits what nginx caches, or who shares a cached response. Our `cache` filter would not observe
+ * that limit.
+ */
 function restricts(statement: Statement): boolean {
   if (statement.kind === "unknown") return /proxy_(?:no_)?cache/.test(statement.text);
   // nginx decides what to store before it changes response headers, but our `cache` decides afterwards.

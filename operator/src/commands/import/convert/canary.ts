@@ -8,7 +8,10 @@ import type { Scope } from "./scope.ts";
 
 export type Branch = { readonly header?: HTTPHeaderMatch; readonly backendRefs: HTTPBackendRef[] };
 
-/** The backends of a location, in the controller's order: by header, by cookie, by weight. */
+/**
+ * Splits a location between its main backend and its canary, in the order in which ingress-nginx decides: by header, by
+ * cookie, by weight.
+ */
 export function branchesOf(scope: Scope, backend: Backend): readonly Branch[] {
   const { canary } = scope.location;
   const main = backendRef(scope, backend);

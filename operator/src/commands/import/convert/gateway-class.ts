@@ -1,4 +1,4 @@
-// The settings of the controller as a whole. They get a GatewayClass of their own, so that other Gateways do not change.
+// Converts the global settings of ingress-nginx. They go into a new GatewayClass, so that other Gateways do not change.
 import type { ClientPolicy, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import { defaultExtensionFilters } from "../../../filters/index.ts";
 import { dig, textsOf } from "../input/objects.ts";
@@ -61,7 +61,9 @@ const knownCiphers = (["ECDSA", "RSA"] as const).flatMap((key) =>
 export const ciphersOf = (list = "") =>
   [...new Set(list.split(":"))].flatMap((name) => knownCiphers.filter((known) => known === name.trim()));
 
-/** The upgrade protocols of Tailscale and Docker. Envoy cannot allow all protocols, as nginx does. */
+/**
+ * The upgrade protocols of Tailscale and Docker. nginx passes on every protocol, but Envoy only those that are listed.
+ */
 const knownUpgrades = ["DERP", "tailscale-control-protocol", "tcp"];
 
 /**
@@ -94,7 +96,8 @@ function clientsOf(controller: Controller): ClientPolicy {
     requestID: "Preserve",
     upgrades: knownUpgrades,
     customMethods: "Allow",
-    // No Ingress has this host, so the request goes where nginx's default server took it.
+    // The host for HTTP/1.0 requests without a Host header. No Ingress has it, so they reach the rules that name no
+    // host, which are nginx's default server.
     defaultHost: "default.invalid",
     headerCase: "Preserve",
     ...(keepAlive && { idleTimeout: formatSeconds(keepAlive) }),
@@ -105,7 +108,7 @@ function clientsOf(controller: Controller): ClientPolicy {
   };
 }
 
-/** The differences that concern all hosts, and for which a proof has no probes. */
+/** The differences from nginx that concern all hosts, and that `--prove` does not test. */
 const unproved = {
   "chunked-uploads":
     "an upload without Content-Length reaches the Service chunked, which some PHP and WSGI servers read as empty; nginx adds the length",
@@ -156,8 +159,8 @@ function noteDifferences({ notes, controller }: Conversion, keepsSlashes: boolea
 }
 
 /**
- * Asks the user before hosts change their exposure. The Gateway gets a load balancer of its own, and hosts behind an
- * internal one must not become public unnoticed.
+ * Asks the user to confirm if the Service of ingress-nginx has settings that may keep it private. The Gateway gets a
+ * new load balancer without them, and internal hosts must not become public unnoticed.
  */
 function confirmExposure({ notes, controller: { service } }: Conversion): void {
   if (service === undefined) return;

@@ -99,8 +99,8 @@ export function addGateway(conversion: Conversion, servers: readonly Server[], h
 }
 
 /**
- * The import creates only this namespace, because deleting the import's files must not delete a namespace of the
- * user's.
+ * The default namespace of the Gateway. The import writes a Namespace object only for this one, because deleting the
+ * imported objects must not delete a namespace of the user's.
  */
 export const ownNamespace = "gatewright-ingress";
 
@@ -181,7 +181,10 @@ const certificateWarning =
 const dnsWarning =
   "external-dns needs --source=gateway-httproute, and may move the DNS record as soon as it sees the route";
 
-/** The annotations of external-dns that belong on a Gateway. */
+/**
+ * Returns the annotations of external-dns that belong on a Gateway, and adds notes on those of external-dns and
+ * cert-manager to the report.
+ */
 function movedAnnotations({ notes }: Conversion, servers: readonly Server[]): Readonly<Record<string, string>> {
   const moved = new Map<string, string>();
   for (const { host, members } of servers)

@@ -1,4 +1,4 @@
-// Logins, and guards that cannot be imported. A location whose guard is missing is closed.
+// Converts logins, and finds guards that cannot be imported. A location with such a guard is closed: it answers 403.
 import { normalizeHtpasswd } from "../../../core/lib/index.ts";
 import { dataOf, keyOf } from "../input/objects.ts";
 import { isOn, trustedRanges } from "../nginx/controller.ts";

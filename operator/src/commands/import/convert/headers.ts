@@ -9,7 +9,10 @@ import { expand, headerOf, hostVariables, schemeVariables } from "../nginx/value
 import { geoIPOf } from "./geoip.ts";
 import { about, type Filter, type Scope } from "./scope.ts";
 
-/** How a request arrives: `scheme` is the client's, which a load balancer in front may have changed to `listener`. */
+/**
+ * How a request arrives: `scheme` is what the client used, and `listener` what reaches the Gateway. They differ behind
+ * a load balancer that ends TLS.
+ */
 export type Arrival = { readonly scheme: Scheme; readonly listener: Scheme };
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/advanced/substitution_formatter */

@@ -1,4 +1,5 @@
-// Path matches that select the same rule in the Gateway API's order as nginx does in its own.
+// Converts locations to path matches. nginx and the Gateway API try matches in different orders, so the matches are
+// shaped to make both select the same rule.
 import { addressRulesAt, regexOf } from "../nginx/locations.ts";
 import { escapeRegex, literalStart, re2Groups, wholeMatch } from "../nginx/patterns.ts";
 import { about, block, type Scope } from "./scope.ts";
@@ -69,7 +70,10 @@ const isGuarded = ({ server, location }: Scope): boolean =>
   ["auth-url", "auth-type", "configuration-snippet", "enable-modsecurity"].some(location.settings.get) ||
   addressRulesAt(server, location).length > 0;
 
-/** Notes it in the report if a pattern can match `@`, since in Envoy it does not match `%40`. */
+/**
+ * Adds a note to the report if the location's pattern can match a character that clients may percent-encode: nginx
+ * matches `%40` as `@`, and Envoy does not.
+ */
 function noteEncoding(scope: Scope): void {
   const {
     location: { path },
@@ -88,7 +92,8 @@ function tidyMatch(scope: Scope): Match | undefined {
   const start = /^[\w/.-]+$/.test(path) ? path : asPrefix(path)?.start;
   if (!options.tidy || !start || path === "/" || (!server.isRegex && type !== "ImplementationSpecific"))
     return undefined;
-  // With a narrower match, /ADMIN would reach another rule, past the guards of /admin.
+  // `--tidy` leaves a guarded location alone: with a narrower match, /ADMIN would reach another rule, past the guards
+  // of /admin.
   if (isGuarded(scope)) return undefined;
   notes.add(
     about(scope, "rules", "tidy"),
@@ -101,8 +106,8 @@ function tidyMatch(scope: Scope): Match | undefined {
 const exclusion = /^(\(\?i\)\^[\w/-]*)\(?\(\?!(?:\((?:\?:)?)?((?:[\w/|-]|\\[./-])+)\)?\)(?:(?:\.\*\)?|\(\.\*\))\$?)?$/;
 
 /**
- * The pattern without its look-ahead for literal words. It is used only for requests that the rule's match has already
- * selected.
+ * Removes a negative look-ahead for literal words, such as `(?!api)`, which RE2 does not support. That is safe in a
+ * rewrite, because the rule's match has already excluded those words.
  */
 export const withoutExclusion = (pattern: string): string =>
   exclusion.test(pattern)

@@ -78,7 +78,8 @@ export function createOutput() {
       return { name, namespace };
     },
     files(): ReadonlyMap<string, string> {
-      // Namespaces and filters come before the objects that need them.
+      // Namespaces come first. The rest is sorted by kind and name, which puts HTTPFilters before the HTTPRoutes that
+      // need them.
       const rank = (key: string) => (key.startsWith("Namespace ") ? "" : key);
       const sorted = [...objects]
         .toSorted(([left], [right]) => compareText(rank(left), rank(right)))

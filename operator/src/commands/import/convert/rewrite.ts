@@ -16,7 +16,7 @@ export const unchanged: PathChange = { filters: [] };
 export const isUnconditional = ({ topic, pattern }: StatedRewrite): boolean =>
   topic === "rewrite-target" || matchesEveryPath(pattern);
 
-/** The plainest way to replace the path; undefined if there is none. */
+/** Converts a rewrite to the simplest path modifier or filter that does the same. Undefined if there is none. */
 function pathChange(rewrite: StatedRewrite, match: Match): PathChange | undefined {
   const pattern = withoutExclusion(rewrite.pattern);
   const groups = re2Groups(pattern) ?? 0;
@@ -81,7 +81,7 @@ export function convertRedirect(
   );
   const [whole, stated = scheme, hostname, port, target = "/"] = urlParts.exec(url) ?? [];
   const before = ownPath.exec(target)?.[1];
-  // RequestRedirect has no field for a query or a fragment.
+  // RequestRedirect has no field for a query or a fragment, so a fixed URL that has one is set as the Location header.
   const isVerbatim = /^[^$]*[?#][^$]*$/.test(url) && !keepsQuery;
   const ofPath =
     before === undefined ? { ...rewrite, target } : { ...rewrite, pattern: "^/(.*)", target: `${before}/$1` };

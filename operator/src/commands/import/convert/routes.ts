@@ -30,7 +30,8 @@ export function addRoutes(conversion: Conversion, server: Server, parents: Paren
       (rules): Placed => ({ ...rules, listener, isOffloaded: scheme !== listener }),
     );
   const all = [
-    // This also runs for a host without a listener, so that the report is complete before the host has a certificate.
+    // The HTTPS rules are converted even if the host has no certificate yet, and so no HTTPS listener: the report then
+    // already has their notes.
     ...(passes ? [] : arriving("https", "https")),
     ...(isOn(controller, "use-forwarded-headers") && !passes ? arriving("https", "http") : []),
     ...arriving("http", "http"),
@@ -62,8 +63,8 @@ const metadataOf = (ingress: Ingress, host: string, purpose: string) => ({
 });
 
 /**
- * The metadata of a route, with the Ingress's annotations for external-dns. That reads `target` from the Gateway, and
- * the others from routes.
+ * The metadata of a route, with the Ingress's annotations for external-dns. `target` is left out, because external-dns
+ * reads it from the Gateway.
  */
 function routeMetadata(ingress: Ingress, host: string, purpose: string) {
   const metadata = metadataOf(ingress, host, purpose);
@@ -75,7 +76,10 @@ function routeMetadata(ingress: Ingress, host: string, purpose: string) {
 
 type Rule = Omit<HTTPRouteRule, "matches"> & { readonly matches: HTTPRouteMatch[] };
 
-/** Rules for the same path stay in one route, where their order counts. Paths with the same action share a rule. */
+/**
+ * Packs rules into routes. Rules for the same path stay in one route, where their order counts. Paths with the same
+ * action share a rule.
+ */
 function pack(placed: readonly Placed[]): readonly (readonly Rule[])[] {
   const routes: Rule[][] = [];
   const byAction = new Map<string, Rule>();

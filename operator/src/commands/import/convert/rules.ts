@@ -1,4 +1,4 @@
-// The rules of a host for one way in which requests arrive.
+// Builds the rules of a host for one `Arrival`: plain HTTP, HTTPS, or HTTPS that a load balancer in front has ended.
 import type { HTTPHeaderMatch } from "@gatewright/crd-types/gateway/v1";
 import { isOn, redirectStatusOf } from "../nginx/controller.ts";
 import { anyHost, type Backend } from "../nginx/ingress.ts";
@@ -19,7 +19,10 @@ import { corsFilters, experimentalFields, trafficFilters } from "./traffic.ts";
 type Entry = { readonly scope: Scope; readonly match: Match; readonly redirect?: StatedRewrite };
 type Action = Draft & { readonly header?: HTTPHeaderMatch };
 
-/** Actions with a header come first. */
+/**
+ * What happens to the requests of one path match. Actions that also match a header, as those of a canary do, come
+ * first.
+ */
 export type PathRules = Entry & { readonly actions: readonly Action[] };
 
 export function rulesOf(conversion: Conversion, server: Server, arrival: Arrival): readonly PathRules[] {
@@ -192,7 +195,7 @@ function forward(
     block(scope, rewrite.topic, "nginx selects the location after this rewrite, and Envoy before", {});
   const { path, filters: rewriting } = rewrite ? convertRewrite(scope, rewrite, match) : unchanged;
   const host = upstreamHost(scope);
-  // URLRewrite takes no port.
+  // URLRewrite takes no port, so a host with one is set by `headerFilters` instead.
   const hostname = host !== undefined && isName(host) ? host : undefined;
   const filters: readonly Filter[] = [
     ...(path || hostname

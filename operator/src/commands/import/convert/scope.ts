@@ -27,7 +27,7 @@ export type Conversion = Site & {
 
 export type Scope = Conversion & { readonly server: Server; readonly location: Location };
 
-/** A filter of the Gateway API, or the spec of an HTTPFilter with a word for its name. */
+/** A filter of the Gateway API, or the spec of an HTTPFilter. `purpose` becomes part of that HTTPFilter's name. */
 export type Filter = HTTPRouteFilter | { readonly purpose: string; readonly spec: HTTPFilterSpec };
 
 export type Draft = Omit<HTTPRouteRule, "filters" | "matches"> & { readonly filters: readonly Filter[] };
@@ -48,7 +48,10 @@ export function about(
     : { source: controller.configMap, topic: key, ...rest };
 }
 
-/** Closes the location, unless the user has chosen one of `choices`. Returns that choice. */
+/**
+ * Reports a setting that cannot be imported. If the user has decided on one of `choices`, returns it. Otherwise it
+ * closes the location, which then answers 403.
+ */
 export function block(
   scope: Scope,
   topic: string,

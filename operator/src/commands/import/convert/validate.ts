@@ -7,7 +7,7 @@ import type { PathRules } from "./rules.ts";
 const maxPathLength = 1024;
 const maxWeight = 1_000_000;
 
-/** Caches the results, since most rules have the same filters. */
+/** Caches the results of `problemOf`, since most rules have the same filters. */
 const known = new Map<string, string | undefined>();
 
 function problemOf(kind: string, spec: object): string | undefined {

@@ -13,7 +13,10 @@ const listed = {
   DaemonSet: "/apis/apps/v1/daemonsets",
 };
 
-/** Sends only GET requests. Of Secrets it reads those with password hashes for basic authentication, and none with a private key. */
+/**
+ * Reads the objects to import, by GET requests only. The only Secrets that it reads are those with password hashes for
+ * basic authentication, never those of certificates.
+ */
 export async function readCluster(api: ApiServer): Promise<Sources> {
   const objects = (await Promise.all(Object.entries(listed).map(([kind, path]) => list(api, kind, path)))).flat();
   const labelled = await list(api, "ConfigMap", "/api/v1/configmaps", "app.kubernetes.io/name=ingress-nginx");
@@ -29,7 +32,8 @@ export async function readCluster(api: ApiServer): Promise<Sources> {
       if (seen.has(path)) continue;
       seen.add(path);
       const response = await api.request({ method: "GET", path });
-      // The report names a Secret that is missing, and its rules stay closed.
+      // A missing or forbidden Secret does not stop the import: the report names it, and the rules that need it answer
+      // 403.
       const isMissing = response.status === 404 || (kind === "Secret" && response.status === 403);
       if (isSuccess(response)) objects.push(sourceObject(fieldsOf(response.body), kind));
       else if (!isMissing) throw new ImportError(`cannot read ${kind} ${namespace}/${name}: ${apiFailure(response)}`);

@@ -12,12 +12,12 @@ export type Controller = {
   readonly prefix: string;
   /** The Service through which clients reach the controller. */
   readonly service: SourceObject | undefined;
-  /** False: its Deployment is not in the input, so its flags are unknown. */
+  /** Whether the controller's Deployment or DaemonSet is in the input. If not, its flags are unknown. */
   readonly hasWorkload: boolean;
   readonly flags: ReadonlyMap<string, string>;
   readonly configMap: SourceObject | undefined;
   readonly config: ReadonlyMap<string, string>;
-  /** The minor release of ingress-nginx 1. */
+  /** The minor version of ingress-nginx: 12 for v1.12.3, and 0 for any version before v1. */
   readonly minor: number;
   readonly streams: Readonly<Record<"TCP" | "UDP", SourceObject | undefined>>;
   readonly lookup: Lookup;

@@ -59,8 +59,8 @@ export function parseDirectives(text: string): readonly Directive[] | undefined 
 const controls: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t" };
 
 /**
- * Removes the quotes and escapes of a word. Escapes such as `\n` are resolved only with `hasControls`, for a body: in a
- * pattern they already mean the same.
+ * Removes the quotes and escapes of a word. `\n`, `\r` and `\t` are resolved only with `hasControls`, which is for the
+ * body of `return`. A regular expression understands them as they are.
  */
 const unquote = (word: string, hasControls: boolean): string =>
   (/^["']/.test(word) ? word.slice(1, -1) : word).replaceAll(

@@ -21,7 +21,7 @@ export type Ingress = SourceObject & {
   readonly defaultBackend: Backend | undefined;
 };
 
-/** The host of rules without one. */
+/** Stands for the host in Ingress rules that name none. */
 export const anyHost = "*";
 
 /** Parses an Ingress, also one with the fields of v1beta1. Returns a message if an API server would reject it. */

@@ -28,7 +28,7 @@ export function takes(server: Server, location: Location, path: string): boolean
   return path === location.path || (location.type === "Prefix" && path.startsWith(location.path.replace(/\/?$/, "/")));
 }
 
-/** The pattern of a location on a host with regular expressions. */
+/** The regular expression that a location's path becomes on a host whose paths are regular expressions (`isRegex`). */
 export function regexOf({ locations }: Server, location: Location): string {
   const { path, type } = location;
   const hasExactTwin =
@@ -75,7 +75,7 @@ export function addressRulesAt(server: Server, { settings }: Location): readonly
 export const holds = ({ pattern, isNegated = false }: Condition, value: string): boolean =>
   (search(pattern, value) === undefined) === isNegated;
 
-/** Whether every client of IPv4 is refused. */
+/** Whether the location refuses every IPv4 client. */
 export function deniesEverybody(server: Server, location: Location): boolean {
   const first = statementsAt(server, location).find(({ kind }) => kind === "denial" || kind === "rewrite");
   if (first?.kind === "denial" && first.when === undefined) return true;

@@ -171,8 +171,8 @@ function tlsOf(host: string, members: readonly Settings[]): Server["tls"] {
   const settings = members.find(({ ingress }) => ingress.tls.length > 0);
   if (settings === undefined || host === anyHost) return undefined;
   const { tls, namespace } = settings.ingress;
-  // The controller also compares the other certificates with the host. That is left out here, because their Secrets are
-  // not read.
+  // If no entry names the host, ingress-nginx also looks for it in the certificates of the other entries. We cannot,
+  // because we do not read their Secrets.
   const entry =
     tls.find(({ hosts }) => hosts.includes(host)) ??
     tls.find(({ hosts }) => hosts.length === 0 || hosts.includes(wildcardOf(host)));
@@ -186,7 +186,9 @@ function appRoot(locations: readonly Location[]): readonly Statement[] {
     : [{ kind: "rewrite", topic: "app-root", pattern: "^/$", target, status: 302, keepsQuery: false }];
 }
 
-/** A further name for the server `other`. `topic` is the annotation of the Ingress `source` that asks for it. */
+/**
+ * `other` is the server for a further host name. `topic` is the annotation that asks for it, on the Ingress `source`.
+ */
 type OtherName = { readonly other: Server; readonly topic: string; readonly source: Ingress | undefined };
 
 /** The servers for `server-alias` and `from-to-www-redirect`. */

@@ -120,8 +120,8 @@ function addressList(topic: string, get: Setting, allows: boolean): readonly Sta
 }
 
 /**
- * A denial for each address list that is empty, as when a chart lacks a value. The controller then refuses all
- * requests.
+ * A statement that blocks the location, for each address list that is empty, as when a chart lacks a value.
+ * ingress-nginx refuses all requests in that case.
  */
 function emptyAddressLists(own: Settings["own"]): readonly Statement[] {
   const advice = "the list is empty, so nginx answers 503; fill it or remove the annotation";
@@ -206,7 +206,10 @@ export function corsOf({ get, isOn }: Settings) {
   };
 }
 
-/** The URL of the sign-in page with variables, and with the parameter that leads back. */
+/**
+ * The URL of the sign-in page, with the query parameter that leads back to the requested page. It may contain variables
+ * of nginx.
+ */
 export function signInUrl({ get }: Settings): string | undefined {
   const url = get("auth-signin");
   const parameter = get("auth-signin-redirect-param") ?? "rd";
@@ -229,6 +232,9 @@ export const verifyClient = ({ get }: Settings) =>
 
 export const usualIdleSeconds = ({ config }: Controller): number => parseCount(config.get("proxy-read-timeout")) ?? 60;
 
-/** The headers that the Service gets from the authentication server. Its cookies go to the client. */
+/**
+ * The headers of the authentication server's response that are passed to the Service. Set-Cookie is left out, because
+ * it goes to the client.
+ */
 export const identityHeaders = ({ get }: Settings): readonly string[] =>
   parseList(get("auth-response-headers")?.toLowerCase()).filter((name) => name !== "set-cookie");

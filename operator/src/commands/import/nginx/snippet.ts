@@ -4,7 +4,9 @@ import { type Directive, parseDirectives } from "./directives.ts";
 import { escapeRegex, re2Groups } from "./patterns.ts";
 import { headerOf, hostVariables, parseBytes, parseCount, parseRange, schemeVariables } from "./values.ts";
 
-/** `variable` is `uri`, `request_uri`, `request_method`, `host`, `scheme`, or that of a header. */
+/**
+ * A test of an nginx variable: `uri`, `request_uri`, `request_method`, `host`, `scheme`, or `http_NAME` for a header.
+ */
 export type Condition = { readonly variable: string; readonly pattern: string; readonly isNegated?: boolean };
 
 export type HeaderEdit = {
@@ -39,7 +41,10 @@ type Meaning =
   | { readonly kind: "limit"; readonly zone: string; readonly burst: number }
   | { readonly kind: "unknown"; readonly text: string; readonly mayGuard: boolean; readonly advice: string };
 
-/** `topic` is the annotation or the key of the ConfigMap that it comes from. */
+/**
+ * One thing that nginx is configured to do. `topic` is the annotation or the ConfigMap key that the statement comes
+ * from.
+ */
 export type Statement = Meaning & { readonly topic: string };
 
 export const ofKind = <K extends Statement["kind"]>(statements: readonly Statement[], kind: K) =>
@@ -50,8 +55,8 @@ export function parseSnippet(topic: string, text: string | undefined): readonly 
   const directives = parseDirectives(text) ?? [{ name: "", args: [], text }];
   const answer = /^(?:configuration|server)-/.test(topic) ? answerOf(directives) : undefined;
   if (answer !== undefined) return [{ ...answer, topic }];
-  // Whether a header directive of an outer block has no effect. Every location of the controller sets headers, and
-  // therefore inherits none.
+  // Whether a directive such as `proxy_set_header` has no effect because it is in a server or http snippet. nginx
+  // inherits these only into locations that have none, and ingress-nginx gives some to every location.
   const isOverridden = ({ name }: Directive) => /^(?:server|http)-/.test(topic) && name.endsWith("_set_header");
   return directives
     .filter((each) => !isOverridden(each))
@@ -224,7 +229,7 @@ export function rewriteOf(pattern: string, target: string, flag = "break"): Rewr
 
 function rewritten([pattern = "", target = "", flag = "last"]: readonly string[]): Meanings {
   const rewrite = rewriteOf(pattern, target, flag);
-  // After `last`, nginx selects a location again.
+  // A rewrite that is no redirect is supported only with `break`: after `last`, nginx selects a location again.
   return re2Groups(pattern) !== undefined && (rewrite.status !== undefined || flag === "break") ? [rewrite] : undefined;
 }
 

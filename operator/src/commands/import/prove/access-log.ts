@@ -11,7 +11,7 @@ export type LogEntry = {
   /** The path without the query, which can have credentials and does not affect routing. */
   readonly path: string;
   readonly status: string;
-  /** `namespace-service-port`. */
+  /** The backend, as nginx logs it: `namespace-service-port`. */
   readonly upstream: string;
   readonly wasForwarded: boolean;
 };
@@ -77,8 +77,8 @@ export function createReplay(site: Site, servers: readonly Server[]): (entry: Lo
 }
 
 /**
- * Handles a line of the log that nginx answered itself. The log has neither the scheme nor the login, so the model
- * selects the variant that fits the status.
+ * Chooses the probe for a logged request that nginx answered itself. The log has neither the scheme nor the login, so
+ * this takes the variant of the probe for which `predict` gives the logged status.
  */
 function ownAnswer(site: Site, witnessed: Witnessed): Witnessed | string {
   const { probe, expected } = witnessed;

@@ -33,7 +33,8 @@ export async function sendAll(
     try {
       for (const [index, probe] of queue) {
         const port = target.portOf(probe);
-        // After a rejected body, the server closes the connection.
+        // Probes with the same key share a connection. One with a body gets a new connection, because the server closes
+        // it after rejecting a body.
         const key = [port, probe.host, probe.address, probe.hasCertificate, probe.bodyBytes && index].join();
         if (kept?.key !== key) {
           kept?.agent.destroy();
@@ -61,7 +62,8 @@ function createAgent(target: Target, port: number, { scheme, host, address, hasC
     socket.on("error", () => socket.destroy()).on("timeout", () => socket.destroy());
     socket.write(greeting, (error) => {
       if (error || scheme === "http") return done?.(error ?? null, socket);
-      // Probes have no real credentials, and certificates are not part of the comparison.
+      // The server's certificate is not verified: probes have no real credentials, and certificates are not part of the
+      // comparison.
       done?.(
         null,
         connectTls({ socket, servername: host, rejectUnauthorized: false, ...(hasCertificate && target.credentials) }),

@@ -1,5 +1,5 @@
-// How each known difference from nginx shows in the results of a proof. The tests are narrow, so that a known
-// difference does not hide a mistake.
+// For each known difference from nginx, a test of whether it explains an unexpected result of `--prove`. The tests are
+// narrow, so that a known difference does not hide a mistake.
 import { findLocation, redirectsToHttps } from "../nginx/locations.ts";
 import { literalStart } from "../nginx/patterns.ts";
 import type { Site } from "../nginx/servers.ts";

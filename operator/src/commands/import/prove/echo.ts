@@ -96,7 +96,8 @@ function respond(service: string, request: Request, response: Response): void {
   // The description of the request goes into a header, so that HEAD and compressed responses have it too.
   const encoded = Buffer.from(JSON.stringify(seen)).toString("base64url");
   response.setHeader("x-probe-seen", encoded);
-  // Of an error page's headers, clients get only those about its content.
+  // `x-code` marks a request for an error page. The client gets only that page's content headers, so the description
+  // goes into Content-Type too.
   if (headers["x-code"] !== undefined) response.setHeader("content-type", `text/plain; seen=${encoded}`);
   response.setHeader("server", "echo");
   const body: Writable = response;
@@ -112,7 +113,10 @@ function respond(service: string, request: Request, response: Response): void {
   body.once("close", () => [ticks, end].forEach(clearTimeout));
 }
 
-/** Answers as oauth2-proxy does. The probe's cookie says at which path, and with which headers. */
+/**
+ * Answers an authentication request, as oauth2-proxy does. The probe's login cookie says at which path the request must
+ * arrive, and which identity headers to return.
+ */
 function authorize({ headers, url = "" }: Request, response: Response): void {
   const cookie = new RegExp(`${login.cookie}=([^;]*)`).exec(headers.cookie ?? "")?.[1];
   const ticket = new URLSearchParams(cookie);

@@ -1,4 +1,5 @@
-// The file of probes for CI: a line with the ports of Services, then a line for each trial.
+// The file in which `--prove` saves its requests, so that CI can repeat them: a line with the ports of Services, then a
+// line for each `Trial`.
 import { fieldsOf, isFields, parseJson } from "../../../core/lib/index.ts";
 import { ImportError } from "../import-error.ts";
 import { dig } from "../input/objects.ts";

@@ -9,7 +9,7 @@ import { ImportError } from "../import-error.ts";
 /** Streams the lines of a log as a shell, logrotate or Docker has saved it. */
 export async function* logLines(file: string): AsyncGenerator<string> {
   const stored = createReadStream(file);
-  // Errors reach the reader of the last stream.
+  // The callback can ignore errors, because `pipeline` also passes them to the loop below.
   const bytes = file.endsWith(".gz") ? pipeline(stored, createGunzip(), () => undefined) : stored;
   try {
     for await (const line of createInterface({ input: Readable.from(decoded(bytes)), crlfDelay: Infinity }))

@@ -1,4 +1,5 @@
-// What ingress-nginx answers to a probe if its Services are echo servers. It knows nothing of the conversion.
+// Predicts what ingress-nginx answers to a probe (a test request) if its Services are echo servers. This model uses
+// only the Ingresses, never the converted objects.
 import { BlockList, isIP } from "node:net";
 import { posix } from "node:path";
 import { keyOf } from "../input/objects.ts";
@@ -120,7 +121,10 @@ const redirect = (status: number, url: string, { probe, variable }: Visit): Expe
   location: URL.parse(url, `${variable("scheme")}://${probe.host}`)?.href ?? url,
 });
 
-/** The answer of `return` or a redirect, or else the path for the Service. */
+/**
+ * Runs the location's `return` and `rewrite` statements. Returns nginx's own answer if one of them gives it, and
+ * otherwise the path that the Service gets.
+ */
 function rewrite(visit: Visit, uri: string): Expectation | string {
   const { server, location, variable, probe } = visit;
   for (const statement of statementsAt(server, location)) {
@@ -178,7 +182,7 @@ function corsHeaders({ probe, location }: Visit): Expectation {
     search(`(?i)${escapeRegex(each).replace("\\*", "[a-z0-9-]+")}$`, origin),
   );
   const allowed = allowOrigins.includes("*") ? "*" : isListed ? origin : "";
-  // Browsers send no credentials if the answer is `*`.
+  // Credentials count as allowed only if the response names the origin, because browsers do not accept them with `*`.
   return {
     "response access-control-allow-origin": allowed,
     credentials: allowCredentials && allowed === origin ? "allowed" : "",

@@ -1,4 +1,4 @@
-// Derives probes from the Ingresses, never from the result of the import.
+// Derives the probes (test requests) of `--prove` from the Ingresses, never from the result of the import.
 import { isToken } from "../../../core/lib/index.ts";
 import { isOn } from "../nginx/controller.ts";
 import { anyHost } from "../nginx/ingress.ts";
@@ -224,7 +224,7 @@ const sessionProbes = ({ settings, backend }: Location, base: Probe): readonly P
     ? [{ ...base, session: formatBackend(backend) }]
     : [];
 
-/** Takes pods of one Service down. */
+/** The probes that test an outage of one Service: eight while one of its pods is down, and one while all are. */
 export function outageProbes(site: Site, probes: readonly Probe[], closed: ReadonlySet<Location>): readonly Probe[] {
   for (const probe of probes) {
     const { expected, location } = predict(site, probe);

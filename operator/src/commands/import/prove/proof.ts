@@ -10,15 +10,21 @@ export type Probe = {
   readonly headers: Readonly<Record<string, string>>;
   /** The address that the client claims by the PROXY protocol. */
   readonly address: string;
-  /** A port of tcp-services. */
+  /** The port to connect to, if the probe tests an entry of ingress-nginx's tcp-services. */
   readonly port?: number;
   readonly bodyBytes?: number;
   readonly hasCertificate?: boolean;
   /** Repeats the request until a rate limit rejects it. */
   readonly burst?: { readonly size: number; readonly perSecond: number };
-  /** This Service gets a second pod, and the request is repeated with the cookie of the first answer. */
+  /**
+   * Tests a session: the Service named here gets a second pod, and the request is repeated with the cookie of the first
+   * answer.
+   */
   readonly session?: string;
-  /** The Service has an endpoint that refuses connections: beside a working one, or alone. */
+  /**
+   * Tests an outage: the Service gets an endpoint that refuses connections. With `isTotal`, it has no working one
+   * besides.
+   */
   readonly outage?: { readonly service: string; readonly isTotal: boolean };
 };
 
@@ -50,10 +56,10 @@ export type Proof = {
   readonly sideBySide: readonly { readonly request: string; readonly old: string; readonly new: string }[];
 };
 
-/** Addresses of probes only appear in headers: nothing connects to them. */
+/** The client address that probes claim by default. Nothing connects to it. */
 export const usualAddress = "192.0.2.1";
 
-/** The only login that stand-ins accept. */
+/** The only login that the proof's stand-ins for Secrets and authentication servers accept. */
 export const login = {
   user: "probe",
   password: "probe",

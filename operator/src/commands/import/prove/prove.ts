@@ -22,8 +22,8 @@ export type ProveOptions = Omit<RigOptions, "ports"> & {
 type Result = { readonly trial: Trial; readonly got: Outcome };
 
 /**
- * Runs the proof. It also returns the trials to keep for later runs, which expect the new answer wherever the report
- * names a difference.
+ * Sends the plan's probes through an Envoy, and compares the answers with the expected ones. `kept` are the trials to
+ * save for later runs: where the report names a difference from nginx, they expect Envoy's answer.
  */
 export async function prove(
   objects: readonly SourceObject[],
@@ -97,8 +97,8 @@ const mismatchOf = ({ trial: { host, rule, probe, expected }, got }: Result, asp
 });
 
 /**
- * Whether a trial may be sent to the old controller. That serves real applications, so it gets only plain GET and HEAD
- * requests, and none from logs.
+ * Whether a trial may be sent to the running ingress-nginx. Real applications are behind it, so it gets only plain GET
+ * and HEAD requests, and none from logs.
  */
 const isHarmless = ({ probe, isFromLog }: Trial): boolean =>
   !isFromLog &&

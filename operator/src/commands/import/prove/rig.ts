@@ -113,7 +113,7 @@ export async function withRig<T>(
     async function setPods(gateway: string, service: string, live: number, hasDead: boolean): Promise<void> {
       const backend = backends.find(({ id }) => id === service);
       const clusters = await askEnvoy(gateway, "/clusters");
-      // No working rule leads to the Service, which the probes will show.
+      // If no working rule leads to the Service, there is nothing to change. The results of the probes will show that.
       if (backend === undefined || !clusters?.includes(`${backend.namespace}/${backend.name}`)) return;
       const pods = [
         [await echoes.portOf(service), live > 0],

@@ -50,7 +50,10 @@ const referenceOf = (value: unknown, { namespace }: SourceObject): Reference =>
 /** `id` is `namespace/name:port`. */
 export type ServicePort = Reference & { readonly id: string; readonly port: number; readonly fields: Fields };
 
-/** `known` returns the real Service port's name, for policies, and its appProtocol. */
+/**
+ * The Service ports that the objects refer to. `known` returns the fields of the real port: its appProtocol, and its
+ * name, which policies target.
+ */
 export function servicePorts(
   objects: readonly SourceObject[],
   known: (id: string) => Fields | undefined,
@@ -151,7 +154,8 @@ export function localized(object: SourceObject, ports: ReadonlyMap<string, numbe
       return changed({
         // Lets probes claim any client address.
         clients: { ...fieldsOf(spec["clients"]), proxyProtocol: "Required" },
-        // A proof downloads nothing, and compares no header that comes from a database.
+        // The GeoIP databases are replaced by an empty file: a proof downloads nothing, and compares no header that
+        // comes from them.
         ...(spec["geoIP"] !== undefined && { geoIP: { countryDatabase: noDatabase, asnDatabase: noDatabase } }),
       });
     case "BackendTLSPolicy":

@@ -1,4 +1,4 @@
-// A trial is a probe with what is expected of it.
+// Plans the trials of `--prove`. Here a trial is a probe (a test request) together with its expected outcome.
 import { compareText, type Fields, fieldsOf, listOf } from "../../../core/lib/index.ts";
 import { streamsOf } from "../convert/streams.ts";
 import { ImportError } from "../import-error.ts";

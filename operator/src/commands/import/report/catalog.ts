@@ -20,7 +20,7 @@ function lookUp(rows: Table, name: string, value = ""): Ruling | undefined {
 const off = "(0|f|F|false|False|FALSE)";
 const withoutPage = (status: string) => `${status} lacks the HTML page of nginx`;
 
-/** Statements after which nginx answers itself, and `add_header`. */
+/** The row for snippets that have `add_header`, or a statement that can make nginx answer a request itself. */
 const snippetRow = (names: string) =>
   [
     String.raw`(${names})-snippet=.*\b(add_header|return|rewrite|deny|internal|location|limit_req|client_max_body_size|\w+_timeout)\b.*`,

@@ -4,7 +4,7 @@ import type { Entry, HostState, Report } from "./report.ts";
 
 export type ReportFormat = "text" | "json" | "markdown";
 
-/** Rows without `columns` are a list. */
+/** A section of the report: a table if it has `columns`, and otherwise a list. */
 type Section = {
   readonly title: string;
   readonly columns?: readonly string[];

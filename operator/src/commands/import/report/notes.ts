@@ -39,7 +39,10 @@ export type Subject = {
   readonly difference?: Difference;
 };
 
-/** Answers, with what each does. One in capitals is a placeholder for a value. */
+/**
+ * The possible answers to a question, each with a description of its effect. An answer in capitals, such as `PORT`, is
+ * a placeholder for a value.
+ */
 export type Choices = Readonly<Record<string, string>>;
 
 export type Note = Subject & {
@@ -50,7 +53,10 @@ export type Note = Subject & {
 
 export type Notes = {
   readonly add: (subject: Subject, verdict: Verdict, message: string) => void;
-  /** Returns the user's decision. Without one, the note has the verdict `open`. */
+  /**
+   * Adds a question to the report, and returns the user's answer. While there is none, the note's verdict is the
+   * argument `open`, by default "decide".
+   */
   readonly ask: (
     subject: Subject,
     message: string,

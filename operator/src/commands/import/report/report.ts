@@ -21,7 +21,7 @@ export type Report = {
 };
 
 export function entriesOf(notes: readonly Note[]): readonly Entry[] {
-  // Object by object, because finding lines parses the document again.
+  // The notes are grouped by object, because finding a line in another object parses its document again.
   return [...Map.groupBy(notes, ({ source }) => source).values()]
     .flat()
     .map((note): Entry => {

@@ -11,7 +11,9 @@ import type { Replica } from "./replica.ts";
 import type { Workloads } from "./workloads.ts";
 import type { Writers } from "./writers.ts";
 
-/** The parts that keep the operator's own Secrets: the CAs, the session key and the store's password. */
+/**
+ * The parts that keep the operator's own Secrets: the CAs, the session key and the password of the rate limit's Valkey.
+ */
 export type Keepers = {
   readonly authority: AuthorityKeeper;
   readonly meshAuthority: MeshAuthority | undefined;

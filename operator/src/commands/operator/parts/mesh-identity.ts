@@ -22,8 +22,8 @@ export function createMeshIdentity(
   });
   reconciler.onRound(() => {
     const { mesh, enrolments } = reconciler.translation;
-    // With `identity` set, the roots are published even if no port is enrolled, because another cluster needs them
-    // first.
+    // If the MeshConfig has `mesh.identity`, the roots are published even while no port is enrolled, so that another
+    // cluster can trust them beforehand.
     const isConfigured = meshSettingsOf(mesh)?.config.spec?.mesh?.identity !== undefined;
     authority.publishRoots(isConfigured || enrolments.trust.get(nodesConfiguration) !== undefined);
   });

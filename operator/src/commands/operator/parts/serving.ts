@@ -28,16 +28,17 @@ export function startServing(
   /** Starts to serve only after everything was read: Envoys must not get a partial configuration, and no status may describe one. */
   async function serve(): Promise<void> {
     await abortable(Promise.all([translated, applier.synced, nodes?.synced(), meshAuthority?.synced()]), signal);
-    // The placements of proxies are known now, so apply them.
+    // The addresses and ports of the Gateways are known now. Wait until the reconciler has taken them in.
     await reconciler.settled();
-    // Wait for the modules first, or Envoys that run one would get its fail strategy while this replica downloads it.
-    // Trials need the mirror.
+    // Wait until the modules are downloaded, or Envoys that already run one would be switched to its `failStrategy`. Do
+    // not wait for their trials: the pod of a trial downloads its module from the port that is opened below.
     await abortable(modules.fetched(), signal);
     await reconciler.settled();
     if (signal.aborted) return;
     await (listening = listen());
     onServing();
-    // Statuses and infrastructure come second. Nothing may be written before the statuses are known.
+    // Envoys are served first, and statuses are computed afterwards. Join the election only then, because a leader must
+    // not write before it knows them.
     await reconciler.started();
     options.onStarted?.();
     if (!signal.aborted) election.start();

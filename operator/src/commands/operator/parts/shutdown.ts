@@ -27,7 +27,7 @@ export async function shutDown(parts: Assembly): Promise<void> {
   others?.close();
   await election.stop();
   await ads.close(adsGraceMs);
-  // Other replicas have taken over the proxies and their rejections.
+  // Only now delete the ConfigMap with our Envoys' rejections, since those Envoys have moved to other replicas.
   await refusals.close();
   await reconciler.close();
   providers.close();

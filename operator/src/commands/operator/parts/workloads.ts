@@ -23,7 +23,8 @@ export function createWorkloads(options: OperatorOptions, replica: Replica, { ap
   const { api, namespace, namespaces, adsName, clusterDomain, discovery, identity, election } = replica;
   const { ads, modules, nodeAuthorizer, reconciler } = replica;
   const adsHost = absoluteName(adsName, clusterDomain);
-  // Our own pod names no user. So if we do not run as the image's user, the platform assigns one to each pod.
+  // The operator's pod sets no `runAsUser`. So if it runs in a cluster as another user than its image's, the platform
+  // assigns a user to each pod, as OpenShift does.
   const assignsUsers = clusterDomain !== undefined && process.getuid?.() !== imageUser;
   const {
     agentImage: image,

@@ -42,7 +42,7 @@ export function createWriters(options: OperatorOptions, replica: Replica, { runt
     kinds: infraKinds,
     namespaces,
     reservedPorts,
-    // While its class is missing, the Gateway may still be ours.
+    // A Gateway whose class does not exist (`unclaimed`) counts too, because it may still be ours.
     isOurs: (gateway) =>
       reconciler.statuses.get(`Gateway ${gateway}`) !== undefined || reconciler.unclaimed.get(gateway) !== undefined,
     onPlacement: reconciler.place,

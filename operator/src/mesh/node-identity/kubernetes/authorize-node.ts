@@ -14,8 +14,9 @@ export type NodeAuthorizer = {
 };
 
 /**
- * Decides which node an Envoy is: the one that its certificate names. Every node can read the shared certificate, so it
- * is accepted only for a node whose pod gets no certificate of its own, or while no pod gets one.
+ * Decides to which node an Envoy belongs: the one that its certificate names. Every node can read the shared
+ * certificate, so that one is accepted only for a node whose mesh pod is not set up to get its own, or while no mesh
+ * pod is.
  */
 export function createNodeAuthorizer(now: () => number = Date.now): NodeAuthorizer {
   const withOwn = new Set<string>();

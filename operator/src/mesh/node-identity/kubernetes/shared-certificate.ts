@@ -1,4 +1,5 @@
-// The certificate that all nodes share. With it a node asks for its own, and nodes of earlier releases have no other.
+// The certificate that all nodes share. A node presents it to ask for a certificate of its own. Nodes of earlier
+// releases have only the shared one.
 import type { Identity, SecretData } from "../../../cluster/identity/index.ts";
 import { nodesConfiguration } from "../../../core/ir/index.ts";
 import { apiFailure, type ApiServer, isSuccess, resourcePath } from "../../../cluster/kubernetes/index.ts";
