@@ -19,10 +19,10 @@ export type Finding = {
 export type CheckOptions = {
   /** The release channel of the cluster's CRDs. */
   readonly channel?: "standard" | "experimental";
-  /** The cluster has only these objects, so a reference to any other object is reported as missing. */
+  /** If true, the cluster is taken to have only the checked objects, so a reference to any other is an error. */
   readonly isComplete?: boolean;
   readonly controllerName?: string;
-  /** The GatewayClass that the cluster has. */
+  /** The name of a GatewayClass that is assumed to exist in the cluster. Default: `gatewright`. */
   readonly gatewayClass?: string;
   readonly rootNamespace?: string;
 };

@@ -15,7 +15,7 @@ export type BackendOptions<Own extends Filters = Filters> = {
    */
   readonly port?: number;
   /**
-   * The share of requests that it gets, relative to those of the rule's other backends.
+   * The backend's share of the requests, relative to the weights of the rule's other backends.
    * @default 1
    */
   readonly weight?: number;
@@ -42,15 +42,15 @@ export const Backend = {
     options: BackendOptions<Own> & { readonly port: number; readonly namespace?: string },
   ): Reference<Own> => ({ name, ...options }),
 
-  /** A Service of several clusters. */
+  /** A ServiceImport: a Service whose endpoints may be in several clusters. */
   fromServiceImport: <Own extends Filters = never>(
     imported: NamedObject,
     options: BackendOptions<Own> & { readonly port: number },
   ): Reference<Own> => ({ ...kindOf(imported), name: imported.name, ...namespaceOf(imported), ...options }),
 
   /**
-   * Refers to an XBackend, which must be in the namespace of the referring object. Synthesis writes its port only where
-   * the API requires it.
+   * Refers to an XBackend, which must be in the namespace of the referring object. The result has the XBackend's port;
+   * synthesis removes it from those references that must not have one.
    */
   fromXBackend: <Own extends Filters = never>(
     backend: NamedObject & { readonly port: number },

@@ -2,7 +2,7 @@ import type { Duration } from "cdk8s";
 
 const unitsMs = { h: 3_600_000, m: 60_000, s: 1_000, ms: 1 };
 
-/** Formats a Duration of cdk8s for any field of a duration: `duration(Duration.seconds(90))` is `1m30s`. */
+/** Converts a cdk8s Duration to the text that duration fields take: `duration(Duration.seconds(90))` is `1m30s`. */
 export function duration(value: Duration): string {
   let restMs = value.toMilliseconds();
   if (!Number.isInteger(restMs)) throw new RangeError(`duration: ${restMs} ms is not a whole number of milliseconds`);

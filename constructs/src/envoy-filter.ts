@@ -4,7 +4,7 @@ import { unknownFields } from "./message-fields.ts";
 import { knownOptions } from "./options.ts";
 import { parsePasted } from "./pasted-filter.ts";
 
-/** The content of an HttpFilter: an Envoy filter with its configuration, or a typed form. */
+/** The content of an HttpFilter: a raw Envoy filter with its configuration, or one of our shorthands, such as `jwt`. */
 export type EnvoyFilter = Omit<HTTPFilterSpec, "scope" | "targetRefs">;
 
 type Form<Field extends keyof EnvoyFilter> = NonNullable<HTTPFilterSpec[Field]>;
@@ -14,7 +14,7 @@ type Options = {
   readonly name?: string;
   /** Fields that get their values from Secrets and ConfigMaps. */
   readonly valuesFrom?: Form<"valuesFrom">;
-  /** The server of `ext_authz`, `ext_proc` and `ratelimit`. */
+  /** The server that the filter calls, for `ext_authz`, `ext_proc` and `ratelimit`. */
   readonly backendRef?: Form<"backendRef">;
 };
 
@@ -121,7 +121,7 @@ export const EnvoyFilter = {
   /** Compresses responses. */
   compression: (compression: Form<"compression"> = {}): EnvoyFilter => ({ compression }),
 
-  /** Answers the requests of a rule without a backend, after all guards. */
+  /** Sends a fixed response, after all guards. It is for rules that have no backend. */
   directResponse: (directResponse: Form<"directResponse">): EnvoyFilter => ({ directResponse }),
 
   /** Replaces the bodies of error responses with pages from a Service. */

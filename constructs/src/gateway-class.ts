@@ -35,8 +35,8 @@ export class GatewayClass extends api.GatewayClass {
   constructor(scope: Construct, id: string, props: GatewayClassOptions | api.GatewayClassProps = {}) {
     requireKnown<GatewayClassOptions>(pathOf(scope, id), props, ["controllerName", "settings", "description"]);
     super(scope, id, objectOf(props, specOf));
-    // Apps of earlier releases pass a `spec`, and were never checked. They must keep working, so only options switch
-    // the checks on.
+    // Earlier releases took only a raw `spec`, and did not validate it. So that such apps keep working, the construct
+    // turns validation on only if it is given options instead.
     if (props.spec === undefined) validateAtSynth(this);
   }
 }

@@ -46,7 +46,7 @@ export class Gateway extends api.Gateway {
     validateAtSynth(this);
   }
 
-  /** Returns the listener as the parent of routes. */
+  /** Adds a listener, and returns a reference to it for the `parents` of routes. */
   addListener(name: string, listener: Listener): ParentReference {
     this.#spec.listeners = append(this.#spec.listeners, listenerOf(this.metadata.namespace, name, listener));
     return { name: this.name, ...namespaceOf(this), sectionName: name };

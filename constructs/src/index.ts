@@ -1,4 +1,5 @@
-// High-level constructs. Kinds that have none are exported as generated; all generated ones are under `api`.
+// Exports the high-level constructs, and the generated construct of each kind that has no high-level one. `api` has all
+// generated constructs.
 export * from "./api.ts";
 export * as api from "./api.ts";
 export { Backend, type BackendOptions, type ServiceLike } from "./backend.ts";

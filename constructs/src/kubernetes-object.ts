@@ -23,7 +23,7 @@ export abstract class KubernetesObject<
 
   protected constructor(scope: Construct, id: string, { apiVersion, kind }: Identity, props: Props) {
     super(scope, id, { ...props, apiVersion, kind });
-    // cdk8s applies a chart's namespace to all its objects.
+    // cdk8s applies a chart's namespace to all its objects, so it must be removed from cluster-scoped ones.
     const isMisplaced = this.chart.namespace !== undefined && props.metadata?.namespace === undefined;
     if (isMisplaced && findKind(apiVersion, kind)?.scope === "Cluster")
       this.addJsonPatch(JsonPatch.remove("/metadata/namespace"));

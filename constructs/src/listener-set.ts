@@ -30,12 +30,12 @@ export class ListenerSet extends api.ListenerSet {
     }));
     super(scope, id, object);
     this.#spec = object.spec;
-    // Apps of earlier releases pass a `spec`, and were never checked. They must keep working, so only options switch
-    // the checks on.
+    // Earlier releases took only a raw `spec`, and did not validate it. So that such apps keep working, the construct
+    // turns validation on only if it is given options instead.
     if (props.spec === undefined) validateAtSynth(this);
   }
 
-  /** Returns the listener as the parent of routes. */
+  /** Adds a listener, and returns a reference to it for the `parents` of routes. */
   addListener(name: string, listener: Listener): ParentReference {
     this.#spec.listeners = append(this.#spec.listeners, listenerOf(this.metadata.namespace, name, listener));
     return { group: this.apiGroup, kind: this.kind, name: this.name, ...namespaceOf(this), sectionName: name };

@@ -4,9 +4,9 @@ type Fields = Readonly<Record<string, unknown>>;
 
 const isFields = (value: unknown): value is Fields => typeof value === "object" && value !== null;
 
-/** The paths of the fields in `config` that the message does not have. Protobuf's `create` drops them. */
+/** The paths of the fields in `config` that the message does not have. Protobuf's `create` would silently drop them. */
 export function unknownFields(schema: DescMessage, config: unknown, at = ""): readonly string[] {
-  // A Struct is written as JSON.
+  // A Struct is given as free-form JSON, so none of its fields is unknown.
   if (!isFields(config) || schema.typeName === "google.protobuf.Struct") return [];
   return Object.entries(config).flatMap(([name, value]) => {
     if (value === undefined || name === "$typeName" || name === "$unknown") return [];

@@ -20,7 +20,9 @@ export function knownOptions<Options extends object>(
   );
 }
 
-/** Throws if `options` has a field of the API that would overwrite the option that stands for it, or be overwritten. */
+/**
+ * Throws if `options` has the API field `field`. The construct fills that field from `option`, so the two would clash.
+ */
 export function rejectField(owner: string, options: object, field: string, option: string): void {
   if (namesIn(options).includes(field)) throw new TypeError(`${owner}: unknown option ${field}; use ${option}`);
 }

@@ -1,9 +1,10 @@
-// A reference to an XBackend must have its port in Gatewright's own references to servers, and must not have it in those of
-// the Gateway API. `Backend.fromXBackend` cannot know where its result goes, so synthesis decides.
+// A reference to an XBackend needs a port where one of Gatewright's kinds names a server, but the Gateway API forbids
+// that port. `Backend.fromXBackend` cannot know where its result will be used. So it always adds the port, and
+// synthesis removes it where it is forbidden.
 
 /**
- * The ports that we have put into references ourselves. They are kept by value, because apps copy references. Any other
- * port stays, and fails validation.
+ * The pairs of name and port that `Backend.fromXBackend` has put into references. They are recognized by value, because
+ * apps may copy a reference. Any other port is not removed, so validation reports it.
  */
 const ownPorts = new Set<string>();
 const keyOf = (name: unknown, port: unknown) => JSON.stringify([name, port]);

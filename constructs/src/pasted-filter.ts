@@ -11,7 +11,10 @@ const fail = (message: string): never => {
   throw new TypeError(`EnvoyFilter.of: ${message}`);
 };
 
-/** Takes the YAML of a configuration, of an entry of `http_filters` or `typed_per_filter_config`, or of either field with one entry. */
+/**
+ * Parses the YAML of one filter. It may be the bare configuration, an entry of `http_filters` or
+ * `typed_per_filter_config`, or one of these two fields with a single entry.
+ */
 export function parsePasted(text: string): Pasted {
   try {
     return unwrap(parse(text), undefined);

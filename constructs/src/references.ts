@@ -13,8 +13,9 @@ export type NamedObject = {
 };
 
 /**
- * Makes the compiler reject our constructs of other kinds, and the workloads, ConfigMaps and Secrets of cdk8s-plus.
- * The kind of any other object is known only at synthesis.
+ * The target of a policy or filter. The compiler rejects our constructs of other kinds than `Kind`. By the `never`
+ * members, it also rejects the workloads, ConfigMaps and Secrets of cdk8s-plus. The kind of any other object is checked
+ * only at synthesis.
  */
 export type Target<Kind extends string, Shape = NamedObject> = Shape & {
   readonly name: string;
@@ -31,7 +32,8 @@ export const groupOf = ({ apiGroup }: NamedObject): string => (apiGroup === "cor
 
 /** The object's namespace, for cross-namespace references. */
 export function namespaceOf(object: Pick<NamedObject, "name" | "metadata">): { readonly namespace?: string } {
-  // A plain object in the place of a construct must not have the fields of a reference, because they would be dropped.
+  // A caller may pass an object literal instead of a construct. Fields of an API reference, such as `namespace`, would
+  // be silently dropped from it, so they are rejected.
   if (Object.getPrototypeOf(object) === Object.prototype)
     for (const field of ["group", "namespace", "sectionName", "port", "weight", "key"])
       rejectField(
@@ -61,10 +63,10 @@ export function seenFrom<Reference extends { namespace?: string }>(
 
 export type LocalReference = { readonly group: string; readonly kind: string; readonly name: string };
 
-/** The namespaces of the targets of local references. */
+/** Remembers the namespace of each local reference's target, which the reference omits, for `requireSameNamespace`. */
 const homes = new WeakMap<object, LocalReference & { readonly namespace: string }>();
 
-/** A reference that cannot leave its own namespace. */
+/** Makes a reference without a namespace. It is valid only in objects of the target's namespace. */
 export function localReference(object: NamedObject): LocalReference {
   const reference = { group: groupOf(object), kind: object.kind, name: object.name };
   const { namespace } = namespaceOf(object);
@@ -72,7 +74,9 @@ export function localReference(object: NamedObject): LocalReference {
   return reference;
 }
 
-/** Turns a route's parent, a Gateway or a listener, into a reference without a namespace. */
+/**
+ * Turns a reference to a Gateway or listener, as used in `parents`, into a target reference, which has no namespace.
+ */
 export function localParent(parent: ParentReference): LocalReference & { readonly sectionName?: string } {
   const { group: apiGroup = "gateway.networking.k8s.io", kind = "Gateway", name, namespace, sectionName } = parent;
   if (parent.port !== undefined) throw new Error(`a target cannot have a port; name the listener of ${kind} ${name}`);

@@ -35,8 +35,8 @@ export function objectOf<Spec extends object, Options extends CommonOptions>(
 export const pathOf = ({ node }: Construct, id: string): string => `${node.path}/${id}`;
 
 /**
- * Throws on an option that is not in `known`. Constructs that do not call it pass their options on to the spec, where
- * the checks find unknown fields.
+ * Throws on an option that is not in `known`. Not all constructs need it: some copy their options into the spec, where
+ * validation at synthesis finds unknown fields.
  */
 export function requireKnown<Options extends CommonOptions>(
   path: string,

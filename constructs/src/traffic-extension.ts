@@ -8,7 +8,7 @@ import { validateAtSynth } from "./validation.ts";
 
 type Form = "lua" | "wasm" | "dynamicModule";
 
-/** Exactly one of the forms. */
+/** Requires exactly one of `lua`, `wasm` and `dynamicModule`. */
 type Code = {
   [One in Form]: Required<Pick<TrafficExtensionSpec, One>> & { readonly [Other in Exclude<Form, One>]?: never };
 }[Form];

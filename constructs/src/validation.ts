@@ -20,7 +20,8 @@ export function validateAtSynth(construct: Construct): void {
   apps.add(root);
   const isDone = root instanceof App ? watchSynth(root) : () => false;
   const warned = new Set<string>();
-  // cdk8s validates the root first, and prefixes each error with the construct that returned it.
+  // This validation returns no errors itself, but hands each to the construct that it concerns: cdk8s validates those
+  // after the root, and prefixes each error with the path of the construct that returned it.
   root.node.addValidation({ validate: () => (isDone() || checkAll(root, warned), []) });
 }
 
@@ -63,7 +64,7 @@ function checkAll(root: IConstruct, warned: Set<string>): void {
   }
 }
 
-/** The errors that the construct's validation will return. */
+/** The list of errors that the construct's validation will return. The caller adds to it. */
 function problemsOf(construct: IConstruct): string[] {
   const known = problems.get(construct);
   if (known !== undefined) return known;

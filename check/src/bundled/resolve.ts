@@ -5,7 +5,7 @@ import { pathToFileURL } from "node:url";
 declare const require: { readonly resolve: (name: string) => string };
 const types = "@gatewright/crd-types";
 
-/** Returns the path of a file of crd-types, which need not exist. */
+/** Returns the `file:` URL for an import path of a generated file of crd-types. The file need not exist. */
 export const resolveFile = (name: string): string => {
   const folder = dirname(require.resolve(`${types}/package.json`));
   return `${pathToFileURL(folder).href}/src/generated${name.slice(types.length)}`;

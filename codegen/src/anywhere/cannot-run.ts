@@ -5,7 +5,9 @@ export class CannotRun extends Error {
   override readonly name = "CannotRun";
 }
 
-/** Runs work that can fail only because something is missing on this machine. */
+/**
+ * Turns a `CodegenError` of `work` into `CannotRun`. Use it for work that fails because of this machine, not the input.
+ */
 export async function orCannotRun<T>(work: Promise<T>): Promise<T> {
   try {
     return await work;

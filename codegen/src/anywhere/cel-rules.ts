@@ -1,3 +1,3 @@
-// Exists so that the build bundles the CEL library. A global installation puts crd-types where it cannot find its
-// optional peer, @bufbuild/cel.
+// This re-export makes the build bundle the CEL library, @bufbuild/cel. It is an optional peer dependency of crd-types,
+// which would not find it after `npm install --global`.
 export { uncheckedRules } from "@gatewright/crd-types/rules";

@@ -5,7 +5,7 @@ import { help, parseArguments } from "./arguments.ts";
 import { CannotRun } from "./cannot-run.ts";
 import { generate, type Outcome } from "./run.ts";
 
-/** Prints lines, which have no line break. */
+/** Each function prints one line, to standard output or standard error. Pass the line without a final newline. */
 export type Output = { readonly out: (line: string) => void; readonly err: (line: string) => void };
 
 /** Runs `gatewright-codegen` and returns its exit code. Progress, warnings and errors go to `err`. */

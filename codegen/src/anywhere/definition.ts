@@ -95,5 +95,5 @@ export const sorted = (definitions: readonly Definition[]): readonly Definition[
 
 export const compare = (left: string, right: string): number => (left < right ? -1 : left > right ? 1 : 0);
 
-/** The TypeScript module for a version of a kind. */
+/** The name of the generated TypeScript module that has this version of a kind: `group/version`. */
 export const moduleOf = ({ group }: Definition, { name }: DefinitionVersion): string => `${group}/${name}`;

@@ -83,7 +83,7 @@ const rowOf = (definition: Definition): Fields => ({
   })),
 });
 
-/** The module `schemas`. */
+/** The generated module `schemas`: the OpenAPI schema of each version of each kind. */
 export function emitSchemas(definitions: readonly Definition[]): readonly Statement[] {
   const schemas = Object.fromEntries(
     each(definitions, (definition, version) => [objectName(definition, version), bare(version.schema)] as const),
@@ -100,7 +100,7 @@ export function emitSchemas(definitions: readonly Definition[]): readonly Statem
   ];
 }
 
-/** Removes descriptions, which are 90 % of the bytes, but not fields of that name. */
+/** Removes a schema's `description` texts, which are 90 % of its bytes. A property named `description` stays. */
 export function bare(schema: unknown): unknown {
   if (!isFields(schema)) return schema;
   return Object.fromEntries(

@@ -36,7 +36,7 @@ function readFileText(file: string, bytes: Uint8Array, found: Found[], faults: s
       faults.push(`${file}:${text.line ?? 1}: ${text.message}`);
     return;
   }
-  // Other files are ignored.
+  // A file that cannot contain a CRD is not parsed, so its syntax errors are not reported.
   if (!text.includes("CustomResourceDefinition")) return;
   const lines = new LineCounter();
   for (const document of parseAllDocuments(text, { lineCounter: lines, logLevel: "silent", version: "1.1" })) {
@@ -57,7 +57,7 @@ function readFileText(file: string, bytes: Uint8Array, found: Found[], faults: s
   }
 }
 
-/** Rejects documents in which a few aliases expand to a huge value. */
+/** Converts a YAML document to a plain value. Calls `refuse` if that fails, as when aliases expand to a huge value. */
 function valueOf(document: Document.Parsed, refuse: (message: string) => void): unknown {
   try {
     return document.toJS({ maxAliasCount: 1_000 });

@@ -70,11 +70,14 @@ export async function readGo(module: GoModule, source: GoSource, report: (line: 
   return { definitions: sorted(definitions), model, warnings: (model.warnings ?? []).map(readable) };
 }
 
-/** The prefix for paths in messages, relative to the working directory so that terminals and editors can open them. */
+/**
+ * The prefix for file paths in messages: `MODULE@VERSION/`, or the folder as the user wrote it, so that terminals and
+ * editors can open the files.
+ */
 const placeOf = ({ name, version }: GoModule): string =>
   version === undefined ? path.join(name, "/").replace(/^\.\//, "") : `${name}/`;
 
-/** Rewrites Go's paths, which are absolute or relative to the module. */
+/** Makes the file paths in Go's messages, which are absolute or relative to the module, start with `placeOf`. */
 function withPlaces(text: string, module: GoModule): string {
   const inside = `${module.folder}/`;
   return text

@@ -25,8 +25,8 @@ export async function hashInputs(args: Arguments, module: GoModule | undefined):
 }
 
 /**
- * A hash of all Go sources in the module. If the module uses another one by a local path, the hash is always new,
- * because changes there are not tracked.
+ * A hash of all Go sources in the module. If its go.mod replaces a dependency by a local folder, the result is random:
+ * we do not track changes in that folder, so the output must always count as outdated.
  */
 async function hashSources(folder: string): Promise<string> {
   const root = await moduleRoot(folder);

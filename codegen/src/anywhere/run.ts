@@ -34,7 +34,7 @@ export async function generate(args: Arguments, { report, warn }: Reporter): Pro
       ? await fromCrds(source)
       : await fromGo(module, source, { report, warn });
   warnOfRules(content.definitions, warn);
-  // ts-morph takes most of a second to load, which a run with nothing to do is spared.
+  // Imported only here, so that an up-to-date run does not load ts-morph, which takes most of a second.
   const { outputOf } = await import("./output.ts");
   const files = outputOf(content, args);
   if (args.check) return { kind: "checked", differences: await differences(out, files) };

@@ -20,7 +20,7 @@ export const emitConstructs = (
   return files;
 };
 
-/** Names the construct for `HTTPRoute` `HttpRoute`, as cdk8s does. */
+/** The class name for a kind, spelled as by cdk8s: `HTTPRoute` becomes `HttpRoute`. */
 export const className = (kind: string): string =>
   kind.replaceAll(/[A-Z]{2,}(?=[A-Z][a-z]|$)/g, (run) => run.charAt(0) + run.slice(1).toLowerCase());
 
@@ -30,7 +30,7 @@ const fileName = (kind: string): string =>
     .toLowerCase();
 
 const emitConstruct = ({ kind, group, version, module }: Kind, doc: string, up: string): readonly Statement[] => [
-  // The interface is imported under another name, because the construct may have the same one.
+  // The kind's interface is imported as `Manifest`, because the construct's class may have the kind's name too.
   importTypes(`@gatewright/crd-types/${module}`, `${kind} as Manifest`),
   importTypes("constructs", "Construct"),
   importBase(`${up}/`),
@@ -60,7 +60,7 @@ type ConstructCode = {
   /** The name of the value with apiVersion and kind. */
   readonly identity: string;
   readonly statics: Readonly<Record<string, string>>;
-  /** The code of the manifest that is built from `props`. */
+  /** The expression that the generated method `manifest` returns: `props` merged with apiVersion and kind. */
   readonly merged: string;
   /** Type arguments of the base class after the props. */
   readonly baseArguments?: readonly string[];

@@ -31,8 +31,8 @@ export const emitFeatures = (features: readonly Feature[], constants: readonly C
 };
 
 /**
- * One feature as source text. We write it by hand, because ts-morph has no structure for the comment of a member of an
- * object literal.
+ * One feature as source text. It is built as a string, because ts-morph's structures cannot put a comment on a member
+ * of an object literal.
  */
 const entry = ({ name, channel, sets, doc }: Feature): string =>
   [

@@ -2,7 +2,7 @@ import { constant, importTypes, parsedJson, type Statement, typeAlias, unionOf }
 
 type SchemasByKind = { readonly [kind: string]: unknown };
 
-/** The module `schemas`. */
+/** The generated module `schemas`. `overlaid` has the variants with unreleased Gateway API fields (docs/adr/0011). */
 export const emitSchemas = (schemas: SchemasByKind, overlaid: SchemasByKind = {}): readonly Statement[] => [
   importTypes("../../schema/index.ts", "Schema"),
   importTypes("./kinds.ts", "KindName"),

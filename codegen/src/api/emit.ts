@@ -7,12 +7,15 @@ import { emitSchemas } from "./emit-schemas.ts";
 import type { CustomResourceDefinition, Model } from "./model.ts";
 import { printSource, type Statement } from "./source.ts";
 
-/** All files of `crd-types/src/generated/api` by path. `overlay` is the model of the kinds that the overlay changes. */
+/**
+ * All files of `crd-types/src/generated/api` by path. `overlay` is a second model of those Gateway API kinds to which
+ * we add unreleased fields (docs/adr/0011).
+ */
 export const emitApi = (model: Model, overlay?: Model): ReadonlyMap<string, string> => {
   const files = new Map<string, readonly Statement[]>();
   for (const module of model.modules) files.set(`${module.name}.ts`, emitModule(module));
   for (const module of overlay?.modules ?? []) {
-    // Shared modules are already written, and the overlay has no constants of its own.
+    // A module that both models have is written only once. The overlay adds no constants, so they are not repeated.
     if (!files.has(`${module.name}.ts`)) files.set(`${module.name}.ts`, emitModule({ ...module, constants: [] }));
   }
   files.set("kinds.ts", emitKinds(model.kinds));
@@ -28,8 +31,8 @@ export const emitCrds = (model: Model): ReadonlyMap<string, string> =>
   );
 
 /**
- * The CRDs that an overlay changes, in a folder with its name. Its fields are experimental, so there are none for the
- * standard channel.
+ * The Gateway API CRDs with our unreleased fields, by path in the folder `name`. These fields are experimental, so only
+ * the CRDs of the experimental channel are written.
  */
 export const emitOverlayCrds = (overlay: Model, name: string): ReadonlyMap<string, string> =>
   new Map(

@@ -8,7 +8,7 @@ const apiFolder = "crd-types/src/generated/api";
 const crdsFolder = "crd-types/src/generated/crds";
 const constructsFolder = "constructs/src/generated";
 
-/** No Go type describes this ValidatingAdmissionPolicy, so it is taken as the module ships it. */
+/** No Go type describes this ValidatingAdmissionPolicy, so its file is copied from the Gateway API's Go module. */
 const policyFile = "gateway.networking.k8s.io_vap_externalauthheaders.yaml";
 
 /**

@@ -7,7 +7,7 @@ export type Model = {
   readonly crds: readonly CustomResourceDefinition[];
   /** OpenAPI schemas by kind, without descriptions. */
   readonly schemas: { readonly [kind: string]: unknown };
-  /** Markers without effect, if they are not errors. */
+  /** Messages about unknown or misplaced kubebuilder markers, if the request asked for warnings instead of errors. */
   readonly warnings?: readonly string[];
 };
 
@@ -42,7 +42,7 @@ export type Type = {
 };
 
 export type Struct = {
-  /** Set together with `kind` for types that are complete documents. */
+  /** Set, together with `kind`, for the type of a whole Kubernetes object or list. */
   readonly apiVersion?: string;
   readonly kind?: string;
   /** Whether unknown fields are allowed. */

@@ -9,7 +9,7 @@ export type ModuleRequest = {
   readonly roots?: readonly string[];
   /** Where the kinds come from: the Gateway API's CRDs, our own CRDs, Istio's, the API server itself, the Multi-Cluster Services API, or the Inference Extension. */
   readonly source: "gateway" | "gatewright" | "istio" | "kubernetes" | "multicluster" | "inference";
-  /** Whether the kinds of the module belong in the table of kinds. */
+  /** Whether the module's kinds are listed in the generated `kinds.ts`. */
   readonly kinds: boolean;
   /** The lowest release channel of the Gateway API that has the kinds of the module. */
   readonly channel?: "standard" | "experimental";
@@ -113,7 +113,7 @@ export type Request = {
   readonly bundle?: string;
   /** A folder in crd-types/go with additional types for the Gateway API. */
   readonly overlay?: string;
-  /** The module for types with a custom JSON format, such as Time and Quantity. */
+  /** The TypeScript module that gets the Go types with a custom JSON format, such as Time and Quantity. */
   readonly scalars: string;
 };
 
@@ -124,7 +124,10 @@ export const request: Request = {
   scalars: "meta/v1",
 };
 
-/** The overlay of the Gateway API's types. It is the prefix of module names and the folder of CRDs. docs/adr/0011. */
+/**
+ * The name of the overlay: our patch that adds unreleased fields to the Gateway API's Go types (docs/adr/0011). The
+ * names of its generated modules start with it, and its CRDs are in a folder of this name.
+ */
 export const overlayName = "cluster-trust-bundle-ref";
 
 const overlaid = (name: string, path: string, roots: readonly string[]): ModuleRequest => ({

@@ -26,7 +26,7 @@ const project = new Project({
 
 const header = "// Written by `npm run generate` from the Go API types. Do not edit.";
 
-/** The text of a file. Declarations stand apart; imports and exports stand in blocks. */
+/** Prints a file. A blank line separates its statements, except between consecutive imports and re-exports. */
 export function printSource(statements: readonly Statement[], firstLine = header): string {
   const spaced = statements.flatMap((statement, index): (Statement | WriterFunction)[] =>
     isLink(statement) && isLink(statements[index - 1])
@@ -39,7 +39,7 @@ export function printSource(statements: readonly Statement[], firstLine = header
   return text;
 }
 
-/** An import, or an export of another module. */
+/** Whether a statement is an import or a re-export. */
 export const isLink = (
   statement: Statement | undefined,
 ): statement is ImportDeclarationStructure | ExportDeclarationStructure =>

@@ -1,6 +1,9 @@
 /** Writes untrusted text into TypeScript, so that it cannot end a comment or string or act as a tag. */
 
-/** The `docs` of a ts-morph structure; none if there is no text. `tags`, such as `@experimental`, are our own and stay tags. */
+/**
+ * The doc comment for a ts-morph structure; empty without text and tags. JSDoc tags in `text` are escaped, but those in
+ * `tags`, such as `@experimental`, are not.
+ */
 export const docsOf = (text: string, tags: readonly string[] = []): string[] => {
   const lines = [...proseLines(text), ...tags.map((tag) => inert(tag).replaceAll("\n", " "))];
   return lines.length === 0 ? [] : [lines.join("\n")];
@@ -14,8 +17,8 @@ const proseLines = (text: string): string[] => {
     .map((line) => untagged(line.trimEnd()));
 };
 
-// Makes a text safe inside a comment. It removes control and invisible characters first, since their removal may
-// produce the end of a comment.
+// Makes a text safe inside a comment. Control and invisible characters are removed before `*/` is escaped, since
+// removing one between `*` and `/` would create a new `*/`.
 const inert = (text: string): string =>
   text
     .replaceAll(/\r\n?|[\u0085\u2028\u2029]/g, "\n")

@@ -6,14 +6,14 @@ import { CodegenError } from "../step.ts";
 export const goToolchain = "go1.27.3";
 
 /**
- * The environment for Go. Without cgo, results do not depend on a C compiler; a workspace of the user could change
- * versions.
+ * The environment for Go. cgo is off, so that results do not depend on a C compiler. Workspaces are off, because a
+ * user's go.work could change the versions of modules.
  */
 export const goEnvironment = { GOTOOLCHAIN: goToolchain, CGO_ENABLED: "0", GOWORK: "off" };
 
 /**
- * Flags for all builds. A fresh machine compiles even the standard library, which takes a third less time without
- * inlining: half a minute, at the cost of a second in each run. With equal flags all builds share Go's cache.
+ * Turns inlining off. A fresh machine must compile even the standard library, and this saves a third of that time, half
+ * a minute; each run then takes a second longer. All builds use these flags, so that they share Go's cache.
  */
 export const goBuildFlags: readonly string[] = ["-gcflags=all=-l"];
 

@@ -2,10 +2,10 @@
 import { create } from "@bufbuild/protobuf";
 import { type DescriptorProto, type FileDescriptorProto, SourceCodeInfoSchema } from "@bufbuild/protobuf/wkt";
 
-/** The comments of the Go sources, by Go type and by `GoType.field_name`. */
+/** Envoy's documentation, as found in go-control-plane's Go sources, by `GoType` and by `GoType.field_name`. */
 export type Comments = Readonly<Record<string, string>>;
 
-/** A location is a path of field numbers of descriptor.proto, and indexes. */
+/** Field numbers of descriptor.proto. A comment's location is a path of such numbers and of list indexes. */
 const [messagesOfFile, fieldsOfMessage, messagesOfMessage] = [4, 2, 3];
 
 /** Normalizes a name for comparison, since Go's names differ from those in .proto files by case and underscores. */
@@ -28,7 +28,7 @@ export function addComments(file: FileDescriptorProto, comments: Comments): void
     return [
       ...at(path, byName.get(type)),
       ...message.field.flatMap(({ name }, index) =>
-        // Each field of a oneof has a Go type of its own.
+        // The second lookup is for a field of a oneof, which Go wraps in a type named after the message and the field.
         at(
           [...path, fieldsOfMessage, index],
           byName.get(plain(`${type}.${name}`)) ?? byName.get(plain(`${type}${name}.${name}`)),

@@ -13,7 +13,7 @@ const binary = path.join(cacheFolder, "bin/descriptors");
 
 /**
  * Writes the descriptors of Envoy's whole API, in the version that crd-types/go pins, to `file` as a FileDescriptorSet.
- * Only those that it returns have comments.
+ * Returns the same descriptors with Envoy's documentation added as comments, which the file lacks.
  */
 export async function readDescriptors(file: string, report: (line: string) => void): Promise<FileDescriptorSet> {
   await buildGoCommand(path.join(root, "codegen/go"), "descriptors", binary, report);

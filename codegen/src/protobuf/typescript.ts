@@ -11,7 +11,7 @@ import { CodegenError } from "../step.ts";
 
 const plugin = fileURLToPath(import.meta.resolve("@bufbuild/protoc-gen-es/bin/protoc-gen-es"));
 
-/** The runtime of generated code, relative to its folder. */
+/** The module that generated code imports instead of @bufbuild/protobuf/codegenv2, relative to the output folder. */
 const runtime = "../../protobuf/runtime.js";
 
 /** Options of protoc-gen-es: the output must run without a build, like all our sources. */
@@ -22,7 +22,7 @@ const parameter = [
   `rewrite_imports=@bufbuild/protobuf/codegenv2:${runtime}`,
 ].join(",");
 
-/** Runs protoc-gen-es for `names`. The descriptors replace protoc. */
+/** Runs the plugin protoc-gen-es for the .proto files `names`. We pass it the descriptors, so protoc is not needed. */
 export function generateTypeScript(
   set: FileDescriptorSet,
   names: readonly string[],

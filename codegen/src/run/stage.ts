@@ -3,7 +3,7 @@ import path from "node:path";
 
 /** A folder in which the outputs of a step are written until they are complete. */
 export type Stage = {
-  /** The path for writing an output, or a file in one. */
+  /** Maps the path of an output, or of a file in one, to the temporary path at which the step must write it. */
   readonly place: (output: string) => string;
   /** Replaces the real outputs with the staged ones. */
   readonly commit: () => Promise<void>;

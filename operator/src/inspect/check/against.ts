@@ -12,7 +12,7 @@ import { parsePath, type WrittenObject } from "./documents.ts";
 import { arrange, type Finding, type Identity } from "./finding.ts";
 import type { RuleId } from "./rules.ts";
 
-/** Rules for a single object, which an API server checks too. Others need translation. */
+/** The rules that an API server checks too, so that our verdicts can be compared with its verdicts. */
 const ofServers: ReadonlySet<RuleId> = new Set([
   "not-an-object",
   "unknown-kind",
@@ -135,7 +135,9 @@ function differences(
     : causes.map(({ field, message }) => tell("error", "server-refuses", message, field));
 }
 
-/** Why a response is not a verdict on the object. */
+/**
+ * The error, if the dry run failed for a reason other than the object, such as missing rights or a missing namespace.
+ */
 function notAsked(response: ApiResponse): string | undefined {
   const { status, body } = response;
   if (applyFailures(body).length > 0) return undefined;
@@ -149,7 +151,7 @@ function notAsked(response: ApiResponse): string | undefined {
 
 type Cause = { readonly field: string; readonly message: string };
 
-/** The server answers 500 to an apply that violates the schema, with one error on each line. */
+/** Parses the schema violations of a server-side apply. The server reports them with status 500, one on each line. */
 function applyFailures(body: unknown): readonly Cause[] {
   const message = textOf(fieldsOf(body)["message"]);
   if (!message.startsWith("failed to create typed patch object")) return [];

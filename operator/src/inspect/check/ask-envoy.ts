@@ -15,8 +15,8 @@ export type Rendering = {
 };
 
 /**
- * The order in which kinds are blamed. A later kind has no effect without the earlier ones, so a bad filter is blamed,
- * and not its route.
+ * The order in which objects are added to a configuration to find the one that makes Envoy reject it. A kind takes
+ * effect only through earlier ones, so a bad filter is added after its route, and the route is not blamed.
  */
 const suspectKinds = [
   "ListenerSet",

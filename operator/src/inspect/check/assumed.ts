@@ -36,7 +36,10 @@ export type AssumeOptions = {
   readonly className: string;
   /** Whether an object is in the files, in whatever form. */
   readonly isWritten: (kind: StoredKind, key: string) => boolean;
-  /** Whether the files lack the settings of a class, so that the mesh may be enabled without our knowing. */
+  /**
+   * Whether the files lack the MeshConfig of our GatewayClass, so that the cluster may have a mesh that they do not
+   * show.
+   */
   readonly mayHaveMesh?: boolean;
 };
 

@@ -18,7 +18,7 @@ export type CheckOptions = {
   readonly channel: Channel;
   /** The minor version of Kubernetes. Default: the newest known. */
   readonly kubernetesMinor?: number;
-  /** Reports references to objects outside the files as missing. */
+  /** If true, the files are taken to be all that the cluster has, so a reference to any other object is an error. */
   readonly isComplete: boolean;
   readonly controllerName: string;
   /** The GatewayClass that is assumed to exist. */
@@ -99,8 +99,8 @@ function inspect(inputs: readonly Input[], options: CheckOptions) {
 }
 
 /**
- * Whether the files have the MeshConfig of a class or mesh of ours. A Gateway's own MeshConfig cannot allow anything,
- * nor can one that nothing refers to.
+ * Whether the files have a MeshConfig that a GatewayClass or XMesh of ours refers to. Only such a MeshConfig can allow
+ * more than the defaults do, such as further filters; that of a single Gateway cannot.
  */
 function hasClassSettings(changes: readonly Change[], controllerName: string): boolean {
   const configs = new Set(changes.flatMap(({ kind, key }) => (kind === "MeshConfig" ? [key] : [])));

@@ -24,7 +24,7 @@ import type { Translated } from "./translate.ts";
 
 export type ConditionOptions = {
   readonly reporter: Reporter;
-  /** Names of objects that are in no file. */
+  /** The stand-ins for objects that the files lack, each as `kind key`. */
   readonly assumed: ReadonlySet<string>;
   readonly isWritten: (kind: StoredKind, key: string) => boolean;
   readonly isComplete: boolean;
@@ -94,7 +94,8 @@ function tellParent(
   const subject = problemsIn([accepted]).find((problem) => problem.subject?.kind === "Service")?.subject;
   const problem = { reason, field, message, ...(subject && { subject }) };
   const allowed = namespacesAllowedBy(options.store, parent);
-  // Other labels may select another listener, whose hostname fits.
+  // The route's Namespace is a stand-in. With its real labels, another listener might admit the route, and that
+  // listener's hostname might match.
   const mayFit =
     reason === "NoMatchingListenerHostname" &&
     options.assumed.has(`Namespace ${namespaceOf(key)}`) &&
@@ -104,7 +105,10 @@ function tellParent(
   tellAdmission({ kind, key }, problem, isByLabels, options);
 }
 
-/** Reports why a parent does not admit an object. If labels decide and the files lack the Namespace, that is only a warning. */
+/**
+ * Reports why a parent does not admit an object. It is only a warning if that depends on the labels of a Namespace that
+ * the files lack.
+ */
 function tellAdmission(
   { kind, key }: { readonly kind: string; readonly key: string },
   problem: Problem,
@@ -119,7 +123,7 @@ function tellAdmission(
   reporter.tell({ kind, key, field, message, rule: ruleOfReason(reason), severity: "warning", hint, subject });
 }
 
-/** Whether the Gateway of a ListenerSet chooses the namespaces of ListenerSets by labels. */
+/** Whether the Gateway of this ListenerSet admits ListenerSets by the labels of their namespaces. */
 function selectsSets({ objects }: Translated["store"], key: string): boolean {
   const { namespace = namespaceOf(key), name } = objects.ListenerSet.get(key)?.spec.parentRef ?? {};
   return objects.Gateway.get(`${namespace}/${name}`)?.spec.allowedListeners?.namespaces?.from === "Selector";
@@ -139,7 +143,8 @@ function tellFilters({ filters, store }: Translated, { reporter, assumed }: Cond
     if (view?.kind !== "invalid") continue;
     const rule = view.reason === "NotAllowed" ? view.reason : "envoy";
     const object = store.objects.HTTPFilter.get(key);
-    // `valuesFrom` can fill any field, so the value of a stand-in may not fit.
+    // If `valuesFrom` reads a stand-in for a missing Secret or ConfigMap, the made-up value may be what is invalid. The
+    // filter is then validated again without those values.
     const hasAssumedValues =
       object?.spec.valuesFrom !== undefined &&
       view.problems.every(({ subject }) => subject === undefined) &&

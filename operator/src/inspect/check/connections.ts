@@ -3,7 +3,7 @@ import { compareText } from "../../core/lib/index.ts";
 import type { Reporter } from "./reporter.ts";
 import type { Translated } from "./translate.ts";
 
-/** A route that wants all connections for a host of a listener. */
+/** A TCP, TLS or UDP route's claim to all traffic for one host of a listener. */
 type Claim = {
   readonly routeKey: string;
   readonly createdAt: string;

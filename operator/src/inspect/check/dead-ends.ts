@@ -66,7 +66,7 @@ function redirectLoops(
         const routes = hostAt(host)?.routes ?? [];
         // Another route may take the redirected requests first.
         const first = routes.find((other) => deepEqual(other.match, match));
-        // If the route does not state the hostname, its DNS record may lead to another server.
+        // A redirect to another name than this virtual host's is not reported, since DNS may send it to another server.
         return host === target && first?.name === route.name;
       });
       const message = `on listener ${listener} of ${parent} the rule redirects requests to their own URL, without end`;
@@ -85,7 +85,8 @@ function redirectLoops(
 }
 
 function matchesAgain({ path, status }: RedirectAction, match: RouteMatch): boolean {
-  // After other redirects clients send GET. Headers such as x-forwarded-proto may differ the second time.
+  // The redirected request may not match again: except after 307 and 308, clients switch to GET, and headers such as
+  // x-forwarded-proto may differ the second time.
   if ((status < 307 && (match.method ?? "GET") !== "GET") || match.headers.length > 0) return false;
   return path === undefined || (match.path.kind !== "regex" && "value" in path && path.value === match.path.value);
 }

@@ -1,7 +1,10 @@
 import type { Reporter } from "./reporter.ts";
 import type { Translated } from "./translate.ts";
 
-/** Warns of default Gateways whose class lets every namespace have one. */
+/**
+ * Warns of a default Gateway (`defaultScope: All`) if its class does not restrict which namespaces may create such
+ * Gateways.
+ */
 export function tellOpenDefaults({ classes, store }: Translated, reporter: Reporter): void {
   for (const key of store.objects.Gateway.keys()) {
     const { defaultScope, gatewayClassName = "" } = store.objects.Gateway.get(key)?.spec ?? {};

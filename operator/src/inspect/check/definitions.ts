@@ -44,7 +44,7 @@ export function readDefinition(value: unknown): Definition | undefined {
   return { kind: "definition", group: spec["group"], of: names["kind"], versions };
 }
 
-/** Why the CRD cannot be used for validation. Its schema is untrusted, so it is tried first. */
+/** Why the CRD cannot be used for validation. Its schema may be malformed, so we run it on a dummy object first. */
 function problemOf({ schema, isNamespaced }: CustomKind): string | undefined {
   try {
     applyDefaults(schema, {});

@@ -4,7 +4,9 @@ import { createLocator } from "../../cluster/source/index.ts";
 /** A document of a file, with the positions of its fields. */
 export type Document = {
   readonly file: string;
-  /** Locates the field or its nearest existing parent, with the text of its line and scalar. */
+  /**
+   * Returns the position of the field, or else of its nearest existing parent, with the source text of line and value.
+   */
   readonly locate: (path: Path) => Located;
 };
 
@@ -15,7 +17,7 @@ export type Located = {
   readonly source?: string;
 };
 
-/** Computes positions lazily. */
+/** Creates a document that parses `text` for positions only when the first field is located. */
 export function createDocument(file: string, text: string, linesBefore: number): Document {
   let locator: ReturnType<typeof createLocator> | undefined;
   return {

@@ -4,7 +4,7 @@ import type { Translated } from "./translate.ts";
 
 /**
  * Whether a problem is only a warning, because the Gateway may be in other files, or the object may be meant for Istio.
- * A missing target is checked like any missing object.
+ * A problem with a `subject`, such as a named target that is missing, gets its severity from the reporter.
  */
 const isMild = ({ reason, subject }: Problem): boolean =>
   subject === undefined && ["TargetNotFound", "NoMatchingListener", "UnsupportedValue"].includes(reason);
@@ -12,7 +12,8 @@ const isMild = ({ reason, subject }: Problem): boolean =>
 /** Reports the problems of TrafficExtensions and EnvoyFilters. A script is checked even if it selects no Gateway in the files. */
 export function tellExtensions(translated: Translated, reporter: Reporter, isComplete: boolean): void {
   const { store, statuses } = translated;
-  // An object without `targetRefs` cannot have a wrong target.
+  // Without `targetRefs`, an object selects Gateways by namespace and labels. That it finds none is no problem if the
+  // files have no Gateway at all, and the cluster may have one.
   const isMoot = ({ reason, field }: Problem) =>
     reason === "TargetNotFound" && field === undefined && !isComplete && store.objects.Gateway.size() === 0;
   for (const kind of ["TrafficExtension", "EnvoyFilter"] as const)

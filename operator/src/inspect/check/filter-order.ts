@@ -1,4 +1,5 @@
-// The filters of a rule run in a fixed order: docs/reference/httpfilter.md#order. This finds the pairs for which that is not what was written.
+// The filters of a rule run in a fixed order: docs/reference/httpfilter.md#order. This file warns of two filters that
+// are written in the opposite order, if that changes what they do.
 import type { HTTPRouteFilter } from "@gatewright/crd-types/gateway/v1";
 import type { RequestFilter } from "../../core/ir/index.ts";
 import {
@@ -44,7 +45,7 @@ export function tellFilterOrder(translated: Translated, reporter: Reporter): voi
   }
 }
 
-/** The filters of a rule at each of its Gateways, whose classes can have orders of their own. */
+/** A rule's filters in the order in which they run, once for each parent, since a GatewayClass can change the order. */
 function runningOrders(
   { attachments, rules, classFilters }: Translated,
   routeKey: string,
@@ -61,8 +62,8 @@ function runningOrders(
 const reorder = "write the filters in the order in which they run";
 
 /**
- * The advice for two filters that run in another order than written. A guard should not move to the listener alone,
- * because it would no longer get what the rule's filters set for it.
+ * The advice for two filters that run in another order than written. If the first is a guard, we do not advise moving
+ * it alone to the listener: there it would no longer see what the rule's filters set for it.
  */
 const hintFor = (first: Written): string =>
   first.isGuard && !first.isRateLimit

@@ -13,7 +13,7 @@ export type Sorted = {
   readonly skipped: number;
   /** A warning for each skipped file that mentions one of our kinds. */
   readonly warnings: readonly Finding[];
-  /** Whether a kustomization is beside the file, and may change its names. */
+  /** Whether the file's folder has a kustomization, which may change the names and namespaces of the file's objects. */
   readonly isKustomized: (file: string) => boolean;
 };
 

@@ -2,7 +2,9 @@ import { hostsOwnedByOthers, parseRouteKey } from "../../gatewayapi/index.ts";
 import type { Reporter } from "./reporter.ts";
 import type { Translated } from "./translate.ts";
 
-/** Reports hostnames of a route that match no listener. If another hostname matches, no status mentions them. */
+/**
+ * Reports hostnames of a route that match no listener. The route's status hides them as long as one hostname matches.
+ */
 export function tellHostnames(
   { attachments, listenerGroups, store }: Translated,
   assumed: ReadonlySet<string>,
@@ -14,7 +16,8 @@ export function tellHostnames(
     if (spec === undefined || !("hostnames" in spec) || spec.hostnames === undefined || spec.hostnames.length < 2)
       continue;
     const parents = attachments.get(routeKey)?.parents ?? [];
-    // Skip listeners that serve nothing, and parents outside the files: their hosts are unknown.
+    // Skip the route if one of its parents is a stand-in or one of its listeners serves nothing: their hosts are
+    // unknown.
     const isKnown = parents.every(
       ({ parent, listeners }) => !assumed.has(parent) && listeners.every(({ hosts }) => hosts.length > 0),
     );

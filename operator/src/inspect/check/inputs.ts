@@ -48,7 +48,7 @@ async function readPath(path: string): Promise<readonly Input[]> {
 async function readInput(name: string, read: (path: string) => Promise<Uint8Array | undefined>): Promise<Input> {
   try {
     const content = await read(name);
-    // A stream ends early if it is too large.
+    // Reading a stream stops once it exceeds the limit, so a result above the limit is incomplete.
     return content === undefined || content.length > maxFileBytes
       ? { name, message: tooLarge }
       : { name, bytes: content };

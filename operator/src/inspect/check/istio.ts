@@ -1,10 +1,10 @@
-// Manifests that were written for Istio.
+// Helps to check manifests that were written for Istio.
 import { groupOf } from "@gatewright/crd-types";
 import { dump } from "js-yaml";
 import { type Fields, fieldsOf, isFields, listOf, textOf } from "../../core/lib/index.ts";
 import { storedKinds } from "../../core/store/index.ts";
 
-/** For a WasmPlugin, the TrafficExtension that does the same. */
+/** For Istio's WasmPlugin, a hint with the YAML of the equivalent TrafficExtension. Undefined for other objects. */
 export function replacementHint({ apiVersion, kind, metadata, spec }: Fields): string | undefined {
   const { group } = storedKinds.TrafficExtension;
   if (kind !== "WasmPlugin" || groupOf(textOf(apiVersion)) !== group) return undefined;
@@ -29,7 +29,8 @@ export function replacementHint({ apiVersion, kind, metadata, spec }: Fields): s
 }
 
 /**
- * Gives a TrafficExtension a hash of valid form. Examples abbreviate theirs, which would hide all their other problems.
+ * Replaces a TrafficExtension's `sha256` by a well-formed one. Examples often abbreviate the hash; the object would
+ * then be invalid and not be translated, which would hide its other problems.
  */
 export function withAnyHash(extension: Fields): Fields {
   const complete = (code: unknown) => (isFields(code) && "sha256" in code ? { ...code, sha256: "0".repeat(64) } : code);

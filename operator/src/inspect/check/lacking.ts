@@ -39,7 +39,8 @@ export function tellWithStandIns(
     const sort = (from: Ref, subject: Subject | undefined, tell: () => void): void => {
       if (subject?.trouble !== "missing" && subject?.trouble !== "not-granted") return void others.push(tell);
       lacks.push({ from, subject });
-      // If a reference lacks its grant, the missing object that it refers to needs no second finding.
+      // Each reference is reported once: if its grant is missing, a later pass does not add that its target is missing
+      // too.
       const reference = [from.kind, from.key, from.field, subject.kind, subject.key].join(" ");
       if (!told.has(reference)) tell();
       told.add(reference);

@@ -1,4 +1,5 @@
-// Valid limits that do not count what their author expects: docs/reference/rate-limits.md.
+// Warns of rate limits by client address without `ipv6PrefixLength`, which an IPv6 client can evade by changing its
+// address: docs/reference/rate-limits.md.
 import type { Reporter } from "./reporter.ts";
 import type { Translated } from "./translate.ts";
 

@@ -18,7 +18,7 @@ const discoveryPath = /\/\.well-known\/openid-configuration\/?$/;
 /** Whether browsers treat a host as secure without TLS: https://www.w3.org/TR/secure-contexts/#is-origin-trustworthy */
 const isLocal = (host: string): boolean => /(?:^|\.)localhost$/.test(host);
 
-/** Whether a browser takes a cookie for the domain from the host, or from some host that its wildcard matches. */
+/** Whether a browser accepts a cookie for `cookieDomain` from `host`. For a wildcard, one matching host is enough. */
 function mayShare(host: string, cookieDomain: string): boolean {
   const domain = cookieDomain.toLowerCase().replace(/^\./, "");
   return host === anyHost || `.${host}`.endsWith(`.${domain}`) || covers(host, domain);
@@ -78,7 +78,7 @@ export function tellLogins(translated: Translated, assumed: ReadonlySet<string>,
 
 const keyOf = ({ origin }: RequestFilter): string => objectKey(origin?.namespace ?? "", origin?.name ?? "");
 
-/** The HTTPFilters that require a token of the requests that pass a login. */
+/** The keys of the HTTPFilters that require a JWT on routes that also have the OIDC filter `login`. */
 function tokenFiltersBeside(login: string, { filters = [], routes }: VirtualHost, { store }: Translated): string[] {
   const requiresToken = (key: string) => {
     const { jwt } = store.objects.HTTPFilter.get(key)?.spec ?? {};

@@ -22,7 +22,8 @@ export function tellLooseEnds(
 export function tellEnds(looseEnds: readonly Problem[], reporter: Reporter): void {
   for (const { object = "", field = "", message, subject } of looseEnds) {
     const [kind = "", key = ""] = object.split(" ");
-    // A cluster makes EndpointSlices and pods by itself.
+    // A backend without endpoints is not reported: the cluster creates EndpointSlices and pods, so files rarely have
+    // them.
     if (isBackendKind(kind)) continue;
     if (subject === undefined) reporter.tell({ kind, key, field, message, rule: "no-effect", severity: "warning" });
     else reporter.tellProblem(kind, key, { reason: "", field, message, subject });

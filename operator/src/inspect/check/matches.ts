@@ -5,7 +5,7 @@ import type { Translated } from "./translate.ts";
 
 type Match = RankedRoute["route"]["match"];
 
-/** A match of a route, at one host of one table. */
+/** A match of a route. It competes with the other matches of the same virtual host. */
 type Contender = {
   readonly kind: ReturnType<typeof parseRouteKey>["kind"];
   readonly key: string;

@@ -13,7 +13,10 @@ type Fetch = NonNullable<NonNullable<MeshConfigSpec["modules"]>["fetch"]>;
  */
 const likelyPlain = /^([^.]+|[\d.]+|.*\.(svc|local|internal|lan|localhost|test))(:\d+)?$|:(80|5000)$/;
 
-/** Warns of code, databases or keys that seem to come over plain HTTP, which no MeshConfig in the files allows. */
+/**
+ * Warns of modules, GeoIP databases or JWT keys that seem to come over plain HTTP, unless a MeshConfig in the files
+ * allows that for their host.
+ */
 export function tellModuleSources({ store: { objects }, filters }: Translated, reporter: Reporter): void {
   const modules = [...objects.MeshConfig.keys()].map(
     (key) => [key, objects.MeshConfig.get(key)?.spec?.modules] as const,
@@ -49,7 +52,10 @@ export function tellModuleSources({ store: { objects }, filters }: Translated, r
     }
 }
 
-/** Reports the Secrets of databases that are missing or lack an entry. `assumed` objects are stand-ins for other references. */
+/**
+ * Reports the Secrets of GeoIP databases that are missing or lack an entry. Secrets in `assumed` are skipped: they are
+ * stand-ins, made up for another reference.
+ */
 export function tellDatabaseSecrets({ store }: Translated, reporter: Reporter, assumed: ReadonlySet<string>): void {
   for (const key of store.objects.MeshConfig.keys()) {
     const mesh = store.objects.MeshConfig.get(key);

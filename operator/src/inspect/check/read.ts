@@ -37,13 +37,16 @@ export type ReadObjects = {
   readonly objects: readonly (WrittenObject & Identity)[];
   /** The valid objects of translated kinds. */
   readonly changes: readonly Change[];
-  /** Keyed by `kind key`, as translation names them; refused ones too. */
+  /** The objects of translated kinds, invalid ones included, by `kind key`, such as `HTTPRoute team-a/x`. */
   readonly written: ReadonlyMap<string, WrittenObject & Identity>;
   /** The number of objects of unknown kinds. */
   readonly passedOver: number;
   /** The number of files that are no manifests. */
   readonly skipped: number;
-  /** The warnings about policies of other implementations. They are not reported yet, because translation adds to them. */
+  /**
+   * The warnings about policies of other Gateway API implementations. The caller reports them after translation, which
+   * tells it the routes that each policy leaves unprotected.
+   */
   readonly foreign: readonly { readonly finding: Finding; readonly policy: ForeignPolicy }[];
 };
 
@@ -208,7 +211,7 @@ function createReader({ manifests, skipped, isKustomized }: Sorted, served: Serv
     reportAt(document, object, path, { ...problem, path: [] }, advice);
   }
 
-  /** A kustomization gives its Namespace a name, so the file may have a placeholder. */
+  /** Whether a Namespace has a placeholder without letters or digits as its name, which a kustomization replaces. */
   const isPlaceholder = ({ group, kind, name, document }: Parsed): boolean =>
     group === "" && kind === "Namespace" && !/[a-z0-9]/i.test(name) && isKustomized(document.file);
 

@@ -6,7 +6,7 @@ import type { Tally } from "./tally.ts";
 
 /** A finding of translation about an object in the files. */
 export type Told = {
-  /** `HTTPRoute`, with its key. Objects that are in no file get no findings. */
+  /** The object's kind, such as `HTTPRoute`; `key` names the object. Objects that are in no file get no findings. */
   readonly kind: string;
   readonly key: string;
   readonly field: string;
@@ -20,7 +20,10 @@ export type Told = {
 
 export type Reporter = {
   readonly tell: (told: Told) => void;
-  /** Reports an object's problem, like `tell`. References to objects outside the files are not errors. */
+  /**
+   * Reports a problem, and derives its rule and severity. A reference to an object outside the files is only a warning,
+   * unless `isComplete` is set.
+   */
   readonly tellProblem: (kind: string, key: string, problem: Problem) => void;
 };
 
@@ -32,7 +35,7 @@ export type ReporterOptions = {
     readonly has: (name: string) => boolean;
     readonly values: () => Iterable<Identity>;
   };
-  /** Reports references to objects outside the files as missing. */
+  /** If true, the files are taken to be all that the cluster has, so a reference to any other object is an error. */
   readonly isComplete: boolean;
   /** Set if the cluster may have a MeshConfig that allows more filters than the files show. */
   readonly mayAllowMore: boolean;
@@ -90,7 +93,7 @@ export function createReporter({ tally, written, isComplete, mayAllowMore }: Rep
   }
 
   function tellMissing(told: Omit<Told, "rule">, { kind, key }: Subject): void {
-    // An invalid object is reported at its own place.
+    // The object is in the files, but translation lacks it because it is invalid. It has its own finding for that.
     if (written.has(`${kind} ${key}`)) return;
     const severity = isComplete ? "error" : "warning";
     tell({ ...told, rule: "not-among-files", severity, ...(!isComplete && { hint: missingHint }) });

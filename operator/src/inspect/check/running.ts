@@ -63,8 +63,8 @@ function identityOf(object: string): Identity {
 }
 
 /**
- * Finds the places of fields. The source keeps only the line of each object, so its file is read again when a field is
- * asked for.
+ * Finds the lines of fields. `place` knows only where each object starts, so the object's file is read again to locate
+ * a field.
  */
 function createFinder({ place }: ServedFiles): (kind: string, key: string) => Document | undefined {
   const placeOf = createFieldLocator(place);

@@ -11,7 +11,7 @@ import { readDefinition } from "./definitions.ts";
 export const channels = ["standard", "experimental"] as const;
 export type Channel = (typeof channels)[number];
 
-/** Minor releases of Kubernetes 1 that can be named. */
+/** The range of Kubernetes releases that `check` knows, as minor versions: 30 stands for 1.30. */
 export const kubernetesMinors = { oldest: 30, newest: 37 } as const;
 
 /** The kinds that a cluster serves, given its release and the channel of its CRDs. */
@@ -35,7 +35,8 @@ export function createServed(channel: Channel, minor: number = kubernetesMinors.
   return {
     schemaOf: (kind, object) => {
       const stated = versionOf(isFields(object) ? textOf(object["apiVersion"]) : "");
-      // The newest version of the experimental channel is built in; all others are in the CRDs.
+      // We have the schema of the experimental channel's main version compiled in. For other versions, and for the
+      // standard channel, it is read from the CRD's file.
       const isBuiltIn = !isOfGatewayApi(kind) || (channel === "experimental" && stated === kinds[kind].version);
       const custom = isBuiltIn ? undefined : versionsIn(channel, kind).get(stated);
       return custom?.schema ?? allKinds.schemaOf(kind, object);

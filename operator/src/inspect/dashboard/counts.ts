@@ -1,4 +1,4 @@
-// The page uses this file too, so it must import no values.
+// This file also runs in the browser, so it may import only types.
 import type { Counts } from "./items.ts";
 
 export const noCounts: Counts = { requests: 0, clientErrors: 0, serverErrors: 0, durations: [] };

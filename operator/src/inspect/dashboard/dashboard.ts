@@ -11,10 +11,13 @@ export type DashboardOptions = ModelOptions & { readonly authenticate: Authentic
 
 export type Dashboard = { readonly handle: Handler; readonly filesChanged: () => void };
 
-/** The most streams in all, and for one user. Each open page has one, which holds a table of what it has sent. */
+/**
+ * The maximum number of open streams, in total and for one user. Each open page has one stream, which costs memory: it
+ * remembers all items that it has sent.
+ */
 const maxStreams = { all: 64, user: 16 };
 
-/** Serves the page and its data. Create it before the first round. */
+/** Serves the page and its data. Create it before the reconciler's first round, so that it sees all changes. */
 export async function createDashboard(options: DashboardOptions): Promise<Dashboard> {
   const { authenticate, version } = options;
   const model = createModel(options);

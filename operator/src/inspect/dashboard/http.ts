@@ -40,12 +40,15 @@ const securityHeaders = new Map(
   }),
 );
 
-/** Passes only reads that are addressed to one of `hostnames` and do not come from another site's page. */
+/**
+ * Calls `handle` only for GET and HEAD requests that are addressed to one of `hostnames`, and that do not come from
+ * another site's page.
+ */
 export function checkedListener(hostnames: readonly string[], logger: Logger, handle: Handler): RequestListener {
   async function serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { host = "", upgrade, origin, "sec-fetch-site": site = "none", "sec-fetch-dest": dest } = request.headers;
-    // Other host names are refused, because one that resolves to this address means DNS rebinding. Any port will do, as
-    // behind `ssh -L`.
+    // Other host names are refused to prevent DNS rebinding. The port is not checked, since a tunnel such as `ssh -L`
+    // may change it.
     if (!hostnames.includes(host.replace(/:\d+$/, ""))) throw new HttpError(421, "unknown host");
     if ((request.method !== "GET" && request.method !== "HEAD") || upgrade !== undefined) {
       response.setHeader("allow", "GET, HEAD");

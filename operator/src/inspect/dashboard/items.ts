@@ -1,4 +1,5 @@
-// Everything that the page is sent, field by field. The page is compiled against this file, which must import nothing.
+// The types of all data that the server sends to the page. The page is compiled against this file, so it must import
+// nothing.
 
 export type ObjectName = { readonly kind: string; readonly namespace: string; readonly name: string };
 
@@ -27,7 +28,7 @@ export type ListenerItem = {
   readonly attachedRoutes: number;
   /** The HTTPFilters that target the listener or its Gateway, and are in effect. */
   readonly filters?: readonly ObjectName[];
-  /** Set if the listener's hostname is no wildcard, and none of its certificates covers it. */
+  /** Set if the listener has an exact hostname that none of its certificates covers. */
   readonly isUncovered?: true;
   readonly failure?: string;
 };
@@ -142,7 +143,7 @@ export type CertificateItem = {
   /** `namespace/name`; empty if the viewer may not see it. */
   readonly secret: string;
   readonly hostnames: readonly string[];
-  /** When the first certificate of its chain expires. */
+  /** The earliest expiry among the certificates of its chain. */
   readonly expiresMs: number;
   /** The listeners that use the certificate. Empty for the one that a Gateway presents to backends. */
   readonly listeners: readonly string[];
@@ -156,7 +157,7 @@ export type Counts = {
   readonly requests: number;
   readonly clientErrors: number;
   readonly serverErrors: number;
-  /** How many requests each bucket of `counts.ts` has. Envoy updates them every five seconds. */
+  /** The number of requests in each latency bucket (`boundsMs` in counts.ts). Envoy updates them every five seconds. */
   readonly durations?: readonly number[];
 };
 
@@ -164,7 +165,7 @@ export type Counts = {
 export type Traffic = Counts & {
   /** Requests a second, averaged over the last ten seconds. */
   readonly perSecond: number;
-  /** The counts of the last minute, as far as a page was open. */
+  /** The counts of the last minute, or of less if no page was open before: we sample them only while one is open. */
   readonly recent?: Counts;
 };
 
@@ -203,7 +204,7 @@ export type RequestItem = {
   readonly endpoint?: string;
   /** Envoy's RESPONSE_CODE_DETAILS, without any part in brackets. */
   readonly details?: string;
-  /** The filters that may have refused the request. If there are several, one of them has. */
+  /** The filter that refused the request, or all candidates if we cannot tell which of them did. */
   readonly refusedBy?: readonly FilterUse[];
 };
 
@@ -227,7 +228,7 @@ export type Update = {
   readonly asOfMs: number;
   /** Undefined in standalone mode. */
   readonly user?: string;
-  /** Information that was unavailable. */
+  /** Messages that say which information is missing, such as that of a replica that did not answer. */
   readonly gaps: readonly string[];
   readonly put: readonly Item[];
   readonly remove: readonly Pick<Item, "type" | "id">[];

@@ -5,7 +5,7 @@ import { fieldOf, type Logger } from "../../core/lib/index.ts";
 import { bearerToken, checkedListener, type Handler, HttpError, maxHeaderSize } from "./http.ts";
 
 export type LoopbackServer = {
-  /** Contains the key after `#`, which browsers do not send or log. */
+  /** The URL to open. The access key follows the `#`, so that browsers do not send it as part of the URL. */
   readonly link: string;
   readonly close: () => void;
 };

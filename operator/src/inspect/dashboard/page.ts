@@ -27,7 +27,9 @@ export async function bundlePage(): Promise<ReadonlyMap<string, Uint8Array>> {
   return new Map(outputFiles.map(({ path, contents }) => [basename(path), contents]));
 }
 
-/** The files of the page, by name. Sources run without a build, so they bundle it first. */
+/**
+ * The files of the page, by name. When run from the TypeScript sources, there is no built page, so it is bundled now.
+ */
 export async function loadPage(): Promise<ReadonlyMap<string, Uint8Array>> {
   if (import.meta.url.endsWith(".ts")) return bundlePage();
   const files = pageFiles.map(async ({ name }) => [name, await readFile(new URL(name, pageFolder))] as const);

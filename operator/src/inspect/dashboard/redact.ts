@@ -4,7 +4,10 @@ import { nameOf, parseName } from "./model/names.ts";
 import type { MayRead } from "./viewer.ts";
 import { parseBackendName } from "../../gatewayapi/index.ts";
 
-/** An item as a viewer gets it: not at all, or without the names of what they may not read in other namespaces. */
+/**
+ * Returns undefined if the viewer may not see the item. Otherwise returns it without the names of those objects of
+ * other namespaces that the viewer may not read.
+ */
 export function redact(item: Item, mayRead: MayRead): Item | undefined {
   const { kind, namespace } = (item.type === "request" ? item.owner : undefined) ?? item.object;
   if (!mayRead(kind === "Nodes" ? "Gateway" : kind, namespace)) return undefined;
@@ -87,8 +90,8 @@ function redactRoute(route: RouteItem, mayName: MayName): RouteItem {
 }
 
 /**
- * Hides the details of an Envoy's rejections. A resource that is not attributed to one object may contain the routes of
- * any namespace.
+ * Hides the details of each rejection whose object the viewer may not read. A rejected resource without an object may
+ * contain routes of any namespace, so seeing it needs the right to list HTTPRoutes in all.
  */
 const redactEnvoy = (envoy: EnvoyItem, mayRead: MayRead): EnvoyItem => ({
   ...envoy,

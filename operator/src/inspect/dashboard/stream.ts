@@ -5,7 +5,7 @@ import type { Model } from "./model/model.ts";
 import { redact } from "./redact.ts";
 import type { Viewer } from "./viewer.ts";
 
-/** How long the stream pauses after an update, and after a look that found no change. */
+/** How long the stream pauses after it has sent an update, and after it has found nothing to send. */
 const pauseMs = { sent: 250, idle: 100 };
 /** How often an update is sent even without changes, to tell the page that it is up to date. */
 const heartbeatMs = 1_000;
@@ -14,7 +14,7 @@ type Sent = { readonly section: readonly Item[]; readonly viewer: Viewer; readon
 
 /**
  * Yields all that a viewer may see, and then what changes, until their token is no longer valid. Nothing queues up for
- * a slow reader: each update leads from what it has to what there is now.
+ * a slow reader: each update is the difference between what the reader already has and the current state.
  */
 export async function* updates(
   model: Pick<Model, "snapshot">,

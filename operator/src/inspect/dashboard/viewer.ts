@@ -4,7 +4,10 @@ export type MayRead = (kind: string, namespace: string) => boolean;
 /** An authenticated user. A new Viewer replaces this one when their rights may have changed. */
 export type Viewer = {
   readonly user?: string;
-  /** Runs `look` with the viewer's rights; more than once if it asks for rights that are not known yet. */
+  /**
+   * Calls `look` with a function that tells the viewer's rights. If `look` asks for rights that are not cached yet,
+   * they are fetched and `look` is called again.
+   */
   readonly see: <T>(look: (mayRead: MayRead) => T | Promise<T>) => Promise<T>;
 };
 

@@ -19,8 +19,8 @@ export type Right = Pick<ResourcePath, "group" | "plural" | "subresource" | "nam
 export type Subject = { readonly user: string; readonly groups: readonly string[] };
 
 /**
- * The only way in which checks reach a cluster. It changes nothing there. It does not validate objects, since the API
- * server has.
+ * The only way in which checks reach a cluster. It changes nothing there. The objects that it reads are not validated
+ * again, since the API server has done that.
  */
 export type Reader = {
   /** Undefined if the object or its kind does not exist. */
@@ -98,7 +98,10 @@ export function createReader(api: ApiServer): Reader {
   };
 }
 
-/** The path of a kind of `kinds`, without its other fields. */
+/**
+ * The API path of a kind's objects, or of one of them. Of an entry of `kinds`, it copies only group, version and
+ * plural.
+ */
 export const pathOf = (
   { group, version, plural }: Pick<ResourcePath, "group" | "version" | "plural">,
   namespace?: string,

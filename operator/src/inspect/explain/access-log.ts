@@ -18,7 +18,7 @@ const jsonNames = {
   endpoint: ["upstream_host"],
 } as const;
 
-/** The default format of `xds/access-log.ts`. */
+/** Matches a line in the default text format of our access logs (`xds/access-log.ts`). */
 const textLine =
   /^\[[^\]]+\] "(?<method>\S+) (?<path>\S+) \S+" (?<status>\S+) \S+ (?<details>\S+) \S+ \S+ \S+ "(?<client>[^"]*)" "(?<authority>[^"]*)" "(?<userAgent>.*)" "(?<id>[^"]*)" "(?<route>[^"]*)" "(?<cluster>[^"]*)" "(?<endpoint>[^"]*)"(?: [0-9a-f-]+)?$/;
 

@@ -28,7 +28,7 @@ export function clusterTitle(context: Context, name: string): string {
   const backend = backendOfCluster(name);
   if (backend !== undefined)
     return nameOf(context, ref) + (backend.port > 0 && isVisible(context, ref) ? `:${backend.port}` : "");
-  // Sessions and datagrams have one cluster for all backends of a rule.
+  // A rule with session persistence, or of a UDPRoute, has one cluster for all its backends. Name each of them.
   const merged = context.rules
     .get(routeKeyOf(ref))
     ?.weighted?.find(({ cluster }) => isSameDestination(cluster.name, name));

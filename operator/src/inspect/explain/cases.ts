@@ -1,4 +1,5 @@
-// Files of requests: a YAML list with expectations, a request on each line, or an access log.
+// Parses a file of requests to explain. It is a YAML list with expectations, has one request on each line, or is an
+// access log.
 import { isFields, listOf } from "../../core/lib/index.ts";
 import { readYaml } from "../../core/text/index.ts";
 import { type Logged, parseLogLine } from "./access-log.ts";
@@ -11,7 +12,9 @@ export type Case = {
   readonly kind: "case";
   /** In the form `file:line`. */
   readonly place?: string;
-  /** Several if a log does not say by which listener the request came. */
+  /**
+   * The request. A log line may not show which listener it came by; then there is one question for each possible port.
+   */
   readonly questions: readonly RequestQuestion[];
   readonly expect: readonly string[];
   readonly loggedRoute?: string;

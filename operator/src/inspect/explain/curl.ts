@@ -10,7 +10,7 @@ export type CurlRequest = {
   readonly httpVersion: "1.1" | "2";
 };
 
-/** Options that are evaluated or cannot change routing. Others are rejected. */
+/** The curl options that we accept: those that we evaluate, and those that cannot change routing. */
 const withValue = `request,X header,H data,d data-raw data-binary data-ascii data-urlencode json form,F upload-file,T user,u
   user-agent,A referer,e cookie,b url oauth2-bearer output,o write-out,w max-time,m connect-timeout resolve connect-to cacert cert,E key
   cookie-jar,c dump-header,D retry noproxy max-redirs`;
@@ -66,7 +66,10 @@ export function parseCurl(line: string): CurlRequest | Invalid {
   };
 }
 
-/** The URL that curl requests. It resolves dot segments, and uploads into a folder under the name of the file. */
+/**
+ * The URL that curl requests. curl resolves dot segments, and appends an uploaded file's name to a path that ends in
+ * `/`.
+ */
 function urlOf(stated: string, values: Values): string {
   const whole = stated.includes("://") ? stated : `http://${stated}`;
   const [, origin = "", path = "", rest = ""] = /^(.*?:\/\/[^/?#]*)([^?#]*)(.*)$/s.exec(whole) ?? [];
@@ -157,8 +160,8 @@ function splitWords(line: string): string[] | undefined {
   let length = 0;
   for (const [whole, space, ansi, single, double, escaped, plain] of text.matchAll(piece)) {
     length += whole.length;
-    // A backslash before a space at the start of a word is a line continuation: a text field turns its line break into
-    // a space.
+    // A backslash and a space at the start of a word count as a line continuation, since pasting a command into a text
+    // field turns its line breaks into spaces.
     if (space !== undefined || plain === "|" || (escaped === " " && word === undefined)) {
       if (word !== undefined) words.push(word);
       if (plain === "|") return words;

@@ -14,7 +14,10 @@ export type Draft = Mutable<Omit<RequestExplanation, "steps" | "backends" | "bra
   readonly notes: string[];
 };
 
-/** How far a request has come, including what the user may not read. Other routes are compared with this. */
+/**
+ * What the replay has found out about a request so far, including what the user may not see. It is used to say why
+ * other routes do not get the request.
+ */
 export type Position = {
   readonly entry: Entry | undefined;
   /** The host, from the Host header, or the SNI of a connection. */

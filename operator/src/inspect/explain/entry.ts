@@ -24,7 +24,7 @@ export type Entry = {
   /** The Gateway's listeners on that port, served or not. */
   readonly listeners: readonly GatewayListener[];
   readonly peer: string | undefined;
-  /** The filter chain that the client's node selects for its address, as in `Connection`. */
+  /** In the mesh, the filter chain for the client's namespace, if that namespace has its own routes for the Service. */
   readonly chain?: string;
 };
 
@@ -36,7 +36,8 @@ export function gatewayEntries(context: Context, question: RequestQuestion, targ
     const all = listenersOfGateway(context.listenerGroups, key).filter(
       ({ protocol }) => (protocol === "UDP") === (transport === "udp"),
     );
-    // Standalone mode binds another port where it may not bind the stated one.
+    // The URL may have the port that Envoy has really bound. In standalone mode, that differs from the listener's port
+    // if the latter could not be bound.
     const bound = all.find(
       (each) => context.ir.listeners.get(listenerKey(key, each.port, transport))?.bind.port === target.port,
     );

@@ -5,7 +5,7 @@ import type { Question } from "./question.ts";
 import { explainRequest } from "./request.ts";
 import type { Invalid } from "./target.ts";
 
-/** Answers a question from settled tables. Sends nothing and changes nothing. */
+/** Answers a question from the tables of a finished translation. Sends nothing and changes nothing. */
 export function explain(tables: Tables, question: Question, options: ExplainOptions = {}): Explanation | Invalid {
   const context = { ...tables, ...options };
   return question.kind === "request" ? explainRequest(context, question) : explainObject(context, question);

@@ -1,4 +1,5 @@
-// The answers of `explain`, as `-o json` prints them. docs/explain.schema.json describes the same. Browsers use this file.
+// The answers of `explain`, as `-o json` prints them. docs/explain.schema.json is their JSON schema. The dashboard's
+// page is compiled against this file too.
 // oxlint-disable-next-line no-restricted-imports -- the folder's index needs Node's types, which the page lacks.
 import type { Dependency, LocalResponse } from "../../core/replay/outcome.ts";
 
@@ -63,7 +64,7 @@ export type RequestExplanation = Common & {
   readonly moreLost: number;
 };
 
-/** A share of the requests. With a `status` Envoy answers them itself. */
+/** A share of the requests, and where it goes. If `status` is set, Envoy answers these requests itself. */
 export type Backend = Source &
   Partial<LocalResponse> & {
     /** The backend's share of the requests, from 0 to 1. */
@@ -71,7 +72,9 @@ export type Backend = Source &
     readonly cluster?: string;
     /** `address:port`. Absent if they are not known. */
     readonly endpoints?: readonly string[];
-    /** Set if a filter of this backend makes it differ from that of the explanation. */
+    /**
+     * The path that this backend receives, if a filter of the backend makes it differ from the explanation's `path`.
+     */
     readonly path?: string;
     /** Headers that the backend receives with another value than the client sent, `host` included. */
     readonly setHeaders?: Readonly<Record<string, string>>;

@@ -20,8 +20,8 @@ const isAuxiliary = (name: string, source: RequestFilter | undefined): boolean =
   name === "set_filter_state" && source?.filter.endsWith(name) !== true;
 
 /**
- * Finds the HTTPFilter behind a final script. All HTTPFilters of a form have the same script, so its context names the
- * HTTPFilter.
+ * Finds the HTTPFilter behind a final script: a Lua script that some of our filters run last in the chain. All
+ * HTTPFilters of one type share the script, so only its filter context tells which HTTPFilter it runs for.
  */
 function ownerOfScript(config: Any, name = ""): Ref | undefined {
   const key = finalScriptNames.includes(name) ? contextOf(config)["filter"] : undefined;

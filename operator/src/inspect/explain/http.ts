@@ -188,7 +188,7 @@ type Told = Omit<Backend, "share"> & { readonly text: string };
 const isFailure = ({ status, details }: LocalResponse): boolean =>
   details === "cluster_not_found" || (details === "direct_response" && status >= 500);
 
-/** Explains a response that an HTTPFilter of the rule states. Undefined for any other response. */
+/** Explains a fixed response that an HTTPFilter of the rule configures. Undefined for any other response. */
 function toAnswer(scene: HttpScene, response: LocalResponse, { action, responseHeaders }: Route): Told | undefined {
   const isStated = action.kind === "respond" && action.status === response.status;
   if (!isStated || action.answer === undefined || response.details !== "direct_response") return undefined;
@@ -271,7 +271,7 @@ function tellLoop(
   const { scheme, authority, path, method } = original;
   const isSameUrl =
     URL.canParse(location) && URL.parse(location)?.href === URL.parse(`${scheme}://${authority}${path}`)?.href;
-  // Other redirects turn the request into a GET, which another rule may take.
+  // Except after 307 and 308, a client follows with GET. If the rule matches by method, another rule may take that.
   if (!isSameUrl || (method !== "GET" && status < 307 && position.winner?.match.method !== undefined)) return;
   const where =
     position.listener && isVisible(context, holder) ? `listener ${position.listener.name}` : nameOf(context, holder);

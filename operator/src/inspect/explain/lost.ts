@@ -31,12 +31,12 @@ type Loss = {
 type Loser = Loss & { readonly ref: Ref; readonly route: string };
 
 /**
- * How far a losing route is from the request, by the reason. The routes that the author most likely expected come
- * first.
+ * Ranks the reasons for which a route does not get the request. Routes with a low number are listed first, since the
+ * user most likely expected one of them to win.
  */
 const distances = { detached: 0, typo: 1, preceded: 2, condition: 3, path: 4, elsewhere: 5, otherHost: 6 };
 
-/** Longer texts are compared by their beginning. */
+/** Only this many characters of a path or host are compared. */
 const maxCompared = 64;
 
 function differenceOf(wanted: string, sent: string): number {
@@ -53,8 +53,8 @@ function pathLoss({ match: { path } }: Route, request: Request): Pick<Loss, "dis
 }
 
 /**
- * Whether a route of another port would forward the request there. Only then is it a near miss, since many such routes
- * only redirect to this port.
+ * Whether a route that is attached to another port would forward this request if it arrived on that port. Only then is
+ * the route a near miss: many such routes only redirect, as from HTTP to HTTPS.
  */
 const wouldForward = ({ rules }: Context, { request }: Position, ref: Ref): boolean =>
   request === undefined ||

@@ -41,7 +41,8 @@ export const isSameOutcome = (left: RequestExplanation, right: RequestExplanatio
   deepEqual(essenceOf(left), essenceOf(right));
 
 /**
- * Whether what Envoy has logged is one of the explained outcomes. With `isGrpc`, Envoy logs its own responses as 200.
+ * Whether what Envoy has logged is one of the explained outcomes. For a gRPC call (`isGrpc`), Envoy logs its own
+ * responses with status 200.
  */
 export function agreesWithLog(
   { route, response, backends, branches }: RequestExplanation,

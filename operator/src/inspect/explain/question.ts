@@ -102,7 +102,7 @@ const shortNames = new Map(
   }),
 );
 
-/** Pods are stored only for their addresses. */
+/** The kinds that a user can ask about. Pods are left out, since we store them only for their addresses. */
 const explainedKinds = Object.keys(storedKinds).filter((kind) => kind !== "Pod");
 
 function kindNamed(word: string): string | undefined {

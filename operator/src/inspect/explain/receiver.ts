@@ -1,4 +1,4 @@
-// Follows a request to an enrolled port through the node of its pod.
+// Follows a request to a port with mTLS through its receiver: the Envoy on the node of the called pod.
 import {
   accountId,
   type CallerMatch,
@@ -34,10 +34,7 @@ export function enrolledPortOf({ ir, enrolments }: Context, cluster: string): En
   return backend && enrolments?.ports.get(enrolledPortKey({ service: formatBackendName(backend), port: backend.port }));
 }
 
-/**
- * Adds the identity with which the Envoy calls to the explanation. Returns false if the receiver is sure to refuse that
- * caller.
- */
+/** Adds a step that names the caller's mTLS identity. Returns false if the receiver is sure to refuse that caller. */
 function tellCaller({ context, draft, proxy, namespace = "" }: Caller, port: EnrolledPort): boolean {
   const domain = context.enrolments?.trust.get(nodesConfiguration)?.trustDomain ?? "";
   const isGateway = configurationTraits(proxy).parentKind === "Gateway";
@@ -96,7 +93,8 @@ export function receive(caller: Caller, port: EnrolledPort, sentOn: Request): Re
   }
   if (!hasRequests || port.isImported) return { request: sentOn };
   const sent = sentTo(context, nodesConfiguration);
-  // Any filter chain of this port will do: those for the numbers of a named target port differ only in their cluster.
+  // A named `targetPort` can have a different number in each pod, and each number has a filter chain. These differ only
+  // in their cluster, so we ignore the number and take the first.
   const suffix = receivedRouteTable({ ...port, targetPort: 0 }).replace("|0:", "|");
   const chain = readListener(sent, receiverName)?.filterChains.find(
     ({ name }) => name.replace(/\|\d+:/, "|") === suffix,

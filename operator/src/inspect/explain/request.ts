@@ -104,7 +104,7 @@ function attempt(context: Context, question: RequestQuestion, target: Target, en
 
 const hostOf = ({ authority }: Request): string => withoutPort(authority).toLowerCase().replace(/\.$/, "");
 
-/** Selects the virtual hosts that the request can reach. Others need not be built to explain it. */
+/** Returns a test for the virtual hosts that the request can reach. Others need not be built to explain it. */
 export function hostsNeededBy(question: RequestQuestion): (domain: string) => boolean {
   const target = targetOf(question);
   const host = "kind" in target ? "" : hostOf(requestOf(question, target));

@@ -15,8 +15,8 @@ const logTimeoutMs = 5_000;
 const isLoopback = (host: string): boolean => host === "::1" || (isIPv4(host) && host.startsWith("127."));
 
 /**
- * Sends a request without a body to an Envoy on loopback, and returns its line of the access log. Envoy replaces a
- * client's request id, and an added header could change routing, so the client's port identifies the line.
+ * Sends a request without a body to an Envoy on loopback, and returns its line of the access log. We find that line by
+ * the client's port: Envoy would replace a request id, and another header of ours could change the routing.
  */
 export async function sendRequest(
   question: RequestQuestion,
@@ -70,7 +70,7 @@ function exchange(question: RequestQuestion, target: Target, { host, port }: Tar
     port,
     headers,
     method: question.method,
-    // Node sends each character as one byte.
+    // Node sends each character of the path as one byte, so we pass the path's UTF-8 bytes as Latin-1 characters.
     path: Buffer.from(target.path).toString("latin1"),
     agent: false,
     signal: AbortSignal.timeout(responseTimeoutMs),

@@ -19,7 +19,8 @@ const defaultPorts: Partial<Record<Target["scheme"], number>> = { http: 80, http
 const urlPattern = /^([a-z]+):(?:\/\/)?(\[[\da-f:.]+\]|[\w.-]*)(?::(\d+))?([/?][^#]*)?(?:#.*)?$/i;
 
 /**
- * Parses a URL. Browsers percent-encode all of it; with `isQueryRaw`, the query stays as it is written, as with curl.
+ * Parses a URL, and percent-encodes non-ASCII characters in its path and query, as browsers do. With `isQueryRaw`, the
+ * query stays as it is written, as with curl.
  */
 export function parseTarget(url: string, isQueryRaw = false): Target | Invalid {
   if (/[\s\p{Cc}]/u.test(url)) return invalid("the URL contains a space or control character; write a space as %20");
@@ -44,7 +45,7 @@ export function parseTarget(url: string, isQueryRaw = false): Target | Invalid {
 export const isHttp = ({ scheme }: Target): boolean => scheme === "http" || scheme === "https";
 export const isEncrypted = ({ scheme }: Target): boolean => scheme === "https" || scheme === "tls";
 
-/** Joins the segments of a path as RFC 3986, section 5.2.4, says. */
+/** Joins the segments of a path, and resolves `.` and `..` by RFC 3986, section 5.2.4. */
 export function withoutDotSegments(parts: readonly string[]): string {
   const segments: string[] = [];
   for (const [index, part] of parts.entries()) {

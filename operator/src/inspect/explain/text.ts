@@ -4,12 +4,12 @@ import { labelOf } from "./lost.ts";
 
 const width = 80;
 
-/** Wraps text at 80 columns after a lead, and puts the place at the right margin. */
+/** Prints `text` after the prefix `lead`, wrapped at 80 columns. `place`, a `file:line`, goes to the right margin. */
 export function formatLine(lead: string, text: string, place?: string): string {
   const indent = " ".repeat(lead.length);
   const room = width - lead.length;
   const pieces = printable(text).match(new RegExp(String.raw`\S.{0,${room - 1}}(?= |$)|\S{1,${room}}`, "gu")) ?? [""];
-  // Wrapping can move a command for a CI system to the start of a line.
+  // Escape again: wrapping may have moved `::error` or the like to the start of a line, where CI systems interpret it.
   const lines = pieces.map((piece, index) => printable((index === 0 ? lead : indent) + piece.trimEnd()));
   if (place !== undefined) {
     const shown = printable(place);

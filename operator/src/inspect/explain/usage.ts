@@ -8,10 +8,10 @@ import type { ObjectExplanation, Step } from "./explanation.ts";
 import { failedConditions, problemsOfRule, problemStep, requireRead, routeKeyOf } from "./problems.ts";
 import { allReferences, objectAt, type Reference } from "../overview/index.ts";
 
-/** An object through which another one takes effect. */
+/** A link to the object `via`, through which the explained object takes effect, such as a route that uses a Service. */
 type Link = { readonly label: string; readonly via: Ref; readonly text: string };
 
-/** Whether an object attaches itself to another one by this reference, rather than uses it. */
+/** Whether a reference attaches its object to another one, as `parentRefs` and `targetRefs` do, instead of using it. */
 const isAttachment = ({ from }: Reference): boolean => /^(spec\.(target|parent)Ref|metadata)/.test(from.field ?? "");
 
 /** Objects of these kinds can take effect without any reference; their status says whether they do. */
@@ -110,7 +110,7 @@ function obstacleOfListeners({ listenerGroups }: Context, { kind, key, field = "
 const isCaptured = ({ ir }: Context, { key }: Ref): boolean =>
   [...ir.listeners.keys()].some((listener) => listener.endsWith(`|${key}`));
 
-/** The clusters that Envoys are sent with endpoints of a backend. */
+/** The clusters in the Envoys' configurations that contain this backend's endpoints. */
 function clustersOf({ xds, rules }: Context, { kind, key }: Ref): readonly ReturnType<typeof parseUseKey>[] {
   const isOwn = (cluster: string) => isSame(backendOfCluster(cluster) ?? { kind: "", key: "" }, { kind, key });
   const merged = [...rules.keys()]

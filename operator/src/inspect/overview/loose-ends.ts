@@ -25,8 +25,8 @@ import {
 import type { Problem, RowContext } from "./rows.ts";
 
 /**
- * Dangling references, such as routes to missing Gateways and Gateways without a controller. In a cluster another controller may claim
- * them, so they get no status. Authors of files need a message.
+ * Tracks dangling references, such as routes to missing Gateways and Gateways without a controller. Such objects get no
+ * status, since in a cluster they may belong to another controller. So their authors need a separate message.
  */
 export type LooseEnds = {
   readonly apply: (changes: readonly Change[]) => void;
@@ -122,7 +122,8 @@ export function createLooseEnds(
           filterUsers.some((table) => table.get(key) !== undefined),
         );
       case "MeshConfig":
-        // A Gateway's class is often installed separately from the Gateway.
+        // Unless the files are complete, a GatewayClass outside them may refer to it: classes are often installed
+        // separately.
         return !isComplete || configUsers.some((table) => table.get(key) !== undefined)
           ? []
           : [{ message: "no GatewayClass or Gateway names it in a parametersRef, so it has no effect" }];
@@ -202,7 +203,8 @@ export function createLooseEnds(
       return [
         { field: "metadata.labels", message: `it has no label ${serviceLabel}, so its endpoints belong to no Service` },
       ];
-    // The slice of a ServiceImport may also name a Service that is derived from it.
+    // The slice of a ServiceImport may also have the label of a Service that is derived from the import. Only the
+    // ServiceImport, which comes last, must then exist.
     return owners
       .slice(-1)
       .flatMap((owner) => [
@@ -225,7 +227,10 @@ export function createLooseEnds(
       }));
   }
 
-  /** Reports targets of a policy that none of our Gateways reaches; its status covers the others. */
+  /**
+   * Reports a BackendTLSPolicy's targets that are of an unsupported kind, or that are missing and unused. The policy's
+   * status covers the targets that routes use.
+   */
   function policyEnds(key: string): readonly End[] {
     const { targetRefs = [] } = objects.BackendTLSPolicy.get(key)?.spec ?? {};
     return targetRefs.flatMap((ref, index): readonly End[] => {
@@ -239,8 +244,8 @@ export function createLooseEnds(
   }
 
   /**
-   * Finds what an XTelemetryPolicy lacks. If a Gateway is among its targets, its status already names those of other
-   * kinds.
+   * Reports an XTelemetryPolicy's missing Gateways, or that it targets no Gateway at all. If it does target one, its
+   * status already reports the targets of other kinds.
    */
   function telemetryEnds(key: string): readonly End[] {
     const { targetRefs = [] } = objects.XTelemetryPolicy.get(key)?.spec ?? {};

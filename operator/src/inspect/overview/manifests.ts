@@ -17,13 +17,13 @@ export const invalidObjects = (problems: readonly Problem[]): ReadonlySet<string
     problems.flatMap(({ object, isWarning }) => (object === undefined || isWarning ? [] : withNamespace(object))),
   );
 
-/** Adds the default namespace to an object's name, since problems name objects as their authors did. */
+/** Adds the namespace `default` to `Kind name` for a namespaced kind. Problems omit it if the manifest does. */
 function withNamespace(object: string): string {
   const [kind = "", key = ""] = object.split(" ");
   return key.includes("/") || !isStoredKind(kind) || !storedKinds[kind].namespaced ? object : `${kind} default/${key}`;
 }
 
-/** `file:line` of objects. */
+/** Returns a function that gives an object's `file:line`. */
 export const placeIn =
   (source: { readonly place: (kind: string, key: string) => Place | undefined }): RowContext["place"] =>
   (kind, key) => {

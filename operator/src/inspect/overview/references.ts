@@ -5,7 +5,7 @@ import { defaultRateLimitService, sliceOwners } from "../../gatewayapi/index.ts"
 /** An object, or a field of it. */
 export type Ref = { readonly kind: string; readonly key: string; readonly field?: string | undefined };
 
-/** `from.field` is where the reference stands. */
+/** A reference from one object to another. `from.field` is its path, and `fields` are its members, such as `port`. */
 export type Reference = { readonly from: Ref; readonly to: Ref; readonly fields: Fields };
 
 export const objectAt = ({ objects }: Store, { kind, key }: Ref): unknown =>
@@ -46,7 +46,9 @@ export function referencesOf({ kind, key }: Ref, object: unknown): readonly Refe
   return found;
 }
 
-/** The reference that a global limit implies, unless a MeshConfig names another Service. */
+/**
+ * The implicit reference of a `globalRateLimit` to the default rate limit Service. A MeshConfig may name another one.
+ */
 export function impliedReferences({ kind, key }: Ref, object: unknown, rootNamespace: string): readonly Reference[] {
   if (kind !== "HTTPFilter" || fieldOf(fieldOf(object, "spec"), "globalRateLimit") === undefined) return [];
   const fields = defaultRateLimitService(rootNamespace);

@@ -1,13 +1,13 @@
 import { describeProblem, type DesiredStatus, type ProxyState, type Subject } from "../../gatewayapi/index.ts";
 import { isAnyAddress } from "../../core/lib/index.ts";
 
-/** One object as the table and the log show it. */
+/** The state of one object, as commands such as `gatewright standalone` show it in their table and log. */
 export type Row = GatewayRow | RouteRow | OtherRow;
 
 /** The row of a Gateway or ListenerSet. */
 export type GatewayRow = {
   readonly kind: "gateway";
-  /** `namespace/name`, for a ListenerSet with the kind before it. */
+  /** `namespace/name` for a Gateway, and `ListenerSet namespace/name` for a ListenerSet. */
   readonly name: string;
   /** Key of the Gateway. */
   readonly gateway: string;
@@ -27,7 +27,7 @@ export type ListenerRow = {
   readonly note?: string;
   readonly hostname: string;
   readonly routes: number;
-  /** The filters that all requests of the listener pass, such as `sso (oidc)`. Never empty. */
+  /** The filters that all requests of the listener pass, such as `sso (oidc)`. Absent if there are none. */
   readonly filters?: readonly string[];
   readonly isServing: boolean;
 };
@@ -46,7 +46,7 @@ export type OtherRow = { readonly kind: "other"; readonly name: string; readonly
 
 /** A problem for the user to fix. */
 export type Problem = {
-  /** `HTTPRoute namespace/name`, where it is an object's. */
+  /** The object that has the problem, if any, such as `HTTPRoute namespace/name`. */
   readonly object?: string;
   /** `file:line`, where it is known. */
   readonly place?: string;
@@ -148,7 +148,8 @@ function rowOfConditions(desired: DesiredStatus, context: RowContext): Row {
   // Policies and backends have conditions for each Gateway that they reach.
   const ofAncestors = recordsIn(status["ancestors"] ?? status["parents"]).flatMap(conditionsOf);
   const problems = [...conditionsOf(status), ...ofAncestors].filter(isProblem).map((condition) => problemAt(condition));
-  // Without problems, the messages only say which Envoys are not ready yet.
+  // If the object has no problems, the messages of its true conditions only say which Envoys are not ready yet: skip
+  // them.
   const remarks = desired.problems?.length === 0 ? [] : remarksIn(ofAncestors, problemAt);
   return { kind: "other", name, problems: unique([...problems, ...remarks]) };
 }
@@ -204,7 +205,7 @@ function gatewayRow(
     .filter(isProblem)
     .map((condition) => problemAt(condition));
   const placing =
-    // The Gateway reports this once for all its ListenerSets.
+    // A missing address is reported only in the Gateway's row, not again in those of its ListenerSets.
     member?.spot.kind === "unplaced" && kind === "Gateway"
       ? [problemAt({ type: "", status: "", reason: "AddressNotAssigned", message: member.spot.reason })]
       : [];
@@ -216,7 +217,8 @@ function gatewayRow(
     state: isLeftOut ? "not accepted" : stateOf(member, isServing),
     isServing,
     listeners,
-    // The Gateway's own conditions repeat those of its listeners.
+    // The Gateway's own conditions repeat the problems of its address and listeners, so they are shown only without
+    // those.
     problems: unique([...(placing.length > 0 ? placing : ofListeners.length > 0 ? ofListeners : own), ...remarks]),
   };
 }
@@ -246,13 +248,16 @@ const echoes = [
   "ParentNotProgrammed",
 ];
 
-/** Whether a condition reports a problem. Some types have negative polarity; pending is not a problem. */
+/** Whether a condition reports a problem. Some types, such as Conflicted, do so when they are true. */
 function isProblem({ type, status, reason }: Condition): boolean {
   if (["Conflicted", "PartiallyInvalid", "OverlappingTLSConfig"].includes(type)) return status === "True";
   return status === "False" && !(type === "Programmed" && echoes.includes(reason));
 }
 
-/** Warnings in true conditions: targets that a policy misses, and problems of referenced objects. */
+/**
+ * The messages of true Accepted and ResolvedRefs conditions. They name targets that a policy does not reach, and
+ * problems of referenced objects.
+ */
 const remarksIn = (
   conditions: readonly Condition[],
   problemAt: (condition: Condition) => Problem,

@@ -30,7 +30,10 @@ const privateKey = (): string =>
 
 const keySet = (): string => JSON.stringify({ keys: [createPublicKey(certificate).export({ format: "jwk" })] });
 
-/** An object that satisfies all `uses` of it. None for kinds whose content cannot be assumed. */
+/**
+ * Makes up an object that satisfies all references to it (`uses`). Returns none for kinds whose content cannot be
+ * assumed.
+ */
 export function standInFor(ref: Ref, uses: readonly Reference[], controllerName: string): readonly Change[] {
   if (isBackendKind(ref.kind)) return backendFor(ref.kind, ref.key, uses);
   switch (ref.kind) {
@@ -64,7 +67,7 @@ export function grantFor(from: Ref, to: Ref): readonly Change[] {
 function backendFor(kind: BackendKind, key: string, uses: readonly Reference[]): readonly Change[] {
   const stated = uses.map(({ fields }) => fields["port"]).find((port) => typeof port === "number");
   const own = changeOf({ kind, key }, { spec: definitionOf(kind).standIn({ all: portsFor(uses), stated }) });
-  // A stand-in may need servers of its own.
+  // A stand-in may itself refer to a backend, as an InferencePool does to its picker. That needs a stand-in too.
   const needed = own.flatMap(({ object }) => referencesOf({ kind, key }, object));
   return [
     ...own,
@@ -100,7 +103,10 @@ function signerOf(name: string): Fields {
   return parts.length === 0 ? {} : { signerName: parts.join("/") };
 }
 
-/** The ports that references name, and one for requests and one for TLS, which references to the whole Service select. */
+/**
+ * The ports of a stand-in Service: those that references name, and the ports `http` and `tls` for references without a
+ * port.
+ */
 function portsFor(uses: readonly Reference[]): readonly Fields[] {
   const ports = new Map<string, Fields>();
   for (const { from, fields } of uses) {

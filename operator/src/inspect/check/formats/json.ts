@@ -1,6 +1,6 @@
 import { type Finding, withHint } from "../finding.ts";
 
-/** One object a line, always with the same members. */
+/** Formats each finding as a JSON object on its own line. All objects have the same members. */
 export const formatJson = (findings: readonly Finding[]): string =>
   findings
     .map((finding) => {

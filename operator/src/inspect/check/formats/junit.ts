@@ -4,7 +4,10 @@ import { type Finding, formatIdentity, withHint } from "../finding.ts";
 
 type Case = { readonly name: string; readonly className: string; readonly findings: Finding[] };
 
-/** A suite for each file and a case for each of its objects. Warnings fail a case only where they fail the run. */
+/**
+ * Formats a result as JUnit XML: a suite for each file, a case for each object. Warnings fail a case only if
+ * `isStrict`.
+ */
 export function formatJunit({ findings, objects }: CheckResult, isStrict: boolean): string {
   const files = new Map<string, Map<string, Case>>();
   const caseOf = (file: string, name: string, className: string): Case => {

@@ -4,7 +4,7 @@ import { type Finding, formatIdentity } from "../finding.ts";
 
 const codes = { bold: 1, dim: 2, red: 31, yellow: 33 } as const;
 
-/** A line for each finding, as compilers write them, so that editors find the place; its hint below. */
+/** Formats each finding as a `file:line:column:` line, which editors can jump to. A hint follows on the next line. */
 export function formatText(findings: readonly Finding[], isColoured: boolean): string {
   const paint = (colour: keyof typeof codes, text: string) =>
     isColoured ? `\u001B[${codes[colour]}m${text}\u001B[0m` : text;

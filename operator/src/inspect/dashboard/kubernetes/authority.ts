@@ -12,7 +12,10 @@ export type AuthorityOptions = {
   readonly logger: Logger;
 };
 
-/** Writes the CA certificates to a ConfigMap, unless they are there: clients need them, and may not read the Secret. */
+/**
+ * Writes the CA certificates to a ConfigMap, unless it already has them. The dashboard's clients need them to verify
+ * the operator, and have no right to read the CA's Secret.
+ */
 export async function publishAuthority({ objects }: Store, options: AuthorityOptions): Promise<void> {
   const { api, namespace, controllerName, identity, logger } = options;
   const bundle = identity.bundle();

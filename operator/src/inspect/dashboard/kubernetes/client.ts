@@ -142,7 +142,10 @@ function dashboardPortOf(pod: unknown): number {
 /** The lifetime of a token: the shortest that the API server allows. */
 const tokenSeconds = 600;
 
-/** The user's own token if it says who they are, and otherwise a short-lived one of the viewer ServiceAccount. */
+/**
+ * Returns a function that gets the token for the dashboard: the kubeconfig's bearer token if there is one, or else a
+ * short-lived token of the viewer ServiceAccount. The latter is also used with `asViewer` and with impersonation.
+ */
 function createTokenSource({ api, credentials }: Cluster, { namespace, asViewer }: DashboardClientOptions) {
   let issued = { token: "", renewAtMs: 0 };
   return async (): Promise<string> => {

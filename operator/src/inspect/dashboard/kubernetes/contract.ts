@@ -11,5 +11,5 @@ export const audience = "gatewright.dev/dashboard";
 
 export const operatorService = "gatewright";
 
-/** A name that the certificate of each replica has. */
+/** The TLS server name with which clients verify a replica. The certificate of every replica has it. */
 export const serverNameOf = (namespace: string): string => `${operatorService}.${namespace}.svc`;

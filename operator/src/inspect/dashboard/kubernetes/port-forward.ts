@@ -9,8 +9,8 @@ export type PodPort = { readonly namespace: string; readonly name: string; reado
 const dataChannel = 0;
 
 /**
- * Opens a connection to a port of a pod through the API server. Each message starts with its channel, data or error,
- * and the first message of each channel is only the port.
+ * Opens a connection to a port of a pod through the API server. The first byte of each WebSocket message names its
+ * channel: data or error. The first message of each channel holds only the port number, and is skipped.
  * https://github.com/kubernetes/cri-streaming/blob/v0.37.2/pkg/streaming/portforward/websocket.go
  */
 export async function forwardPort({ api, credentials }: Cluster, { namespace, name, port }: PodPort): Promise<Duplex> {

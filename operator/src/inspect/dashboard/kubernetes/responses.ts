@@ -1,6 +1,6 @@
 import type { ClientRequest, IncomingMessage } from "node:http";
 
-/** The largest response that we read: twice the counters and histograms of 10,000 busy routes. */
+/** The largest response that we read: twice the size of a replica's report on the traffic of 10,000 busy routes. */
 const maxBytes = 64 * 1024 * 1024;
 
 export const responseTo = (request: ClientRequest): Promise<IncomingMessage> =>

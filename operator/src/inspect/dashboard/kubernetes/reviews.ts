@@ -50,7 +50,7 @@ async function userOf(api: Api, token: string): Promise<Fields | undefined> {
 }
 
 function createViewer(api: Api, { username, uid, groups, extra }: Fields): Viewer {
-  /** Keyed by `kind namespace`. */
+  /** Whether the user may list a kind, by `kind namespace`. The empty namespace stands for all namespaces. */
   const rights = new Map<string, boolean>();
 
   async function learn(right: string): Promise<void> {
@@ -67,7 +67,7 @@ function createViewer(api: Api, { username, uid, groups, extra }: Fields): Viewe
       for (;;) {
         const unknown = new Set<string>();
         const seen = await look((kind, namespace) => {
-          // One review is enough for a user who may list the kind in all namespaces.
+          // Ask first for all namespaces, which needs only one review. If that is denied, ask for this namespace.
           const right = rights.get(`${kind} `) === false ? `${kind} ${namespace}` : `${kind} `;
           if (!rights.has(right)) unknown.add(right);
           return rights.get(right) === true;

@@ -48,7 +48,8 @@ export async function createDashboardServer(options: DashboardServerOptions): Pr
     return { cert: certificate, key: privateKey.reveal(), ca: authorities, minVersion: "TLSv1.3" } as const;
   };
   const server = createServer(
-    // Users have no client certificate; `isFromReplica` checks it where one is needed.
+    // The handshake does not require a client certificate, since users have none. `isFromReplica` checks it for the one
+    // path that needs it.
     {
       ...context(),
       requestCert: true,
@@ -85,7 +86,9 @@ export async function createDashboardServer(options: DashboardServerOptions): Pr
 const isFromReplica = ({ socket }: IncomingMessage): boolean =>
   socket instanceof TLSSocket && socket.authorized && isReplica(socket.getPeerCertificate().subjectaltname);
 
-/** Reads a path of an Envoy, at the address that its authenticated xDS connection comes from. */
+/**
+ * Sends a GET request to an Envoy's metrics port, at the IP address that its authenticated xDS connection comes from.
+ */
 function scrape({ address }: AdsClient, port: number, path: string): Promise<string | undefined> {
   const host = address.slice(0, address.lastIndexOf(":")).replace(/^::ffff:/, "");
   return responseTo(get({ host, port, path, signal: AbortSignal.timeout(5_000) }))

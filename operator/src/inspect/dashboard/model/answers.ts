@@ -3,7 +3,9 @@ import type { AttachmentView } from "../../../gatewayapi/index.ts";
 import { type Route, virtualHostKey } from "../../../core/ir/index.ts";
 import type { Rule } from "../items.ts";
 
-/** Limits the time that a large map takes. Further rules show no status. */
+/**
+ * The most calls of `explain` in one computation of the routes, which keeps it fast. Rules beyond that show no status.
+ */
 const maxExplained = 200;
 
 type Parents = AttachmentView["parents"];

@@ -25,8 +25,8 @@ export function parseAttempts(text: string): ReadonlyMap<string, Attempts> {
 }
 
 /**
- * Returns a function that finds the failing clusters in the latest counts of each Envoy. A cluster counts as failing
- * until it is used again without a failure.
+ * Returns a function that takes the latest counts of each Envoy, and returns the clusters whose connections fail. A
+ * cluster stays failing until it serves requests between two calls without a failed connection.
  */
 export function createFailureMeter(): (envoys: ReadonlyMap<string, ReadonlyMap<string, Attempts>>) => FailingClusters {
   let last: ReadonlyMap<string, ReadonlyMap<string, Attempts>> = new Map();
@@ -36,7 +36,7 @@ export function createFailureMeter(): (envoys: ReadonlyMap<string, ReadonlyMap<s
     for (const [envoy, table] of envoys)
       for (const [cluster, now] of table) {
         const seen = last.get(envoy)?.get(cluster);
-        // A lower count means a restart.
+        // If a count has fallen, the Envoy has restarted and counts from zero again.
         const before = seen && seen.failed <= now.failed && seen.served <= now.served ? seen : { failed: 0, served: 0 };
         const { failed = 0, served = 0 } = grown.get(cluster) ?? {};
         grown.set(cluster, {

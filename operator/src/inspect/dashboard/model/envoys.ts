@@ -47,7 +47,7 @@ export function* envoyItems(reconciler: Reconciler, reports: readonly Report[]):
     };
 }
 
-/** The Gateways whose configuration lacks something because this object is left out. */
+/** The Gateways that would use this object, which is left out of their configuration because Envoy rejected it. */
 function* gatewaysUsing(object: string, { translation, store }: Reconciler): Generator<string> {
   const { rules, attachments, listenerGroups, statuses } = translation;
   const { kind, key } = parseQuarantineKey(object);

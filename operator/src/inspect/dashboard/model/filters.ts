@@ -53,7 +53,7 @@ export function extensionsBySite(
   return bySite;
 }
 
-/** Describes the filters, without those that Gatewright adds around them. */
+/** Describes the filters that users wrote. It omits `keptHeaders`, which Gatewright adds around them. */
 export const describeStated = (filters: readonly RequestFilter[]): readonly FilterUse[] =>
   filters.filter(({ filter }) => filter !== keptHeaders.name).map(describeFilter);
 
@@ -85,7 +85,8 @@ export function describeFilters(route: Route): readonly FilterUse[] {
 }
 
 /**
- * Those of a request's filters that refuse with these details. The details do not tell two filters of one kind apart.
+ * Selects the filters that may have refused a request, given Envoy's RESPONSE_CODE_DETAILS for it. There can be
+ * several, since the details name only the kind of filter.
  */
 export const refusers = (filters: readonly FilterUse[], details: string): readonly FilterUse[] =>
   filters.filter(({ name }) => refusesWith(name, details));

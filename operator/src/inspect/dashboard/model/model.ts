@@ -83,7 +83,7 @@ export function createModel(options: ModelOptions): Model {
         : []),
     ];
     observed = { items, gaps, atMs: performance.now() };
-    // Many busy routes take a while to read.
+    // Reports on many busy routes are slow to collect, so pause four times as long as this took, within bounds.
     pauseMs = Math.max(reportIntervalMs, Math.min(4 * (observed.atMs - startMs), maxPauseMs));
   }
 
@@ -92,7 +92,7 @@ export function createModel(options: ModelOptions): Model {
   return {
     snapshot: async () => {
       const ageMs = performance.now() - observed.atMs;
-      // Not awaited: a slow Envoy must not delay the map.
+      // Not awaited: a slow Envoy must not delay the other items. A later snapshot has the result.
       if (ageMs >= pauseMs)
         observe().catch((error: unknown) => logger.error({ err: error }, "the dashboard failed to list Envoys"));
       const { items, gaps } = ageMs > maxReportAgeMs ? { items: [], gaps: [] } : observed;
@@ -114,7 +114,10 @@ export function createModel(options: ModelOptions): Model {
 
 const maxPauseMs = 5_000;
 
-/** The age at which a report is outdated. An older one is from the last time that a page was open. */
+/**
+ * Reports older than this are not shown. They are collected only while a page is open, so they are from an earlier
+ * visit.
+ */
 const maxReportAgeMs = 30_000;
 
 /**

@@ -17,7 +17,7 @@ export const listenerId = (parent: string, listener: string): string => `${paren
 
 const salt = randomUUID();
 
-/** An id for an item whose parts include names that some viewers may not see. */
+/** An id that is a salted hash of its parts, because these may include names that some viewers must not see. */
 export const opaqueId = (...parts: readonly (string | number)[]): string =>
   hash("sha256", [salt, ...parts].join("\n"), "base64url").slice(0, 16);
 

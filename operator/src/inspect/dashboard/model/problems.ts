@@ -5,7 +5,10 @@ import { watchChanges } from "../../../core/store/index.ts";
 import type { ProblemItem } from "../items.ts";
 import { opaqueId } from "./names.ts";
 
-/** Returns a function that lists the current problems. Call this before the first round. */
+/**
+ * Returns a function that lists the current problems. Call `trackProblems` before the reconciler's first round, so that
+ * it sees all objects.
+ */
 export function trackProblems(
   { translation, store, xds, onRound }: Reconciler,
   controllerName: string,
@@ -14,7 +17,8 @@ export function trackProblems(
   const looseEnds = createLooseEnds(controllerName, () => undefined);
   const takeChanges = watchChanges(store);
   onRound(() => looseEnds.apply(takeChanges()));
-  // In a cluster, a controller writes the EndpointSlices, and those of a Service without pods have no ports.
+  // Problems of EndpointSlices are shown only for files. In a cluster, a controller writes the slices, and it is normal
+  // that those of a Service without pods lack its ports.
   const ends = () => looseEnds.problems().filter(({ object }) => files || !object?.startsWith("EndpointSlice "));
   return () =>
     checkRunning({ ...translation, store, xds }, ends(), files).map(

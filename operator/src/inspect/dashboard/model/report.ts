@@ -22,7 +22,7 @@ export type ReportOptions = {
   /** The name of this replica; empty in standalone mode. */
   readonly replica: string;
   readonly clients: () => readonly AdsClient[];
-  /** Gets a path of an Envoy; undefined if it does not answer. */
+  /** Sends a GET request for `path` to an Envoy. Resolves to the body, or to undefined if that fails. */
   readonly scrape: (client: AdsClient, path: string) => Promise<string | undefined>;
 };
 

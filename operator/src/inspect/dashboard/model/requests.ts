@@ -15,7 +15,9 @@ import { faultOf } from "./traffic.ts";
 const maxRequests = 200;
 
 export type RecentRequests = {
-  /** Takes a line of the log of `xds/request-logs.ts`, as JSON or by its fields. */
+  /**
+   * Adds a request from the access log that `xds/request-logs.ts` configures, given as a JSON line or as its fields.
+   */
   readonly add: (line: string | Readonly<Record<string, string>>) => void;
   readonly items: () => readonly RequestItem[];
 };
@@ -25,7 +27,7 @@ export type RecentRequests = {
  * stays.
  */
 export function createRecentRequests(translation?: Translation): RecentRequests {
-  /** The group that has gone longest without a request comes first. */
+  /** The kept requests, grouped by route and status. The group that has gone longest without a request comes first. */
   const groups = new Map<string, { readonly id: number; readonly line: Line; item?: RequestItem }[]>();
   let count = 0;
   return {
@@ -67,8 +69,8 @@ function readLine(fields: Readonly<Record<string, unknown>>) {
     client: text("client"),
     cluster: text("cluster"),
     endpoint: text("endpoint"),
-    // Cuts the details off at a bracket or `?`. Brackets may hold a policy's name or parts of a token, and an Envoy
-    // with an earlier configuration also sends queries.
+    // Cuts the details off at a bracket or `?`, since what follows may be confidential: brackets may hold a policy's
+    // name or parts of a token, and an Envoy that still has an earlier release's configuration also logs query strings.
     details: text("details").replace(/[[{?].*/, ""),
   };
 }

@@ -85,7 +85,10 @@ export function* routeItems({ translation, store, xds, statuses }: Reconciler): 
   }
 }
 
-/** What a listener's certificates, filters and extensions mean for a route. The mesh has no `listener`. */
+/**
+ * The route's hosts that the listener's certificates do not cover, and the filters and extensions that the listener
+ * applies to the route. `listener` is undefined in the mesh.
+ */
 function effectsOf(
   listener: ListenerView | undefined,
   extensions: Attachment["filters"],
@@ -189,7 +192,7 @@ export function backendItems({ clusters, endpoints }: Ir, failingClusters: Faili
     if (cluster.endpoints.kind === "failover" || cluster.endpoints.kind === "attempts") continue;
     const id = backendId(formatBackendName(backend), backend.port);
     const ready = endpoints.get(name)?.addresses.filter(({ isDraining }) => !isDraining).length ?? 0;
-    // A backend can have several clusters.
+    // A backend can have several clusters, and is failing if any of them is.
     const failing = failures.get(statsNameOf(cluster)) ?? items.get(id)?.failing;
     items.set(id, {
       type: "backend",

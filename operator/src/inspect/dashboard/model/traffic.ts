@@ -1,7 +1,10 @@
 import { addCounts, boundsMs, noCounts } from "../counts.ts";
 import type { Counts, Traffic } from "../items.ts";
 
-/** The counters and histograms of `xds/request-logs.ts`, and those of `connections.ts`. */
+/**
+ * Matches the names of the Envoy statistics that we read: requests and latencies by route (`xds/request-logs.ts`), and
+ * the cluster counters that `connections.ts` needs.
+ */
 const counters = String.raw`^gatewright\.request|\.upstream_(cx_connect_fail|rq_total)$`;
 
 /** The path of the counters, at an Envoy's admin interface or its port for probes. */
@@ -18,7 +21,10 @@ export const addTraffic = (left: Traffic, right: Traffic): Traffic => ({
   recent: addCounts(left.recent ?? noCounts, right.recent ?? noCounts),
 });
 
-/** https://opentelemetry.io/docs/specs/semconv/rpc/grpc/#grpc-status */
+/**
+ * The gRPC statuses that count as errors of the server:
+ * https://opentelemetry.io/docs/specs/semconv/rpc/grpc/#grpc-status
+ */
 const serverFault = /^(UNKNOWN|DEADLINE_EXCEEDED|UNIMPLEMENTED|INTERNAL|UNAVAILABLE|DATA_LOSS)$/;
 
 /** Who is to blame for a response, if it is a failure. A gRPC call that fails has the HTTP status 200. */
@@ -36,7 +42,7 @@ export function parseCounters(text: string, gateway: string): CountTable {
     string,
     { requests: number; clientErrors: number; serverErrors: number; durations: number[] }
   >();
-  /** The buckets of a histogram follow each other, and each includes those before it. */
+  /** The value of the previous bucket. Prometheus buckets are cumulative, so it is subtracted from the next. */
   let below = 0;
   for (const [, labels = "", value] of text.matchAll(series)) {
     const bound = /\ble="([^"]*)/.exec(labels)?.[1];
@@ -61,13 +67,16 @@ export function parseCounters(text: string, gateway: string): CountTable {
 
 type Reading = { readonly atMs: number; readonly seen: CountTable };
 
-/** Returns a function that sums up the counts of Envoys, by their names, and derives what is recent from its earlier calls. */
+/**
+ * Returns a function that takes the counts of each Envoy, keyed by the Envoy's name, and sums them up. It compares them
+ * with those of its earlier calls to get the current rate and the counts of the last minute.
+ */
 export function createMeter(): (
   envoys: ReadonlyMap<string, CountTable>,
   nowMs: number,
 ) => ReadonlyMap<string, Traffic> {
   let last: ReadonlyMap<string, CountTable> = new Map();
-  /** The readings so far. Each has the totals since the first one. */
+  /** The readings of the last minute. Each has the counts that have accumulated since the meter started. */
   let readings: readonly Reading[] = [];
   return (envoys, nowMs) => {
     readings = readings.filter(({ atMs }) => atMs >= nowMs - windowsMs.recent);
@@ -98,7 +107,7 @@ export function createMeter(): (
   };
 }
 
-/** How much the counts have grown. A lower count means a restart. */
+/** How much the counts have grown. If one has fallen, the Envoy has restarted, so all of `now` is new. */
 function growth(before: Counts | undefined, now: Counts): Counts {
   const more = addCounts(now, before ?? noCounts, -1);
   const all = [more.requests, more.clientErrors, more.serverErrors, ...(more.durations ?? [])];

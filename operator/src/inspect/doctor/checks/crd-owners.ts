@@ -60,7 +60,8 @@ async function platformsClaim({ reader }: ClusterFacts, shared: readonly CrdMeta
         metadata: { annotations: { "gatewright.dev/doctor": "" } },
       })
     : await reader.dryRun("POST", crdKind, smallestCrd);
-  // Upstream's own policy only forbids some changes of version and channel.
+  // A rejection by the Gateway API's own admission policy is no sign of a platform: that policy only forbids some
+  // changes of version and channel.
   return rejection?.includes("safe-upgrades.gateway.networking.k8s.io") ? undefined : rejection;
 }
 

@@ -16,7 +16,8 @@ const write = ["create", "patch"];
 /** Checks that the user may create the objects of a default installation. */
 export const checkInstallerRights: Check = async ({ reader, namespace, mesh, installation }) => {
   const { Namespace, GatewayClass, ServiceAccount, Service, Deployment, PodDisruptionBudget, DaemonSet } = kinds;
-  // Whoever may not read the Deployment still learns what is lacking.
+  // A user who may not read the operator's Deployment should still learn which rights they lack, so we go on as if it
+  // were not installed.
   const installed = await installation().catch((cause: unknown) => {
     if (!(cause instanceof UnreadableError)) throw cause;
     return undefined;

@@ -17,7 +17,7 @@ import { checkOwnCrds } from "./own-crds.ts";
 import { checkSignatures } from "./signatures.ts";
 import { checkWebhook } from "./webhook.ts";
 
-/** The checks, with the names and in the order that the output has. */
+/** All checks, by the name that the output shows. The output lists them in this order. */
 export const checks: Readonly<Record<string, Check>> = {
   kubernetes: checkKubernetes,
   "gateway-api": checkGatewayApi,

@@ -77,8 +77,9 @@ async function tryLogin(
   const { namespace: own = "", generation } = filter.metadata;
   const accepted = filter.status?.conditions?.find(({ type }) => type === "Accepted");
   const isAccepted = accepted?.status === "True" && accepted.observedGeneration === generation;
-  // A filter's author must not get `doctor` to send another namespace's Secret to their server, with the user's rights.
-  // Only the operator has checked the ReferenceGrants, so we require that it has accepted the filter.
+  // `doctor` reads the Secret with its user's rights, and sends it to the provider that the filter names. A filter's
+  // author could thus steal another namespace's Secret. So we use such a Secret only if the operator, which checks
+  // ReferenceGrants, has accepted the filter.
   if ((clientSecretFrom?.namespace ?? own) !== own && !isAccepted)
     return [
       error(
@@ -124,8 +125,9 @@ const acknowledgement = "gatewright.dev/refresh-tokens";
 const reusing = /^https:\/\/(?:accounts\.google\.com|login\.microsoftonline\.com)(?:\/|$)/;
 
 /**
- * Warns if several Envoys may redeem the same refresh token. One Envoy shares a refresh among its requests, but two do
- * not. No provider publishes whether it allows that, so we warn unless we know.
+ * Warns if several Envoys may redeem the same refresh token. Parallel requests to one Envoy share a single refresh, but
+ * two Envoys each make their own. Providers do not publish whether a token can be used twice, so we warn unless the
+ * issuer is known to allow it, or the filter's annotation says so.
  */
 function doubleRefresh(
   { metadata }: HTTPFilter,

@@ -19,7 +19,8 @@ const felix = { group: "crd.projectcalico.org", version: "v1", plural: "felixcon
 const containersOf = (workload: DaemonSet | Deployment | undefined) => workload?.spec?.template.spec?.containers ?? [];
 
 const plugins: readonly Plugin[] = [
-  // Without socket load balancing it translates each packet, also beside kube-proxy: ENABLE_PER_PACKET_LB in bpf/bpf_lxc.c.
+  // Cilium always translates: even with socket load balancing off and kube-proxy running, it does so for each packet
+  // (ENABLE_PER_PACKET_LB in its bpf/bpf_lxc.c).
   { name: "Cilium", agent: "cilium" },
   { name: "GKE Dataplane V2", agent: "anetd" },
   { name: "OVN-Kubernetes", agent: "ovnkube-node" },
@@ -56,7 +57,7 @@ const plugins: readonly Plugin[] = [
 ];
 
 export const checkNetworkPlugin: Check = async ({ reader, mesh, installedMesh }) => {
-  // Platforms install DaemonSets that select no node.
+  // Ignore DaemonSets that select no node: some platforms install those of plugins that are not in use.
   const agents = (await reader.list<DaemonSet>(pathOf(kinds.DaemonSet))).filter(
     ({ status }) => status?.desiredNumberScheduled,
   );

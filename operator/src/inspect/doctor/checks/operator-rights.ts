@@ -56,7 +56,7 @@ export const checkOperatorRights: Check = async (cluster) => {
     ...rightsTo(["create", "get", "update"], [kinds.Lease], namespace),
     ...rightsTo(["update"], [Secret], namespace),
     ...namespacedRights(watched && namespace),
-    // One binding grants all rights in a namespace.
+    // One binding grants all of the operator's rights in a watched namespace, so testing one right there is enough.
     ...(watched ?? []).flatMap((each) => rightsTo(["list"], [Secret], each)),
   ];
   const lacking = await reader.lacking(rights, operatorSubject(namespace, installation));

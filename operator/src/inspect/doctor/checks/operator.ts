@@ -8,7 +8,7 @@ export const checkOperator: Check = async ({ installation, namespace }) => {
   const { readyReplicas: ready = 0, conditions = [] } = deployment.status ?? {};
   const wanted = deployment.spec?.replicas ?? 1;
   const count = `${ready} of ${wanted} replicas are ready`;
-  // Admission has rejected a pod, as by Pod Security or a quota.
+  // ReplicaFailure means that a pod cannot be created, for example because of Pod Security or a quota.
   const rejection = conditions.find(({ type, status }) => type === "ReplicaFailure" && status === "True")?.message;
   if (ready > 0 && ready >= wanted && rejection === undefined) return [ok(count)];
   const advice =

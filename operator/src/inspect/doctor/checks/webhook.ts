@@ -18,7 +18,7 @@ const invalidFilter = {
   spec: { filter: "none", typedConfig: { "@type": "none" } },
 };
 
-/** Checks that the API server reaches the webhook, by a dry run that makes it call. */
+/** Checks that the API server reaches the webhook, by a dry run of an HTTPFilter that only the webhook rejects. */
 export const checkWebhook: Check = async ({ reader, namespace, installation }) => {
   const name = `gatewright-operator-${namespace}`;
   const isRegistered = (await reader.get(pathOf(configurations, undefined, name))) !== undefined;

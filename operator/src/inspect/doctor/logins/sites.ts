@@ -62,7 +62,10 @@ const gatewayOf = (parent: Gateway | ListenerSet): string =>
     ? keyOf(parent)
     : objectKey(parent.spec.parentRef.namespace ?? parent.metadata.namespace ?? "", parent.spec.parentRef.name);
 
-/** For each host without a wildcard, the origins that browsers may use. A proxy in front of an HTTP listener may end TLS. */
+/**
+ * For each host without a wildcard, the origins that browsers may use. A host with only HTTP listeners also gets an
+ * https origin, since a proxy in front of them may terminate TLS.
+ */
 export function originsOf(sites: readonly Site[]): readonly (readonly string[])[] {
   const exact = sites.filter(({ host }) => !host.startsWith("*"));
   return [...Map.groupBy(exact, ({ host }) => host)].map(([host, own]) => {

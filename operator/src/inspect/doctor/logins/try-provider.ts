@@ -1,4 +1,5 @@
-// Asks a provider what a login would ask it, without a user: docs/adr/0085-doctor-tries-logins.md.
+// Tests an OIDC provider with the requests that a login sends, but without a user:
+// docs/adr/0085-doctor-tries-logins.md.
 import { hash, randomUUID } from "node:crypto";
 import type { OIDC } from "@gatewright/crd-types/config/v1";
 import { fieldOf, parseJson, Sensitive, textOf } from "../../../core/lib/index.ts";
@@ -89,7 +90,7 @@ async function tryClient(
     signal: timely(),
   });
   const code = codeOf(textOf(fieldOf(parseJson(String(await readBody(response, 1024 * 1024, endpoint))), "error")));
-  // A login also tries both methods, unless its filter names one.
+  // Retry with HTTP Basic authentication, as a real login does unless its filter sets `clientAuthentication`.
   if (code === "invalid_client" && secret && !oidc.clientAuthentication && !isBasic)
     return tryClient(client, endpoint, trial, true);
   if (

@@ -26,8 +26,8 @@ export type Snapshot = {
 const readByName: readonly StoredKind[] = ["Secret", "ConfigMap"];
 
 /**
- * Reads what the user may read of a cluster. It lists each kind in all namespaces. If that is forbidden, it tries them
- * one by one: `ownNamespaces`, those that the user can list, and those that objects refer to.
+ * Reads what the user may read of a cluster. It lists each kind in all namespaces. If that is forbidden, it tries
+ * single namespaces: `ownNamespaces`, those whose Namespace objects the user can list, and those that objects refer to.
  */
 export async function readSnapshot(api: ApiServer, ownNamespaces: readonly string[]): Promise<Snapshot> {
   const served = await discover(api);
@@ -96,7 +96,7 @@ async function readItems(api: ApiServer, at: ResourcePath): Promise<readonly unk
     const query = at.name === undefined ? { limit: 500, continue: next || undefined } : {};
     const response = await api.request({ method: "GET", path: resourcePath(at), query });
     if (response.status === 403) return undefined;
-    // A reference can have a name that no object can have.
+    // Status 400 means that a reference has an invalid name, so its object cannot exist either.
     if (response.status === 404 || (response.status === 400 && at.name !== undefined)) return [];
     if (!isSuccess(response)) throw new ClusterError(`cannot read ${at.plural}: ${apiFailure(response)}`);
     items.push(...(at.name === undefined ? listOf(fieldOf(response.body, "items")) : [response.body]));

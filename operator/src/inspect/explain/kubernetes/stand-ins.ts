@@ -3,7 +3,7 @@ import { grantFor, impliedReferences, namespaceOf, referencesOf, standInFor } fr
 import type { Snapshot } from "./snapshot.ts";
 import { isBackendKind } from "../../../gatewayapi/index.ts";
 
-/** Valid objects in the place of those that are referred to and may not be read. */
+/** Makes up valid stand-ins for the objects that others refer to, but that the user may not read. */
 export function standInsFor(
   { changes, forbidden, isUnread }: Snapshot,
   controllerName: string,

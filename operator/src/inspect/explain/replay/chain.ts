@@ -68,7 +68,7 @@ const filterReplays = new Map([...knownReplays, ["dynamic_modules", program], ["
 export const filterNameOf = (config: Any): string =>
   scriptNameOf(config) ?? /\.filters\.http\.(\w+)\./.exec(config.typeUrl)?.[1] ?? config.typeUrl;
 
-/** What Gatewright's own filters refuse. */
+/** Gatewright's own filters that refuse ambiguous requests, each with the explanation of its refusal. */
 const ambiguities = new Map<string, Event>([
   [dotSegmentsFilter, { label: "path", text: "has a dot segment with parameters, which backends may resolve" }],
   [escapedDotsFilter, { label: "path", text: "has a dot segment beside an escaped slash, which backends may resolve" }],
@@ -121,7 +121,10 @@ const filtersOfEntry = (entry: HttpFilter, run: ChainRun): Iterable<Filter> =>
         entry.configType.case === "configDiscovery" && !entry.disabled ? inStage(entry.name, run) : run,
       );
 
-/** Routes add final scripts to a stage. Otherwise they only override modules there, whose effect is not known anyway. */
+/**
+ * Keeps only those per-route settings that matter within an extension stage: the stage's own entry, and the Lua scripts
+ * that our filters run last. The others configure modules, whose effect we cannot predict anyway.
+ */
 const inStage = (stage: string, run: ChainRun): ChainRun => ({
   ...run,
   levels: run.levels.map(({ typedPerFilterConfig: all }) => ({
@@ -132,19 +135,23 @@ const inStage = (stage: string, run: ChainRun): ChainRun => ({
 });
 
 /**
- * Whether a filter of our own gets no step in the explanation. Its refusals are explained at their cause instead: an
- * unreadable address, a program that moves the request to another route, a limit, or a key. A filter that only marks a
- * request refuses nothing.
+ * Whether a filter of our own gets no step in the explanation. Some only mark a request. The others refuse it, but that
+ * is explained where the cause arises: at an unreadable `X-Forwarded-For`, at an extension that may move the request to
+ * another route, at a rate limit, or at an API key.
  */
 const isUnexplained = (name: string): boolean =>
   [unreadableAddress, "gatewright.rerouting", "gatewright.passed", apiKeyClient.namespace].includes(name) ||
   name.startsWith(backstopFilter);
 
-/** The filters that run for this request. It is lazy, because a filter can decide what a later slot runs. */
+/**
+ * The filters that a chain entry runs for this request. They are yielded lazily, because running one can change which
+ * filters a later slot selects.
+ */
 function* filtersOf({ name, typedConfig: own }: Filter, run: ChainRun): Generator<Filter> {
   const settings = settingsOf(name, run);
   if (own === undefined || isUnexplained(name)) return;
-  // A placeholder has the name of the entry that it replaces, and ignores that entry's lists.
+  // Per-route filter lists are not this filter's configuration. They can appear under its name if it is a placeholder
+  // for an entry that takes such lists.
   const perRoute = settings.find(
     ({ config }) => config?.typeUrl && !holds(FilterChainConfigPerRouteSchema, config),
   )?.config;
@@ -172,7 +179,7 @@ function contentsOf(own: Any, perRoute: readonly Any[]): readonly Filter[] | und
     defaultFilterChain,
     ...perRoute.toReversed().map((list) => unpack(FilterChainConfigPerRouteSchema, list).filterChain),
   ].map((list) => list?.filters ?? []);
-  // A more specific list follows, and replaces the filters whose names it has.
+  // The lists go from least to most specific. Each is appended, and removes earlier filters of the same name.
   return lists.reduce((all, list) => [
     ...all.filter(({ name }) => !list.some((other) => other.name === name)),
     ...list,

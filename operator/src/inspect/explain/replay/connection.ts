@@ -33,7 +33,10 @@ export type Connection = {
   readonly isTls: boolean;
   readonly sni: string;
   readonly peer: string | undefined;
-  /** The filter chain that the client's node adds to the shared matcher for its address. */
+  /**
+   * In the mesh, the filter chain for the client's namespace. It overrides the listener's matcher, because each node
+   * adds the entries for its own pods to that matcher, and the replay does not see them.
+   */
   readonly chain?: string | undefined;
 };
 

@@ -26,7 +26,7 @@ import { prepareRequest } from "./prepare.ts";
 import { findMismatch, type Mismatch } from "./route-match.ts";
 import { readRouteTable, readVirtualHost, type Sent } from "./sent.ts";
 
-/** A request up to the choice of its virtual host. */
+/** The state of a request once Envoy has chosen its virtual host. */
 export type Arrival = {
   readonly sent: Sent;
   readonly manager: HttpConnectionManager;
@@ -48,7 +48,7 @@ export function arrive(sent: Sent, manager: HttpConnectionManager, original: Req
   return { sent, manager, table, host, request, events, response };
 }
 
-/** A request up to the choice of its route. It has either a route or a response. */
+/** The state of a request once Envoy has looked for its route. It has either a route or a response. */
 export type Routing = Arrival & {
   readonly route?: Route;
   /** Earlier routes that may match, depending on values that are not known. */
@@ -58,15 +58,15 @@ export type Routing = Arrival & {
 type IsSecret = (filter: Any) => boolean;
 
 /**
- * The position in the chain at which the route is final. Filters of listeners end by selecting the route again. Later,
- * only a program can change it.
+ * The index in the HTTP filter chain from which on the route is final. The filters of Gateway listeners come before it,
+ * and Envoy selects the route again after them. Later, only an extension or script can change the route.
  */
 const routingPoint = ({ httpFilters }: HttpConnectionManager): number =>
   httpFilters.findLastIndex(({ name }) => name.startsWith("gatewright.listener")) + 1;
 
 /**
  * Refuses an upgrade that the listener does not allow. Envoy does this only if there is a route, after it has cleaned
- * the path, and before any filter, even the one for unreadable addresses.
+ * the path, and before any filter, even our RBAC filter that refuses an unreadable `X-Forwarded-For`.
  */
 function refuseUpgrade({ manager, request, response }: Arrival, route: Route | undefined): LocalResponse | undefined {
   const upgrade = headerOf(request, "upgrade").toLowerCase();
@@ -111,8 +111,8 @@ export type Outcome = {
 };
 
 /**
- * Follows a request along its route. Envoy draws the weighted cluster together with the route, so each share passes
- * filters of its own.
+ * Follows a request along its route, once for each weighted cluster. Envoy picks the cluster when it selects the route,
+ * before the route's filters run, so each cluster can have its own filters.
  */
 export function followRoute(routing: Routing, route: Route, isSecret: IsSecret): readonly Outcome[] {
   const { sent, manager, table, host } = routing;

@@ -58,7 +58,7 @@ export function prepareRequest(
   for (const { name, typedConfig } of manager.earlyHeaderMutationExtensions)
     if (name !== parentDecision)
       mutateHeaders(request.headers, unpack(HeaderMutationSchema, typedConfig).mutations, earlyFormatterOf(request));
-    // The flags of this header are chosen at random, so its value is not known.
+    // Our mutation `parentDecision` sets the sampling flag of `traceparent` at random, so the value is unknown.
     else if (request.headers.has("traceparent")) request.headers.set("traceparent", [undefined]);
   ignoreUpgrades(manager, request);
   sanitize(request);
@@ -88,8 +88,8 @@ const earlyFormatterOf =
       : formatterOf(request)(format);
 
 /**
- * How close to Envoy's limit of size a request may come before we cannot tell: clients add headers of their own, and
- * versions of HTTP count differently.
+ * If a request's headers are within this margin of Envoy's size limit, we cannot tell whether they exceed it: clients
+ * add headers of their own, and versions of HTTP count differently.
  */
 const sizeMarginBytes = 256;
 
@@ -123,7 +123,7 @@ function cleanPath(manager: HttpConnectionManager, request: Request): LocalRespo
   return isGrpc(request) ? { status: 400, details } : { status: 307, details, location: request.path };
 }
 
-/** Merges slashes as Envoy does, which keeps a first and a last slash even with nothing between them. */
+/** Merges repeated slashes as Envoy does. A path that consists only of several slashes becomes `//`. */
 const mergeSlashes = (path: string): string => (/^\/\/+$/.test(path) ? "//" : path.replaceAll(/\/+/g, "/"));
 
 /** Normalizes a path by RFC 3986, section 6, as Chromium's URL library does it for Envoy. */

@@ -84,7 +84,10 @@ const queryMismatches = (match: RouteMatch, request: Request): readonly Mismatch
     return unless(matchesString(matcher, value), "query", text + hint);
   });
 
-/** Conditions of routes that Gatewright adds for sessions and pinning. */
+/**
+ * Checks a match's cookies and filter state. Only the routes that Gatewright adds, as for sessions, have such
+ * conditions.
+ */
 function stateMismatches({ cookies, filterState }: RouteMatch, request: Request): readonly Mismatch[] {
   const sent = linesOf(request, "cookie").flatMap((line = "") => line.split(/; */).map(splitPair));
   return [
