@@ -150,8 +150,8 @@ const isUnexplained = (name: string): boolean =>
 function* filtersOf({ name, typedConfig: own }: Filter, run: ChainRun): Generator<Filter> {
   const settings = settingsOf(name, run);
   if (own === undefined || isUnexplained(name)) return;
-  // Per-route filter lists are not this filter's configuration. They can appear under its name if it is a placeholder
-  // for an entry that takes such lists.
+  // Skip per-route filter lists. A no-op filter that replaces a chain entry (`doNothing` in `xds`) has that entry's
+  // name, so the entry's lists are found for it, but it does not run them.
   const perRoute = settings.find(
     ({ config }) => config?.typeUrl && !holds(FilterChainConfigPerRouteSchema, config),
   )?.config;
