@@ -3,7 +3,7 @@
 import { type BackendKind, backendKinds, objectKey, type StoredKinds, storedKinds } from "../core/store/index.ts";
 import type { Subject } from "./problem.ts";
 
-/** The kinds of backends whose status has entries of Gateways. */
+/** The kinds of backends whose status lists Gateways, in `ancestors` or `parents`. */
 export type ReportedBackendKind = {
   [Kind in BackendKind]: Extract<keyof NonNullable<StoredKinds[Kind]["status"]>, "ancestors" | "parents"> extends never
     ? never

@@ -26,7 +26,7 @@ export function withWarnings(condition: DesiredCondition, warnings: readonly Pro
   return { ...condition, message, warnings: [...(condition.warnings ?? []), ...warnings] };
 }
 
-/** A condition that summarizes other conditions. */
+/** A false condition that repeats what other conditions report, and so carries no `Problem` of its own. */
 export const repeats = (type: string, reason: string, message: string): DesiredCondition => ({
   type,
   status: "False",

@@ -16,7 +16,7 @@ export const entryNames = (object: Secret | ConfigMap): readonly string[] => [
   ...new Set(Object.values(partsOf(object)).flatMap((entries) => Object.keys(entries))),
 ];
 
-/** The text of an entry. Most entries were files, and have the encoding in which those were saved. */
+/** The text of an entry. Most entries are made from files, so an entry may be in another encoding than UTF-8. */
 export function entryText(object: Secret | ConfigMap, name: string): string | undefined {
   const { plain, base64 } = partsOf(object);
   if (Object.hasOwn(plain, name)) return decodeLeniently(Buffer.from(plain[name] ?? ""));

@@ -30,7 +30,10 @@ function appliesNowhere({ meshNodes }: Pick<Inputs, "meshNodes">): boolean {
   return nodes?.kind === "none" || nodes?.ready === 0;
 }
 
-/** Completes the conditions of something that only the mesh applies. It is not accepted while the mesh runs nowhere. */
+/**
+ * Adds `Programmed` to the conditions of an accepted object that only the mesh applies, and makes `Accepted` false
+ * while the mesh runs on no node.
+ */
 export function onNodes(
   conditions: readonly DesiredCondition[],
   inputs: Pick<Inputs, "meshNodes">,

@@ -29,7 +29,7 @@ export {
   type UnservedRule,
 } from "./inputs.ts";
 export type { ExtensionProblem, ExtensionSpec } from "../core/ir/index.ts";
-/** Programs that were written against release 0.1 know it by this name. */
+/** The name that `configurationOf` had in release 0.1, kept for programs that use it. */
 export { configurationOf as proxyKeyOf } from "../core/ir/index.ts";
 export {
   describeBackend,

@@ -73,7 +73,7 @@ export type Inputs = {
    * The session key, if it has changed since the start. Its entry `current` then replaces `sessionKey` of the settings.
    */
   readonly sessionKeys?: Table<Sensitive>;
-  /** Keys of TrafficExtensions whose download takes longer than other changes wait. */
+  /** Keys of TrafficExtensions whose download has outlasted the time for which we hold back other changes. */
   readonly slowModules?: Table<true>;
   /** Keys of TrafficExtensions whose last change a connected Envoy has yet to apply. */
   readonly unappliedExtensions?: Table<true>;
@@ -123,13 +123,13 @@ export type Settings = {
   /** The domain of the cluster's DNS. `cluster.local` unless given. */
   readonly clusterDomain?: string;
   /**
-   * Set if no other controller reads the objects, as with files. Those of Istio's kinds then get a status wherever they
-   * are.
+   * Set if no other controller reads the objects, as with files. TrafficExtensions and EnvoyFilters, which Istio also
+   * has, then get a status in every namespace.
    */
   readonly isOnlyController?: true;
-  /** Set if the store has only some namespaces: those whose Namespace object it has. */
+  /** Set if the operator watches only some namespaces. The store then has the Namespace objects of exactly those. */
   readonly watchesSomeNamespaces?: true;
-  /** The port on which the operator's pods serve xDS. Undefined: Envoys do not reach it in a pod. */
+  /** The port on which the operator's pods serve xDS. Undefined if Envoys do not reach the operator in a pod. */
   readonly adsPort?: number;
   /** The key from which logins derive the keys of their sessions. Without it, they use their client secrets. */
   readonly sessionKey?: Sensitive;
@@ -186,7 +186,10 @@ export type MeshNodes =
 export type Rejection = {
   /** Envoy's error, truncated. */
   readonly message: string;
-  /** `metadata.generation` of the object, or another mark of its content; a refusal of other content does not count. */
+  /**
+   * Identifies the version of the object that Envoy rejected, usually by `metadata.generation`. The rejection does not
+   * apply to any other version.
+   */
   readonly content: string;
 };
 
@@ -203,8 +206,9 @@ export function ownerOf(configuration: ConfigurationKey): string {
 }
 
 /**
- * The quarantine's key for an object in one configuration. A TrafficExtension is left out only where Envoys reject it:
- * the owner of a Gateway may choose its image, and must not remove a guard for others.
+ * The quarantine's key for an object in one configuration. A TrafficExtension is left out only in the configuration
+ * whose Envoys reject it. Otherwise a Gateway's owner could choose an Envoy image that rejects a guard, and so remove
+ * that guard from other Gateways.
  */
 export const quarantineKeyIn = (object: string, proxy: ConfigurationKey): string => `${object} in ${proxy}`;
 
@@ -220,6 +224,6 @@ export function parseQuarantineKey(text: string): {
 
 export type ExtensionCheck = (
   spec: ExtensionSpec,
-  /** Filters that the mesh allows; undefined: the safe default. */
+  /** The filters that the MeshConfig allows; undefined: the safe default. */
   allowed: readonly string[] | undefined,
 ) => ExtensionResult;

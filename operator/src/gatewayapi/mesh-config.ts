@@ -33,16 +33,16 @@ export const classFieldsOf = ({ spec = {} }: MeshConfig): readonly string[] => [
 ];
 
 /**
- * The fields of `proxy` that only a class may set. They give a pod rights, and the operator would create that pod for
- * whoever asks.
+ * The fields of `proxy` that only a class may set. They give Envoy's pod rights, which any author of a Gateway could
+ * otherwise obtain by letting the operator create that pod.
  */
 export const classFieldsOfProxy = ["serviceAccount", "volumes", "volumeMounts", "initContainers", "sidecars"] as const;
 
 const gatewayFields = new Set(["proxy", "clients", "paths", "telemetry"]);
 
 /**
- * The settings of an access log that only the administrator may have: a file as its path, and commands that read more
- * than the request.
+ * The settings of an access log that only a class may have: a file as its path, and format commands that read more than
+ * the request, such as `%ENVIRONMENT(…)%`.
  */
 function classFieldsOfLog({ path = "/dev/stdout", format = "", json = {} }: AccessLog = {}): readonly string[] {
   const readsMore = (text: string) => formatProblem(text) !== undefined && formatProblem(text, "log") === undefined;
@@ -77,8 +77,8 @@ function unusedRoot({ spec }: MeshConfig): readonly Problem[] {
 }
 
 /**
- * The invalid entries of `modules.signatures`. Such an entry accepts no signature, so modules must be signed for one of
- * the other entries.
+ * The invalid entries of `modules.signatures`. Such an entry accepts no signature, so a module's signature must match
+ * one of the other entries.
  */
 export const signerProblems = ({ spec }: MeshConfig): readonly Problem[] =>
   signaturePolicyProblems(spec?.modules?.signatures ?? {}).map(({ field, message }) => ({
@@ -101,8 +101,8 @@ function overriddenScale({ spec: { proxy = {} } = {} }: MeshConfig): readonly Pr
 }
 
 /**
- * What is wrong with the format of the access log. Envoy rejects a listener for one bad command, and all listeners of
- * the class have this log. So they get the default format instead, and the rest of the MeshConfig still applies.
+ * What is wrong with the format of the access log. One bad format command would make Envoy reject every listener of the
+ * class. So on a problem the listeners get the default format, and the rest of the MeshConfig still applies.
  */
 export function accessLogProblem({ spec }: MeshConfig): Problem | undefined {
   const { format, json } = spec?.telemetry?.accessLog ?? {};
@@ -135,7 +135,7 @@ export function validateMeshConfig(
   };
 }
 
-/** The part of a MeshConfig that is in effect. A path to which Envoy cannot write counts as if it were not stated. */
+/** The part of a MeshConfig that is in effect: if Envoy has rejected the access log's path, that path is left out. */
 export function effectivePart(mesh: MeshConfig, quarantine: Table<Rejection>): MeshConfig {
   const { spec } = mesh;
   if (spec?.telemetry?.accessLog === undefined || rejectionOf(quarantine, "MeshConfig", mesh) === undefined)

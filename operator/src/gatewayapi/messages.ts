@@ -1,6 +1,6 @@
 /**
- * The longest message of a condition. The API allows 32,768 characters, but a lower limit keeps messages readable, and
- * users' text from filling etcd.
+ * The maximum length of a condition's message. The API allows 32,768 characters, but a lower limit keeps messages
+ * readable, and keeps text that they quote from filling etcd.
  */
 export const maxMessageLength = 1024;
 
@@ -25,7 +25,7 @@ export const formatKind = ({ group, kind }: { readonly group: string; readonly k
   group === "" ? kind : `${group}/${kind}`;
 
 /**
- * Says in a message whose settings apply. `name` is that of a GatewayClass, or for the mesh a phrase such as `XMesh
- * main`.
+ * Names, for a message, the object whose settings apply. `name` is that of a GatewayClass or, for the mesh, a whole
+ * phrase such as `XMesh main`.
  */
 export const describeClass = (name: string): string => (name.includes(" ") ? name : `GatewayClass ${name}`);

@@ -8,8 +8,8 @@ const assumedEnvoyVersion = "1.40";
 const defaultMaxBytes = 64 * 1024 * 1024;
 
 /**
- * How a class delivers modules. Earlier releases stored `Agent` as the default; that must not add a sidecar where
- * modules are off.
+ * How a class delivers modules. `Agent` adds a sidecar, so it counts only if modules are enabled: earlier releases
+ * stored it as the default, also in MeshConfigs without modules.
  */
 export function deliveryOf(mesh: MeshConfig | undefined): ModulePolicy["delivery"] {
   const { enabled, delivery } = mesh?.spec?.modules ?? {};

@@ -1,6 +1,6 @@
 import { listed } from "./messages.ts";
 
-/** An error or warning for the user. Code may read every field except the message. */
+/** An error or warning for the user. Code may branch on any field except `message`, which is only for people. */
 export type Problem = {
   /** The reason of the condition that reports it. */
   readonly reason: string;

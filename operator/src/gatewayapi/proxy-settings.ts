@@ -1,4 +1,5 @@
-// Settings of `spec.proxy` that the CRD admits, but that Kubernetes rejects in a Gateway's objects, or that we replace.
+// Finds settings of `spec.proxy` that the CRD admits, but that Kubernetes would reject in the objects that we create
+// for a Gateway, or that we overwrite.
 import { type MeshConfig, MeshConfigReasonInvalid, type Proxy } from "@gatewright/crd-types/config/v1";
 import { labelValueViolations, qualifiedNameViolations } from "@gatewright/crd-types/schema";
 import { ownFolders, ownLabels } from "../core/ir/index.ts";

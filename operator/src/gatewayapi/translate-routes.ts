@@ -100,7 +100,7 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
   const extensions = createExtensions(graph, inputs, { ...gatewaySide, grants });
   const grantsOf = createNodesGrants(grants, gatewaySide.mesh);
   const servers = gatewaySide.filterServers ?? createFilterServers(graph, store.objects.HTTPFilter);
-  // Only routes to our Gateways have attachments: a cluster may have many routes of other implementations.
+  // Keyed by `attachments`, so that the many routes that a cluster may have for other controllers are skipped.
   const backendsOfRoute = graph.derive("backendsOfRoute", {
     sharesParts: true,
     keysOf: [attachments],
@@ -113,7 +113,7 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
   });
   // Backends come before rules, which report unresolved references. Only referenced backends are read.
   const ofRoutes = graph.index("backendsInUse", backendsOfRoute, (keys) => keys);
-  // The operator calls the Services of identity providers, and Envoy may fetch their keys too.
+  // The backends of identity providers: the operator fetches keys from them, and Envoy may do so too.
   const calledBy = (view: FilterView) =>
     providersOf(view).flatMap(({ backend, fallback }) => backend ?? fallback ?? []);
   const ofProviders = graph.index("backendsOfProviders", filters, (view) => calledBy(view).map(({ key }) => key));
@@ -168,7 +168,7 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
     extensions.extendHost,
     (key) => createdAt(inputs.store.objects.HTTPFilter.get(key) ?? { metadata: {} }),
   );
-  // A route table counts its hosts, which decides how they reach Envoy.
+  // Route tables come after hosts, because the number of its hosts decides whether a table uses VHDS.
   const routeTables = createRouteTables(graph, gatewaySide, live, virtualHosts);
   return {
     rules,

@@ -121,11 +121,11 @@ import type {
 export type Translation = {
   readonly ir: Ir;
   readonly extensionPlans: ExtensionPlans;
-  /** Keyed by HTTPFilter key. */
+  /** The identity providers whose keys must be fetched, by the namespace of the HTTPFilters that use them. */
   readonly providerOrders: Table<readonly ProviderOrder[]>;
   /**
-   * The GeoIP databases to fetch, by the name of the class. Programs of earlier releases build a translation without
-   * it.
+   * The GeoIP databases to fetch, by the name of the class. It is optional because programs written for earlier
+   * releases build a `Translation` without it.
    */
   readonly databaseOrders?: Table<readonly DatabaseOrder[]>;
   readonly sitesSelectedBy: Extensions["selectedBy"];
@@ -137,7 +137,10 @@ export type Translation = {
   readonly gateways: Table<GatewayView>;
   /** Keyed by Gateway key: Gateways whose class does not exist, so that their controller is unknown. */
   readonly unclaimed: Table<true>;
-  /** Keyed by Gateway key: our Gateways that lack valid parameters. They are not served, and their objects are kept. */
+  /**
+   * Keyed by Gateway key: our Gateways that lack valid parameters. They are not served, but the Kubernetes objects that
+   * we have created for them are kept.
+   */
   readonly waiting: Table<true>;
   /** Keyed by `parentKey`. */
   readonly listenerGroups: Table<ListenerGroup>;
@@ -167,7 +170,10 @@ export type Translation = {
   readonly deadlines: Table<number>;
 };
 
-/** What `check` and `explain` read. Programs of earlier releases build it without the tables for mTLS. */
+/**
+ * The tables that `check` and `explain` read. Those for mTLS are not required, because programs written for earlier
+ * releases build this value without them.
+ */
 export type Inspected = Omit<Translation, "enrolments" | "meshNodes"> & Partial<Pick<Translation, "enrolments">>;
 
 /**
@@ -180,7 +186,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
   const { gateways, attachments, proxies } = side;
   const routes = createRouteSide(graph, inputs, side);
   const { rules, filters } = routes;
-  // Listeners of connections carry the backends of TCP, TLS and UDP routes in their filter chains, so they come after rules.
+  // Listeners come after rules, because their filter chains contain the backends of TCP, TLS and UDP routes.
   const listeners = createListeners(graph, inputs, { ...side, rules });
   const { enrolments } = side;
   const captured = withCallerIdentity(
@@ -290,7 +296,8 @@ export function createGatewaySide(
   ]);
   // TLS settings for clients and backends apply to all listeners of a Gateway.
   const { gatewayTls, clientCertificates } = createGatewayTls(graph, { own, grants, certificates, authorities });
-  // A node's Envoy runs in the node's network, where a tenant's DNS name could lead it to the node's own loopback.
+  // The mesh always denies external names: a node's Envoy runs in the node's network, where a tenant's DNS name could
+  // lead it to the node's own loopback.
   const backendLimits = withNodes(graph, createBackendLimits(graph, own, classes), mesh, ({ config }) =>
     backendLimitsOf("the mesh", { ...config.spec?.backends, externalNames: "Deny" }),
   );
@@ -344,7 +351,7 @@ export function createGatewaySide(
   const gateways = createGateways(graph, inputs, { own, classes, stated, conflictsOf, gatewayTls, parameters });
   const listenerSets = createListenerSets(graph, inputs, { admissions, stated, conflictsOf, gateways });
   const listenerGroups = createListenerGroups(graph, gateways, listenerSets);
-  // Hosts of all listeners of a port come before attachment: the most specific listener gets a request.
+  // Attachment needs the hostnames of all listeners of a port, because the most specific listener gets a request.
   const served = createServedHosts(graph, listenerGroups);
   const { routeObjects, services, filteredPorts } = createMeshRoutes(graph, inputs, mesh, enrolments.portsOf);
   const attachPoints = createAttachPoints(graph, listenerGroups, served);

@@ -54,7 +54,10 @@ export type GatewayView = {
   readonly listeners: readonly ListenerView[];
   /** Whether the Gateway gets a proxy: its class, parameters and addresses are valid, whatever its listeners are. */
   readonly served: boolean;
-  /** Set if the Gateway lacks valid parameters, and so is not served. Its existing objects are kept. */
+  /**
+   * Set if the Gateway lacks valid parameters, and so is not served. The Kubernetes objects that we have created for it
+   * are kept.
+   */
   readonly waits?: true;
   /** The distinct ports of its valid listeners, bindable or not, sorted by number, TCP before UDP. */
   readonly ports: readonly ProxyPort[];
@@ -114,7 +117,10 @@ export type ListenerView = {
   readonly blocked?: true;
   /** Run in this order before route selection. Never empty. */
   readonly filters?: readonly RequestFilter[];
-  /** The HTTPFilters that target it or its Gateway, by key. One with a problem is not in effect here. Never empty. */
+  /**
+   * The HTTPFilters that target the listener or its Gateway. A filter with a `problem` is not in effect here. Never
+   * empty.
+   */
   readonly attached?: readonly { readonly key: string; readonly problem?: Problem }[];
   /** The Accepted condition: no conflicts, and a supported protocol. */
   readonly accepted: boolean;
@@ -192,8 +198,8 @@ export type GatewaySide = {
   /** Keyed by `routeKey`. */
   readonly attachments: Table<AttachmentView>;
   /**
-   * Hosts that listeners state, by `virtualHostKey`; the members are `parentKey`s. Such a virtual host exists even
-   * without routes, and answers 404: a request for a listener's host never falls through to a wider one.
+   * The hostnames of listeners, by `virtualHostKey`; the values are sets of `parentKey`s. Such a virtual host exists
+   * even without routes, and then answers 404, so a request for a listener's host never falls through to a wider one.
    */
   readonly reservedHosts: Table<ReadonlySet<string>>;
   /**
@@ -210,10 +216,7 @@ export type RulesView = {
   readonly rules: readonly RuleView[];
   /** The clusters that the rules name. */
   readonly clusters: readonly Cluster[];
-  /**
-   * `resolvedRefs` has the first problem of a reference, if any. `accepted` says whether all, some or none of the rules
-   * are valid.
-   */
+  /** The outcome of resolving the rules' references. If several fail, it has the reason of the first. */
   readonly resolvedRefs: Outcome;
   /** `partial`: some rules are invalid (PartiallyInvalid). `problem`: all are. */
   readonly accepted: Outcome | { readonly kind: "partial"; readonly reason: string; readonly message: string };
@@ -259,7 +262,10 @@ export type RuleNeed = FilterNeed & {
 
 export type RankedRoute = { readonly route: Route; readonly rank: MatchRank };
 
-/** Gateway API's precedence of matches; compared in this order, then by age and name of the route, then by place. */
+/**
+ * What decides the precedence of a match. The fields are compared in this order, except that the route's age and name
+ * come before the indexes `rule` and `match`.
+ */
 export type MatchRank = {
   /** Exact before regex before prefix. The API leaves the rank of regexes to us; their authors expect them to win over a prefix. */
   readonly path: "exact" | "regex" | "prefix";
@@ -307,7 +313,7 @@ export type FilterNeed = {
   readonly isAlwaysAllowed?: true;
 };
 
-/** A typed form that is no filter in the chain, but a setting of the route. */
+/** An HTTPFilter that adds no filter to the chain, but sets a property of the rule. */
 export type RuleSetting =
   | { readonly form: "moduleOverride"; readonly name: string; readonly namespace?: string; readonly config: string }
   | ({ readonly form: "answer"; readonly filter: string } & Answer)
@@ -337,7 +343,10 @@ export type FilterView =
       readonly providers?: readonly ProviderUse[];
     };
 
-/** A provider whose keys an HTTPFilter needs. Its `order` does not list the servers of `backend` yet. */
+/**
+ * An identity provider whose keys an HTTPFilter needs. `createProviderOrders` later adds the endpoints of `backend` to
+ * its `order`.
+ */
 export type ProviderUse = {
   readonly field: string;
   /** The provider's name, in a filter that has several providers. */
@@ -371,7 +380,9 @@ export type DesiredStatus = {
   readonly generation: number;
   /** The `status` as the API spells it, without times. For routes only our own `parents` entries: the writer keeps those of others. */
   readonly status: Readonly<Record<string, unknown>>;
-  /** The problems behind the conditions, as data. Routes and policies have them in their own views. */
+  /**
+   * The problems behind the conditions, as data. Undefined for routes and BackendTLSPolicies, whose views have them.
+   */
   readonly problems?: readonly Problem[];
 };
 

@@ -5,7 +5,10 @@ import type { ListenerGroup, ListenerView } from "../views.ts";
 import { anyHost } from "./hostnames.ts";
 import type { ServedHosts } from "./served-hosts.ts";
 
-/** Holds only the parts of a Gateway or ListenerSet that routes need, so that a new certificate or condition recomputes no route. By `parentKey`. */
+/**
+ * The parts of a Gateway or ListenerSet that routes need, keyed by `parentKey`. The rest is left out, so that a new
+ * certificate or condition recomputes no route.
+ */
 export type AttachPoints = {
   /** `Gateway infra/gw` or `ListenerSet apps/set`, for messages. */
   readonly title: string;

@@ -34,7 +34,7 @@ export type AttachContext = {
   /** Looks up a parent by its `parentKey`. Undefined if the Gateway is not ours. */
   readonly parent: (key: string) => AttachPoints | undefined;
   readonly labels: (namespace: string) => Labels;
-  /** Resolves Service parents. Undefined: they get no status. */
+  /** Resolves parents that are Services. If it is undefined, such parents get no status. */
   readonly service?: ServiceParents;
 };
 
@@ -116,7 +116,10 @@ function noMatch({ title, listeners: all }: AttachPoints, { sectionName, port }:
 const listeners = (points: readonly AttachPoint[], detail?: (point: AttachPoint) => string): string =>
   `listener${points.length === 1 ? "" : "s"} ${listed(points.map((point) => (detail ? `${point.name} (${detail(point)})` : point.name)))}`;
 
-/** The route's hosts on one listener; none where they have no host in common. */
+/**
+ * Attaches a route to one listener, with the hosts that it serves there. Empty if no hostname of the route matches the
+ * listener's.
+ */
 function attachListener(
   { name, port, hostname = anyHost, programmable, routeTable = "", rivals }: AttachPoint,
   proxy: ConfigurationKey,

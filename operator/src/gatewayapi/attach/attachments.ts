@@ -8,7 +8,9 @@ import type { RouteObjects } from "../route-objects.ts";
 import { routeKinds } from "./kinds.ts";
 import type { Labels } from "./namespaces.ts";
 
-/** Routes of all kinds with the result for each parent, by `routeKey`. Only routes that have a parent of ours. */
+/**
+ * The result of attaching a route to each of its parents, by `routeKey`. Routes without a parent of ours are left out.
+ */
 export const createAttachments = (
   graph: Graph,
   routes: RouteObjects,

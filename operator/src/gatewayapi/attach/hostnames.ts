@@ -3,7 +3,7 @@
 /** Matches all hosts; the default hostname. */
 export const anyHost = "*";
 
-/** A hostname in lower case, since hostnames are case-insensitive (RFC 4343), or the wildcard if there is none. */
+/** A hostname in lower case, since hostnames are case-insensitive (RFC 4343). A missing hostname becomes `*`. */
 export const normalizeHostname = (hostname: string | undefined): string =>
   hostname === undefined || hostname === "" ? anyHost : hostname.toLowerCase();
 

@@ -12,13 +12,13 @@ export type ListenerHosts = {
 };
 
 /**
- * If a port has more listeners than this, which needs ListenerSets, each listener treats every host but its own as
- * misdirected, even a host that no listener has. Listing the other listeners' hosts for each would take quadratic
- * space.
+ * Up to this many hostnames on a port, each HTTPS listener lists the hosts of the other listeners as misdirected (421).
+ * These lists take quadratic space. So beyond this number, which only ListenerSets reach, a listener treats every host
+ * but its own as misdirected, even a host that no listener has.
  */
 const maxListed = 64;
 
-/** The virtual hosts for listeners' hostnames, with routes or without; see `GatewaySide`. */
+/** Finds the virtual hosts that must exist because of listeners' hostnames, even without routes; see `GatewaySide`. */
 export function createListenerHosts(graph: Graph, groups: Table<ListenerGroup>, served: ServedHosts): ListenerHosts {
   const onPort = graph.index("httpsGroupsOfPort", groups, ({ gateway, listeners }) =>
     listeners.filter(isServedHttps).map(({ port }) => portKey(gateway, port)),

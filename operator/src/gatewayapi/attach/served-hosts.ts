@@ -3,11 +3,14 @@ import type { Graph, Table } from "../../core/lib/index.ts";
 import type { ListenerGroup } from "../views.ts";
 import { anyHost, widerHostnames } from "./hostnames.ts";
 
-/** Hostnames that listeners serve or close, indexed by their wider hosts: a lookup costs a step for each label, not for each listener. */
+/**
+ * The hostnames that listeners serve, or for which they refuse all requests. Each is also indexed by the wildcards that
+ * cover it, so a lookup need not scan the listeners.
+ */
 export type ServedHosts = {
   /** The `parentKey`s that serve exactly this hostname on the port. */
   readonly at: (gateway: string, port: number, hostname: string) => ReadonlySet<string>;
-  /** Hostnames within this one, itself not included, that are served on the port. */
+  /** The hostnames served on the port that the wildcard `hostname` covers, except `hostname` itself. */
   readonly within: (gateway: string, port: number, hostname: string) => ReadonlySet<string>;
   /** The number of hostnames that `within` returns. */
   readonly countWithin: (gateway: string, port: number, hostname: string) => number;

@@ -7,7 +7,9 @@ const http: BackendProtocol = { protocol: "http1" };
 export const h2c: BackendProtocol = { protocol: "http2", mark: "h2c" };
 const ws: BackendProtocol = { protocol: "websocket", mark: "ws" };
 
-/** Kubernetes' own names and the common ones without a prefix. https://kep.k8s.io/3726 */
+/**
+ * The supported values of `appProtocol`: those of Kubernetes (https://kep.k8s.io/3726), and common unprefixed names.
+ */
 const known: ReadonlyMap<string, BackendProtocol> = new Map([
   ["", http],
   ["http", http],

@@ -3,7 +3,7 @@ import { type BackendObject, formatBackendName, parseBackendName } from "../back
 
 export type BackendId = BackendObject & { readonly port: number };
 
-/** The port of a reference that names none. An XBackend has only one. */
+/** The port number that we use if a reference states no port, because its backend has only one, as an XBackend does. */
 export const onlyPort = 0;
 
 /**
@@ -29,7 +29,10 @@ export function parseBackendKey(text: string): BackendId & { readonly transport:
 
 const urlMark = "|url";
 
-/** The backend key of a server that is called by URL, made from the key of its HTTPFilter or the id of a provider's order. It has no `BackendId`. */
+/**
+ * The backend key of a server that is called by URL, and so has no `BackendId`. `filter` is the key of the HTTPFilter
+ * that calls it or, for the server of an identity provider's keys, the id of the `ProviderOrder`.
+ */
 export const urlBackendKey = (filter: string): string => filter + urlMark;
 
 /** The inverse of `urlBackendKey`; undefined for any other key. */

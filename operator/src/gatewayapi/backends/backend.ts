@@ -26,7 +26,10 @@ export type BackendView =
       readonly guard?: string;
       /** Set if the traffic that rules forward to this backend needs further clusters, for credentials or standbys. */
       readonly forwarded?: Forwarded;
-      /** Set if this transport is for connections, and some of the backend's standbys take only requests. */
+      /**
+       * Set if this transport forwards connections, and some standbys are left out because they take only HTTP
+       * requests.
+       */
       readonly lacksStandbys?: true;
       readonly enrolled?: EnrolledBackend;
     }
@@ -40,7 +43,7 @@ export type EnrolledBackend = {
    * filters. `exporter`: it is in another cluster, and runs the filters of the Service there.
    */
   readonly receiver?: "own" | "exporter";
-  /** Set if the port's `callers` name a node, which calls for the filters of every namespace. */
+  /** Set if the port's `callers` name a node. A node uses that identity for the calls of filters from any namespace. */
   readonly admitsNodes?: true;
   /** The cluster that the port would have without mTLS. */
   readonly plain: Cluster;
@@ -50,8 +53,8 @@ export type Forwarded = {
   /** The backend's cluster with its credentials added. */
   readonly cluster: Cluster;
   /**
-   * Set if the backend has standbys. `standbys` are their own clusters, and `servers` are the keys of the backends that
-   * their credentials call.
+   * Set if the backend has standbys. `standbys` has the cluster of each standby, and `servers` has the keys of the
+   * backends that Envoy calls to get the standbys' credentials.
    */
   readonly failover?: {
     readonly cluster: Cluster;

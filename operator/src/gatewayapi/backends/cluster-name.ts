@@ -25,7 +25,7 @@ export function tlsUseOf(cluster: string): TlsUse {
   return ([true, "server", "mutual"] as const).find((use) => marks.includes(markOfTls(use) ?? "")) ?? false;
 }
 
-/** The mark of a cluster for rules with their own retries. It follows all other marks. */
+/** The mark of the cluster variant for rules that set `retry`. */
 const ruleRetriesMark = "rule-retries";
 
 /** Names the cluster of a backend. `mark` stands for the protocol, and is undefined for HTTP/1.1. */
@@ -37,7 +37,7 @@ export function clusterName(backend: BackendId, mark: string | undefined, tls: T
 
 const unverifiedMark = "unverified";
 
-/** The name of a cluster with TLS that accepts any certificate, which a class may deny. */
+/** Names the variant of a TLS cluster that accepts any certificate. A GatewayClass may forbid such clusters. */
 export const unverified = (cluster: string): string => `${cluster}+${unverifiedMark}`;
 
 export const isUnverified = (cluster: string): boolean =>
@@ -60,7 +60,7 @@ export function backendKeysOfCluster(cluster: string): readonly string[] {
   return [port, `${port}|grpc`];
 }
 
-/** The cluster for a proxy that presents this client certificate. Only TLS clusters have such variants. */
+/** Names the variant of a cluster that presents a Gateway's client certificate. Only TLS clusters have one. */
 export const presenting = (cluster: string, certificate: string | undefined): string =>
   certificate !== undefined && parseClusterName(cluster).marks.includes(tlsMark)
     ? `${cluster}|${certificate}`
@@ -80,8 +80,8 @@ export const withoutMarks = (cluster: string): string => parseClusterName(cluste
 const idOf = (parts: readonly string[]): string => hash("sha256", parts.join()).slice(0, 8);
 
 /**
- * Names the variant of a cluster that adds credentials. The name depends on their headers, so that a route which does
- * not yet hide a new header never uses the cluster that adds it.
+ * Names the variant of a cluster that adds credentials. The name depends on the headers that carry them. So a new
+ * header means a new cluster, and a route uses that cluster only after the update that also makes it hide the header.
  */
 export const withCredentials = (cluster: string, headers: readonly string[]): string =>
   withMark(cluster, `credentials-${idOf(headers)}`);
@@ -107,7 +107,7 @@ export const forTokens = (cluster: string): string => withMark(cluster, tokensMa
 
 const memberMarks = ["member", "last-member"] as const;
 
-/** The variant of a backend's own cluster that failover clusters try. */
+/** Names the variant of a backend's cluster that serves as a member of a failover cluster. */
 export const asMember = (cluster: string, isLast: boolean): string =>
   withMark(cluster, isLast ? "last-member" : "member");
 
@@ -129,7 +129,10 @@ export const withPriorities = (cluster: string, priorities: readonly string[]): 
 
 const upgradeMarks = ["upgrades", "http1", "session-upgrades", "session-http1", "session-http2"] as const;
 
-/** For a backend's own cluster with HTTP/2: the variant for upgrades, and the clusters that it tries. Apply it before `presenting`. */
+/**
+ * Names the clusters for upgrade requests, such as WebSockets, to a backend with HTTP/2: the one that the route names,
+ * and the two that this one tries. Apply it before `presenting`.
+ */
 export function upgradeClustersOf(
   cluster: string,
   hasSessions = false,
@@ -150,7 +153,7 @@ export type PickerVariant = {
   readonly watched?: boolean;
 };
 
-/** The cluster by which Envoy calls a backend as a picker. Apply it before `presenting`. */
+/** Names the cluster by which Envoy calls an InferencePool's endpoint picker. Apply it before `presenting`. */
 export function pickerCluster(cluster: string, { anyTls, watched }: PickerVariant): string {
   const secured = anyTls ? withMark(cluster, pickerMarks.anyTls) : cluster;
   return watched ? withMark(secured, pickerMarks.watched) : secured;
@@ -190,8 +193,8 @@ export function parseVariant(cluster: string): ClusterVariant {
 const weightedMark = "weighted";
 
 /**
- * The name of a route's own cluster with weighted endpoints, for a UDPRoute or for the rule that `share` names. It cannot collide with a
- * Service port.
+ * Names a cluster that belongs to one route, and has the weighted endpoints of several backends. `share` identifies the
+ * rule, or is `udp` for a UDPRoute. The name cannot collide with that of a Service port's cluster.
  */
 export const weightedClusterName = (namespace: string, route: string, share = "udp", tls: TlsUse = false): string =>
   `${namespace}/${route}|${share}|${joinMarks(weightedMark, markOfTls(tls))}`;
@@ -209,7 +212,7 @@ export const calloutCluster = ({
   readonly port: number;
 }): string => `outbound|${port}||${name}.${namespace}.svc.cluster.local`;
 
-/** The key of the backend of such a cluster; undefined for any other. */
+/** The backend key for a name made by `calloutCluster`; undefined for any other cluster. */
 export function backendOfCallout(cluster: string): string | undefined {
   const [, port, name = "", namespace = ""] = /^outbound\|(\d+)\|\|([^.]+)\.([^.]+)\./.exec(cluster) ?? [];
   return port && formatBackendKey({ kind: "Service", key: objectKey(namespace, name), port: Number(port) });

@@ -27,8 +27,8 @@ export function clusterVariant(own: Cluster, name: string): Cluster | undefined 
 }
 
 /**
- * The health check of a picker that fails open. Envoy keeps no copy of a body that it has sent to a picker, so a
- * request can skip the picker only if Envoy knows beforehand that it is down.
+ * The health check of an endpoint picker with `FailOpen`. Envoy keeps no copy of a body that it has sent to a picker,
+ * so a request can skip the picker only if Envoy knows beforehand that the picker is down.
  */
 const pickerCheck = { intervalMs: 1_000, timeoutMs: 1_000, unhealthyThreshold: 2, healthyThreshold: 1 };
 
@@ -39,9 +39,10 @@ const asPicker = (own: Cluster, { anyTls, watched }: PickerVariant): Partial<Clu
 });
 
 /**
- * Builds the cluster for upgrades, such as WebSockets. Most servers take upgrades only over HTTP/1.1, but some speak
- * only HTTP/2. So an upgrade tries HTTP/1.1, HTTP/2, and HTTP/1.1 again. The last attempt gives the client the answer
- * of a server that has refused the first one: docs/adr/0042-gaps-in-envoys-protocols.md.
+ * Builds the cluster for upgrade requests, such as WebSockets. Most servers take them only over HTTP/1.1, but some
+ * speak only HTTP/2. So Envoy tries HTTP/1.1, HTTP/2, and HTTP/1.1 again. If an HTTP/1.1 server refuses the upgrade,
+ * the third attempt lets the client see that refusal instead of the HTTP/2 error:
+ * docs/adr/0042-gaps-in-envoys-protocols.md.
  */
 function forUpgrades(own: Cluster, name: string, certificate: string | undefined, hasSessions: boolean): Cluster {
   const { origin, connectTimeoutMs, credentials, mtls, traffic: { hashBy } = {} } = own;

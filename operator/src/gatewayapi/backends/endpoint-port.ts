@@ -16,8 +16,8 @@ export function portSource(port: ServicePort | undefined, protocol: PortSource["
 }
 
 /**
- * Finds the port of a slice by the name of the Service's port. A handwritten slice often has no names; then it goes by
- * number.
+ * Finds the port of a slice by the name of the Service's port. A handwritten slice often has no port names; then the
+ * port with the number `targetPort` is used.
  */
 export function findPort(
   ports: readonly EndpointPort[],

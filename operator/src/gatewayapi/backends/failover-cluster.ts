@@ -46,7 +46,10 @@ export function failoverCluster(backends: readonly [Backend, ...Backend[]]): Clu
   };
 }
 
-/** The members for one variant of a failover cluster. Upgrades reach each over HTTP/1.1. */
+/**
+ * Gives each member the cluster that fits this variant of the failover cluster: with the same client certificate, and
+ * with HTTP/1.1 if the variant is for upgrade requests.
+ */
 export function membersFor(members: readonly FailoverMember[], variant: string): readonly FailoverMember[] {
   const { certificate, upgrade } = parseVariant(variant);
   return members.map((member) => ({
@@ -63,7 +66,7 @@ const connectCheck: HealthCheck = { intervalMs: 1_000, timeoutMs: 2_000, unhealt
 
 /**
  * Outlier detection that ejects an endpoint at its first failure. Envoy's TCP proxy picks a member by health alone, so
- * the next attempt would otherwise go to the same one.
+ * without the ejection its next attempt would go to the member that has just failed.
  */
 const atFirstFailure = { errors: 1, ejectionMs: 1_000, maxPercent: 100 };
 

@@ -26,8 +26,9 @@ export type HostnameProblem = { readonly reason: "BackendNotFound" | "RefNotPerm
 const forbidden = (message: string): HostnameProblem => ({ reason: "RefNotPermitted", message });
 
 /**
- * Why Envoy may not connect to a hostname, as a phrase that follows the name; undefined if it may. A Service needs no grant from its
- * target, so names must point outside the cluster. Addresses belong in EndpointSlices, which the API server protects.
+ * Why Envoy may not connect to a hostname, as a phrase that follows the name; undefined if it may. An external name
+ * needs no ReferenceGrant, so it must not lead to anything inside the cluster. IP addresses belong in EndpointSlices,
+ * where the API server checks them.
  */
 export function hostnameProblem(stated: string, { domain, hasService }: ClusterNames): HostnameProblem | undefined {
   const name = stated.toLowerCase().replace(/\.$/, "");
@@ -46,8 +47,8 @@ export function hostnameProblem(stated: string, { domain, hasService }: ClusterN
 }
 
 /**
- * Like `hostnameProblem`, but it also checks the port. The owner of a name can make it resolve to the proxy, whose own
- * ports are not for clients.
+ * Like `hostnameProblem`, but also refuses the ports that the proxy uses for itself, since the owner of a name can make
+ * it resolve to the proxy.
  */
 export const externalProblem = (
   { hostname, port }: { readonly hostname: string; readonly port: number },

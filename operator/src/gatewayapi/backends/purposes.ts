@@ -1,4 +1,5 @@
-// Only the requests that a rule forwards pass the guards of a backend. This file decides about all other uses. docs/adr/0074.
+// Only requests that a rule forwards pass through the guards of a backend. This file decides which other uses of a
+// guarded backend, such as mirrors, are allowed although they skip its guards. See docs/adr/0074.
 import { type BackendObject, describeBackend, formatBackendName } from "../backend-objects.ts";
 import type { GrantFrom } from "../refs/index.ts";
 import type { EnrolledBackend } from "./backend.ts";
@@ -24,10 +25,12 @@ type Rule =
   | { readonly access: "guarded" }
   | {
       /**
-       * A ReferenceGrant names only the kind of the referrer.
-       * - `granted`: every reference of that kind skips the guards, so a grant to it permits exactly this.
-       * - `owner`: a grant to that kind means another use, so only the backend's namespace may do this.
-       * - `never`: it serves clients of any number of routes, whose authors would not expect to open the backend.
+       * Who may use a guarded backend for this purpose. A ReferenceGrant names only the referrer's kind, not its
+       * purpose.
+       * - `granted`: whoever has a grant, or is in the backend's namespace. All references of that kind skip the
+       *   guards, so a grant can only mean this use.
+       * - `owner`: only the backend's namespace, since a grant to that kind may be meant for another use.
+       * - `never`: nobody, since the clients of any number of routes would then reach the backend without its guards.
        */
       readonly access: "granted" | "owner" | "never";
       /** Names the traffic that skips the guards, in the plural, for messages. */

@@ -28,7 +28,7 @@ type ReaderSources = Pick<KindContext, "policyFor" | "settingsFor"> &
     readonly withMtls?: (read: BackendReader) => BackendReader;
   };
 
-/** Sources for callers that translate only a part of the objects. With them, no CA and no certificate can be used. */
+/** The defaults for callers that translate only some of the objects. They resolve no CA and no client certificate. */
 const defaults = {
   authorities: { resolve: () => ({ bundle: "", problems: [], warnings: [] }) },
   certificateOf: () => ({ reason: "InvalidClientCertificateRef", message: "no certificates are read" }),

@@ -24,15 +24,16 @@ const keyFor = (namespace: string, names: readonly string[], labels: Labels): st
 const namesIn = (labels: Labels): readonly string[] => Object.keys(labels).toSorted();
 
 /**
- * Returns a function that gives the `selectorKey`s that may select an object with these labels. It depends only on
- * which of these label names occur together in selectors, so a new selector makes few of its callers run again.
+ * Returns a function that gives the `selectorKey`s that may select an object with these labels. The function reads only
+ * which combinations of label names occur in selectors, not their values, so a new selector recomputes few of its
+ * callers.
  */
 export function createMatcher<V>(
   graph: Graph,
   table: Table<V>,
   selectorOf: (value: V) => Selector | undefined,
 ): (labelled: Selector) => readonly string[] {
-  /** A tree of paths: a namespace, then sorted names of labels. */
+  /** Builds a table whose keys are the paths that selectors have. A path is a namespace, then sorted label names. */
   const existing = (name: string, pathsOf: (path: readonly string[]) => readonly (readonly string[])[]) => {
     const paths = graph.index(`${table.name}${name}Index`, table, (value) => {
       const selector = selectorOf(value);

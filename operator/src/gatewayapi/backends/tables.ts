@@ -30,8 +30,8 @@ export type NamedClusters = {
 };
 
 /**
- * Builds the clusters that are in use, each with how to find its endpoints: those that `named` lists, and those whose
- * name is a key in one of the tables `others`.
+ * Builds the clusters that are in use, and their endpoints. A cluster is in use if `named` lists it, or if its name is
+ * a key in one of the tables `others`.
  */
 export function createClusters(
   graph: Graph,
@@ -81,7 +81,8 @@ export function createClusters(
   }
 
   function weightedOf(name: string): WeightedCluster | undefined {
-    // A cluster must not read the routes that refer to it, or each new route would compute it again.
+    // Return before reading `names`: an ordinary cluster that depended on its routes would be recomputed for each new
+    // one.
     if (!isWeighted(name)) return undefined;
     for (const key of names.get(name) ?? []) {
       for (const weighted of named.get(key)?.weighted ?? []) {

@@ -2,8 +2,9 @@ import type { RequestFilter, Route, RouteExtension } from "../../core/ir/index.t
 import { isLoginServer, isOf, keeping, keptHeaders, reselectsRoute, traitsOf } from "../../filters/index.ts";
 
 /**
- * Marks the filters that authenticate a route's requests before extensions of phase AUTHZ. A rule's filters never
- * overtake those of a Service or an authorization server, which would then see a changed request.
+ * Marks the filters that authenticate a route's requests, so that they run before the extensions of phase AUTHZ. A
+ * rule's filters are not moved ahead of a Service's filters or of a call to an authorization server, since those would
+ * then see a changed request.
  */
 export function withEarlyAuthentication(route: Route): Route {
   const { action, filters = [], extensions } = route;
@@ -23,8 +24,9 @@ export function withEarlyAuthentication(route: Route): Route {
 }
 
 /**
- * Protects the headers of the listener's logins from filters that run early. These run before the filter that usually
- * saves those headers, so they get their own pair of filters, which save and restore them.
+ * Keeps early filters from changing `names`, the headers that the listener's login has set. The filter that usually
+ * saves these headers runs too late for that, so this wraps the early filters in a second pair that saves and restores
+ * them.
  */
 function enclosed(filters: readonly RouteExtension[], names: readonly string[] | undefined): readonly RouteExtension[] {
   const end = filters.findLastIndex(({ isEarly }) => isEarly) + 1;
@@ -38,8 +40,9 @@ function enclosed(filters: readonly RouteExtension[], names: readonly string[] |
 const authenticates = (filter: RequestFilter): boolean => traitsOf(filter).authenticates === true;
 
 /**
- * Marks the filters that run early, before extensions of phase AUTHZ. Besides the authentication, these are the filters
- * before it that can share its slot, since they may prepare the credentials, and a local limit that must run before it.
+ * Sets `isEarly` on the filters that run before the extensions of phase AUTHZ: those up to the last one that
+ * authenticates, since they may prepare its credentials. Of these, it marks only the filters that can share one slot
+ * (they neither wait nor choose the route again), and a local limit that must precede the authentication.
  */
 function mark<F extends RequestFilter>(filters: readonly F[]): readonly F[] {
   if (filters.some(isLoginServer)) return filters;

@@ -36,7 +36,7 @@ export function extensionConditions(
   const accepted = isTrue("Accepted", "Accepted", [...missed, ...specWarnings(object)]);
   const states = [...(inputs.modules?.get(keyOf(object))?.values() ?? [])];
   const obstacle = obstacleOf(object, states, sites, inputs);
-  // Commands that only read files fetch no code, and cannot tell.
+  // Commands that only read files fetch no code, so they cannot tell whether the extension would be `Programmed`.
   if (obstacle === undefined && spec.lua === undefined && states.length === 0) return [accepted];
   return [
     accepted,

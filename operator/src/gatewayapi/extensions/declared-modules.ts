@@ -8,7 +8,7 @@ import { modulePolicyOf } from "../module-policy.ts";
 import type { Problem } from "../problem.ts";
 
 export type DeclaredModule = {
-  /** `Kind namespace/name`, for a MeshConfig with the module's name. */
+  /** The object that names the module, as `Kind namespace/name`. For a MeshConfig, the module's name follows. */
   readonly owner: string;
   /** The ways in which the module may be fetched and used: one for each MeshConfig, or for each type of filter. */
   readonly variants: readonly (WantedModule | Problem)[];

@@ -65,9 +65,9 @@ const isSlow = ({ extension: { origin } }: Running, { slowModules }: Inputs): bo
   slowModules?.get(objectKey(origin.namespace, origin.name)) === true;
 
 /**
- * What a listener runs during an extension's first download. It keeps what it runs under that name, which is usually
- * nothing. For a new guard, and for any extension of a Gateway's new listener, we wait briefly for the code, and then
- * apply the fail strategy.
+ * What a listener runs during an extension's first download. Usually it keeps what it already runs under that
+ * extension's name, which mostly is nothing. For a new guard, and for any extension of a Gateway's new listener, we
+ * wait briefly for the code, and then apply the fail strategy.
  */
 function standInFor(pending: Running, key: string, { proxy }: Listener, inputs: Inputs): readonly TrafficExtension[] {
   const { extension: fallback, isGuard, needsSignature } = pending;
@@ -75,7 +75,8 @@ function standInFor(pending: Running, key: string, { proxy }: Listener, inputs: 
   const kept = before ?? (configurationTraits(proxy).hasEarlierTraffic ? [] : undefined);
   if (kept === undefined || kept.some(({ code }) => code.kind === "pending"))
     return [isSlow(pending, inputs) ? fallback : { ...fallback, code: { kind: "pending" } }];
-  // The store no longer checks a module that is only kept here, so the current policy might refuse its signature.
+  // The module store no longer verifies a module that only this listener still runs, so the module's signature might
+  // not satisfy the current policy.
   const isUnverified = needsSignature && kept.some(({ code }) => code.kind === "wasm" || code.kind === "native");
   return ((isGuard && kept.length === 0) || isUnverified) && isSlow(pending, inputs) ? [fallback] : kept;
 }

@@ -80,7 +80,8 @@ function withOverrides(route: Route, extensions: readonly HttpExtension[], patch
   if (chosen.length === 0) return route;
   const closed: Route = { ...route, action: { kind: "respond", status: 500 } };
   if (chosen.some(({ isBlocking }) => isBlocking)) return closed;
-  // Envoys see the rule closed only if the trial takes longer than the operator holds back their configuration.
+  // A rule answers 500 while its override waits for a trial. Envoys get that rule only if the trial takes longer than
+  // the operator holds back their configuration.
   return {
     ...(chosen.some(({ isWithheld }) => isWithheld) ? closed : route),
     overrides: chosen.map(({ override, builds }) => ({ ...override, builds })),

@@ -11,7 +11,7 @@ export const entriesField = "patch.value.typed_per_filter_config";
 
 const unsupported = (field: string, message: string): Problem => ({ reason: "UnsupportedValue", field, message });
 
-/** The fields of a message in protobuf's JSON, which allows two spellings of each, under one of them. */
+/** The fields of a protobuf message in JSON, with names in snake_case. Protobuf's JSON also allows camelCase. */
 const messageFields = (value: unknown): Readonly<Record<string, unknown>> =>
   Object.fromEntries(
     Object.entries(isFields(value) ? value : {}).map(([name, field]) => [

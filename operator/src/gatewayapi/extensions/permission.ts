@@ -39,7 +39,7 @@ function* moduleProhibitions(
   const { rootNamespace, className, modules } = policy;
   if (name === undefined && namespace !== rootNamespace) {
     const { message } = outsideRoot(rootNamespace);
-    // Only Istio's root namespace is as trusted as ours.
+    // Suggest a change of `rootNamespace` only for istio-system: no other namespace is as trusted as ours.
     const remedy = `; to keep Istio's, set spec.rootNamespace: ${namespace} in the MeshConfig of ${className}`;
     yield notAllowed("spec.dynamicModule", namespace === "istio-system" ? message + remedy : message);
   }

@@ -16,15 +16,18 @@ import { codeOf } from "./wanted-module.ts";
 export type Running = {
   readonly extension: TrafficExtension;
   /**
-   * Set while the code is being downloaded. During the `first` download, `extension` has the fail strategy; during a
-   * `later` one, the previous code.
+   * Set while the code is being downloaded. During the `first` download, `extension` applies the fail strategy; during
+   * a `later` one, it runs the previous code.
    */
   readonly download: "first" | "later" | undefined;
   readonly isGuard: boolean;
   /** Whether the extension's class requires signatures. */
   readonly needsSignature: boolean;
   readonly ports: readonly number[];
-  /** The builds that take a route's configuration: the current one and, while Envoys switch, earlier ones. */
+  /**
+   * The builds of a native module that must get the overrides of routes: the current build and, while Envoys switch,
+   * earlier ones.
+   */
   readonly builds: readonly NativeCode[];
   /** The overrides that have not yet passed a trial with each of the `builds`. */
   readonly withheld: readonly RouteSettings[];
@@ -36,8 +39,8 @@ export const servingModule = (state: ModuleState | undefined): ReadyModule | und
   state?.kind === "ready" ? state : state?.previous;
 
 /**
- * The `content` to which a rejection of this extension refers. It includes the module's code, which can change without
- * an edit of the extension and then gets another chance.
+ * Identifies the version of an extension to which a rejection refers (`Rejection.content`). It includes the module's
+ * code, so that new code gets another chance even if the extension was not edited.
  */
 export function extensionContent(object: Stated, modules: Inputs["modules"]): string {
   const served = [...(modules?.get(keyOf(object))?.values() ?? [])].flatMap((state) => servingModule(state) ?? []);
@@ -45,7 +48,10 @@ export function extensionContent(object: Stated, modules: Inputs["modules"]): st
   return [contentOf(object), ...marks.toSorted()].join("+");
 }
 
-/** The error of this configuration's Envoys, if they reject the extension as it is now. Replicas of earlier releases name no configuration. */
+/**
+ * The error with which the Envoys of `proxy` reject the current version of the extension, if they do. A rejection that
+ * a replica of an earlier release has recorded names no configuration, and counts for all.
+ */
 export function rejectionOf(
   object: Stated,
   proxy: ConfigurationKey,

@@ -58,7 +58,7 @@ export function createSites(
     const proxy = proxies.get(key);
     if (proxy === undefined) return undefined;
     const { namespace, name, className } = proxy;
-    // As `infra/metadata.ts` labels the pods.
+    // The labels that `infra/metadata.ts` gives the Gateway's pods.
     const labels = {
       ...proxy.labels,
       "app.kubernetes.io/name": "gatewright-proxy",
@@ -109,7 +109,7 @@ export function createSites(
   return graph.derive<Site>("extensionSites", {
     keysOf: [graph.index("gatewaySites", proxies, (_, key) => [`Gateway ${key}`]), routesOf],
     compute: (site) => {
-      // A cluster without extensions pays nothing for edits of Gateways and Services.
+      // Without any extension or EnvoyFilter, build no sites, so that edits of Gateways and Services cost nothing here.
       if (inUse.get("any") === undefined) return undefined;
       const [kind, key = ""] = site.split(" ");
       return kind === "Gateway" ? gatewaySite(key) : serviceSite(key);

@@ -59,8 +59,9 @@ export function createExtensionStatuses(
   );
 
   /**
-   * Whether an object that selects nothing is meant for us, since Istio has the same kinds. It is if its status has our
-   * mark, or if a MeshConfig names its namespace.
+   * Whether an object that selects nothing is meant for us rather than for Istio, which has the same kinds. It is ours
+   * if we are the only controller, if it is in our root namespace, if we wrote its status, or if it has no status and a
+   * MeshConfig names its namespace.
    */
   function isOurs({ metadata: { namespace = "" }, status }: Selecting): boolean {
     const { conditions = [] } = status ?? {};

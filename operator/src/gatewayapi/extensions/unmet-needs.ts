@@ -8,7 +8,10 @@ import { parsePatch } from "./patch.ts";
 import { prohibitions } from "./permission.ts";
 import { wantedModule } from "./wanted-module.ts";
 
-/** The permissions and the Secret that an extension lacks in a class, whether or not it selects anything there. Its status names only the first. */
+/**
+ * All that an extension lacks in a class, whether or not it selects anything there: permissions, and its pull Secret.
+ * The extension's status names only the first of these problems.
+ */
 export function unmetNeeds(
   object: TrafficExtension,
   { className, mesh }: { readonly className: string; readonly mesh: MeshConfig | undefined },

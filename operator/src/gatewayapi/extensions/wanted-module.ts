@@ -78,7 +78,8 @@ function wasmSource({ metadata }: TrafficExtension, wasm: WasmConfig, { rootName
   const { namespace = "", generation, labels, annotations } = metadata;
   const { url, sha256 = "" } = wasm;
   const { HOST = [], INLINE = [] } = Object.groupBy(wasm.vmConfig?.env ?? [], ({ valueFrom = "INLINE" }) => valueFrom);
-  // We do not use the resourceVersion, because each write of the status changes it.
+  // `revision` changes with each edit of the object. The resourceVersion would also change with each write of the
+  // status.
   const revision = hash("sha256", configText([generation, labels, annotations]));
   return {
     request: { kind: "wasm", url, ...(sha256 === "" ? { revision } : { sha256 }) },

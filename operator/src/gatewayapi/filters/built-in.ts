@@ -16,8 +16,8 @@ export const builtInFieldsOf = (spec: HTTPFilterSpec): readonly string[] =>
   builtInFields.filter((field) => fieldOf(spec, field) !== undefined);
 
 /**
- * Translates the forms that are settings of a rule rather than filters. Returns undefined if the spec has another form.
- * The field of a problem is relative to the spec.
+ * Translates an HTTPFilter that sets a property of its rule, such as `idleTimeout`, rather than adding an Envoy filter.
+ * Returns undefined for any other HTTPFilter. The field of a problem is relative to the spec.
  */
 export function translateBuiltIn(spec: HTTPFilterSpec, values: ValueReader): RuleSetting | FormProblem | undefined {
   for (const filter of answeringFilters) {

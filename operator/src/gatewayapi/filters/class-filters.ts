@@ -12,7 +12,7 @@ import { describeClass } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import type { ClassFilters, ClassView, FilterNeed, FilterView } from "../views.ts";
 
-/** What a class allows of filters, and their order. `root` is the operator's namespace. */
+/** Which filters a class allows, and in which order they run. `root` is the operator's namespace. */
 export function classFiltersOf(className: string, mesh: ClassView["mesh"], root?: string): ClassFilters {
   const { extensionFilters: { allowed, order } = {}, rootNamespace = root, trafficExtensions } = mesh?.spec ?? {};
   const luaNamespaces = [rootNamespace ?? [], trafficExtensions?.luaNamespaces ?? []].flat();
@@ -27,7 +27,7 @@ export function classFiltersOf(className: string, mesh: ClassView["mesh"], root?
   };
 }
 
-/** What each Gateway's class allows of filters, by the Gateway's key. */
+/** The filters that each Gateway's class allows, by the Gateway's key. */
 export const createClassFilters = (
   graph: Graph,
   own: Table<Gateway>,

@@ -50,7 +50,10 @@ export const backendOf = (ref: TargetRef, namespace: string): string | undefined
 /** The scope of an HTTPFilter. Undefined for an unknown one, which a file may contain. */
 export const scopeOf = ({ scope = "route" }: HTTPFilterSpec): "route" | "chain" | undefined => scopes.get(scope);
 
-/** The name of the filter that an HTTPFilter configures, valid or not, or else the name of its route setting. */
+/**
+ * The name of the Envoy filter that an HTTPFilter configures, valid or not. If it sets a property of the rule instead,
+ * the name of that field, such as `idleTimeout`.
+ */
 export const filterNameOf = (spec: HTTPFilterSpec): string | undefined =>
   spec.filter ?? typedForms(spec)[0]?.filter ?? builtInFieldsOf(spec)[0];
 
@@ -87,7 +90,8 @@ function parseTyped(stated: HTTPFilterSpec, scope: "route" | "chain", values: Va
   if (traitsOfName(typed.filter).runsInCluster && !isOfBackends)
     return problem("spec.targetRefs", `${typed.field} needs targets, and all of them must be backends`);
   const spec = typed.specOf(values);
-  // For one of Envoy's filters, only the name can give the traits, because its configuration is not encoded yet.
+  // The traits of a filter in `knownFilters` are looked up by name alone, because `traitsOf` needs an encoded
+  // configuration, and this one is not encoded yet.
   const traits = knownFilters.has(spec.filter)
     ? traitsOfName(spec.filter)
     : traitsOf({ filter: spec.filter, config: spec.typedConfig });

@@ -6,14 +6,17 @@ import { filterNameOf } from "./form.ts";
 const knownFields = Object.keys(schemas.HTTPFilter.properties?.["spec"]?.properties ?? {});
 
 /**
- * Guards of Envoy that an HTTPFilter cannot name. An HTTPFilter that names one anyway is invalid, and must not leave
- * open what it should guard.
+ * Filters of Envoy that are guards, but that we do not support in an HTTPFilter. An HTTPFilter that names one is
+ * invalid, and must still count as a guard, so that it fails closed.
  */
 export const otherGuards = ["oauth2", "rate_limit_quota"].map((name) => `envoy.filters.http.${name}`);
 
 const packageOfType = /envoy\.extensions\.filters\.http\.(\w+)\./i;
 
-/** The filters that an HTTPFilter may mean, valid or not. Also looks at the configuration, because the name may be misspelled. */
+/**
+ * The names of the filters that an HTTPFilter's author may have meant, even if it is invalid. The `@type` of the
+ * configuration counts too, because the name may be misspelled.
+ */
 export function namesMeantBy(spec: HTTPFilterSpec): readonly string[] {
   const type: unknown = spec.typedConfig?.["@type"];
   const filter = filterNameOf(spec) ?? "";
@@ -25,8 +28,8 @@ export function namesMeantBy(spec: HTTPFilterSpec): readonly string[] {
 }
 
 /**
- * Whether an HTTPFilter is meant to be a guard with certain traits. An unknown field counts too, since it may be a
- * guard of another release.
+ * Whether an HTTPFilter, valid or not, is meant to be a filter whose traits satisfy `does`. An unknown field in the
+ * spec also gives true, since that field may be a guard of another release.
  */
 export const isMeantTo = (does: (traits: Traits) => boolean, spec: HTTPFilterSpec): boolean =>
   Object.keys(spec).some((field) => !knownFields.includes(field)) ||

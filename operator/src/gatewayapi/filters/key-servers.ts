@@ -1,4 +1,5 @@
-// Where Envoy itself fetches a new key while no operator answers: docs/adr/0083-an-unknown-key-is-fetched-at-once.md.
+// The servers from which Envoy itself fetches an identity provider's new key if no operator answers:
+// docs/adr/0083-an-unknown-key-is-fetched-at-once.md.
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import { providerStateKey } from "../../core/ir/index.ts";
 import { type BackendReader, filterOfUrlBackend, urlBackend, urlBackendKey } from "../backends/index.ts";

@@ -24,7 +24,8 @@ type Sources = {
 };
 
 /**
- * Lets a reader also read identity providers. It records them in `uses`, and adds their problems to the reader's own.
+ * Extends a reader of values so that it also resolves identity providers. It records each provider in `uses`, and adds
+ * any problems to `values.problems`.
  */
 export function withProviders(values: ValueNotes, sources: Sources): ValueNotes & { readonly uses: ProviderUse[] } {
   const uses: ProviderUse[] = [];
@@ -88,8 +89,8 @@ function useOf(ref: ProviderRef, field: string, values: ValueNotes, sources: Sou
   }
   const backend = target && { key: formatBackendKey(target.backend), cluster: target.cluster };
   const what = { ...(usesDiscovery(ref) && { issuer }), ...(keysURL !== undefined && { keysUrl: keysURL }) };
-  // A tenant's own Service or CA must not supply the keys of others. The CA is identified by its reference and not by
-  // its content, so that the keys outlast its renewal.
+  // The id includes the backend and the CA, so that keys fetched through one tenant's Service or CA are never shared
+  // with other tenants. The CA counts by its reference, not by its content, so that the keys outlast its renewal.
   const trust = caFrom && [caFrom.kind, caFrom.namespace ?? sources.namespace, caFrom.name, caFrom.key];
   const id = hash("sha256", JSON.stringify([what, backend?.key, trust])).slice(0, 32);
   const order = { id, ...what, ...(authorities !== undefined && { authorities }), ...keyTimesOf(ref) };

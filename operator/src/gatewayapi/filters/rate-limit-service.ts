@@ -5,7 +5,10 @@ import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Problem } from "../problem.ts";
 import type { ClassView } from "../views.ts";
 
-/** Returns the Service that keeps the counts of all global limits. A table that calls it follows its changes. */
+/**
+ * Returns the Service that keeps the counts of all global limits. A table that calls this function is recomputed when
+ * the result changes.
+ */
 export type RateLimitService = () => BackendObjectReference & {
   readonly namespace: string;
   /** The class whose MeshConfig names this Service, if one does. */
@@ -17,7 +20,7 @@ export const defaultRateLimitService = (namespace: string) => ({ namespace, name
 
 /**
  * Finds the rate limit service. An HTTPFilter has one count for all its Gateways, so the installation has a single
- * service: that of the first class that names one.
+ * service: of the classes that name one, the alphabetically first decides.
  */
 export function createRateLimitService(graph: Graph, classes: Table<ClassView>, namespace: string): RateLimitService {
   const naming = graph.index("rateLimitClasses", classes, ({ isInEffect, mesh }) =>

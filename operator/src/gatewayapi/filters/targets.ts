@@ -71,7 +71,7 @@ export const strangeTargets = ({ spec }: HTTPFilter): readonly Problem[] =>
     return [{ reason: HTTPFilterReasonInvalidTarget, field: `spec.targetRefs[${index}]`, message }];
   });
 
-/** Why a filter can have no effect on its targets, whatever Services exist; undefined if it may have one. */
+/** Why a filter cannot have any effect on its targets, whichever Services exist. Undefined if it can have one. */
 export function misplacement(filter: HTTPFilter): Problem | undefined {
   const field = "spec.targetRefs";
   if (scopeOf(filter.spec) === "chain" && (filter.spec.targetRefs ?? []).length === 0)

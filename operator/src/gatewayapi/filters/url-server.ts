@@ -74,7 +74,7 @@ export const indexUrlBackends = (graph: Graph, filters: Table<FilterView>): Tabl
 const urlClusterOf = (view: FilterView | undefined): Cluster | undefined =>
   view?.kind === "valid" ? view.urlCluster : undefined;
 
-/** Extends a reader to these backends. */
+/** Extends a reader of backends so that it also resolves the servers that filters call by URL. */
 export const withUrlBackends =
   (read: BackendReader, filters: Table<FilterView>): BackendReader =>
   (key) => {

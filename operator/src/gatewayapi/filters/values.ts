@@ -5,7 +5,7 @@ import { entryNames, entryText } from "../entry-text.ts";
 import type { Problem } from "../problem.ts";
 import { grantProblem, type Grants } from "../refs/index.ts";
 
-/** A reader with the problems that it has recorded. */
+/** A `ValueReader`, with the problems that it has recorded while reading Secrets and ConfigMaps. */
 export type ValueNotes = ValueReader & { readonly problems: Problem[] };
 
 export function createValueReader(
@@ -41,7 +41,7 @@ export function createValueReader(
     problems,
     provider: standInProvider,
     reject: (field, message) => {
-      // A missing entry also reads as an empty one, so its field may already have a problem.
+      // A missing entry is read as an empty one, which the caller may then reject. Report that field only once.
       if (!problems.some((problem) => problem.field === field)) problems.push({ reason: "Invalid", field, message });
     },
     text: (ref, field) => {

@@ -70,8 +70,8 @@ export function requestedAddresses({ addresses = [] }: Gateway["spec"]): readonl
 }
 
 /**
- * The addresses of a Gateway without a known placement, assuming that all possible requests are met. `any` is used for the first request
- * without a value.
+ * Makes up addresses for a Gateway whose placement is not known, as if every supported request were met. `any` is the
+ * IP address for a Gateway that requests none, or for its first request of an IP address without a value.
  */
 export function assumedAddresses(
   { addresses: entries = [] }: Gateway["spec"],

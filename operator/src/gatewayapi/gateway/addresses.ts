@@ -62,7 +62,8 @@ export function addressOutcome(
       field: "spec.addresses",
       message: words,
     }),
-    // With some of its addresses a Gateway is programmed (GEP-5093), unless a static one cannot be used (`GatewayStaticAddresses`): ADR 13.
+    // A Gateway that gets only some of its addresses is still programmed (GEP-5093), unless a missing one is a static
+    // address that cannot be used, as the conformance test `GatewayStaticAddresses` demands. See ADR 13.
     ...(isNone
       ? { problem: { reason: GatewayReasonAddressNotAssigned, message: words } }
       : unusable.length > 0 && {
@@ -123,8 +124,8 @@ const reasonOf = (entry: GatewaySpecAddress, request: AddressRequest, placement:
   request.kind === "unsupported" ? request.why : placement.unusableAddresses?.get(requestKey(entry));
 
 /**
- * Why a requested static address cannot be used, if that is certain. While the Gateway has no default addresses yet, it
- * may still be assigned.
+ * Describes a requested static address that is certain to be unusable, with the reason if it is known. While the
+ * Gateway has no address at all and no reason is known, returns undefined: the address may still be assigned.
  */
 function unusableStatic(entry: GatewaySpecAddress, request: AddressRequest, placement: Placement): string | undefined {
   const { value = "" } = entry;

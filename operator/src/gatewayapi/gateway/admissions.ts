@@ -26,7 +26,7 @@ export function createAdmissions(
   labels: (namespace: string) => Labels,
 ): Table<Admission> {
   const { ListenerSet } = store.objects;
-  // Only this part of the Gateway, so that an edit of its listeners does not recompute its ListenerSets.
+  // A table of `allowedListeners` alone, so that other edits of a Gateway do not recompute its ListenerSets.
   const allowances = graph.derive<AllowedNamespaces>("allowedListeners", {
     keysOf: [own],
     compute: (key) => {

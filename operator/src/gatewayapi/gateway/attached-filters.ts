@@ -15,8 +15,9 @@ export type AttachedFilter = {
 };
 
 /**
- * The filters for a listener of a Gateway or ListenerSet. Those of the Gateway are a list of their own, which runs first: a ListenerSet
- * may have another owner, who must not change what they see.
+ * The filters for a listener of a Gateway or ListenerSet, as lists that run in order. For a ListenerSet, the Gateway's
+ * filters are a separate, first list: the set may have another owner, whose filters must not change the request before
+ * the Gateway's see it.
  */
 export type AttachedFilters = (
   gateway: string,

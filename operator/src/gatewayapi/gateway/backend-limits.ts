@@ -6,8 +6,8 @@ import { type BackendView, isUnverified } from "../backends/index.ts";
 import { describeClass } from "../messages.ts";
 import type { ClassView, RulesView } from "../views.ts";
 
-// A class may deny some backends. Rules do not depend on a class, so this is decided for each Gateway: its Envoys do
-// not get a denied cluster, whoever refers to it.
+// A class may forbid some backends, such as external names. Rules are translated without regard to a class, so the
+// limits are applied for each Gateway: its Envoys do not get a forbidden cluster, whoever refers to it.
 
 export type BackendLimits = {
   readonly className: string;
@@ -47,11 +47,11 @@ function denial({ className, deniesNames, deniesUnverified }: BackendLimits, { n
   return deniesUnverified && isUnverified(name) ? denied("backends with unverifiedTLS") : undefined;
 }
 
-/** Why a Gateway with these limits connects to no external name; undefined if it does. */
+/** Why a Gateway with these limits may not connect to external names; undefined if it may. */
 export const deniedNames = (limits: BackendLimits | undefined): string | undefined =>
   limits?.deniesNames ? `${describeClass(limits.className)} does not allow external names as backends` : undefined;
 
-/** The rules of a route as they apply at a Gateway whose class limits its backends. */
+/** The rules of a route, with a `resolvedRefs` problem added if the Gateway's class forbids one of their backends. */
 export function rulesWithin(rules: RulesView, limits: BackendLimits | undefined): RulesView {
   if (limits === undefined || rules.resolvedRefs.kind !== "ok") return rules;
   const [problem] = rules.clusters.flatMap((cluster) => denial(limits, cluster) ?? []);

@@ -56,7 +56,7 @@ type Key = { readonly kind: "key"; readonly key: KeyObject } | { readonly kind: 
 
 function readKey(text: string | undefined): Key {
   if (text === undefined || text.trim() === "") return unusable(`has no ${keyField}`);
-  // Openssl writes the parameters of a curve before the key.
+  // Search for the key's block, since OpenSSL may write a block with the curve's parameters before it.
   const block = parsePem(text).find(({ label, isCut }) => !isCut && label.endsWith("PRIVATE KEY"));
   if (block === undefined) return unusable(`${keyField} ${describeMissingPem(text, "private key")}`);
   if (block.text.includes("ENCRYPTED")) return unusable(`${keyField} is encrypted`);
@@ -71,11 +71,11 @@ const minRsaBits = 2048;
 const maxRsaBits = 16_384;
 const maxRsaExponent = 2n ** 33n;
 
-/** Envoy's names for them: P-256, P-384, P-521. */
+/** The curves that Envoy supports, by OpenSSL's names. Envoy calls them P-256, P-384 and P-521. */
 const curves = new Set(["prime256v1", "secp384r1", "secp521r1"]);
 
 /**
- * Why Envoy would refuse the certificate. Each of these was tried with Envoy 1.40.2; its messages are in
+ * Why Envoy would reject the certificate's key. Each case below was tried with Envoy 1.40.2; its messages are in
  * https://github.com/envoyproxy/envoy/blob/v1.40.2/source/common/tls/context_impl.cc
  */
 function weaknessOf(leaf: X509Certificate): string | undefined {
@@ -112,8 +112,8 @@ function misfit(certificates: readonly X509Certificate[], key: KeyObject): strin
     : `${keyField} matches certificate ${fitting + 1} of ${certificateField}, which must be the first`;
 }
 
-// The DER encoding of the object identifier id-ecPublicKey. The curve follows it, either as its own identifier or in
-// full.
+// The DER encoding of the object identifier id-ecPublicKey. In a key, the curve follows it, either as an object
+// identifier (a named curve) or as explicit parameters.
 const ecPublicKey = Buffer.from("06072a8648ce3d0201", "hex");
 const objectIdentifierTag = 0x06;
 

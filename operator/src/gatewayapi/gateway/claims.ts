@@ -10,7 +10,7 @@ import type { StatedListeners } from "./stated-listeners.ts";
 /** The conflicts of a parent's listeners, with each other and with other parents, by listener name. */
 export type ConflictsOf = (parent: string) => ReadonlyMap<string, Problem>;
 
-/** The parent with precedence on a port, and its transports. */
+/** The Gateway or ListenerSet that has precedence on a port, and the `transportOf` its listeners there. */
 type SocketClaim = { readonly parent: string; readonly transports: readonly string[] };
 
 /**

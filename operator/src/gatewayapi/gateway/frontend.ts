@@ -45,8 +45,8 @@ export type Frontend = {
 };
 
 /**
- * The client validation of a port. Its own setting replaces the default, even if it is empty. Undefined if clients need
- * no certificate.
+ * The client validation of a port. An entry in `perPort` replaces the default, even if that entry is empty. Undefined
+ * if clients need no certificate.
  */
 export const frontendAt = ({ fallback, perPort }: Frontend, port: number): FrontendView | undefined =>
   perPort.has(port) ? perPort.get(port) : fallback;
@@ -98,7 +98,7 @@ function viewOf(
       refusal: {
         reason: ListenerReasonNoValidCACertificate,
         message: "spec.tls.frontend of the Gateway has no usable CA certificate; all clients are rejected",
-        // This problem has no parts, because the references report their own problems.
+        // `parts` is empty, because each bad reference is already listed through `unresolved`.
         ...(problem && { parts: [] }),
       },
       ...unresolved,
@@ -131,7 +131,10 @@ function statedBy({ spec }: Gateway): readonly FrontendTLSValidation[] {
   );
 }
 
-/** The references to CAs, including `clusterTrustBundleRef`, which only CRDs with our overlay have. */
+/**
+ * The references to CAs. They include `clusterTrustBundleRef`, an unreleased field that only CRDs with our overlay have
+ * (docs/adr/0011).
+ */
 function refsOf(
   { caCertificateRefs = [], clusterTrustBundleRef }: OverlaidValidation,
   { metadata: { namespace: own = "" } }: Gateway,
@@ -151,7 +154,7 @@ function refsOf(
 
 export const authorityReasons: Readonly<Record<AuthorityProblem["kind"], string>> = {
   "unknown-kind": ListenerReasonInvalidCACertificateKind,
-  // GEP-5075 uses this policy reason for listeners too; no listener reason identifies the cause.
+  // GEP-5075 prescribes this reason of BackendTLSPolicy for listeners too, which have none for a kind that is absent.
   "absent-kind": BackendTLSPolicyReasonInvalidKind,
   "not-permitted": ListenerReasonRefNotPermitted,
   invalid: ListenerReasonInvalidCACertificateRef,

@@ -17,8 +17,8 @@ export type GatewayTlsView = {
   /** Why the reference to the client certificate is not resolved. */
   readonly problem?: Problem;
   /**
-   * The fields outside of the Gateway's listeners that we cannot read. They may be TLS settings of another release, so
-   * they also close its ListenerSets.
+   * The Gateway's fields, outside of its listeners, that we cannot read. They may be TLS settings of another release,
+   * so the listeners of its ListenerSets fail closed too.
    */
   readonly unread?: readonly UnreadField[];
   /** Additional conditions for the Gateway's status. */

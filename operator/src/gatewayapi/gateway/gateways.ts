@@ -29,8 +29,8 @@ import { type GatewayParameters, ignoredParameters } from "./parameters.ts";
 import type { StatedListeners } from "./stated-listeners.ts";
 
 /**
- * The Gateways whose class is ours, by Gateway key. If a served Gateway changes to a class that does not exist, it
- * keeps its old class until that one does.
+ * The Gateways whose class is ours, by Gateway key. If a served Gateway is edited to name a class that does not exist,
+ * it keeps its old class until the new one is created.
  */
 export const createOwnGateways = (
   graph: Graph,
@@ -60,7 +60,10 @@ export const createUnclaimedGateways = (graph: Graph, { store }: Inputs): Table<
     },
   });
 
-/** Our Gateways that lack valid parameters, by Gateway key. They are not served, and their objects are kept. */
+/**
+ * Our Gateways that lack valid parameters, by Gateway key. They are not served, but the Kubernetes objects that we have
+ * created for them, such as Services, are kept.
+ */
 export const createWaitingGateways = (graph: Graph, gateways: Table<GatewayView>): Table<true> =>
   graph.derive<true>("waitingGateways", { keysOf: [gateways], compute: (key) => gateways.get(key)?.waits });
 
@@ -159,7 +162,7 @@ type GatewaySettings = {
   readonly parameters: GatewayParameters | undefined;
   /** The last deployment settings, if the Gateway has been served. */
   readonly before: ProxyDeployment | undefined;
-  /** The class that the Gateway names. If that does not exist, it differs from the class in effect. */
+  /** The class that the Gateway names. If that class does not exist, the Gateway keeps its former one in effect. */
   readonly statedClass: string | undefined;
 };
 
@@ -173,7 +176,7 @@ function validateGateway(
     return {
       serves: false,
       waits: true,
-      // The class's status has the details.
+      // `parts` is empty, because the class's status lists the problems.
       problem: { reason: GatewayReasonInvalidParameters, message: words, parts: [] },
     };
   // The API server rejects duplicate names, but files may contain them.

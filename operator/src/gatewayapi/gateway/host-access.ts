@@ -4,8 +4,8 @@ import { deepEqual } from "../../core/lib/index.ts";
 import { classFieldsOfProxy } from "../mesh-config.ts";
 
 /**
- * The fields that a Gateway may need `hostAccess` to set. They decide what runs on which node's ports, or with the
- * rights that the class gives its pods.
+ * The fields of `spec.proxy` that a Gateway can override only with `hostAccess`, if its pods use the nodes' network or
+ * get rights from the class, such as volumes. These fields decide which code gets that access, and on which nodes.
  */
 const guardedFields = ["network", "image", "env", "scheduling"] as const;
 

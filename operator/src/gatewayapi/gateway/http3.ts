@@ -121,7 +121,7 @@ export function createHttp3(
   return { listeners, views };
 }
 
-/** The route tables, which announce HTTP/3 while it is in service. */
+/** Adds to each route table the address of HTTP/3, which it announces to clients, while HTTP/3 is served. */
 export const withHttp3 = (graph: Graph, tables: Table<RouteTable>, { views }: Http3): Table<RouteTable> =>
   graph.derive<RouteTable>("routeTablesWithHttp3", {
     keysOf: [tables],

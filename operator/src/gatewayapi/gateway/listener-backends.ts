@@ -20,7 +20,7 @@ export function createListenerBackends(
   { objects }: Store,
   own: Table<Gateway>,
   read: BackendReader,
-  /** Tables whose keys are those of further servers of filters. */
+  /** Further tables, whose keys are the backend keys of other servers that filters call. */
   others: readonly Table<unknown>[] = [],
   filterServers = createFilterServers(graph, objects.HTTPFilter),
 ): ListenerBackends {
@@ -44,7 +44,10 @@ const keysIn = (listeners: readonly (Listener | ListenerEntry)[], namespace = ""
     .flatMap(backendsCalledBy)
     .flatMap(({ ref, transport }) => backendKeyOf(ref, namespace, transport) ?? []);
 
-/** The clusters that listener filters call, in their Gateway's variant, by `parentKey`. Omits parents without any. */
+/**
+ * The clusters that listener filters call, by `parentKey`, each in the variant that presents the Gateway's client
+ * certificate. Parents whose filters call none are left out.
+ */
 export function createListenerClusters(
   graph: Graph,
   { listenerGroups, clientCertificates }: Pick<GatewaySide, "listenerGroups" | "clientCertificates">,

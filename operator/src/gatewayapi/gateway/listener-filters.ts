@@ -55,7 +55,7 @@ export type FilterTables = {
   readonly filters: Table<FilterView>;
   /** Keyed by Gateway key. */
   readonly classFilters: Table<ClassFilters>;
-  /** Keyed by `formatBackendKey`: those that listeners refer to. */
+  /** The backends that listeners refer to, keyed by `formatBackendKey`. */
   readonly listenerBackends: Pick<Table<BackendView>, "get">;
   readonly attachedFilters?: AttachedFilters;
 };
@@ -102,7 +102,7 @@ export function checkListenerFilters(
     ...ofParent,
     ...stated.flatMap((filter, index) => {
       const own = checkFilter(filter, `filters.requests[${index}]`, context);
-      // A filter that also targets the listener runs once.
+      // A filter that the listener names, and that also targets it by `targetRefs`, runs only once.
       return own.kind === "filter" && isAttached(filter) ? [] : [own];
     }),
   ];
@@ -129,8 +129,8 @@ const usableOf = (checked: readonly Checked[]): readonly RequestFilter[] =>
   checked.flatMap((each) => (each.kind === "filter" ? [each.filter] : []));
 
 /**
- * Blocks a listener if one of its guards decides by claims that no login provides. The guard's stand-in stays among the
- * filters, where the guard's status finds it.
+ * Blocks a listener if one of its guards checks token claims, but no `jwt` or `oidc` filter runs before it. The guard's
+ * stand-in stays in the list of filters, so that the guard's own status can report the problem.
  */
 function closedByClaims(requests: readonly RequestFilter[]): Pick<CheckedFilters, "blocked" | "unresolved"> {
   const guard = requests.find(lacksClaims)?.origin;
@@ -228,8 +228,8 @@ const servedAttached = (list: readonly CheckedAttached[], { allowed }: Context):
 ];
 
 /**
- * Reports a reference that cannot be followed. If the filter exists but is invalid, that is a problem of the filter,
- * not of the reference.
+ * Reports a reference that cannot be followed. A filter that exists but is invalid makes the listener not `Accepted`;
+ * any other cause counts against `ResolvedRefs`.
  */
 function unfollowed({ reason, subject, message }: Unresolved, at: string): Checked {
   const problem = { reason, ...(subject && { subject }), message };

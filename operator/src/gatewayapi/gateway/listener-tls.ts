@@ -78,6 +78,6 @@ export function resolveListenerTls(
 const noAuthority: Problem = {
   reason: ListenerReasonNoValidCACertificate,
   message: "tls.options has no usable CA certificate; all clients are rejected",
-  // This problem has no parts, because the references report their own problems.
+  // `parts` is empty, because each bad reference is already listed through `unresolved`.
   parts: [],
 };

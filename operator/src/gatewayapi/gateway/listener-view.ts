@@ -61,8 +61,8 @@ export function viewListener(checked: CheckedListener, around: Surroundings): Li
 }
 
 /**
- * Whether a listener that cannot be served keeps its host from wider listeners. One that has lost its port to another
- * protocol does not.
+ * Whether a guarded listener that cannot be served still holds its host, so that a listener with a wider hostname does
+ * not serve that host without the guard. A listener that has lost its port to another protocol does not.
  */
 const closesHost = ({ isGuarded, claims, hostname }: CheckedListener, { serves, conflict }: Surroundings): boolean =>
   isGuarded && claims && serves && hostname !== anyHost && conflict?.reason !== ListenerReasonProtocolConflict;

@@ -58,7 +58,7 @@ export type CheckedListener = {
   readonly warnings: readonly Problem[];
   /** Whether the listener reserves its port and host against later listeners, even if it cannot serve yet. */
   readonly claims: boolean;
-  /** Whether the listener has filters or TLS options for clients, which the other listeners of its port lack. */
+  /** Whether the listener has filters or client checks of its own, which the other listeners of its port may lack. */
   readonly isGuarded: boolean;
   /** Whether the listener would serve if it had no conflict with others. */
   readonly serves: boolean;
@@ -136,8 +136,8 @@ const isGuarded = (
   filtersOf(listener).length > 0 || invalid !== undefined || clients !== frontendOf(listener, owner)?.clients;
 
 /**
- * The problem of a listener's TLS settings. An HTTPS listener with invalid options keeps its hosts and answers 500, or
- * a wider listener would serve them without the options.
+ * The TLS problem that keeps a listener from being served. Invalid `tls.options` do not count for HTTPS: that listener
+ * keeps its hosts and answers 500, since a wider listener would otherwise serve them without the options.
  */
 const tlsProblem = ({ refusal, invalid }: ListenerTls, protocol: string): Problem | undefined =>
   refusal ?? (isHttp(protocol) ? undefined : invalid);

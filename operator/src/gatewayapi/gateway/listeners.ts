@@ -39,7 +39,10 @@ export const listenerKeyOf = (proxy: ConfigurationKey, { port, protocol }: Liste
 
 const alpnProtocols = ["h2", "http/1.1"];
 
-/** One of Envoy's listeners for each port that a placed Gateway serves, by `listenerKey`. */
+/**
+ * Builds an Envoy listener for each port that a Gateway serves, once the Gateway has a placement. Keyed by
+ * `listenerKey`.
+ */
 export function createListeners(graph: Graph, inputs: Inputs, sources: ListenerSources): Table<Listener> {
   const { gateways, listenerGroups, clientSettings } = sources;
   const connections = createConnectionChains(graph, sources);
@@ -102,8 +105,8 @@ export function createListeners(graph: Graph, inputs: Inputs, sources: ListenerS
 }
 
 /**
- * Filter chains for the hosts of closed listeners. Without them, connections for such a host would go to a listener
- * with a wider hostname.
+ * Filter chains that close the connections for the hosts of listeners with `closesHost`. Without these chains, such
+ * connections would go to a listener with a wider hostname.
  */
 function closingChains(listeners: readonly ListenerView[]): readonly FilterChain[] {
   const closed = new Map(listeners.filter(({ closesHost }) => closesHost).map(({ hostname, id }) => [hostname, id]));

@@ -4,12 +4,15 @@ import { anyHost, type ServedHosts, widerHostnames } from "../attach/index.ts";
 import { parseParentKey } from "../listener-parents.ts";
 import type { ListenerGroup, ListenerView } from "../views.ts";
 
-/** The overlapping HTTPS listeners of the same port, described only as far as this listener's owner may know them. */
+/**
+ * Names the HTTPS listeners of the same port whose hostnames overlap with this listener's. Listeners of other
+ * ListenerSets are only counted, since they may belong to other teams.
+ */
 export type OverlapsOf = (gateway: string, parent: string, listener: ListenerView) => readonly string[];
 
 /**
- * Finds listeners to which a client may send requests over one connection, if the certificate allows. Iterates over a host's labels, not
- * over listeners. https://gateway-api.sigs.k8s.io/geps/gep-3567/
+ * Finds listeners with overlapping hostnames: a client may reuse one connection for both, if the certificate covers
+ * both. It looks hostnames up instead of scanning the listeners. https://gateway-api.sigs.k8s.io/geps/gep-3567/
  */
 export function createOverlaps(groups: Table<ListenerGroup>, served: ServedHosts): OverlapsOf {
   const serves = (listener: ListenerView, port: number, hostname: string) =>
@@ -27,7 +30,7 @@ export function createOverlaps(groups: Table<ListenerGroup>, served: ServedHosts
       for (const at of served.at(gateway, port, host))
         for (const rival of groups.get(at)?.listeners ?? []) {
           if (!serves(rival, port, host)) continue;
-          // Owners of attached sets may know the Gateway's listener names, but not those of other sets.
+          // The owner of a ListenerSet may learn the names of the Gateway's listeners, but not those of other sets.
           if (at === parent) own.push(rival.name);
           else if (parseParentKey(at).kind === "Gateway") own.push(`${rival.name} of the Gateway`);
           else others++;

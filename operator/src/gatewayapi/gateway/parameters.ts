@@ -109,8 +109,9 @@ export function ignoredParameters(
 }
 
 /**
- * Merges the settings for a deployment. A Gateway's replace those of its class. `replicas` and `autoscaling` count as
- * one setting, and imply a Deployment.
+ * Merges the settings for a deployment: the Gateway's `own` replace those of its class. If the Gateway sets `replicas`,
+ * the class's `autoscaling` is dropped. If it sets `replicas` or `autoscaling`, the class's DaemonSet becomes a
+ * Deployment.
  */
 export function mergeDeployments(ofClass: ProxyDeployment, own: ProxyDeployment = {}): ProxyDeployment {
   const { autoscaling: _, ...fixed } = ofClass;

@@ -89,7 +89,7 @@ export type ListenerNeeds = {
   readonly secretUses: Table<ReadonlySet<string>>;
 };
 
-/** The resources that listeners refer to by name, and the configurations that need them. */
+/** The certificates that listeners and backend clusters refer to by name, and the configurations that need each. */
 export function createListenerNeeds(
   graph: Graph,
   listeners: Table<Listener>,
@@ -141,7 +141,10 @@ export const createBackendSecretUses = (graph: Graph, uses: Table<unknown>, clus
     },
   });
 
-/** The proxies that need a cluster and may use it: for virtual hosts (`byHosts`), connections or datagrams. */
+/**
+ * Which proxies need which cluster, by `useKey`: for virtual hosts (`byHosts`), or for listeners' TCP and UDP proxies,
+ * collectors and extensions. Uses that `isDenied` are left out.
+ */
 export function createClusterUses(
   graph: Graph,
   byHosts: Table<ReadonlySet<string>>,

@@ -7,7 +7,7 @@ import { type AuthorityRef, bundleRefOf } from "../trust/index.ts";
 /** A listener's parsed `tls.options`. */
 export type TlsOptions = {
   readonly parameters?: TlsParameters;
-  /** The CAs for client certificates. If empty, the listener asks for no client certificate of its own. */
+  /** The CAs for client certificates. If empty, only the Gateway's `spec.tls.frontend` can ask for a certificate. */
   readonly authorities: readonly AuthorityRef[];
   readonly isCertificateOptional: boolean;
   readonly problems: readonly Problem[];

@@ -20,7 +20,8 @@ export type MeshView = {
 export const meshSettingsOf = (mesh: Table<MeshView>): MeshView | undefined => mesh.get(nodesConfiguration);
 
 /**
- * Finds what enables the mesh. An XMesh takes precedence over GatewayClasses, and among those the first by name counts.
+ * Finds the XMesh or GatewayClass that enables the mesh. An XMesh takes precedence; among several GatewayClasses, the
+ * first by name counts.
  */
 export function createMesh(
   graph: Graph,
@@ -56,8 +57,8 @@ export function createMesh(
 }
 
 /**
- * Extends a table by Gateway with a value for the mesh, under the key `nodesConfiguration`. Routes of the mesh can then
- * be translated like those of a Gateway.
+ * Extends a table that is keyed by Gateway with an entry for the mesh, under the key `nodesConfiguration`. Routes of
+ * the mesh can then be translated like those of a Gateway.
  */
 export const withNodes = <V>(
   graph: Graph,

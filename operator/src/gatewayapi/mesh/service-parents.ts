@@ -38,8 +38,8 @@ export function createServiceParents(
   { mesh, claims, filtered, enrolled }: ParentSources,
 ): ServiceParents {
   /**
-   * Says what keeps a route from a port, such as a route with precedence. Filters do too, for a TCPRoute or TLSRoute,
-   * which would take requests past them.
+   * Says what keeps a route from attaching to a port, as the start of a sentence that goes on with "precedence".
+   * Usually that is another route. A TCPRoute or TLSRoute also yields to the port's HTTPFilters, which it would bypass.
    */
   function rivalAt(service: string, { port }: ServicePort, { kind, namespace, name }: RouteName): string | undefined {
     const claim = claims(service, port, namespace);

@@ -16,9 +16,9 @@ import type { Enrolments } from "./enrolments.ts";
 type Sources = { readonly virtualHosts: Table<VirtualHost>; readonly clusters: Table<Cluster> };
 
 /**
- * Makes the captured filter chains that lead to an enrolled port find out which pod calls. Other chains stay as they
- * are, because a change drains their connections. An enrolled port also stays captured while Envoy is down, since its
- * pods would refuse a direct connection.
+ * Sets `identifiesPods` on each captured filter chain that leads to an enrolled port, so that it finds out which pod is
+ * calling. Other chains stay as they are, because a change drains their connections. An enrolled port also stays
+ * captured while Envoy is down, since its pods would refuse a direct connection.
  */
 export function withCallerIdentity(
   graph: Graph,
@@ -27,8 +27,8 @@ export function withCallerIdentity(
   { virtualHosts, clusters }: Sources,
 ): Table<Listener> {
   /**
-   * Whether a cluster leads to an enrolled port. That is true from the first step of enrolment on, so that older
-   * connections have ended when the routes switch to mTLS.
+   * Whether a cluster leads to an enrolled port. This is true from the first step of enrolment on, so that connections
+   * whose pod was not identified have drained by the time the routes switch to mTLS.
    */
   function isEnrolled(cluster: string): boolean {
     if (!cluster.includes("|")) return false;

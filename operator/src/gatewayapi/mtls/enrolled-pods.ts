@@ -9,10 +9,11 @@ import type { Enrolments } from "./enrolments.ts";
 
 export type EnrolledPod = {
   readonly node: string;
-  /** Whether the pod is in the node's network, where no rule can tell it from the node. */
+  /** Whether the pod uses the host's network, where packet rules cannot tell its traffic from the node's. */
   readonly isOnHost: boolean;
   /**
-   * The pod's enrolled ports, of which there is at least one. `rival` says why the pod is not served under a Service.
+   * The pod's enrolled ports, at least one. If `rival` is set, it says why the pod's port is not served for that
+   * Service.
    */
   readonly ports: readonly (EnrolledPodPort & { readonly rival?: string })[];
 };
@@ -94,8 +95,9 @@ const numberOf = (targetPort: number | string, { spec }: Pod): number | undefine
     : spec?.containers.flatMap(({ ports = [] }) => ports).find(({ name }) => name === targetPort)?.containerPort;
 
 /**
- * Says why a Service is not served at a pod's port that other Services share. A caller could choose the Service with
- * the weakest checks. So the oldest policy gets the port, and all of its Services need the same guards.
+ * Says why a Service is not served at a pod's port that it shares with other Services. A caller could otherwise choose
+ * the Service with the weakest checks. So the oldest policy gets the port, and all Services of that policy need the
+ * same guards.
  */
 function rivalOf({ enrolled, guards }: Claim, sharing: readonly Claim[]): string | undefined {
   const [oldest = enrolled] = sharing

@@ -19,7 +19,7 @@ import { createMeshTrust } from "./trust.ts";
 export type Enrolments = {
   /** The ports that policies ask to enrol, by `enrolledPortKey`. */
   readonly wanted: Table<Enrolment>;
-  /** The ports that are enrolled now, including those that are still leaving, by `enrolledPortKey`. */
+  /** The ports that are enrolled now, including those that are still switching back from mTLS, by `enrolledPortKey`. */
   readonly ports: Table<EnrolledPort>;
   /** The values of `ports`, by the name of their backend. */
   readonly portsOf: Table<readonly EnrolledPort[]>;

@@ -32,13 +32,14 @@ export function createMeshNodes(
         step === "enforced" && refusesPlaintext && typeof targetPort === "number" ? [targetPort] : [],
       );
       const numbers = new Set([...stated, ...[...(allNumbers.get(key) ?? [])].map(Number)]);
-      // Nodes learn of a new pod from the operator, so they would hold the operator's own for ever.
+      // Nodes hold back connections to these ports of a new pod until the operator has told them about that pod. The
+      // operator's own xDS port must be exempt, or nodes could never reach a new operator pod to learn of it.
       if (settings.adsPort !== undefined) numbers.delete(settings.adsPort);
       return {
         trustDomain: trust.get(key)?.trustDomain ?? "",
         steps: Object.fromEntries(all.map(([each, { step }]) => [each, step])),
-        // If only some namespaces are watched, no port is held: the pods of the others would stay unknown, and so be
-        // held for ever.
+        // If only some namespaces are watched, no port is held: nodes would never learn of the pods of the other
+        // namespaces, and would hold their connections for ever.
         heldPorts: settings.watchesSomeNamespaces ? [] : [...numbers].toSorted((left, right) => left - right),
       };
     },

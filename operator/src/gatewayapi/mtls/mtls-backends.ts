@@ -38,7 +38,10 @@ export const withMtls =
     };
   };
 
-/** An import that is called with mTLS is no way past the guards of the Service with its name, because the receiver runs them. */
+/**
+ * Exempts a ServiceImport that is called with mTLS from the check for bypassed guards: the receiver runs the guards of
+ * the Service with the import's name.
+ */
 export const withReceivedImports = (bypasses: Bypasses, { portsOf }: Enrolments): Bypasses => ({
   ...bypasses,
   ofImport: (key, portName) => {

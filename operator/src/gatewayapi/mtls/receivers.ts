@@ -51,7 +51,8 @@ type Receiver = { readonly chain: FilterChain; readonly cluster: Cluster; readon
 export function createReceivers(graph: Graph, sources: Sources): Receivers {
   const { enrolments, enrolledPods, mesh, readBackend, serviceFilters, telemetry } = sources;
   const { ports, trust } = enrolments;
-  // A numeric target port gets its filter chain even before it has a pod. A named one gets its numbers from the pods.
+  // A numeric `targetPort` gets its filter chain even before there is a pod. For a named one, the pods give the
+  // numbers.
   const stated = graph.index("statedReceivers", ports, ({ service, port, targetPort, isImported }) =>
     typeof targetPort === "number" && !isImported ? [keyOf({ service, port, targetPort })] : [],
   );

@@ -1,6 +1,9 @@
 import type { Attribute } from "@gatewright/crd-types/gateway-x/v1alpha1";
 
-/** An Envoy format string, or the path that the route matches, which only the route knows. Envoy leaves out an empty value. */
+/**
+ * The value of a span's attribute: an Envoy format string, or (`route`) the path that the rule matches, which each
+ * route must supply itself. Envoy leaves out an attribute whose value is empty.
+ */
 export type AttributeValue =
   { readonly kind: "text" | "integer"; readonly format: string } | { readonly kind: "route" };
 
@@ -70,7 +73,7 @@ export function valueOf({ headerName, literalValue, attributeKey = "" }: Attribu
   if (literalValue !== undefined) return text(literalValue.replaceAll("%", "%%"));
   const [, direction, header = headerName] = /^http\.(request|response)\.header\.(.+)$/.exec(attributeKey) ?? [];
   if (header === undefined) return knownAttributes.get(attributeKey);
-  // Other characters of header names have a meaning in a format string.
+  // Header names may have further characters, but these have a special meaning in a format string.
   if (!/^[\w.-]+$/.test(header)) return undefined;
   return text(direction === "response" ? `%RESP(${header})%` : request(header));
 }

@@ -5,8 +5,9 @@ import type { Problem } from "../problem.ts";
 import { isWithin } from "../proxy-settings.ts";
 
 /**
- * Warns if the log's file is on a volume that some Envoys of the Gateway or mesh lack. They would reject the file, and
- * the whole class would then do without it until its MeshConfig changes.
+ * Warns if the log's file is on a volume that some Envoys of the Gateway or mesh lack; the caller then logs to the
+ * standard output. Otherwise those Envoys would reject the file, and all Gateways of the class would lose it until the
+ * MeshConfig changes.
  */
 export function missingLogVolume(
   key: string,

@@ -2,7 +2,7 @@ import { gatewayOf, type RouteTable } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { TelemetryView } from "../views.ts";
 
-/** The route tables, with the attributes of spans that their routes must give. */
+/** Adds to each route table the names of the span attributes, such as `http.route`, whose values its routes supply. */
 export const withRouteAttributes = (
   graph: Graph,
   tables: Table<RouteTable>,

@@ -36,7 +36,7 @@ export function createTelemetry(graph: Graph, inputs: Inputs, sources: Telemetry
   const { backendLimits, classes, mesh, parameters } = sources;
   const policyOf = createPolicyChoice(graph, inputs.store.objects.XTelemetryPolicy);
   return graph.derive<TelemetryView>("telemetry", {
-    // The keys come from the table of limits, which, unlike the Gateway itself, most edits do not change.
+    // `backendLimits` has the same keys as the Gateways, but changes far less often.
     keysOf: [backendLimits],
     compute: (key) => {
       const limits = backendLimits.get(key);

@@ -32,8 +32,8 @@ export function translateTracing(
   );
   const { collector, problem } = resolveCollector(provider, `${field}.provider`, resolve);
   if (collector === undefined) return { ...(problem && { problem }) };
-  // Whoever can choose the parent of a trace can force spans. The mesh's clients are pods, but a Gateway's may be
-  // anybody.
+  // If we follow the sampling decision in a request's trace header, clients can force spans. So by default only the
+  // mesh does, whose clients are pods; a Gateway's clients may be anybody.
   const { mode: parents = "ImplementationDefault", samplingRate } = parentBasedSampling ?? {};
   const followsParents = parents === "ImplementationDefault" ? gateway === undefined : parents === "Enabled";
   return {

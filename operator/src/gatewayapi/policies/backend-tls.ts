@@ -30,7 +30,7 @@ export type BackendTlsView = {
   readonly conditions: readonly DesiredCondition[];
   /** The names of the targeted backends. */
   readonly services: readonly string[];
-  /** Problems with targets. They are separate, because a condition has only one reason. */
+  /** Problems with targets. They are kept apart from `conditions`, because a condition has only one reason. */
   readonly unreached?: readonly Problem[];
 };
 
@@ -90,8 +90,8 @@ export const authorityRefsOf = ({ metadata: { namespace = "" }, spec }: BackendT
   authorityRefsIn(spec.validation, namespace, validationField);
 
 /**
- * The references to CAs in a policy's `validation`, whose path is `at`. They include `clusterTrustBundleRef`, which
- * only CRDs with our overlay have.
+ * The references to CAs in a policy's `validation`, whose path is `at`. They include `clusterTrustBundleRef`, an
+ * unreleased field that only CRDs with our overlay have (docs/adr/0011).
  */
 export function authorityRefsIn(
   validation: OverlaidValidation,
@@ -175,7 +175,7 @@ function distrust({ wellKnownCACertificates }: BackendTLSPolicyValidation, { pro
   const reason = BackendTLSPolicyReasonNoValidCACertificate;
   return problems.length === 0
     ? { reason, field: at, message: "no CA certificate is specified" }
-    : // ResolvedRefs tells them one by one.
+    : // `parts` is empty, because ResolvedRefs lists these problems.
       { reason, message: describeProblems(problems), parts: [] };
 }
 

@@ -23,7 +23,7 @@ export type BackendTraffic = { readonly retryBudget?: RetryBudget; readonly sess
 export type BackendTrafficPolicies = {
   /** Keyed by XBackendTrafficPolicy key. */
   readonly views: Table<BackendTrafficView>;
-  /** What the oldest policy sets for a backend, by its name. An invalid one sets nothing. */
+  /** The settings for the backend of this name, from its oldest policy. Undefined if that policy is invalid. */
   readonly trafficFor: (backend: string) => BackendTraffic | undefined;
 };
 

@@ -22,7 +22,10 @@ export type ServicePolicyView = {
 export type ServicePolicies = {
   /** Keyed by ServicePolicy key. */
   readonly views: Table<ServicePolicyView>;
-  /** The policy that applies to a port of a Service. If it is `unread`, Envoy must not connect to the backends. */
+  /**
+   * The spec of the policy that applies to a port of a Service. `unread` means that the policy has fields that we
+   * cannot read, and then Envoy must not connect to the backends.
+   */
   readonly settingsFor: (service: string, portName: string) => ServicePolicySpec | "unread" | undefined;
   /** The key of the policy that applies to this port, unless that policy has fields that we cannot read. */
   readonly policyAt: (service: string, portName: string) => string | undefined;

@@ -4,7 +4,7 @@ import type { SessionPersistence } from "../../core/ir/index.ts";
 import { isFraming, isToken, parseDurationMs } from "../../core/lib/index.ts";
 import type { Problem } from "../problem.ts";
 
-/** `field` is relative to `sessionPersistence`. */
+/** Makes the problem for a field, whose path is relative to `sessionPersistence`. */
 type Reject = (field: string, message: string) => Problem;
 
 type Stated = NonNullable<HTTPRouteRule["sessionPersistence"]>;

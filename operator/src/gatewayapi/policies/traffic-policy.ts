@@ -28,7 +28,7 @@ export function clusterSettings(
 }
 
 /**
- * The default balancing with a connection for each client: by the client's address, since all requests of an NTLM
+ * The default load balancing with `connectionPerClient`: a hash of the client's address, since all requests of an NTLM
  * handshake must reach one endpoint.
  */
 const byClient: api.LoadBalancing = { algorithm: "RingHash", hashBy: [{ type: "ClientAddress" }] };

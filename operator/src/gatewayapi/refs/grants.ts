@@ -20,18 +20,21 @@ export type Grants = {
   /** Whether a reference stays in its namespace, or a ReferenceGrant in the target's namespace allows it. */
   readonly permits: (from: GrantFrom, to: GrantTo) => boolean;
   /**
-   * Set if `permits` also allows references that the target's owner has not granted. This variant allows only those
-   * that the owner has granted.
+   * Set if `permits` also allows references that the target's owner has not granted, as for consumer routes in the
+   * mesh. `byOwner.permits` allows only what the owner has granted.
    */
   readonly byOwner?: Pick<Grants, "permits">;
-  /** Set if the operator does not watch a namespace, and so sees no grant in it. */
+  /** If the operator does not watch this namespace, and so sees no grant in it, returns a message that says so. */
   readonly whyUnwatched?: (namespace: string) => string | undefined;
 };
 
 const bucketOf = ({ group, kind, namespace }: GrantFrom, target: string): string =>
   `${group}/${kind}/${namespace} ${target}`;
 
-/** Grants by referrer and target namespace, so that a change affects only those referrers. https://gateway-api.sigs.k8s.io/geps/gep-709/ */
+/**
+ * Indexes ReferenceGrants by referrer and target namespace, so that a changed grant recomputes only the referrers that
+ * it names. https://gateway-api.sigs.k8s.io/geps/gep-709/
+ */
 export function createGrants(graph: Graph, store: Store, settings?: Settings): Grants {
   const grants = store.objects.ReferenceGrant;
   // A field that we cannot read may narrow a grant, so such a grant permits nothing.

@@ -9,8 +9,8 @@ type Overrider = { readonly kind: "HTTPFilter" | "EnvoyFilter"; readonly namespa
 const kind = "TrafficExtension";
 
 /**
- * Why a route may not override an extension, if it lacks a grant. Another namespace needs one, since an override can
- * switch off a guard.
+ * Reports a missing ReferenceGrant for an override of the TrafficExtension `key`. An override from another namespace
+ * needs one, since it can switch off a guard.
  */
 export function overrideGrantProblem(key: string, from: Overrider, grants: Grants): Problem | undefined {
   const [namespace = "", name = ""] = key.split("/");
@@ -24,7 +24,7 @@ export function overrideGrantProblem(key: string, from: Overrider, grants: Grant
 export const isSameOverride = (left: RouteSettings, right: RouteSettings): boolean =>
   left.config === right.config && left.filterName === right.filterName;
 
-/** How the trial of an override of the TrafficExtension `key` has failed. */
+/** Why an override of the TrafficExtension `key` has failed its trial; undefined if it has not failed. */
 export function overrideFailure(key: string, override: RouteSettings, { modules }: Inputs): Problem | undefined {
   const withheld = [...(modules?.get(key)?.values() ?? [])].flatMap((state) => state.withheld ?? []);
   return withheld.find((each) => each.failure && isSameOverride(each, override))?.failure;

@@ -14,8 +14,8 @@ export const writesOf = (filter: RequestFilter): readonly string[] =>
 
 function writesUnnamed(filter: RequestFilter): boolean {
   const { changesAnyHeader, changesMessages, isGuard } = traitsOf(filter);
-  // A guard only compares its Secret with the request. Any other filter that has a Secret and writes no header must put
-  // it somewhere else, such as into metadata.
+  // A guard only compares its Secret with the request. Any other filter that has a Secret but names no header must put
+  // the Secret somewhere else, such as into metadata, so we treat it like a filter that may write any header.
   if (filter.hasSecrets && !isGuard && writesOf(filter).length === 0) return true;
   return (changesAnyHeader && changesMessages) ?? headersOf(filter)?.writesUnnamed ?? false;
 }
@@ -54,7 +54,10 @@ export const filtersOfService = ({ filters }: WeightedBackend): readonly Request
 export const foreignTo = (namespace: string | undefined, filters: readonly RequestFilter[]): readonly RequestFilter[] =>
   filters.filter(({ origin }) => origin?.namespace !== namespace);
 
-/** The filters whose headers no route of this namespace may read. */
+/**
+ * Of a Service's filters, those whose headers a route of `namespace` must not read: filters of other namespaces, and
+ * credentials.
+ */
 export const hiddenFrom = (namespace: string, filters: readonly RequestFilter[]): readonly RequestFilter[] =>
   filters.filter((filter) => filter.origin?.namespace !== namespace || traitsOf(filter).runsInCluster);
 

@@ -8,11 +8,14 @@ import type { RuleNeed, RuleView, RulesView } from "../views.ts";
 import { mapLists, withoutFilters } from "./backend-filters.ts";
 import { type HttpRouteKind, unavailableTo } from "./unavailable.ts";
 
-/** The parts of a route's rules that a Gateway cannot serve if its class allows only these filters. */
+/**
+ * The problems of a route's rules at a Gateway whose class has the settings `filters`: one for each HTTPFilter that the
+ * class does not allow.
+ */
 export const disallowancesOf = ({ rules }: RulesView, filters: ClassFilters | undefined): readonly Problem[] =>
   rules.flatMap(({ needs = [] }) =>
     needs.flatMap((need) => {
-      // The status of the HTTPFilter reports it.
+      // Such a filter is only left out, and the rule still works. The HTTPFilter's own status reports that.
       if (need.costs === "filter") return [];
       const problem = disallowance(need, filters);
       return problem === undefined ? [] : [{ ...problem, field: need.at }];
@@ -81,9 +84,9 @@ function actionWhere(action: RouteAction, { missing, order, kind }: ActionPlace)
 }
 
 /**
- * Sorts filters by the class's `order`; those that it does not list come last, by name. Filters that make Envoy select
- * the route again come first, because they must see the unchanged request; then those that ask a server who the client
- * is. A rate limit stays before the logins that are written after it.
+ * Sorts filters by `rankOf`, then by the class's `order`, with those that it does not list last, and then by name.
+ * `rankOf` puts filters that make Envoy select the route again first, because they must see the unchanged request, and
+ * logins that ask a server before ordinary filters. A rate limit stays before the logins that are written after it.
  */
 function inOrder<F extends RequestFilter>(filters: readonly F[], order: readonly string[]): readonly F[] {
   const sorted = filters.toSorted(
@@ -103,8 +106,8 @@ function beforeItsLogins<F extends RequestFilter>(filters: readonly F[], limit: 
 const loginsAfter = (filter: RequestFilter) => filter.precedes ?? [];
 
 /**
- * Orders filters that nobody has written in a list, such as those that target a Gateway. Error pages and CORS come
- * first, because they also apply to the responses of guards. Filters that change messages come last.
+ * Orders filters that have no written order, such as those that target a Gateway. Error pages and CORS come first,
+ * because they also apply to the responses of guards. Filters that change messages come last.
  */
 export const inUnwrittenOrder = (
   filters: readonly RequestFilter[],

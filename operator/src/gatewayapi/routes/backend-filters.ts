@@ -74,7 +74,10 @@ export function bypassOfGuard(
   );
 }
 
-/** What is left of an action where a Gateway's class does not allow some filters of backends. Their requests must not bypass guards. */
+/**
+ * Removes from an action the backend filters that the Gateway's class does not allow. Where such a filter must not be
+ * skipped, as with a guard, the whole backend is removed, and its share of the requests fails.
+ */
 export function withoutFilters(
   action: ForwardAction,
   missing: readonly RuleNeed[],

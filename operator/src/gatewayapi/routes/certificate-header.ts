@@ -8,7 +8,7 @@ import { clusterNamesOf } from "./clusters-of.ts";
 
 export const certificateHeader = "x-forwarded-client-cert";
 
-/** A table with the keys of the Gateways that set the header. It does not change with other client settings. */
+/** A table whose keys are the Gateways that set the header. Edits of other client settings leave it unchanged. */
 export const createCertificateForwarders = (graph: Graph, settings: Table<ClientSettings>): Table<true> =>
   graph.derive<true>("certificateForwarders", {
     keysOf: [settings],

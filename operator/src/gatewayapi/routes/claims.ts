@@ -7,15 +7,15 @@ const verifiesClaims = (filter: RequestFilter): boolean => traitsOf(filter).veri
 const needsClaims = (filter: RequestFilter): boolean => traitsOf(filter).needsClaims === true;
 
 /**
- * Whether the filter is a stand-in that refuses all requests. It replaces a guard that lacks its claims, and so would
- * let through those whom it should refuse.
+ * Whether the filter is the stand-in for a guard that gets no claims. The stand-in refuses all requests, since the
+ * guard itself would let through clients that it is meant to refuse.
  */
 export const lacksClaims = ({ filter, origin }: RequestFilter): boolean =>
   filter === refuseAll.filter && origin !== undefined;
 
 /**
- * Whether a login stores its claims under a key that the guard reads. An opaque login stores them where its author
- * says, or nowhere.
+ * Whether a login stores its claims under a key that the guard reads. A login in the opaque form (`typedConfig`) stores
+ * them under the key that its author chose, or not at all.
  */
 const givesClaims = (login: RequestFilter, guard: RequestFilter): boolean =>
   verifiesClaims(login) && claimKeysOf(guard).some((key) => claimKeysOf(login).includes(key));
@@ -28,8 +28,9 @@ export const settlesClaims = (filters: readonly RequestFilter[], guard: RequestF
   filters.some((filter) => givesClaims(filter, guard) || filter.filter === refuseAll.filter);
 
 /**
- * Orders the filters of one owner, which run after `before`. Those that need claims move behind the first login among
- * them. They never move behind a later owner's login, because that owner could choose the claims.
+ * Orders the filters of one owner, such as a listener or a Service, which run after the filters `before`. A guard that
+ * needs claims moves behind the first of `filters` that provides them. It never moves behind a later owner's login,
+ * because that owner could then choose the claims.
  */
 export function afterTheirLogin<F extends RequestFilter>(
   filters: readonly F[],

@@ -6,8 +6,9 @@ import type { GatewaySide, RulesView } from "../views.ts";
 import { mapLists } from "./backend-filters.ts";
 import { clustersWithSessions } from "./clusters-of.ts";
 
-// A Gateway may present a client certificate to backends, which takes a separate cluster. Rules are independent of
-// Gateways, so they name the plain cluster, and it is replaced when a rule is attached to a Gateway.
+// A Gateway may present a client certificate to backends, which needs a separate cluster. Rules are translated without
+// regard to Gateways, so they name the plain cluster. This file replaces that name when a rule is attached to a
+// Gateway.
 
 /** A route for a proxy that presents this certificate to backends. */
 export function presentingRoute(route: Route, certificate: string | undefined): Route {
@@ -36,7 +37,7 @@ export function presentingRoute(route: Route, certificate: string | undefined): 
 
 /**
  * Makes the filters of a route or a listener present the Gateway's client certificate to their servers. A filter that
- * runs in a cluster is left alone, because Gateways share it.
+ * runs in a backend's cluster is left alone, because all Gateways share that filter.
  */
 export const presentingFilters = <F extends RequestFilter>(
   filters: readonly F[],

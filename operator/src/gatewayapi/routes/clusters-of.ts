@@ -14,7 +14,7 @@ export const clusterNamesOf = ({ action, filters = [], extensions }: Route): rea
   ...serversAskedBy([...filters, ...extensions]),
 ];
 
-/** Names of the clusters in which a route keeps sessions: its own, or those of a backend. */
+/** Names of the clusters in which a route keeps sessions, whether the rule or the backend asks for them. */
 export function clustersWithSessions({ action, filters = [] }: Route): readonly string[] {
   if (action.kind !== "forward") return [];
   const hasOwn = filters.some((filter) => isOf(sessionPersistence, filter));
@@ -39,6 +39,9 @@ const clustersOfBackend = ({
 export const serversAskedBy = (filters: readonly RequestFilter[]): readonly string[] =>
   filters.flatMap(({ servers = [] }) => servers.map(({ cluster }) => cluster));
 
-/** Names of the clusters from which Envoy fetches new keys while no operator answers. A filter also works without them. */
+/**
+ * Names of the clusters from which Envoy itself fetches an identity provider's new keys while no operator answers. The
+ * filters also work without these clusters.
+ */
 export const keyServersOf = (filters: readonly RequestFilter[]): readonly string[] =>
   filters.flatMap(({ keySources = [] }) => keySources.flatMap(({ fallback }) => fallback?.cluster ?? []));

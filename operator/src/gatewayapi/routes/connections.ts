@@ -23,7 +23,7 @@ const maxWeight = 1_000_000;
 export function translateConnections(
   { kind, object }: ConnectionRoute,
   references: References,
-  /** The references for listeners that terminate TLS. They resolve to the same backends. */
+  /** Resolves the same backendRefs for listeners that terminate TLS, where a BackendTLSPolicy applies. */
   reencrypting?: References,
 ): RulesView {
   const report = createRuleReport(0, unreadFieldsOf(object));

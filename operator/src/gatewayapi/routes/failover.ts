@@ -76,9 +76,9 @@ export function createFailover(
   }
 
   /**
-   * Says why a standby with mTLS cannot be used, if so. Each receiver runs the filters of its own Service, so the
-   * standby's filters must include the guards of the primary. The primary's own ServiceImport is exempt: it leads to
-   * the same Service in other clusters, where its owner guards it.
+   * Why a standby with mTLS cannot be used, or undefined. Each receiver runs only the filters of its own Service, so
+   * the standby's filters must include the guards of the primary. The primary's own ServiceImport is exempt: it leads
+   * to the same Service in other clusters, where the same owner guards it.
    */
   function receivedMismatch(primary: BackendId, standby: BackendId, title: string): string | undefined {
     if (primary.kind !== "Service" || (standby.kind === "ServiceImport" && standby.key === primary.key))
@@ -107,7 +107,8 @@ export function createFailover(
       }
       const { backend, cluster } = target;
       const title = describeBackend(formatBackendName(backend));
-      // Several targets can share a list, to be each other's standbys. Each then skips itself in that list.
+      // A policy with several targets can list them all, to make them each other's standbys. Each target then skips its
+      // own entry.
       if (isSame(backend, primary) && spec.targetRefs.length > 1) return [];
       if (taken.some((other) => isSame(other, backend)))
         return [{ reason: "InvalidBackend", field, message: `${title} is the target, or an earlier standby` }];

@@ -3,7 +3,10 @@ import type { Table } from "../../core/lib/index.ts";
 import { filterSettingsIn, hasSettings } from "../../filters/index.ts";
 import type { ClassFilters } from "../views.ts";
 
-/** A host gets only the settings of its own filters, so that an edit of others leaves it alone. */
+/**
+ * Adds to a host the class's settings for the filters that the host uses. Settings of other filters are left out, so
+ * that editing them does not change the host.
+ */
 export function withFilterSettings(host: VirtualHost, classFilters: Table<ClassFilters>): VirtualHost {
   const filters = [...(host.filters ?? []), ...host.routes.flatMap(filtersOfRoute)].filter(hasSettings);
   if (filters.length === 0) return host;

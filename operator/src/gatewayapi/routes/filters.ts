@@ -38,7 +38,7 @@ export type Filters = {
   readonly idleTimeoutMs?: number;
   readonly overrides?: readonly ModuleOverride[];
   readonly mirrors: readonly Mirror[];
-  /** The filters that run before the extensions. */
+  /** The filters that run before the rule's other HTTPFilters (`extensions`), such as logins that ask a server. */
   readonly requests: readonly RequestFilter[];
   readonly extensions: readonly RouteExtension[];
   /** What the Gateway's class must allow. */
@@ -75,7 +75,7 @@ const isForwarding = (type: FilterType): boolean => Object.hasOwn(types, type) &
 
 export type FilterContext = {
   readonly level: "rule" | "backend";
-  /** Names the rule among all others: `HTTPRoute shop/cart/0`. */
+  /** Identifies the rule across all routes, such as `HTTPRoute shop/cart/0`. */
   readonly rule: string;
   readonly matches: readonly HTTPRouteMatch[];
   readonly references: References;

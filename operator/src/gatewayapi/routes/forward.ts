@@ -51,8 +51,8 @@ type Share = {
 };
 
 /**
- * Forwards to the backends by weight. Without a valid backend of weight above zero, the answer is 500, except for
- * existing sessions.
+ * Builds the action that forwards to a rule's backends by weight. If no valid backend has a weight above zero, requests
+ * are answered 500, except those of existing sessions.
  */
 export function translateForward(rule: HTTPRouteRule, filters: Filters, context: RuleContext): Forwarding {
   const { report, unavailable, sessionOwner } = context;
@@ -126,8 +126,8 @@ function withUpgrades(backend: WeightedBackend, own: Cluster | undefined, contex
 }
 
 /**
- * The credentials of a cluster's standbys. The route lists them too, so that its proxy gets their secrets and no filter
- * reads them.
+ * The credentials of a failover cluster's standbys. The route lists them among its filters too, so that its proxy gets
+ * their secrets, and so that their headers are hidden from the route's other filters.
  */
 const credentialsOfStandbys = ({ endpoints }: Cluster): readonly RequestFilter[] =>
   (endpoints.kind === "failover" ? endpoints.members : [])
@@ -135,8 +135,8 @@ const credentialsOfStandbys = ({ endpoints }: Cluster): readonly RequestFilter[]
     .flatMap(({ credentials = [] }) => credentials.map((each) => ({ ...each, isOfService: true, isOfStandby: true })));
 
 /**
- * Chooses the cluster that the route names for a backend. Envoy keeps a session only within that one cluster, so the
- * backends of a rule with sessions have to share it.
+ * Chooses the cluster that the route names for a backend. Envoy keeps a session only within the cluster that a route
+ * names, so sessions cannot use the usual failover cluster: they get `forSessions`, or no standbys.
  */
 function clusterOf(target: FoundBackend, field: string, { sessionOwner, report, isAlone }: ShareContext): Cluster {
   const { cluster, failover, forSessions, session } = target;

@@ -24,8 +24,8 @@ export function carrying(cluster: Cluster, filters: readonly ServiceFilter[]): C
 }
 
 /**
- * Adds the `usable` standbys to a backend that takes connections. `ofRequests` are the standbys that requests to the
- * same backend have.
+ * Adds the `usable` standbys to a backend that takes connections. `ofRequests` are the standbys that the same backend
+ * has for HTTP requests; if one of them is not usable here, the result has `lacksStandbys`.
  */
 function forConnections(
   view: BackendView & { readonly kind: "service" },

@@ -11,7 +11,7 @@ import { embedRegex, regexProblem } from "../../core/lib/index.ts";
 import type { MatchRank } from "../views.ts";
 import type { RuleReport } from "./report.ts";
 
-/** A match of an HTTPRoute or a GRPCRoute. gRPC's methods are paths of HTTP, and all else is the same. */
+/** A match of an HTTPRoute or a GRPCRoute. They differ only in that gRPC matches a method instead of a path. */
 export type RequestMatch = HTTPRouteMatch & { readonly grpcMethod?: GRPCMethodMatch };
 
 /** Converts the rules of a GRPCRoute to those of an HTTPRoute. `translateGrpcMethod` translates their method matches. */
@@ -43,8 +43,8 @@ export function translateGrpcMethod(
     return undefined;
   }
   const problemOf = type === "Exact" ? nameProblem : expressionProblem;
-  // Validate each separately: two invalid expressions might combine into a valid one with another meaning. An empty one
-  // matches everything.
+  // Validate service and method separately: two invalid expressions might combine into a valid one with another
+  // meaning. An empty service or method matches everything.
   const problems = Object.entries({ service, method }).flatMap(([name, text]) => {
     const problem = text === "" ? undefined : problemOf(text, name);
     return problem === undefined ? [] : [[`${field}.${name}`, problem] as const];
@@ -77,10 +77,13 @@ function nameProblem(text: string, kind: string): string | undefined {
   return form.test(text) ? undefined : `${JSON.stringify(text)} is not the name of a ${kind}`;
 }
 
-/** Greater than the length of any method name. */
+/** The factor for the rank of a match that names a service. It exceeds the length of any method name. */
 const serviceUnit = 2048;
 
-/** A more specific service outranks a more specific method. An exact service with its method stays first. */
+/**
+ * Ranks a gRPC match. A match that names a service outranks one that names only a method. An exact match of both needs
+ * no adjustment, since exact paths come first anyway.
+ */
 export function grpcRank(path: PathMatch): Partial<Pick<MatchRank, "path" | "pathLength" | "takesAnyCall">> {
   if (path.kind === "exact") return {};
   if (path.value === "/") return { takesAnyCall: true };

@@ -1,4 +1,4 @@
-// Filters must leave alone what the guards of the same request have verified.
+// Keeps filters from changing the headers that the guards of the same request have verified.
 import { gatewayOf, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { headersOf, restrictsAccess, traitsOf, vouchesForHeaders } from "../../filters/index.ts";
 import { backendsOf, byOwner, foreignTo } from "./additions.ts";
@@ -67,8 +67,8 @@ function inRoute(route: Route, ofListener: readonly RequestFilter[] = []): Route
     return route;
   const first = backends.flatMap((backend) => backend.filters?.first ?? []);
   const last = backends.flatMap((backend) => backend.filters?.last ?? []);
-  // Translating a rule rejects a change of the path if a backend has guards. But the guards of a parent Service join
-  // the rule only afterwards, so they are handled here.
+  // `bypassOfGuard` rejects a rule that changes the path after a backend's guards. But the guards of a parent Service
+  // are added to the rule after that check, so `:path` is protected here.
   const path = first.some((filter) => restrictsAccess(traitsOf(filter))) ? [":path"] : [];
   const guard = guarding([
     ...identityHeadersOf([...ofListener, ...first, ...filters, ...extensions, ...last]),
@@ -77,7 +77,9 @@ function inRoute(route: Route, ofListener: readonly RequestFilter[] = []): Route
   const guarded = backends.map((backend) => {
     if (backend.filters === undefined) return backend;
     const own = byOwner(backend.filters);
-    // Another namespace's login must not keep the Service's filters from setting a header.
+    // If the Service is in another namespace than the route, a login of the route must not keep the Service's filters
+    // from setting a header. So only the headers of the listener's and the Service's own logins are protected from
+    // them.
     const isForeign = foreignTo(route.origin.namespace, own.last).length > 0;
     const ofService = isForeign ? guarding([...identityHeadersOf([...ofListener, ...own.first]), ...path]) : guard;
     return { ...backend, filters: { first: guard(own.first), last: [...guard(own.ofRef), ...ofService(own.last)] } };

@@ -21,7 +21,8 @@ export function createHostFilters(
   const filtering = graph.index("filteringListeners", listenerGroups, ({ listeners }) =>
     listeners.flatMap((listener) => (listener.filters === undefined ? [] : (hostKeyOf(listener)?.routeTable ?? []))),
   );
-  // Changes when the first listener of a table gets filters, or the last one loses them.
+  // The route tables that have a listener with filters. An entry changes only when the table's first listener gets
+  // filters, or its last one loses them.
   const filtered = graph.derive<true>("filteredRouteTables", { keysOf: [filtering], compute: () => true });
   const stating = graph.index("listenersAtHost", listenerGroups, ({ listeners }) =>
     listeners.flatMap((listener) => hostKeyOf(listener)?.key ?? []),

@@ -1,5 +1,5 @@
-// What the filters of a listener mean for the rules that attach to it. This file reports it, and `guarded-headers.ts`
-// enforces it.
+// Reports how the filters of a listener affect the rules that attach to it, such as header changes that are undone.
+// `guarded-headers.ts` enforces these effects.
 import type { ClientSettings, RequestFilter } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import type { ListenerGroup, ParentView, RulesView } from "../views.ts";
@@ -20,7 +20,10 @@ export function remarkableFiltersOf({ gateway, listeners }: ListenerGroup): Rema
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
-/** A table of those filters, by `parentKey`. Other edits of a listener do not change it, and so recompute no route. */
+/**
+ * The `RemarkableFilters` of each Gateway and ListenerSet, by `parentKey`. Other edits of a listener do not change this
+ * table, and so recompute no route.
+ */
 export const createRemarkableFilters = (graph: Graph, groups: Table<ListenerGroup>): Table<RemarkableFilters> =>
   graph.derive<RemarkableFilters>("remarkableFilters", {
     keysOf: [groups],

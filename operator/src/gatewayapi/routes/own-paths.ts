@@ -1,4 +1,5 @@
-// A login answers some paths itself, such as its callback. They must reach it whatever its rule matches.
+// A login answers some paths itself, such as its callback. Requests for these paths must reach the login even if its
+// rule does not match them.
 import { filtersOfRoute, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { compareText } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
@@ -7,8 +8,8 @@ import { compareSpecificity } from "../attach/index.ts";
 import type { Contender } from "./precedence.ts";
 
 /**
- * A Service's filters get routes for their own paths only below this prefix, because its owner does not own the hosts
- * that send it requests.
+ * A Service's filter gets routes for the paths that it answers only if they are below this prefix, because the
+ * Service's owner does not own the hostnames on which these routes appear.
  */
 const sharedPrefix = "/oauth2/";
 
@@ -26,7 +27,10 @@ const takes = (route: Route, path: string): boolean => {
   return takesExactly(route, path) || (isBelow && isUnconditional(route));
 };
 
-/** The route for a path that a filter claims ranks before all rules of its hostname, and after those of a more specific hostname. */
+/**
+ * The rank of the route for a path that a filter answers: before all rules with the same hostname, but after those with
+ * a more specific one.
+ */
 const rank = {
   path: "exact",
   pathLength: Number.MAX_SAFE_INTEGER,

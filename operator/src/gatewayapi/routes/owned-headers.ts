@@ -62,8 +62,8 @@ function enclosing(route: Route, backend: WeightedBackend, ofListener: readonly 
 }
 
 /**
- * Makes sure that ExternalAuth sends the headers that the listener's login has set, not ones that the route has
- * changed. A grant to routes lets it call another team's Service, which may rely on them.
+ * Makes sure that ExternalAuth sends the headers of the listener's login unchanged by the route's earlier filters. With
+ * a ReferenceGrant, a route may call another team's authorization server, which may rely on those headers.
  */
 function withTrueAuthorization(route: Route, names: readonly string[]): Route {
   const { filters = [] } = route;
@@ -107,8 +107,8 @@ export const loginHeadersOf = (filters: readonly RequestFilter[] = []): readonly
   filters.length === 0 ? [] : [...additionsOf(loginsIn(filters)).named.keys()];
 
 /**
- * Keeps the filters of a ListenerSet in another namespace, which follow those of the Gateway, from changing the headers
- * that the Gateway's logins set.
+ * Keeps the filters of a ListenerSet in another namespace, which run after the Gateway's filters, from changing the
+ * headers that the Gateway's logins set. `namespace` is the Gateway's.
  */
 export function keepingGatewayHeaders(
   filters: readonly RequestFilter[],

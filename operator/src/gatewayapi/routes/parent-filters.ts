@@ -6,8 +6,9 @@ import { brokenGuard, translateBackendFilters } from "./backend-filters.ts";
 import { type HttpRouteKind, unavailableTo } from "./unavailable.ts";
 
 /**
- * The filters of the Service whose own (producer) routes a table holds. Routes from other namespaces (consumer routes)
- * get none: they choose their own backends, which must not receive what the Service's filters add to requests.
+ * The filters of the parent Service, for a route table with the routes of that Service's own namespace (producer
+ * routes). Tables with routes of other namespaces (consumer routes) get none: these routes choose their own backends,
+ * which must not receive what the Service's filters add to requests.
  */
 export function parentFiltersOf(routeTable: string, serviceFilters: Table<ServiceFilters>): readonly ServiceFilter[] {
   const parent = producerPortOf(routeTable);

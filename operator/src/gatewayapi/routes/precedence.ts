@@ -48,8 +48,8 @@ export const decidingCriterion = (left: Standing, right: Standing): (typeof crit
   criteria.find(([, compare]) => compare(left, right) !== 0)?.[0] ?? "place";
 
 /**
- * If a GRPCRoute matches all methods, and an HTTPRoute for the same hostname follows it, the GRPCRoute takes only gRPC
- * calls.
+ * Sorts routes by precedence. A GRPCRoute that matches all methods would also take plain HTTP requests. So if an
+ * HTTPRoute for the same hostname follows it, it is restricted to gRPC calls.
  */
 export function inOrder(contenders: readonly Contender[]): readonly Route[] {
   const sorted = contenders.toSorted(
@@ -64,7 +64,7 @@ export function inOrder(contenders: readonly Contender[]): readonly Route[] {
   );
 }
 
-/** https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md#requests */
+/** Matches the content type of gRPC calls: https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md#requests */
 const isCall = { name: "content-type", kind: "regex", value: "application/grpc(?:[+;].*)?" } as const;
 
 const onlyForCalls = (route: Route): Route => ({

@@ -62,7 +62,8 @@ export function settleRedirect(route: Route, listener: ListenerFacts): Route {
   const scheme = action.scheme ?? listener.scheme;
   const port = stated ?? (action.scheme === undefined ? listener.port : defaultPorts[scheme]);
   const isOwn = port === defaultPorts[scheme];
-  // Behind port translation, clients reach the listener on another port. Redirect them to that one.
+  // Set if the redirect states neither port nor scheme. On a default port it then names no port, so that a client that
+  // reached the listener through port translation keeps the port that it used.
   const isRequests = stated === undefined && action.scheme === undefined;
   const settled = listener.hasForwardingClients ? { ...action, scheme } : action;
   return isOwn && (action.host !== undefined || isRequests)

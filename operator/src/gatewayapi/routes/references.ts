@@ -102,7 +102,7 @@ export function createReferences(
   const from = { group: "gateway.networking.k8s.io", kind: ownerKind, namespace };
   const resolve = resolverFor(from, grants, (key) => backends.get(key));
 
-  /** Notes the cluster of a filter's server, or returns why the referrer cannot use it. */
+  /** Records the cluster of a filter's server in `clusters`, or returns why the referrer cannot use that server. */
   function noteServer(key: string): readonly Unresolved[] {
     const backend = backends.get(key);
     if (backend === undefined) return [unresolved("BackendNotFound", "the server of a filter does not exist")];
@@ -209,9 +209,9 @@ const isListenerParent = (kind: RouteKindName | ListenerParentKind): kind is Lis
   kind === "Gateway" || kind === "ListenerSet";
 
 /**
- * The transports that each kind of route uses to its backends. For a TLSRoute, the listener decides between passthrough
- * and termination. A BackendTLSPolicy applies to all other traffic, even if that puts TLS inside TLS.
- * https://gateway-api.sigs.k8s.io/geps/gep-1897/
+ * The transports that each kind of route uses to its backends. A TLSRoute has two, since its listener decides between
+ * passthrough and termination. A BackendTLSPolicy applies to all TCP traffic but passthrough, even if that puts TLS
+ * inside TLS. https://gateway-api.sigs.k8s.io/geps/gep-1897/
  */
 const transportsOf: Readonly<Record<RouteKindName, readonly [BackendTransport, ...BackendTransport[]]>> = {
   HTTPRoute: ["http"],

@@ -7,8 +7,8 @@ export type RuleProblems = {
   /** The rule is invalid: its requests get a 500. */
   readonly invalid: readonly Problem[];
   /**
-   * The references that cannot be resolved. The place of each decides whether the whole rule fails, or only a part of
-   * its requests.
+   * The references that cannot be resolved. For a rule's filter, the whole rule fails; for a backendRef, only its share
+   * of the requests; a mirror is just left out.
    */
   readonly unresolved: readonly Problem[];
   /** Settings that have no effect. The rule is still served. */

@@ -59,7 +59,7 @@ export function translateRule(
   };
   const filters = translateFilters(rule.filters ?? [], "filters", { ...context, level: "rule" });
   const ownAction = ownActionOf(rule, filters, report);
-  // Translated for a redirect too, to report mistakes in timeouts and retries.
+  // Translate the forwarding even if the rule redirects, so that mistakes in timeouts and retries are reported.
   const forward = translateForward(rule, filters, context);
   const translated = matches.map((match, index) => translateMatch(match, `matches[${index}]`, report));
 
@@ -86,7 +86,10 @@ export function translateRule(
   };
 }
 
-/** The action of a rule that answers by itself. Beside an answer the backends may stay, as for the time of a maintenance. */
+/**
+ * The action of a rule that redirects or answers by itself. A direct response may have backendRefs beside it, so that
+ * users can add one during maintenance without removing their backends.
+ */
 function ownActionOf(
   { backendRefs = [] }: HTTPRouteRule,
   { redirect, answer }: Filters,

@@ -1,6 +1,6 @@
-// What a Service's filters add to a request is meant for that Service alone. `owned-headers.ts` hides it from the
-// routes of other namespaces. Where it cannot, this file keeps such a route from reading it, and tells the route's
-// author what has no effect. docs/adr/0075.
+// What a Service's filters add to a request is meant for that Service alone. `owned-headers.ts` hides such headers from
+// the routes of other namespaces. Where hiding is not enough, this file rejects the rule, or removes the parts that
+// could read them. It also tells the route's author which changes have no effect. See docs/adr/0075.
 import type { Mirror, RequestFilter, Route, WeightedBackend } from "../../core/ir/index.ts";
 import { headersOf, isEnvoyFilter, notesKey, traitsOf, withoutLateReads } from "../../filters/index.ts";
 import {
@@ -71,7 +71,7 @@ export function blinded<F extends RequestFilter>(
 export const lostResponseHeaders = (filter: RequestFilter): string =>
   `${titleOf(filter)} sets no response header from a request header that a filter of the Service may write`;
 
-/** Why a filter of `namespace` cannot run in front of this backend. */
+/** Why a filter of `namespace` cannot run for this backend: it could read a header that the Service's filters add. */
 export function lateReadOf(filter: RequestFilter, backend: WeightedBackend, namespace: string): string | undefined {
   const { named, unnamed } = additionsOf(hiddenFrom(namespace, filtersOfService(backend)));
   const writer = unnamed ?? [...named.values()][0];
@@ -137,8 +137,9 @@ const futileReads = (rule: Treatment, backend: WeightedBackend, { named }: Addit
     );
 
 /**
- * Whether the mirror may get copies. A copy loses the headers that the filters of the rule's Services name. But a filter
- * such as a script can add headers that it does not name, so then only a mirror in that filter's namespace gets copies.
+ * Whether the mirror may get copies. Headers that the Services' filters are known to set are removed from a copy. But a
+ * filter such as a script can add headers that we do not know, and then only a mirror in that filter's namespace gets
+ * copies.
  */
 function mayCopy({ cluster }: Mirror, backends: readonly WeightedBackend[], { references, report }: Context): boolean {
   const receiver = references.cluster(cluster)?.origin;

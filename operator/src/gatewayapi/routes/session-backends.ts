@@ -6,7 +6,7 @@ import type { WeightedCluster } from "../views.ts";
 import type { References } from "./references.ts";
 import type { RuleReport } from "./report.ts";
 
-/** The rule whose sessions are kept; `rule` names it within its namespace. */
+/** The rule whose sessions are kept. `rule` is its full name, such as `shop/cart/0`. */
 export type SessionOwner = { readonly origin: Origin; readonly rule: string };
 
 export type KeptTogether = {
@@ -32,7 +32,8 @@ export function shareSessions(
   const model = clusters.find(isConnected) ?? clusters[0];
   if (difference !== undefined || model === undefined) return undefined;
   const { namespace, name } = origin;
-  // Different backends give a different cluster, so a cluster in use never switches backends before the routes do.
+  // The cluster's name includes a hash of the backends. So an edit of the backends creates a new cluster, instead of
+  // changing one that the old routes still use.
   const share = createHash("sha256")
     .update(JSON.stringify([rule, backends.map(({ cluster }) => cluster)]))
     .digest("hex");

@@ -1,7 +1,7 @@
 import type { Route, SessionCookies } from "../../core/ir/index.ts";
 import { isOf, sessionPersistence as sessionFilter } from "../../filters/index.ts";
 
-/** Gives the cookie of a route the attributes that its listener and its Gateway call for. */
+/** Sets `Secure` and `SameSite` on a route's session cookie, from the listener's scheme and the Gateway's settings. */
 export function settleCookie(route: Route, scheme: string, { secure, sameSite }: SessionCookies = {}): Route {
   const isSecure = secure === "Always" || (secure !== "Never" && (scheme === "https" || sameSite === "None"));
   if (route.filters === undefined || (!isSecure && sameSite === undefined)) return route;

@@ -14,12 +14,12 @@ import type { ClassView, GatewaySide, ListenerGroup } from "../views.ts";
 import { clusterNamesOf, keyServersOf, serversAskedBy } from "./clusters-of.ts";
 
 /**
- * The number of hosts at and above which a table uses VHDS, unless the class overrides it. To Envoy, a table that
- * switches mode is a new table, which drains open connections. So by default no table switches.
+ * A route table with at least this many hosts uses VHDS, unless the class sets another threshold. To Envoy, a table
+ * that switches to or from VHDS is a new table, which drains open connections. With 0, no table ever switches.
  */
 const defaultVhdsThreshold = 0;
 
-/** Keys of the served route tables. Another listener on a served table changes nothing here. */
+/** The keys of the route tables that are served. Adding a listener to such a route table does not change this table. */
 export function createLiveTables(
   graph: Graph,
   groups: Table<ListenerGroup>,
@@ -40,7 +40,10 @@ export type RouteTables = {
   readonly clusterUses: Table<ReadonlySet<string>>;
 };
 
-/** Route tables by their virtual hosts. The cost of an edit does not depend on the number of hosts. */
+/**
+ * Builds the route tables, and indexes their virtual hosts and the clusters that these use. The cost of an edit does
+ * not depend on the number of hosts.
+ */
 export function createRouteTables(
   graph: Graph,
   { classes, gateways }: Pick<GatewaySide, "classes" | "gateways">,

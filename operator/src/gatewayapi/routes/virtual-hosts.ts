@@ -61,7 +61,7 @@ export function createVirtualHosts(
   const { receivedRules } = gatewaySide;
   const receiving =
     receivedRules && graph.index("receivingHosts", receivedRules, (_, table) => [virtualHostKey(table, anyHost)]);
-  // Other client settings must not recompute all hosts.
+  // A table of this one setting, so that edits of other client settings do not recompute all hosts.
   const sessionCookies = graph.derive("sessionCookies", {
     keysOf: [gatewaySide.clientSettings],
     compute: (gateway) => gatewaySide.clientSettings.get(gateway)?.sessionCookies,
@@ -105,7 +105,8 @@ export function createVirtualHosts(
       const key = virtualHostKey(routeTable, stated);
       for (const routeKey of routesOf.get(key) ?? [])
         if (!contenders.has(routeKey)) contenders.set(routeKey, contendersOf(routeKey, routeTable, stated));
-      // Wider hosts are not read after a catch-all, so most edits of a wildcard route recompute only its own host.
+      // Stop at the listener's hostname, or at a route that matches every request. The host then does not depend on
+      // wider hosts, so most edits of a wildcard route recompute only the wildcard host.
       if (reservedHosts.get(key) !== undefined || [...contenders.values()].some((routes) => routes.some(takesAll)))
         break;
     }

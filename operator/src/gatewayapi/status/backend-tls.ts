@@ -114,7 +114,10 @@ export function createAncestors(
   };
 }
 
-/** A route also attaches to listeners that serve nothing. */
+/**
+ * Whether a route gets traffic through this parent. Attachment alone does not say so, since routes also attach to
+ * listeners that serve nothing.
+ */
 export const isServed = ({ listeners }: ParentView): boolean => listeners.some(({ hosts }) => hosts.length > 0);
 
 const sorted = (keys: readonly string[]): readonly string[] => [...new Set(keys)].toSorted();
@@ -128,8 +131,9 @@ const askedBy = ({ filters = [] }: ListenerView): readonly string[] =>
     .map(formatBackendName);
 
 /**
- * The backend whose policy or status this use concerns, if any. No TLS policy applies to bytes that are forwarded
- * unchanged, but a kind of backend that has a status reports every use.
+ * The name of the backend with this key, if the Gateways that use it this way count as its ancestors. Bytes that are
+ * forwarded unchanged (`tcp`, `udp`) do not count, since no TLS policy applies to them, unless the kind of backend has
+ * a status of its own, which lists every Gateway.
  */
 function securedService(key: string): readonly string[] {
   const backend = parseBackendKey(key);

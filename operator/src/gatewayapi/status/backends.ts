@@ -43,8 +43,8 @@ export const backendTrafficStatus = (
 ): Status => statusAtGateways(policy, services, () => [accepted], { ...around, list: "ancestors" });
 
 /**
- * The status of a backend or its policy, with an entry for each Gateway. Undefined if the object reaches none of our
- * Gateways, so that it may be meant for another controller.
+ * The status of a backend or its policy, with an entry for each Gateway. Undefined if none of our Gateways reaches the
+ * object, since it may then be meant for another controller.
  */
 function statusAtGateways(
   { metadata: { generation = 0 }, status }: StoredKinds[BackendKind] | XBackendTrafficPolicy,

@@ -93,7 +93,8 @@ function programmedCondition(
       placement.balancerProblem,
     );
   if (problem !== undefined) return isNot(problem.reason, problem.message);
-  // The Gateway is still served, because a load balancer may probe it before it assigns an address.
+  // Without an address the Gateway is not programmed. Its Envoys still serve it, because a load balancer may probe them
+  // before it assigns an address.
   if (addresses.length === 0)
     return isNot(
       GatewayReasonAddressNotAssigned,

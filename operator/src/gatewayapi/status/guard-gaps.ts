@@ -1,5 +1,5 @@
-// Finds valid guards that protect nothing. Their status says so, but not as a warning: their routes and Envoys may come
-// later.
+// Finds valid guards that protect nothing, because no served route uses them or no Envoy runs them. The guard's status
+// says so, but not as a warning, since the routes and Envoys may be created later.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { Gateway, HTTPRouteFilter, ListenerSet } from "@gatewright/crd-types/gateway/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
@@ -21,7 +21,7 @@ type Sources = {
   readonly listenerGroups: Table<ListenerGroup>;
 };
 
-/** What keeps Envoys from applying a guard, in words: all Envoys, or those of one Gateway. */
+/** Says why a guard is not in effect: at any Gateway or, if `gateway` is given, at that one. */
 export type GapsOf = (guard: HTTPFilter, gateway?: string) => readonly string[];
 
 export function createGuardGaps(graph: Graph, inputs: Inputs, sources: Sources, { sending }: Ancestors): GapsOf {
@@ -116,8 +116,8 @@ function createUsers(graph: Graph, { store: { objects } }: Inputs, { attachments
   return {
     isServing: (parent: string): boolean => serving.get(parent) !== undefined,
     /**
-     * The Gateways whose served routes and listeners refer to a filter. They are found lazily, so that a status depends
-     * on only a few of possibly many routes.
+     * The Gateways whose served routes and listeners refer to a filter. This is a generator, so that a caller that
+     * stops at the first match depends on only a few of possibly many routes.
      */
     *filter(filter: string): Iterable<string> {
       for (const { kind, users } of routes)

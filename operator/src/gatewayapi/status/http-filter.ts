@@ -79,7 +79,7 @@ export function createFilterStatus(
   const lostPathsAt = createLostPaths(graph, virtualHosts);
   const orderGapsAt = createOrderGaps(graph, virtualHosts);
 
-  /** Reports a filter that no class allows. There is no verdict until a GatewayClass exists. */
+  /** Reports a filter that no class allows. While there is no GatewayClass at all, it reports nothing. */
   function notAllowedAnywhere(key: string, view: FilterView & { kind: "valid" }): Problem | undefined {
     const need = needOf(key, view);
     const names = need ? [...(inEffect.get("any") ?? [])] : [];
@@ -172,7 +172,7 @@ export function createFilterStatus(
       return { gateway, conditions: appliedBy(gateway, conditions, inputs) };
     });
     const atGateways = ancestors.flatMap(({ conditions }) => conditions);
-    // A filter that no Gateway or node applies is not accepted.
+    // If the filter has ancestors, and none of them accepts it, its overall condition is that of the first ancestor.
     const [refused] = atGateways.includes(own) ? [] : atGateways;
     const bypassed = atGateways.filter(({ type, reason }) => type === "Programmed" && reason === captureFailed);
     const ofFetches = [...keysConditions(view, inputs.providers), ...ofDatabases(key, view)];

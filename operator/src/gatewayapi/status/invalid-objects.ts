@@ -8,8 +8,8 @@ const namesAbsence = (value: unknown): boolean =>
     : typeof value === "object" && value !== null && Object.values(value).some(namesAbsence);
 
 /**
- * Rewords "does not exist" to "is not valid" in messages at any depth, for objects that are in a file but were rejected, as
- * `HTTPFilter team-a/x`. Returns the same value if no message changes.
+ * In messages at any depth of `value`, rewords "does not exist" to "is not valid" for objects that are in a file but
+ * were rejected. `isInvalid` gets a name such as `HTTPFilter team-a/x`. Returns `value` itself if nothing changes.
  */
 export function withInvalidObjects<T>(value: T, isInvalid: (name: string) => boolean): T;
 export function withInvalidObjects(value: unknown, isInvalid: (name: string) => boolean): unknown {

@@ -37,7 +37,7 @@ type ListenerReport = {
   readonly problems: readonly Problem[];
 };
 
-/** The statuses of listeners, which are given in the order of their object. */
+/** The statuses of listeners. `listeners` must be in the order of the spec, since problems name them by index. */
 export function reportListeners(
   listeners: readonly ListenerView[],
   generation: number,
@@ -75,7 +75,7 @@ const overlapping = (names: readonly string[]): readonly DesiredCondition[] =>
         ]),
       ];
 
-/** The condition `HTTP3`. The listener serves HTTP/1.1 and HTTP/2 whatever it says. */
+/** The condition `HTTP3`. Even if it is false, the listener serves HTTP/1.1 and HTTP/2. */
 function http3Condition(view: Http3View | undefined): readonly DesiredCondition[] {
   if (view === undefined) return [];
   if (view.kind === "served") return [isTrue("HTTP3", ListenerReasonProgrammed, `announced as ${view.authority}`)];

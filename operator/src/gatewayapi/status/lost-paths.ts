@@ -5,8 +5,8 @@ import type { Problem } from "../problem.ts";
 import { lostPathsOf } from "../routes/index.ts";
 
 /**
- * Returns the paths that an HTTPFilter should answer but that do not reach it, at the first host that has any. The
- * caller asks either for the paths that the filter needs to work, or for the others.
+ * Returns a function that lists the paths that an HTTPFilter should answer but that do not reach it, at the first host
+ * that has any. With `isVital` it lists the paths without which the filter cannot work, and otherwise the rest.
  */
 export function createLostPaths(
   graph: Graph,

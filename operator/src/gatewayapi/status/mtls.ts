@@ -60,8 +60,8 @@ export function createMtlsCondition(
   }
 
   /**
-   * Reports a ServiceImport of the same name that is not enrolled. It includes the endpoints of this Service, which
-   * refuse its plain text.
+   * Reports a ServiceImport with this Service's name that is not enrolled. Calls through it reach this Service's pods
+   * in plain text, which these refuse.
    */
   function refusedImport({ service, port, refusesPlaintext }: EnrolledPort): readonly Problem[] {
     const imported = { service: formatBackendName({ kind: "ServiceImport", key: service }), port };

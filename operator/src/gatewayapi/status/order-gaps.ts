@@ -74,7 +74,8 @@ function gapsOnPassage(lists: readonly (readonly RequestFilter[])[], route: Rout
       const { origin } = filter;
       if (origin === undefined) return [];
       if (lacksClaims(filter))
-        // Another namespace's route must not make a working guard look broken.
+        // If the route is in another namespace than the guard, this is only a warning: another team's route must not
+        // make a working guard look broken. The listener's filters (place 0) are reported by `gapsOf`.
         return place === 0
           ? []
           : unknownClaims(filter, nameOf(route.origin), route.origin.namespace !== origin.namespace, lists.flat());
@@ -178,7 +179,9 @@ function* missedCounts(filter: RequestFilter, position: Position, { action, orig
 
 const movedLogin = "because a TrafficExtension of phase AUTHZ moves the login ahead";
 
-/** Returns a route's rules, with a problem added if a guard that lacks its claims closes some of them. */
+/**
+ * Returns a function that adds a problem to a route's rules if some of them answer 500 because a guard gets no claims.
+ */
 export function createClosedRules(graph: Graph, hosts: Table<VirtualHost>) {
   const closedIn = ({ routes }: VirtualHost) =>
     routes.flatMap((route) =>

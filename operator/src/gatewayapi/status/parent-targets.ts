@@ -30,8 +30,8 @@ export function createReach(
   );
 
   /**
-   * Any HTTP listener of a Gateway's ListenerSets, for a Gateway that has none of its own. The caller's result depends
-   * only on the class, so it does not matter which.
+   * Finds an HTTP listener among the ListenerSets of a Gateway that has none of its own. Any will do: the caller only
+   * asks whether the filter is usable there, which depends on the class alone.
    */
   function listenerOfSets(parent: string): ListenerView | undefined {
     const [first = ""] = serving.get(parent) ?? [];

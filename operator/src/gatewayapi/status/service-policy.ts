@@ -35,7 +35,7 @@ export function servicePolicyStatus(
     };
   });
   const atGateways = ancestors.flatMap(({ conditions }) => conditions);
-  // A policy that no Gateway applies is not accepted.
+  // If the policy has ancestors, and none of them accepts it, its overall condition is that of the first ancestor.
   const [overall = accepted] = atGateways.includes(accepted) ? [] : atGateways;
   const resolved = spec.failover === undefined ? [] : [resolvedRefs(lostStandbys)];
   const ofMtls = programmed === undefined ? [] : [programmed];
@@ -66,8 +66,8 @@ const notAllowed = (key: string, { className }: BackendLimits): DesiredCondition
   });
 
 /**
- * Returns a function that names the backends for which a given backend is a standby. Their Gateways connect to that
- * standby too.
+ * Returns a function that names the primaries of a standby. A Gateway that connects to a primary also connects to its
+ * standby.
  */
 export function createPrimaries(
   graph: Graph,

@@ -67,7 +67,10 @@ const keysOf = (backend: BackendId) => [formatBackendName(backend), `${formatBac
 
 const ofClusters = (names: readonly string[]) => names.flatMap((name) => backendOfCluster(name) ?? []);
 
-/** The backends that these filters ask. HTTPFilters are left out, because the status names each of them itself. */
+/**
+ * The backends that these filters call. HTTPFilters are left out, because `backendsOfFilter` reports them under their
+ * own names.
+ */
 const askedBy = (filters: readonly RequestFilter[]) =>
   ofClusters(serversAskedBy(filters.filter(({ origin }) => origin?.kind !== "HTTPFilter")));
 

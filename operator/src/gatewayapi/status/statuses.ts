@@ -90,7 +90,7 @@ export type StatusSources = PolicySources &
 
 export const statusKey = (kind: DesiredStatus["kind"], key: string): string => `${kind} ${key}`;
 
-/** The tables of statuses, by kind. Those for backends are missing here, and are added from the list of their kinds. */
+/** The tables of statuses, by kind. The type omits the kinds of backends, whose tables `createBackendStatuses` adds. */
 type StatusTables = { readonly [K in Exclude<DesiredStatus["kind"], ReportedBackendKind>]: Table<DesiredStatus> };
 
 /** The statuses that we want, of all kinds, by `statusKey`. */
@@ -247,7 +247,7 @@ function createRouteStatuses(
   });
 }
 
-/** The attached routes of each listener, for the statuses of Gateways and of ListenerSets. */
+/** Returns a function that gives what the statuses of a Gateway's or ListenerSet's listeners need from elsewhere. */
 function createListenerSurroundings(
   graph: Graph,
   { store, placements, proxyStates, refusedListeners }: Inputs,
@@ -268,7 +268,8 @@ function createListenerSurroundings(
       state: proxyStates.get(gateway),
       refusal: (listener) => {
         const refused = refusedListeners.get(listenerKeyOf(configuration, listener));
-        // Read the Gateway only after a rejection, so that an edit does not recompute all its ListenerSets.
+        // Read the Gateway only if there is a rejection, so that an edit of the Gateway does not recompute the statuses
+        // of all its ListenerSets.
         const object = refused && Gateway.get(gateway);
         return object && refused.content === contentOf(object) ? refused.message : undefined;
       },
@@ -441,7 +442,7 @@ function createMeshConfigStatuses(
   );
   function telemetryProblems(name: string) {
     const all = [...(affected.get(name) ?? [])].toSorted().flatMap((key) => telemetry.get(key)?.problems ?? []);
-    // These problems are the same at each Gateway of a class.
+    // Each Gateway of a class reports the same problems, so keep only the first for each field.
     const own = all.flatMap(({ object, problem }) => (object === name ? problem : []));
     return [...Map.groupBy(own, ({ field }) => field).values()].flatMap((same) => same.slice(0, 1));
   }

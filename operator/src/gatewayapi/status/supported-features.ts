@@ -77,7 +77,7 @@ const needs: Readonly<Partial<Record<FeatureName, StoredKind | OptionalField>>> 
   GatewayBackendClientCertificate: "Gateway.spec.tls",
   GatewayFrontendClientCertificateValidation: "Gateway.spec.tls",
   GatewayFrontendClientCertificateValidationInsecureFallback: "Gateway.spec.tls",
-  // Both kinds of routes got the field in the same release.
+  // HTTPRoute's field stands for GRPCRoute's too, since both got it in the same release.
   GRPCRouteNamedRouteRule: "HTTPRoute.spec.rules.name",
   HTTPRouteNamedRouteRule: "HTTPRoute.spec.rules.name",
   HTTPRoute303RedirectStatusCode: "HTTPRoute.spec.rules.filters.requestRedirect.statusCode=308",
@@ -104,7 +104,7 @@ export const featuresWhere = (isAbsent: (what: StoredKind | OptionalField) => bo
     return what === undefined || !isAbsent(what);
   });
 
-/** The features of other APIs that the cluster's kinds of backends bring. */
+/** The features that other APIs define for kinds of backends, such as InferencePool, if the cluster has that kind. */
 export const backendFeaturesWhere = (isAbsent: (kind: StoredKind) => boolean): readonly string[] =>
   backendKinds.flatMap((kind) => (isAbsent(kind) ? [] : definitionOf(kind).features));
 

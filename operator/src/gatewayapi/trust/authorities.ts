@@ -22,7 +22,10 @@ export type AuthorityRef = {
   readonly field: string;
 };
 
-/** Converts the overlay's `clusterTrustBundleRef`, whose group and kind have defaults. */
+/**
+ * Converts a `clusterTrustBundleRef`, an unreleased field that our CRDs add (docs/adr/0011), and fills in its default
+ * group and kind.
+ */
 export const bundleRefOf = (
   { group = "certificates.k8s.io", kind = "ClusterTrustBundle", name }: ClusterTrustBundleObjectRef,
   namespace: string,
@@ -153,7 +156,8 @@ export function createAuthorities(
     const invalid = (message: string) =>
       ({ kind: "invalid", field, subject: subject("invalid"), message: `${what}: ${message}` }) as const;
     if (view.kind !== "usable") return invalid(view.message);
-    // Without its lists, a CA would admit the clients that it has revoked.
+    // If its revocation lists are unusable, the CA is unusable for clients too: it would admit those that it has
+    // revoked.
     return isOfClients && typeof view.lists === "string" ? invalid(view.lists) : view;
   }
 

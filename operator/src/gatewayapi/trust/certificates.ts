@@ -7,7 +7,7 @@ export type CertificatesReading =
   | {
       readonly kind: "certificates";
       readonly certificates: readonly [X509Certificate, ...X509Certificate[]];
-      /** The file also contains a private key, which everybody can read. */
+      /** Whether the text also contains a private key, which anybody who may read the object could use. */
       readonly hasPrivateKey: boolean;
       readonly hasRevocationList?: true;
     }

@@ -1,8 +1,9 @@
 import type { X509Certificate } from "node:crypto";
 import { type DerElement, derElements } from "../../core/lib/index.ts";
 
-// Envoy parses certificates with BoringSSL, which is stricter than the OpenSSL of Node. One unreadable certificate fails the whole
-// resource, and its dependents never finish warming. Tried with Envoy 1.40.2. https://www.rfc-editor.org/rfc/rfc5280#section-4.1
+// Envoy parses certificates with BoringSSL, which is stricter than Node's OpenSSL. One unreadable certificate makes
+// Envoy reject the whole resource, and whatever depends on that resource never finishes warming. Tried with Envoy
+// 1.40.2. https://www.rfc-editor.org/rfc/rfc5280#section-4.1
 
 /** Why Envoy would reject a certificate that Node accepts, or undefined. */
 export function formProblem({ raw }: X509Certificate): string | undefined {
@@ -39,8 +40,8 @@ const timeForms = new Map([
 ]);
 
 /**
- * Reads a time of a certificate, in milliseconds. Returns undefined if it is not valid by RFC 5280, which forbids an
- * offset.
+ * Reads a UTCTime or GeneralizedTime, in milliseconds. Returns undefined if it is malformed. A UTCTime may have an
+ * offset from UTC, which is ignored.
  */
 export function timeOf(element: DerElement | undefined): number | undefined {
   if (element === undefined) return undefined;

@@ -21,7 +21,10 @@ export type RevocationList = {
 
 export const listsField = "ca.crl";
 
-/** The lists, or why they cannot be used. `authorities` are the certificates beside them. */
+/**
+ * Parses the revocation lists in `text`, or says why they cannot be used. `authorities` are the CA certificates of the
+ * same object.
+ */
 export function readRevocationLists(
   text: string,
   authorities: readonly X509Certificate[],

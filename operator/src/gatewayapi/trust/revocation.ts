@@ -1,4 +1,5 @@
-// What the revocation lists beside the CAs of clients mean for those clients: docs/adr/0091-revocation-lists-lie-beside-their-ca.md
+// Decides how the revocation lists that are stored with the CAs for clients apply, and warns of gaps in them:
+// docs/adr/0091-revocation-lists-lie-beside-their-ca.md
 import type { ClientValidation } from "../../core/ir/index.ts";
 import { listed } from "../messages.ts";
 import { listsField, type RevocationList } from "./revocation-lists.ts";
@@ -19,8 +20,9 @@ export type Revocation = {
 };
 
 /**
- * Decides whether Envoy checks a client's whole chain, or only its own certificate. Envoy rejects any certificate that
- * no list covers, even a root. So it may check the CAs of a chain only if there are lists for them.
+ * Decides whether Envoy checks a client's whole chain for revocation, or only the client's own certificate. Envoy
+ * rejects any checked certificate that no list covers, even a root. So we let it check the whole chain only if there
+ * are lists that cover the CAs too.
  */
 export function revocationOf(authorities: readonly NamedAuthority[], lists: readonly RevocationList[]): Revocation {
   const byIssuer = Map.groupBy(lists, ({ issuer }) => issuer);
@@ -41,7 +43,7 @@ export function revocationOf(authorities: readonly NamedAuthority[], lists: read
   const withoutList = authorities.filter((each) => !hasListOfClients(each) && !parents.has(each.subject));
   const titles = (some: readonly NamedAuthority[]) => listed(some.map(({ title }) => JSON.stringify(title)));
   const roots = new Set(withList.flatMap(({ subject, issuer }) => (subject === issuer ? subject : [])));
-  // Clients can also present an intermediate CA that `ca.crt` lacks.
+  // Whether a list could revoke an intermediate CA: one in `ca.crt`, or one that only clients present.
   const couldRevokeAuthority =
     lists.some(({ issuer }) => parents.has(issuer)) || (roots.size > 0 && byIssuer.size > roots.size);
   return {

@@ -24,7 +24,9 @@ const readField = (object: Secret | ConfigMap | undefined): CertificatesReading 
 
 const listsOf = (object: Secret | ConfigMap | undefined): string | undefined => object && entryText(object, listsField);
 
-/** Validates as strictly as the API server, because the bundle may not have passed its validation. */
+/**
+ * Reads a ClusterTrustBundle. It validates as strictly as the API server does, since the bundle may come from a file.
+ */
 export function readClusterTrustBundle(objects: Store["objects"], key: string): CertificatesReading | undefined {
   const bundle = objects.ClusterTrustBundle.get(key);
   if (bundle === undefined) return undefined;

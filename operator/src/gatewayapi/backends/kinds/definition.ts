@@ -18,7 +18,7 @@ import type { Purpose } from "../purposes.ts";
  * lacks. The functions are methods, so that kinds with different objects fit into one list.
  */
 export type BackendDefinition<Stored> = {
-  /** The object with as many of a Service's fields as it has. Policies and filters find their ports there. */
+  /** Presents the object as a Service, as far as it has such fields. Policies and filters look up its ports there. */
   asService(object: Stored): Service;
   /**
    * The port that a reference leads to, given the port that it states, if any. Undefined: the reference must state one.
@@ -89,7 +89,7 @@ export type KindContext = Pick<BackendSources, "policyFor" | "settingsFor" | "cl
   readonly bypasses: Bypasses;
   /** Whether the objects come from files, whose backends may be on loopback. */
   readonly isFromFiles: boolean;
-  /** Resolves a reference within the namespace of `from`. */
+  /** Resolves a reference that may not leave the namespace of `from`. */
   readonly resolveOwn: (
     from: GrantFrom,
     ref: BackendObjectReference,
@@ -112,8 +112,8 @@ export type BackendReport = {
   /** A table whose keys are those of the objects that get a status. */
   readonly keys: Table<unknown>;
   /**
-   * The conditions of an object at one Gateway. `deniedNames` says why that Gateway connects to no external name; call
-   * it only if that matters.
+   * The conditions of an object at one Gateway. `deniedNames` returns why that Gateway may not connect to external
+   * hostnames, if it may not; call it only for an object with such a hostname.
    */
   readonly conditionsOf: (key: string, deniedNames: () => string | undefined) => readonly DesiredCondition[];
 };

@@ -55,7 +55,7 @@ export function translateXBackendUse(
 
 const carried = { http: "HTTP", grpc: "gRPC", tcp: "TCP", reencrypt: "TCP", udp: "UDP" } as const;
 
-/** MCP needs nothing but HTTP from a proxy. */
+/** The `appProtocol` that corresponds to each protocol of an XBackend. To a proxy, MCP is plain HTTP. */
 const appProtocols = {
   HTTP: "http",
   HTTP11: "http",

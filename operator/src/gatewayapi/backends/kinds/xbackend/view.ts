@@ -102,7 +102,7 @@ function translateTls(
   const { tls, problem } = translateValidation(validation ?? { hostname: "" }, trust, validationField);
   const certificate = clientCertificateRef && certificateOf(backend.metadata.namespace ?? "", clientCertificateRef);
   if (typeof certificate === "object")
-    // ResolvedRefs has the problem itself.
+    // `parts` is empty so that the problem is listed only once, by ResolvedRefs.
     return { resolvedRefs: resolvedRefs(trust, [certificate]), problem: problem ?? { ...certificate, parts: [] } };
   return {
     resolvedRefs: resolvedRefs(trust),
