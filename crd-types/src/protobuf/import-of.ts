@@ -1,8 +1,9 @@
 import type { DescFile } from "@bufbuild/protobuf";
 
 /**
- * Returns a file as its importers see it: with its public imports only. Otherwise the library visits transitive imports once for each path
- * to them, and Envoy's files have thousands of paths.
+ * Returns a protobuf file's descriptor with only its public imports, which is all that an importing file can use. With
+ * all imports, the protobuf library visits a file once for each chain of imports that leads to it, and Envoy's files
+ * have thousands of such chains.
  */
 export function importOf(file: DescFile): DescFile {
   const { publicDependency } = file.proto;

@@ -1,4 +1,5 @@
-// The runtime of generated protobuf code. It replaces one function of the library, which accounts for half of the load time.
+// The runtime of generated protobuf code. It wraps the library's `fileDesc`, which would otherwise take half of the
+// load time to follow imports: see `importOf`.
 import type { DescFile } from "@bufbuild/protobuf";
 import { fileDesc as describe, type GenFile } from "@bufbuild/protobuf/codegenv2";
 import { importOf } from "./import-of.ts";

@@ -56,7 +56,7 @@ const contains = (network: Network, { address, prefix }: Network): boolean =>
   network.prefix <= prefix &&
   masked(network).address.bits === masked({ address, prefix: network.prefix }).address.bits;
 
-/** CEL has no 128-bit integers, so addresses are maps, which it compares by value. */
+/** The CEL type of an address or network. CEL has no 128-bit integers, so we use a map, which CEL compares by value. */
 const record = mapType(STRING, DYN);
 
 const recordOf = ({ address: { family, bits }, prefix }: Network): CelMap =>

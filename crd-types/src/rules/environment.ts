@@ -8,8 +8,8 @@ const { BOOL, DYN, STRING } = CelScalar;
 const texts = listType(STRING);
 
 /**
- * The API server's CEL extensions that the rules of our kinds use; rules that need more fail their test.
- * https://kubernetes.io/docs/reference/using-api/cel/#kubernetes-cel-libraries
+ * The API server's CEL extensions that the rules of our kinds use. A rule that needs another one is skipped: see
+ * `uncheckedRules`. https://kubernetes.io/docs/reference/using-api/cel/#kubernetes-cel-libraries
  */
 const formats = {
   dns1123Label: labelViolations,

@@ -33,7 +33,7 @@ export function objectProblems(
     ...metadataProblems(whole, isNamespaced),
     ...validate(schema, whole),
   ];
-  // Rules are written for values that have the right shape.
+  // CEL rules assume a valid shape, so they run only if nothing but unknown fields has been found.
   return found.length > unknown.length || !isFields(whole) ? found : [...found, ...ruleProblems(schema, whole)];
 }
 

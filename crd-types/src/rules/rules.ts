@@ -66,7 +66,7 @@ function compileChecker(schema: Schema): Checker | undefined {
     typeof schema.additionalProperties === "object" ? compileChecker(schema.additionalProperties) : undefined;
   const item = schema.items === undefined ? undefined : compileChecker(schema.items);
   if (sources.length + members.length === 0 && other === undefined && item === undefined) return undefined;
-  // Compiled for the first value: most objects leave out most fields that have rules.
+  // The rules are compiled only when the first value is checked, because most objects omit most fields that have rules.
   let rules: readonly CompiledRule[] | undefined;
   let converter: ReturnType<typeof compileConverter> | undefined;
   const convert = (value: unknown) => (converter ??= compileConverter(schema))(value);
@@ -100,7 +100,7 @@ function atMapKey(map: Path, key: string, { path, message }: RuleProblem): RuleP
 
 type Member = { readonly field: string; readonly name: string; readonly check: Checker };
 
-/** A field or an item of a value that was converted as a whole. */
+/** Takes a field or an item from a value that is already in CEL form, so that the part need not be converted again. */
 const partOf = (self: Value, key: string | number): Value | undefined =>
   isCelMap(self) ? self.get(key) : isCelList(self) ? self.get(Number(key)) : undefined;
 
@@ -160,7 +160,7 @@ function parseOnce(source: string): ReturnType<typeof parse> {
   return known;
 }
 
-/** Many places of a schema have the same rules. */
+/** The compiled expressions by their source, since many places of a schema have the same rules. */
 const expressions = new Map<string, Expression>();
 
 function compileExpression(source: string): Expression {

@@ -5,7 +5,7 @@ import type { Validator } from "./problem.ts";
 
 /**
  * Compiles the checks for `anyOf`, `oneOf`, `allOf` and `not`. If all alternatives fail, it reports the problems of the
- * closest.
+ * alternative that fits best.
  */
 export function compileComposition(schema: Schema, compile: (schema: Schema) => Validator): Validator | undefined {
   const anyOf = (schema.anyOf ?? []).map(compile);

@@ -7,7 +7,10 @@ export type Defaulter = (value: unknown) => unknown;
 type Member = {
   readonly apply: Defaulter;
   readonly isNullable: boolean;
-  /** The default value. It is complete, frozen, and shared by all objects that use it. */
+  /**
+   * The default value. It has the defaults of its own fields filled in, and is frozen and shared by all objects that
+   * use it.
+   */
   readonly fallback: unknown;
 };
 

@@ -24,7 +24,7 @@ export function compileNumber(schema: Schema): Validator | undefined {
   };
 }
 
-/** The range of the type and format. */
+/** The range of numbers that a schema's `type` and `format` allow; undefined if they set no limit. */
 function rangeOf({ type, format }: Schema): { readonly name: string; holds(value: number): boolean } | undefined {
   if (type === "integer") {
     const isKnown = format === "int32" || format === "int64";

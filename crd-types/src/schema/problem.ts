@@ -28,7 +28,10 @@ export function formatPath(path: Path): string {
 export type Findings = {
   readonly path: (string | number)[];
   readonly problems: SchemaProblem[];
-  /** The number of valid values. If all alternatives fail, the one with the most is probably the intended one. */
+  /**
+   * How many values have passed. If all alternatives of an `anyOf` or `oneOf` fail, the one with the highest count is
+   * probably the intended one.
+   */
   matches: number;
 };
 
@@ -59,7 +62,7 @@ export function reportInvalidBare(findings: Findings, value: unknown, detail: st
   report(findings, "invalid", `Invalid value: ${formatValue(value)}: ${detail}`);
 }
 
-/** The API server prints `found`, the name of a type or format, in place of the value. */
+/** Reports a wrong type or format. Like the API server, it prints `found` where other messages have the value. */
 export function reportType(findings: Findings, expected: string, found: string): void {
   const place = formatPath(findings.path);
   report(

@@ -5,7 +5,7 @@ import { compilePattern, type Matcher } from "./regexp/index.ts";
 import type { Schema } from "./schema.ts";
 import type { Validator } from "./problem.ts";
 
-// CRDs repeat the same few patterns.
+// The compiled patterns, cached because CRDs repeat the same few.
 const matchers = new Map<string, Matcher>();
 
 function matcherOf(pattern: string): Matcher {
@@ -36,7 +36,7 @@ export function compileString(schema: Schema): Validator | undefined {
   };
 }
 
-/** Counts characters, not UTF-16 units, and only where the difference can matter. */
+/** Whether a text has more than `max` characters. It counts them only if its length in UTF-16 units leaves doubt. */
 function isLongerThan(text: string, max: number): boolean {
   if (text.length <= max) return false;
   if (text.length > 2 * max) return true;

@@ -47,7 +47,10 @@ function expectedTypes(schema: Schema): readonly string[] {
 const accepts = (types: readonly string[], type: JsonType): boolean =>
   types.includes(type) || (type === "integer" && types.includes("number"));
 
-/** The API server's name for the expected type depends on the actual type. */
+/**
+ * Reports a value of the wrong type. As in the API server, the message names the schema's format instead of its type if
+ * there is a format and the value is neither a string nor a list.
+ */
 function reportMismatch(schema: Schema, types: readonly string[], type: JsonType, findings: Findings): void {
   const isScalar = type !== "string" && type !== "array";
   const foundFormat = type === "integer" ? "int64" : type === "number" ? "float64" : "";

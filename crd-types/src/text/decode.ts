@@ -60,7 +60,7 @@ function findFault(bytes: Uint8Array): { readonly line: number; readonly byte: n
   return { line, byte: 0 };
 }
 
-/** The offset of the first invalid byte sequence. */
+/** The first byte of the first sequence that is not valid UTF-8. */
 function firstWrong(text: Uint8Array): number {
   const decoder = new TextDecoder("utf-8", { fatal: true });
   let start = 0;

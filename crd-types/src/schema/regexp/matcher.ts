@@ -14,7 +14,7 @@ type State = {
   readonly others: Map<number, State>;
 };
 
-// The most states that are cached. Hostile text can create many, so the cache is cleared at this size.
+// The limits of the cache of states, which is cleared when it exceeds one. Hostile text can create many states.
 const maxStates = 1000;
 const maxPlaces = 1_000_000;
 const maxTransitions = 20_000;

@@ -13,7 +13,10 @@ export type Program = { readonly instructions: readonly Instruction[]; readonly 
 // The most instructions of a pattern. Nested counts multiply, and (((a{99}){99}){99}) must not fill the memory.
 const maxInstructions = 50_000;
 
-/** Thompson's construction, built from the end, so that each step knows the next. */
+/**
+ * Compiles a pattern to an NFA by Thompson's construction. It works backwards from the end of the pattern, so that the
+ * successor of each instruction already has a position.
+ */
 export function compileProgram(pattern: Pattern): Program {
   const instructions: Instruction[] = [{ kind: "match" }];
 

@@ -9,7 +9,10 @@ export type DefinitionsOptions = {
   readonly random?: () => number;
   /** The API groups whose CRDs matter. */
   readonly groups: ReadonlySet<string>;
-  /** When to call `onChange` after a change; several times, because discovery lags behind. */
+  /**
+   * The delays after a change at which `onChange` is called. There are several, because the API server's discovery
+   * documents lag behind its CRDs.
+   */
   readonly delaysMs: readonly number[];
   readonly onChange: () => void;
   /** Called when the watch works: from then on no change is missed. */

@@ -20,7 +20,7 @@ export type DiscoveryOptions = {
   /** The kinds to look for. */
   readonly kinds: readonly KindName[];
   readonly logger: Logger;
-  /** How often to probe, with 10 % jitter. Default: 30,000. */
+  /** How often to probe, that is, to read the server's discovery documents. It has 10 % jitter. Default: 30,000. */
   readonly intervalMs?: number;
   readonly clock?: Clock;
   /** A source of random numbers in [0, 1). */
@@ -34,7 +34,10 @@ export type Discovery = ServedKinds & {
   readonly probe: () => Promise<void>;
   /** Optional fields that the installed CRDs do not have. */
   readonly absentFields: () => ReadonlySet<OptionalField>;
-  /** Reads the CRD again, for a decision that must not lag behind it. If that fails, the last result applies. */
+  /**
+   * Whether the installed CRD has a field right now: unlike `absentFields`, this reads the CRD again. If that fails,
+   * the last result applies.
+   */
   readonly hasField: (field: OptionalField) => Promise<boolean>;
   /** Why the installed release of the Gateway API is unsupported; undefined if it is supported or unknown. */
   readonly versionProblem: () => string | undefined;
@@ -56,9 +59,9 @@ const afterMissMs = [1_000, 4_000];
 const afterChangeMs = [200, 1_000, 5_000];
 
 /**
- * Finds out which kinds the API server serves, in the newest version that we can read. A starting or partly unavailable
- * server must not make kinds disappear, so a kind counts as removed only after several probes have missed it and its
- * own path returns 404.
+ * Finds out which kinds the API server serves, in the newest version that we can read. Each reading of the server's
+ * discovery documents is a *probe*. A starting or partly unavailable server must not make kinds disappear, so a kind
+ * counts as removed only after several probes have missed it and the server confirms that it is gone.
  */
 export function createDiscovery(options: DiscoveryOptions): Discovery {
   const { api, logger, intervalMs = 30_000, clock = systemClock, random = Math.random } = options;
@@ -77,7 +80,9 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
   let isRunning = false;
   let release: (() => void) | undefined;
 
-  /** Runs one probe at a time. A caller during a probe waits for the next one, which sees all changes. */
+  /**
+   * Runs one probe at a time. A call during a probe waits for the next one, since the running one may miss a change.
+   */
   function probe(): Promise<void> {
     if (probing === undefined) {
       probing = look().finally(() => {
@@ -138,7 +143,10 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
     return result;
   }
 
-  /** Decides about a kind that discovery does not list: the last state stays until its path returns 404. */
+  /**
+   * Decides about a kind that the discovery documents do not list. If it was served before, it stays so until
+   * `missesToGo` probes have missed it and the server confirms that it is gone. A string is an error message.
+   */
   async function keptUnlessGone(
     name: KindName,
     before: ServedKind | undefined,
@@ -163,8 +171,8 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
   }
 
   /**
-   * Looks up a built-in kind in the list of its group version, which is always complete. So objects of a kind that may
-   * not exist are never requested.
+   * Looks up a built-in kind in the discovery document of its group version, which is always complete. This avoids a
+   * request for objects of a kind that may not exist.
    */
   async function offeredBuiltIn(name: KindName): Promise<ServedKind | string | undefined> {
     const { group, kind, versions } = kinds[name];
@@ -217,7 +225,7 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
     cancelNext = clock.after(problem === undefined ? pauseMs() : backoff.next(), () => void probe());
   }
 
-  /** Probes sooner while a kind may have been removed. */
+  /** The pause before the next probe. It is shorter while a served kind has been missed and may have been removed. */
   function pauseMs(): number {
     const doubts = [...served.keys()].flatMap((name) => misses.get(name) ?? []);
     const doubt = afterMissMs[Math.max(0, ...doubts) - 1];
@@ -233,7 +241,8 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
       fieldReading.doubt();
       void probe();
     },
-    // Fields that were read earlier may be older than this list, so the next probe reads them again.
+    // A CRD may have changed between our reading of its fields and the start of the watch, so the next probe reads the
+    // fields again.
     onListed: fieldReading.doubt,
     onVersions: tellListeners,
   });

@@ -69,7 +69,10 @@ export function createFieldReading(api: ApiServer, ofKinds: readonly KindName[])
   };
 }
 
-/** Whether a version in a CustomResourceDefinition has a field; `path` skips list items. */
+/**
+ * Whether a version in a CustomResourceDefinition has a field. `path` has only field names, and no steps for the items
+ * of lists.
+ */
 function hasField(definition: unknown, version: string, { path, value }: FieldPlace): boolean {
   const versions = at(definition, ["spec", "versions"]);
   const found: unknown = Array.isArray(versions)

@@ -9,7 +9,10 @@ export const meshPodSelector = `app.kubernetes.io/name=gatewright,${component} i
 export const isMeshProxy = (labels: Fields): boolean =>
   labels["app.kubernetes.io/name"] === "gatewright" && labels[component] === "node";
 
-/** Whether a proxy's pod gets a certificate of its own, or has only that of all nodes. Undefined for other pods. */
+/**
+ * Whether a pod of the mesh's proxy gets a certificate for its own node, or has only the one that all nodes share.
+ * Undefined for other pods.
+ */
 export function certificateOf({ metadata, spec }: Pod): "own" | "shared" | undefined {
   if (!isMeshProxy(metadata?.labels ?? {})) return undefined;
   const hasToken = spec?.containers?.some(({ args = [] }) => args.some((each) => /^--token-file(=|$)/.test(each)));

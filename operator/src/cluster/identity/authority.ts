@@ -88,8 +88,8 @@ export async function signCertificate(
   const certificate = await X509CertificateGenerator.create(
     {
       notBefore: lifetime.notBefore,
-      // The certificate expires with its issuer at the latest. Beyond that it would be useless, and would be renewed
-      // too late.
+      // The certificate expires with its CA at the latest. With a later date it would stop working with the CA all the
+      // same, but would be renewed too late.
       notAfter: new Date(Math.min(lifetime.notAfter.getTime(), issuer.notAfter.getTime())),
       serialNumber: serialNumber(),
       subject: [{ CN: [subject.commonName] }],

@@ -19,7 +19,7 @@ export type Identity = TrustUpkeep & {
   readonly bundle: () => string;
   /** Returns `data` for the Secret of a configuration's proxies, given its current `data`. */
   readonly proxySecretData: (configuration: ConfigurationKey, existing: SecretData | undefined) => Promise<SecretData>;
-  /** Returns a client certificate in PEM. */
+  /** Issues a client certificate, in PEM, for the public key of a single Envoy. */
   readonly certifyProxy: (subject: ProxySubject, durationMs: number) => Promise<string>;
   /** The client certificate with which this replica calls the others. */
   readonly replicaCertificate: () => Promise<KeyPair>;

@@ -18,7 +18,10 @@ const proxyUri = (configuration: ConfigurationKey): string =>
 export const isProxy = (configuration: ConfigurationKey, subjectAltName: string | undefined): boolean =>
   subjectAltName === `URI:${proxyUri(configuration)}`;
 
-/** `data` for a proxy's Secret: its current certificate while that is valid, otherwise a new one. */
+/**
+ * `data` for a proxy's Secret. It keeps the certificate in `existing` if that is valid and not due for renewal, and
+ * otherwise has a new one.
+ */
 export async function proxySecretData(
   key: ConfigurationKey,
   trust: Trust,

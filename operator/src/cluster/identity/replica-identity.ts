@@ -8,7 +8,10 @@ const certificateMs = 86_400_000;
 /** Whether a certificate was issued for a replica of the operator. `subjectAltName` is in the format of node:tls. */
 export const isReplica = (subjectAltName: string | undefined): boolean => subjectAltName === `URI:${replicaUri}`;
 
-/** The client certificate of a replica: `existing` while that is valid, otherwise a new one. */
+/**
+ * The client certificate of a replica: `existing` if a trusted CA has issued it and less than half of its lifetime is
+ * over, otherwise a new one.
+ */
 export async function replicaCertificate(trust: Trust, existing: KeyPair | undefined, now: number): Promise<KeyPair> {
   if (existing && ageOf(existing.certificate, now) < 1 / 2 && isIssuedBy(existing.certificate, trust.bundle))
     return existing;

@@ -9,7 +9,8 @@ export type ServerMaterial = KeyPair & {
 export type ServerCredentials = {
   readonly material: () => ServerMaterial;
   /**
-   * Calls `listener` when the material has changed; open connections keep theirs. Returns a function that unsubscribes.
+   * Calls `listener` when the certificate or the CAs have changed, which affects only new connections. Returns a
+   * function that unsubscribes.
    */
   readonly onChange: (listener: () => void) => () => void;
 };

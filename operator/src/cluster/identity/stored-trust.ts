@@ -15,9 +15,9 @@ export type StoredTrustOptions = {
   readonly now?: () => number;
 };
 
-/** Keeps the CA in memory and its Secret in agreement. */
+/** Keeps our copy of the CA in sync with the Secret that stores it. */
 export type TrustUpkeep = {
-  /** Reports the Secret's current state: another replica or an admin may have changed or damaged it. */
+  /** Call it with the Secret's current state: another replica or an admin may have changed or damaged it. */
   readonly observe: (secret: ObservedSecret | undefined) => Promise<void>;
   /** What is wrong with the Secret; undefined if it is valid. The last valid content stays in use in any case. */
   readonly damage: () => SecretDamage | undefined;
@@ -62,8 +62,8 @@ const carriesOurLabel = ({ metadata }: ObservedSecret): boolean =>
   metadata.labels?.["app.kubernetes.io/managed-by"] === "gatewright";
 
 /**
- * Opens a CA that all replicas share and renew through a Secret. The log calls it "the CA for" `purpose`. Throws if the
- * Secret cannot be read, created or used.
+ * Opens a CA that all replicas share and renew through a Secret. `purpose` completes the words "the CA for" in log
+ * messages. Throws if the Secret cannot be read, created or used.
  */
 export async function openStoredTrust(
   options: StoredTrustOptions,
@@ -151,7 +151,7 @@ export async function openStoredTrust(
             // The Secret keeps its type, which is immutable.
             body: secretOf(trust, secret.metadata.resourceVersion, secret.type),
           });
-    // It was deleted or created meanwhile, which `observe` will report.
+    // Somebody has created, changed or deleted the Secret meanwhile, which `observe` will report.
     if (answer.status === 409 || (secret !== undefined && answer.status === 404)) return undefined;
     if (!isSuccess(answer) || !isSecret(answer.body))
       throw new Error(`${secretKey} cannot be restored: ${apiFailure(answer)}`);

@@ -14,7 +14,10 @@ export type Trust = {
 
 const authorityMs = 365 * 86_400_000;
 
-/** At `announceAt` of its lifetime, the next CA is created and becomes trusted; at `takeOverAt` it starts to sign. */
+/**
+ * Shares of the signing CA's lifetime. At `announceAt` the next CA is created and becomes trusted; at `takeOverAt` that
+ * CA starts to sign.
+ */
 const announceAt = 2 / 3;
 const takeOverAt = 5 / 6;
 

@@ -29,7 +29,10 @@ function programsOf(spec: unknown): readonly unknown[] {
   ];
 }
 
-/** The API server fills in these fields of volumes and variables, or rewrites their quantities. */
+/**
+ * Fields of volumes and environment variables that are not compared, because the API server fills them in or rewrites
+ * their quantities.
+ */
 const rewritten = new Set(["apiVersion", "defaultMode", "divisor", "expirationSeconds", "pullPolicy", "sizeLimit"]);
 
 /** Compares a part of the desired spec with the stored one, from which the API server has left out empty values. */

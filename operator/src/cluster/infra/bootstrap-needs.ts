@@ -24,7 +24,10 @@ const defaultDrainSeconds = 30;
 
 /** What an Envoy's bootstrap configuration must contain for the rest of the deployment to work. */
 export type BootstrapNeeds = {
-  /** The configuration that Envoy requests. `--service-node` identifies the pod. */
+  /**
+   * Envoy's `node.cluster`: the configuration that it requests. The pod's name is passed separately, by
+   * `--service-node`.
+   */
   readonly nodeCluster: ConfigurationKey;
   /** A Unix socket, reachable only within the container. */
   readonly admin: { readonly path: string };
@@ -40,7 +43,9 @@ export type BootstrapNeeds = {
 /** Where the proxy's ConfigMap and its Secret (`ca.crt`, `tls.crt`, `tls.key`, updated at run time) are mounted. */
 export const proxyFolders = { configFolder: ownFolders.config, secretFolder: ownFolders.identity } as const;
 
-/** The part of the memory limit for Envoy's heap; it needs memory beyond that. */
+/**
+ * The share of the container's memory limit that Envoy's heap may take. Envoy also needs memory outside of its heap.
+ */
 const heapShare = 0.85;
 
 /**

@@ -2,18 +2,21 @@ import type { Container } from "@gatewright/crd-types/core/v1";
 import type { FurtherContainer, Proxy } from "../../core/ir/index.ts";
 import { imageUser, needsRoot, unprivileged } from "./security.ts";
 
-/** A ResourceQuota admits only pods whose containers all have requests. */
+/** The default requests, without which a namespace with a ResourceQuota would reject the pod. */
 const defaultRequests = { cpu: "10m", memory: "32Mi" } as const;
 
 /** Converts quantities to text, since they may be written as numbers. */
 const asTexts = (amounts: Readonly<Record<string, string | number>>) =>
   Object.fromEntries(Object.entries(amounts).map(([name, amount]) => [name, String(amount)]));
 
-/** The init containers and sidecars of the class. Kubernetes runs a sidecar as an init container that restarts. */
+/**
+ * The init containers and sidecars that the GatewayClass's settings add. Kubernetes runs a sidecar as an init container
+ * that restarts.
+ */
 export function furtherContainers(proxy: Proxy): readonly Container[] {
   const { initContainers = [], sidecars = [] } = proxy.deployment;
   const containerOf = ({ resources = {}, securityContext, ...rest }: FurtherContainer): Container => {
-    // Without a request, Kubernetes uses the limit as the request.
+    // A resource with a limit gets no default request, because Kubernetes then uses the limit as the request.
     const missing = Object.entries(defaultRequests).filter(([name]) => resources.limits?.[name] === undefined);
     return {
       ...rest,

@@ -3,9 +3,10 @@ import type { Proxy, ProxyPort } from "../../core/ir/index.ts";
 import { awsUdpProblem, http3RefusedAnnotation } from "../../core/lib/index.ts";
 
 /**
- * Decides whether HTTP/3's UDP ports join the main Service. A load balancer may refuse a Service with TCP and UDP as a
- * whole. So they join only once it has an address, and leave if it then reports an error or loses the address. AWS
- * reports no errors, so there they join only if we know that the load balancer can serve them.
+ * Decides whether the UDP ports for HTTP/3 are added to the Gateway's main Service. A load balancer may refuse the
+ * whole Service if it has both TCP and UDP. So the ports are added only once the load balancer has an address, and are
+ * removed if it then reports an error or loses the address. AWS reports no errors, so there they are added only if we
+ * know that the load balancer can serve them.
  */
 export function withSafeHttp3(proxy: Proxy, main: Service | undefined): Proxy {
   const { ports, deployment } = proxy;

@@ -19,5 +19,8 @@ export { imageUser } from "./security.ts";
 export { addressServices, type ServiceSurroundings } from "./service.ts";
 export { trialFiles, type TrialPod, trialPodSpec } from "./trial-pod.ts";
 
-/** Loads cdk8s, which only the leader needs, and only after its Envoys are served. */
+/**
+ * Imports `desiredInfra` on demand, because it loads cdk8s. Only the leader needs that, and not before it serves
+ * Envoys.
+ */
 export const loadDesiredInfra = () => import("./desired-infra.ts");

@@ -7,8 +7,9 @@ const internalAnnotation = "gatewright.dev/internal-generation";
 const droppedAnnotation = "gatewright.dev/routability-dropped";
 
 /**
- * Keeps an internal Gateway internal unless a user exposes it. A CRD of the standard channel drops `routability` from existing
- * Gateways, and the remaining entries would request load balancers. `service` is the current main Service.
+ * Keeps an internal Gateway internal unless a user exposes it. Installing a CRD of the standard channel drops
+ * `routability` from the addresses of existing Gateways, which would then get load balancers. `service` is the current
+ * main Service.
  */
 export async function keepInternal(
   proxy: Proxy,
@@ -22,7 +23,8 @@ export async function keepInternal(
   const external = addresses.filter(({ routability }) => routability === "").length;
   const isInternal = external === 0;
   const hasLostField = !isInternal && external === addresses.length && internalAt.startsWith(`${proxy.uid}/`);
-  // A user has removed the field only if the generation has changed and the CRD still has it.
+  // Finds out whether the CRD has dropped `routability`. We take its loss for a user's edit only if the Gateway's
+  // generation has changed and the CRD still has the field.
   const isDropped =
     hasLostField && (dropped !== undefined || internalAt === generation || !(await crdHasRoutability()));
   if (!isInternal && !isDropped) return proxy;

@@ -12,13 +12,17 @@ type Owner = Pick<Proxy, "name" | "className">;
  */
 export const infraName = (owner: Owner): string => nameOf(owner, "");
 
-/** The name of a further object of the same kind. `what` consists of letters, digits and dashes. */
+/**
+ * The name of an additional object of a kind, such as a second Service. The suffix `what` consists of letters, digits
+ * and dashes.
+ */
 export const furtherName = (owner: Owner, what: string): string => nameOf(owner, `-${what}`);
 
 function nameOf({ name, className }: Owner, suffix: string): string {
   const whole = `${name}-${className}${suffix}`;
   const spelled = whole.replaceAll(".", "-").replace(/^(?=[^a-z])/, "gw-");
-  // `a-b` of class `c` and `a` of class `b-c` would share a name, so a class with a dash gets a hash.
+  // Gateway `a-b` of class `c` and Gateway `a` of class `b-c` would get the same name, so a hash is appended if the
+  // class's name has a dash.
   return fit(spelled, whole, className.includes("-") ? `${name}/${className}${suffix}` : undefined);
 }
 

@@ -9,8 +9,8 @@ export const networkOf = (proxy: Proxy): NonNullable<Proxy["deployment"]["networ
   (isExposed(proxy) ? proxy.deployment.network : undefined) ?? "Pod";
 
 /**
- * A loopback address for each Gateway, outside of 127.0.0.0/16. In the host's network only the node can reach it, and
- * the Envoys of several Gateways can have the same port.
+ * The loopback address of a Gateway's management port if its Envoys use the host's network. Only the node can reach it.
+ * Each Gateway has its own, outside of 127.0.0.0/16, so that several can use the same port number on one node.
  */
 export function loopbackOf({ namespace, name }: Proxy): string {
   const hash = createHash("sha256").update(`${namespace}/${name}`).digest();

@@ -28,7 +28,7 @@ export const defaultImage = "docker.io/envoyproxy/envoy:distroless-v1.40.2";
 const defaultRequests: Readonly<Record<string, string>> = { cpu: "100m", memory: "256Mi" };
 const defaultConcurrency = 2;
 
-/** Time for running requests when a listener changes, even if pods are set to terminate faster. */
+/** The shortest time that running requests get to finish when a listener changes, even if `drainSeconds` is lower. */
 const minDrainSeconds = 30;
 
 /** Time for Envoy to exit after draining. */
@@ -86,9 +86,9 @@ export function podSpec(proxy: Proxy, settings: PodSettings): PodSpec {
     ...(imagePullSecrets.length > 0 && { imagePullSecrets: imagePullSecrets.map((secret) => ({ name: secret })) }),
     terminationGracePeriodSeconds: (drain?.seconds ?? 0) + graceSeconds,
     securityContext: security.pod,
-    // A container's first process ignores its own SIGABRT, and ends with SIGSEGV instead. In a shared namespace, Envoy
-    // is not the first process. Pods with sidecars do without this, because code in Envoy could then read a sidecar's
-    // files.
+    // Envoy aborts by SIGABRT, but a container's first process ignores that signal from itself, and ends with SIGSEGV
+    // instead. In a shared process namespace, Envoy is not the first process. Pods with an agent or sidecars do not
+    // share one, because code in Envoy could then read those containers' files.
     ...(settings.agent === undefined && sidecars.length === 0 && { shareProcessNamespace: true }),
     ...(initContainers.length > 0 && { initContainers }),
     containers: [{ ...envoy(proxy, settings), image, securityContext: security.envoy }],
@@ -121,10 +121,12 @@ function envoy(proxy: Proxy, { agent }: PodSettings): Container {
         "--service-node": "$(POD_NAMESPACE)/$(POD_NAME)",
         "--concurrency": String(concurrencyOf(proxy)),
         "--drain-time-s": String(Math.max(minDrainSeconds, drain?.seconds ?? 0)),
-        // Envoy's default closes connections at random, so a request could start just before the drain time ends.
+        // Envoy's default strategy, `gradual`, picks the connections to close at random, so a request could still start
+        // just before the drain time ends.
         "--drain-strategy": "immediate",
         "--log-level": deployment.logLevel ?? "warn",
-        // Suppresses warnings about deprecated and new fields in every configuration. `oauth2` and `http` log the queries of refused requests.
+        // Silences `misc`, which warns about deprecated and new fields in every configuration. Unless the user is
+        // debugging, also silences `oauth2` and `http`, which log the query strings of refused requests.
         "--component-log-level": /^(debug|trace)$/.test(deployment.logLevel ?? "")
           ? "misc:error"
           : "misc:error,oauth2:error,http:critical",
@@ -199,7 +201,7 @@ function concurrencyOf({ deployment: { concurrency, resources } }: Proxy): numbe
 }
 
 function resourcesOf({ deployment: { resources: { requests = {}, limits } = {} } }: Proxy): ResourceRequirements {
-  // Without a request, Kubernetes uses the limit as the request.
+  // A resource with a limit gets no default request, because Kubernetes then uses the limit as the request.
   const missing = Object.entries(defaultRequests).filter(([name]) => limits?.[name] === undefined);
   return { requests: { ...Object.fromEntries(missing), ...requests }, ...(limits && { limits }) };
 }
@@ -207,7 +209,7 @@ function resourcesOf({ deployment: { resources: { requests = {}, limits } = {} }
 function schedulingOf(proxy: Proxy): Partial<PodSpec> {
   const { kind = "Deployment", scheduling = {} } = proxy.deployment;
   const { topologySpreadConstraints: spread = kind === "Deployment" ? defaultSpread : [], ...rest } = scheduling;
-  // Pods that an update replaces do not count.
+  // `matchLabelKeys` spreads the pods of each revision separately, so that old pods do not count during an update.
   const own = {
     labelSelector: { matchLabels: selectorLabels(proxy) },
     matchLabelKeys: [kind === "Deployment" ? "pod-template-hash" : "controller-revision-hash"],

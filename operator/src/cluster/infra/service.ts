@@ -6,8 +6,8 @@ import { furtherName, infraName } from "./names.ts";
 import { isExposed, networkOf } from "./network.ts";
 
 /**
- * The port of a Service whose Gateway has none; nothing listens on it. A Service needs a port, and deleting the Service
- * would release its address.
+ * The port that a Service gets if its Gateway has no port; nothing listens on it. A Service needs a port, and deleting
+ * the Service instead would release its address.
  */
 const placeholder: ProxyPort = { port: 65_535, protocol: "TCP" };
 
@@ -26,7 +26,7 @@ type ServiceType = "LoadBalancer" | "NodePort" | "ClusterIP";
 
 type IPFamily = "IPv4" | "IPv6";
 
-/** The current state of the cluster. */
+/** The facts about the cluster on which the Services of a Gateway depend. */
 export type ServiceSurroundings = {
   /** `spec` of an existing Service in the Gateway's namespace, by name. */
   readonly standing?: (name: string) => ServiceSpec | undefined;
@@ -37,7 +37,8 @@ export type ServiceSurroundings = {
 /**
  * The Services of a Gateway: a main one that always exists, and another for each further address, because a Service can
  * request only one. Each static cluster IP has its own Service, named after the address, so that a conflict or change
- * affects no other address. With `service.udp`, each load balancer has a second one for the UDP ports.
+ * affects no other address. With `service.udp`, each Service of type LoadBalancer gets a second Service for the UDP
+ * ports.
  */
 export function proxyServices(
   proxy: Proxy,
@@ -83,8 +84,8 @@ const isUdp = ({ protocol }: ProxyPort): boolean => protocol === "UDP";
 const splitsUdp = ({ deployment, ports }: Proxy): boolean => deployment.service?.udp !== undefined && ports.some(isUdp);
 
 /**
- * The Services for one address. If UDP has a Service of its own, it keeps that Service and its address when TCP
- * listeners come and go.
+ * The Services for one address: one, or two if `service.udp` gives the UDP ports a load balancer of their own. The UDP
+ * Service keeps its name, and so its address, when TCP listeners come and go.
  */
 function servicesFor(proxy: Proxy, planned: Planned): readonly ProxyService[] {
   const { what, type, request } = planned;
@@ -108,7 +109,7 @@ function servicesFor(proxy: Proxy, planned: Planned): readonly ProxyService[] {
   ];
 }
 
-/** The requested address by the name of its Service. */
+/** Maps the name of each Service that provides a requested address to the `requestKey` of that address. */
 export const addressServices = (proxy: Proxy, around?: ServiceSurroundings): ReadonlyMap<string, string> =>
   new Map(
     proxyServices(proxy, around).flatMap(({ name, request }) => (request === undefined ? [] : [[name, request]])),
@@ -149,8 +150,8 @@ function planServices(proxy: Proxy, own: OwnService): Plan {
   const inner = possible.filter((request) => !isUsual(request));
   if (type !== "LoadBalancer")
     return { type, further: furtherOf("cluster", "ClusterIP", [...usual, ...inner], anyOf([...usual, ...inner])) };
-  // Keep an assigned address. Load balancers cost money: if only static addresses are requested, the main Service takes
-  // the first one.
+  // Chooses the request that the main Service serves. It keeps the address that it has, or else takes a request for any
+  // address. If only static addresses are requested, it takes the first that it can, which saves a load balancer.
   const possibly = usual.filter(own.canServe);
   const served = usual.find(own.isServed) ?? possibly.find(({ value }) => value === "") ?? possibly[0];
   const isBalanced = served !== undefined || usual.length === 0 || addresses?.some(isHostname);
@@ -159,8 +160,8 @@ function planServices(proxy: Proxy, own: OwnService): Plan {
     ...(served && { served }),
     further: [
       ...furtherOf("balancer", "LoadBalancer", usual, served),
-      // A Service of type LoadBalancer has a cluster IP too, which satisfies a request for one if that Service has all
-      // ports.
+      // The main Service's own cluster IP satisfies one request for any internal address, unless that Service lacks the
+      // UDP ports.
       ...furtherOf("cluster", "ClusterIP", inner, splitsUdp(proxy) ? undefined : anyOf(inner)),
     ],
   };
@@ -178,7 +179,7 @@ const anyOf = (requests: readonly RequestedAddress[]) => requests.find(({ value 
 const partFor = (what: string, value: string, count: number): string =>
   `${what}-${value === "" ? count : value.toLowerCase().replaceAll(/[.:]/g, "-")}`.replace(/-+$/, "");
 
-/** All requests except `served`, which the main Service covers. */
+/** Plans a further Service for each request except `served`, which the main Service covers. */
 function furtherOf(
   what: string,
   type: ServiceType,
@@ -221,14 +222,15 @@ function serviceSpec(proxy: Proxy, { what, type, value, first }: Planned, ports:
     ...(type !== "ClusterIP" && externalTrafficPolicy !== undefined && { externalTrafficPolicy }),
     ...(internalTrafficPolicy !== undefined && { internalTrafficPolicy }),
     ...(trafficDistribution !== undefined && { trafficDistribution }),
-    // `externalIPs` would let authors of Gateways intercept traffic for other addresses (CVE-2020-8554).
+    // We do not request the address by `externalIPs`, with which the author of a Gateway could intercept the traffic to
+    // any address (CVE-2020-8554).
     ...(value !== "" && (type === "LoadBalancer" ? { loadBalancerIP: value } : { clusterIP: value })),
   };
 }
 
 /**
- * Requests both IP families if the cluster has both. A static address has one family, and load balancers reject it for
- * two.
+ * The IP families of a Service: by default both, if the cluster has both. A Service with a static address defaults to
+ * the family of that address, because load balancers reject such an address on a dual-stack Service.
  */
 function familiesOf(
   { deployment: { service = {} } }: Proxy,

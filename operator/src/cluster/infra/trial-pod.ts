@@ -47,8 +47,8 @@ export function trialPodSpec({ secretName, sha256, architecture, operator, envoy
     terminationGracePeriodSeconds: 0,
     automountServiceAccountToken: false,
     enableServiceLinks: false,
-    // Lets the kubelet report the true signal of a crash, as in `podSpec`. Envoy cannot see the download's files this
-    // way, because that container has ended before Envoy starts.
+    // Lets the kubelet report the true signal of a crash, as in `podSpec`. This does not expose the download
+    // container's files to Envoy, because that container has ended before Envoy starts.
     shareProcessNamespace: true,
     nodeSelector: { "kubernetes.io/arch": architecture },
     tolerations,

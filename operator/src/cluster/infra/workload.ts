@@ -38,7 +38,10 @@ function commonSpec(proxy: Proxy, settings: InfraSettings) {
   };
 }
 
-/** How pods are replaced. On the ports of nodes, a new pod cannot start while the old one has those ports. */
+/**
+ * How pods are replaced. If they use host ports, the old pod must end first, since it holds the ports that the new one
+ * needs.
+ */
 const strategyOf = (proxy: Proxy) =>
   ({
     type: "RollingUpdate",

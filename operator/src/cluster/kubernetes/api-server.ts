@@ -32,7 +32,7 @@ export type ApiRequest = {
   /** Reads the response. Default: `JSON.parse`. */
   readonly parse?: (text: string) => unknown;
   readonly signal?: AbortSignal;
-  /** The time until the complete response of a request, or between two chunks of a stream. Default: 30,000. */
+  /** The timeout: for `request`, until the response is complete; for `stream`, between two chunks. Default: 30,000. */
   readonly timeoutMs?: number;
 };
 

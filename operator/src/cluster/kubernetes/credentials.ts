@@ -20,8 +20,8 @@ export type TlsSettings = {
 
 export type Credentials = {
   /**
-   * Returns the credentials for the next request. `refused`: credentials that the server rejected, which are then
-   * reloaded.
+   * Returns the credentials for the next request. If the server has rejected the last ones, pass them as `refused` to
+   * have them reloaded.
    */
   readonly current: (refused?: Access) => Promise<Access>;
 };

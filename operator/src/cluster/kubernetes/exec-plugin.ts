@@ -30,14 +30,14 @@ export function createPlugin(exec: ExecFields, env: Env): (request: RequestOptio
     if (interactiveMode === "Always" && !interactive)
       throw new Error(`the plugin ${command} needs a terminal, but there is none`);
     let child: ChildProcess | undefined;
-    // Starts the plugin ourselves, for which client-node has no option. It would pass the plugin no information about
-    // the cluster, and hide the plugin's prompts and links for signing in.
+    // We start the plugin ourselves, by replacing a private function of client-node. Its own function would tell the
+    // plugin nothing about the cluster, and would hide the plugin's prompts and links for signing in.
     auth["execFn"] = () => (child = start(exec, env, { interactive, ...(exec.provideClusterInfo && { cluster }) }));
     const error: unknown = await auth.applyAuthentication({ name: "user", exec }, request).catch((why: unknown) => why);
     const hasFailed = child !== undefined && child.exitCode !== 0;
     const fault = hasFailed ? undefined : faultOf(auth["tokenCache"]["user"], apiVersion);
     if (!hasFailed && fault === undefined) return;
-    // Forgets the output.
+    // Clears client-node's cache of the plugin's output, so that the next request runs the plugin again.
     auth.setPolicy();
     if (!hasFailed) throw new Error(`invalid output of the plugin ${command}: ${fault}`);
     const words = [`the plugin ${command} ${failureOf(child, error)}`, installHint.trim()];

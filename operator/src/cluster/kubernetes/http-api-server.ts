@@ -58,7 +58,8 @@ export function createHttpApiServer({ server, credentials, logger }: HttpApiServ
 
   function agentFor(access: Access): http.Agent {
     if (access.agent !== undefined) return access.agent;
-    // The previous agent finishes its requests; its idle connections time out.
+    // New TLS settings need a new agent. The old one is not destroyed: it finishes its requests, and its idle
+    // connections time out.
     if (agent === undefined || !deepEqual(agentTls, access.tls)) {
       const options = { keepAlive: true, timeout: idleMs, scheduling: "lifo" as const };
       agent =
@@ -176,7 +177,10 @@ class StaleConnection extends Error {}
 /** Carries what `onLine` threw past the handling of connection errors. */
 class ConsumerFailure extends Error {}
 
-/** Repeats a read on a new connection. A write may have been processed, so its caller must check first. */
+/**
+ * Repeats a read that has failed on a stale connection. A write is not repeated, since the server may have processed
+ * it.
+ */
 async function retryStale<T>(attempt: () => Promise<T>, isRead: boolean): Promise<T> {
   for (;;) {
     try {
@@ -192,13 +196,13 @@ const isOk = ({ statusCode = 0 }: IncomingMessage): boolean => statusCode >= 200
 
 async function readWhole(response: IncomingMessage, call: Call, parse?: ApiRequest["parse"]): Promise<ApiResponse> {
   const chunks: Buffer[] = [];
-  // Events cost much less than setting up an async iterator.
+  // Reads by event listeners, which cost much less than the async iterator of `for await`.
   await new Promise((resolve, reject) => {
     if (response.destroyed) reject(response.errored ?? new Error("aborted"));
     response.on("data", (chunk: Buffer) => chunks.push(chunk));
     response.on("end", resolve).on("error", reject);
   });
-  // Aborting discards the rest of a response, which may still end normally.
+  // An aborted response may emit `end` although its rest was discarded, so check for an abort.
   if (call.failure !== undefined) throw call.failure;
   const bytes = Buffer.concat(chunks);
   const retryAfterMs = parseRetryAfter(response.headers["retry-after"]);

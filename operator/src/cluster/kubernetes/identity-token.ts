@@ -18,7 +18,8 @@ const timeoutMs = 30_000;
  */
 export function createIdentityToken({ name, config = {} }: NonNullable<UserFields["auth-provider"]>) {
   const auth = new OpenIDConnectAuth();
-  // client-node does not refresh a missing token, and its error for a malformed one quotes the token.
+  // A missing or malformed token is replaced by one that counts as expired. Otherwise client-node would not refresh a
+  // missing token, and would quote a malformed one in its error.
   const token = expiryOf(config["id-token"] ?? "") > 0 ? config["id-token"] : "expired";
   const user = { name: "", authProvider: { name, config: { ...config, "id-token": token } } };
   return async (): Promise<string> => {
@@ -32,8 +33,8 @@ export function createIdentityToken({ name, config = {} }: NonNullable<UserField
 }
 
 /**
- * Replaces client-node's request, which sends no client secret, and mistakes the lifetime of a token for its time of
- * expiry.
+ * Gets a new ID token from the issuer. We do not use client-node's code for this, because it sends no client secret,
+ * and mistakes the lifetime of a token for its time of expiry.
  */
 async function refresh(config: Config, refreshToken: string) {
   const issuer = config["idp-issuer-url"] ?? "";

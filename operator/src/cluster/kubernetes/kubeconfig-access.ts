@@ -26,7 +26,10 @@ export type Chosen = {
 /** How long an idle connection is kept: less than the idle timeouts of proxies. */
 const idleMs = 30_000;
 
-/** Returns a function that reads the files again. Credentials of plugins last until they expire. */
+/**
+ * Returns a function that gives the current credentials. Each call reads the certificate and token files again; a
+ * plugin runs again only when its credentials have expired.
+ */
 export function createAccess({ cluster, user }: Chosen, env: Env): () => Promise<Access> {
   const server = new URL(cluster.server);
   const isPlain = server.protocol === "http:";
@@ -138,7 +141,7 @@ function authorizationOf({ headers = {}, auth }: RequestOptions): Access["header
   return auth ? { authorization: `Basic ${Buffer.from(auth).toString("base64")}` } : {};
 }
 
-/** The headers for impersonation, apart from the user's name, which is all that client-node sends. */
+/** The headers for impersonation. We build them ourselves, because client-node sends only the user's name. */
 function impersonation({ as, "as-uid": uid, "as-groups": groups = [], "as-user-extra": extra = {} }: UserFields) {
   const more = Object.entries(extra).map(
     ([name, values]) => [`impersonate-extra-${encodeURIComponent(name)}`, values.map(onWire)] as const,

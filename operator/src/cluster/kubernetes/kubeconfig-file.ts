@@ -1,4 +1,5 @@
-// Parses and validates a kubeconfig before client-node sees it: its parser quotes secrets in errors, and takes a number for a token.
+// Parses and validates a kubeconfig before client-node sees it, because client-node's parser quotes secrets in its
+// errors, and accepts a number as a token.
 import { readFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { decode } from "@gatewright/crd-types/text";
@@ -111,8 +112,8 @@ export function parseKubeconfig(bytes: Uint8Array, file: string): Kubeconfig {
 }
 
 /**
- * Removes the quoted parts from a parser's message. An alias, tag or key that the parser does not understand may be a
- * secret that lacks its quotes.
+ * Cuts a parser's message off where it begins to quote the file. What the parser takes for an alias, tag or key may be
+ * a secret that was written without quotation marks.
  */
 const withoutQuotes = (message: string): string => message.replace(/\s*(?:["&]|!<|: ).*$/s, "");
 

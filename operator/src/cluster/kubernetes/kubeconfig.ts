@@ -37,7 +37,8 @@ async function choose(files: readonly string[], asked: string | undefined) {
   if (all.length === 0)
     throw new ClusterError(`no kubeconfig: ${from} ${files.length === 1 ? "does" : "do"} not exist`);
   const refuse = (message: string) => new ClusterError(`kubeconfig ${from}${message}`);
-  // client-node finds the first entry of a name; its own merge would reject a second one.
+  // We merge by joining the lists: client-node uses the first entry with a name, so the first file wins. Its own merge
+  // function would reject a repeated name.
   const merged = {
     contexts: all.flatMap(({ contexts = [] }) => contexts),
     clusters: all.flatMap(({ clusters = [] }) => clusters),

@@ -95,8 +95,8 @@ const maxWatchFailures = 3;
  */
 const maxPageFailures = 3;
 /**
- * The API server answers 429 while it fills its cache, as after each change of a CRD. So only more 429s in a row than
- * this are reported.
+ * The API server answers 429 while it fills its cache, as after each change of a CRD. So this many 429s in a row are
+ * not reported as a failure.
  */
 const maxQuietDeferrals = 3;
 const minPauseMs = 100;
@@ -165,7 +165,8 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
       if (page === undefined) return { kind: "unreadable", message: "the response is not a list" };
       failures.settled();
       pageFailures = 0;
-      // The server prepares the next page while this one is processed. If that fails, this one must still be finished.
+      // Request the next page now, so that the server prepares it while we process this one. A failure of that request
+      // is thrown only after this page is finished.
       const next = page.isLast ? undefined : nextPage();
       next?.catch(() => undefined);
       await tellPage(page.objects, signal);
@@ -225,7 +226,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
   function tell(events: readonly ObjectEvent[]): void {
     if (events.length === 0) return;
     lastSign = Date.now();
-    // Before `onEvents`, which owns the objects afterwards.
+    // Record the versions first, because `onEvents` may change the objects.
     for (const event of events) {
       if (event.kind === "gone") known.delete(event.key);
       else known.set(event.key, event.object.metadata.resourceVersion);
@@ -242,7 +243,8 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
 
   /** Decides what follows an attempt. Returns how long to wait before the next one. */
   function conclude(outcome: Outcome, tookMs: number): number {
-    // Only a watch proves that the server works: lists may succeed while watches fail.
+    // Reset the backoff only after a watch has received something or lasted a while: lists may succeed while watches
+    // fail.
     if (sawSign || (position !== undefined && tookMs >= shortMs)) {
       backoff.reset();
       patience.reset();
@@ -314,7 +316,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     if (position !== undefined && ++watchFailures >= maxWatchFailures) restart();
   }
 
-  /** Counts failures of pages after the first, and of lists without pages. */
+  /** Counts a failure of a page after the first, or of a list without pages. After too many, the list starts again. */
   function countPageFailure(): void {
     if (listing === undefined || (!listing.isWhole && listing.resourceVersion() === undefined)) return;
     if (++pageFailures < maxPageFailures) return;

@@ -1,6 +1,9 @@
 import { isFields } from "../../core/lib/index.ts";
 
-/** The pattern cannot match inside a string, where quotes are escaped. The entries of `managedFields` contain no lists, so the first `]` ends it. */
+/**
+ * Matches `managedFields` in JSON text. It cannot match inside a string, where quotes are escaped. The entries contain
+ * no lists, so the first `]` ends the field.
+ */
 const managedFields = /"managedFields":\[\{[^[\]]*\}\]/g;
 
 /**
@@ -15,10 +18,11 @@ export function parseSkippingManagedFields(text: string): unknown {
   });
   try {
     const parsed: unknown = JSON.parse(shorter);
-    // If the numbers differ, we have also cut out a spec's field of the same name, which must stay.
+    // Each cut must have emptied an object's `metadata.managedFields`. Otherwise we have also cut a field of that name
+    // elsewhere, such as in a spec, and must parse the original text.
     if (skipped === 0 || objectsIn(parsed).filter(wasSkipped).length === skipped) return parsed;
   } catch {
-    // A bracket in a string has ended a match too early.
+    // A bracket in a string has ended a match too early, so parse the original text.
   }
   return JSON.parse(text);
 }

@@ -16,7 +16,10 @@ export type Namespaces = {
   readonly has: (namespace: string) => boolean;
   /** The chosen namespaces, in order. Undefined if all are watched. */
   readonly list: () => readonly string[] | undefined;
-  /** Watches a namespaced kind, by its path for all namespaces. The objects of a namespace that is no longer watched are reported as gone. */
+  /**
+   * Watches a namespaced kind in each chosen namespace; `path` is the kind's path without a namespace. The objects of a
+   * namespace that is no longer watched are reported as gone.
+   */
   readonly watch: (options: NamespacedWatchOptions) => ListWatch;
   /** Calls the listener with each namespace for which `has` has changed. */
   readonly onChange: (listener: (namespace: string) => void) => void;
@@ -37,7 +40,7 @@ export type SomeNamespacesOptions = {
   /** The operator's namespace, without which it cannot start. */
   readonly own: string;
   readonly names: readonly string[];
-  /** Chooses further namespaces. */
+  /** Namespaces with this label are watched in addition to `names`. */
   readonly label?: { readonly name: string; readonly value: string } | undefined;
   readonly clock?: Clock;
 };
@@ -89,7 +92,7 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
       ...kind.options,
       path: pathIn(namespace, path),
       name: `${name} in namespace ${namespace}`,
-      // `review` warns once for all kinds.
+      // Until the namespace is watched, failures are logged at level debug, because `review` warns once for all kinds.
       logger: {
         child: (fields) => logger.child(fields),
         debug: (fields, message) => logger.debug(fields, message),
@@ -118,7 +121,7 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
       logger.info({ namespace }, "watching a namespace");
       return enter(namespace, member, "watched");
     }
-    // A binding grants all rights at once, so the other watches need not wait for their next attempt.
+    // One kind could be listed. A RoleBinding grants the rights for all kinds at once, so the others retry now.
     if (changed.state().isListed) for (const watch of unread) watch.retry();
     const failure = () => unread.map((watch) => watch.state().trouble).find((each) => each?.kind === "forbidden");
     if (namespace === own || failure() === undefined) return;
@@ -235,8 +238,9 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
 }
 
 /**
- * Whether there is no more to wait for. A kind that may not be read must be waited for; otherwise Envoy would lose everything that depends on
- * it. The cause may be a mistake in a role, or a starting API server.
+ * Whether we can stop waiting for a kind's first list. If we are forbidden to read the kind, we keep waiting unless it
+ * is dispensable, because Envoy would lose everything that depends on it. The cause may be only a mistake in a role, or
+ * a starting API server.
  */
 export const isSettled = ({ isListed, trouble }: ListWatchState, isDispensable: boolean): boolean =>
   isListed || trouble?.kind === "missing" || (trouble?.kind === "forbidden" && isDispensable);

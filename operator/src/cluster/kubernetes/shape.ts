@@ -15,7 +15,7 @@ export class Misfit extends Error {
   }
 }
 
-/** Returns the value or throws `Misfit`. `folder` is that of the file. */
+/** Returns the value or throws `Misfit`. `folder` is the kubeconfig's, against which relative paths are resolved. */
 export type Shape<T> = (value: unknown, path: Path, folder: string) => T;
 
 export const text: Shape<string> = (value, path) => {

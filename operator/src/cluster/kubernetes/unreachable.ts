@@ -36,8 +36,8 @@ const codeOf = (error: unknown): string | undefined =>
   error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : undefined;
 
 /**
- * The detail to add to our explanation of an error. Node's message is used only if it lists the names in the
- * certificate; its others would repeat the explanation.
+ * The detail to add to our explanation: the error's code. For a certificate with other names it is Node's message,
+ * which lists those names. Node's other messages would only repeat our explanation.
  */
 const detail = (code: string | undefined, error: unknown): string =>
   code === "ERR_TLS_CERT_ALTNAME_INVALID" ? messageOf(error) : (code ?? "");

@@ -38,8 +38,8 @@ export type LeaderElectionOptions = {
   /** How long other replicas wait for a leader that does not renew. Default: 15,000. */
   readonly leaseDurationMs?: number;
   /**
-   * How long this replica leads after it sent its last renewal. Default: 10,000. The rest of the lease covers requests
-   * that are still running.
+   * How long this replica leads after it sent its last renewal. Default: 10,000. It is shorter than `leaseDurationMs`,
+   * so that running requests can end before another replica takes over.
    */
   readonly renewDeadlineMs?: number;
   /** Default: 2,000. */
@@ -140,7 +140,8 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
       if (toldFailure !== "") lead.info({}, "the Lease is accessible again");
       toldFailure = "";
     }
-    // Other replicas measure the lease from when they see the renewal, which is later than when we sent it.
+    // Count from when we sent the renewal. Other replicas count from when they see it, which is later, so we stop
+    // leading before they can take over.
     if (result.kind === "held" && !isStopped) leadsUntilMs = sentMs + renewDeadlineMs;
     if (result.kind === "taken" || result.kind === "yielded") leadsUntilMs = -Infinity;
     if (result.kind === "taken") tellOfHolder(result.holder);
@@ -188,7 +189,7 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
   async function tryToLead(): Promise<Attempt> {
     if (others?.isKnown() === false && !isLeader()) return { kind: "missed" };
     const to = others?.namesake();
-    // If both started to lead at the same time, the older Lease wins.
+    // Yield to another operator that leads for the same controller name. If both lead, the older Lease wins.
     if (to === undefined || (isLeader() && known !== undefined && isElder(known, to))) return await takeOrRenew();
     leadsUntilMs = -Infinity;
     await release();
@@ -249,11 +250,11 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
 
   const claim = () => ({ identity, leaseDurationMs, now: options.now() });
 
-  /** The timeout is half of the deadline, which leaves time for two requests. */
+  /** Sends a request. Its timeout is half of `renewDeadlineMs`, which leaves time for two requests. */
   const send = (request: ApiRequest): Promise<ApiResponse> =>
     api.request({ ...request, timeoutMs: renewDeadlineMs / 2 });
 
-  /** Stores the Lease, and the time if its content has changed. */
+  /** Remembers the Lease in a response. If its spec has changed, also notes when we saw that. */
   function learn({ body }: ApiResponse): Lease {
     const lease = asLease(body);
     const text = JSON.stringify(lease.spec ?? {});

@@ -75,7 +75,7 @@ export function createOtherOperators(options: OtherOperatorsOptions): OtherOpera
     if (others.get(key)?.text !== text) others.set(key, { lease: object, text, atMs: monotonicMs() });
   }
 
-  /** The namespaces of each older running operator. */
+  /** For each running operator whose Lease is older than ours, the namespaces that it watches; undefined for all. */
   const elders = () =>
     [...others.values()]
       .filter(({ lease, atMs }) => monotonicMs() < atMs + absenceMs && (own === undefined || !isElder(own, lease)))

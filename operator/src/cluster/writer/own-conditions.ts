@@ -1,6 +1,6 @@
 /**
- * The condition types that the Gateway API and we define. Those that we no longer set are removed; all other types
- * belong to other controllers.
+ * The condition types that the Gateway API and we define. A condition of such a type is removed when we no longer set
+ * it; all other types belong to other controllers.
  */
 export const ownConditions: ReadonlySet<string> = new Set([
   "Accepted",

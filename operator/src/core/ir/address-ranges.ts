@@ -27,7 +27,7 @@ function withoutCovered(ranges: readonly AddressRange[]): readonly AddressRange[
 export const mappedRange = ({ address, prefixLength }: AddressRange): AddressRange | undefined =>
   isIP(address) === 4 ? { address: `::ffff:${address}`, prefixLength: 96 + prefixLength } : undefined;
 
-/** Adds the mapped ranges that are not among them yet. */
+/** Adds the IPv4-mapped IPv6 form of each IPv4 range, unless an IPv6 range in the list already contains its address. */
 export function withMappedRanges(ranges: readonly AddressRange[]): readonly AddressRange[] {
   const stated = new BlockList();
   for (const { address, prefixLength } of ranges)

@@ -13,8 +13,8 @@ export type CapturedConnections = {
   /** The name of the filter chain of all other clients. Undefined: their connections are not captured. */
   readonly others?: string;
   /**
-   * Set if filters apply to all clients of the port, so that connections which bypass Envoy may send no further
-   * request.
+   * Set if filters apply to all clients of the port. The node must then stop further requests on open connections that
+   * bypass Envoy.
    */
   readonly isFiltered?: true;
   /** What happens to connections while Envoy is not running: they go to the Service directly, or they are refused. */
@@ -45,15 +45,15 @@ export const filteredAction = "filtered";
 export const originalDestination = "original-destination";
 
 /**
- * When to close a connection that is older than its routes, and so bypasses them. It is closed once it has been idle
- * for `idleMs`, when a request is unlikely to be under way. One that is never idle is closed after `patienceMs`.
+ * When a node closes a connection that was opened before its port had routes, and so bypasses Envoy. The node waits
+ * until it has been idle for `idleMs`, when a request is unlikely to be under way, but at most for `patienceMs`.
  */
 export const bypassing = { idleMs: 5_000, patienceMs: 60_000 } as const;
 
 /** The filter chain that sends connections on to where they were going. */
 export const passedOnChain = "passed on";
 
-/** The key of the listener's metadata that tells a node what it has to know of that listener. */
+/** The key in a listener's metadata under which `gatewright node` finds its settings for that listener. */
 export const capturedMetadata = "gatewright.node";
 
 export type CapturedPort = {
@@ -65,11 +65,16 @@ export type CapturedPort = {
 export const capturedListenerKey = ({ service, port }: CapturedPort): string =>
   `${nodesConfiguration}|${port}|${service}`;
 
-/** The routes for requests to a port of a Service: those of the Service's namespace, or of another one for its own clients. */
+/**
+ * The key of the route table for a port of a Service. With `clientNamespace`, the table has the consumer routes of that
+ * namespace; without it, the producer routes of the Service's own namespace.
+ */
 export const capturedRouteTable = ({ service, port }: CapturedPort, clientNamespace?: string): string =>
   routeTableKey(nodesConfiguration, port, clientNamespace === undefined ? service : `${service}@${clientNamespace}`);
 
-/** The port of a `capturedRouteTable`, with the namespace of its clients if it is a consumer's. */
+/**
+ * The inverse of `capturedRouteTable`. `client` is the clients' namespace, or undefined for a table of producer routes.
+ */
 export function parseCapturedRouteTable(key: string): CapturedPort & { readonly client: string | undefined } {
   const { port, httpsListener = "" } = parseRouteTableKey(key);
   const [service = "", client] = httpsListener.split("@");

@@ -8,7 +8,9 @@ export type ClientSettings = {
     | { readonly kind: "addresses"; readonly ranges: readonly AddressRange[] }
     /** A fixed number of proxies with any address. */
     | { readonly kind: "hops"; readonly count: number }
-    /** Pods in the mesh pass on the headers of a proxy in front of them, but the client is always the pod. */
+    /**
+     * For the mesh: forwarding headers that a calling pod sends are passed on, but the client's address is the pod's.
+     */
     | { readonly kind: "pods" };
   /** Whether connections begin with a header of the PROXY protocol. Undefined: none does. */
   readonly proxyProtocol?: "optional" | "required";
@@ -16,7 +18,7 @@ export type ClientSettings = {
   readonly http3?: { readonly advertisedPort?: number };
   /** The timeout of an HTTP connection without requests. 0 disables this timeout, and likewise those below. */
   readonly idleTimeoutMs?: number;
-  /** The timeout of a silent request. */
+  /** How long a request may go without data in either direction. */
   readonly streamIdleTimeoutMs?: number;
   /** The timeout of a proxied TCP connection. */
   readonly tcpIdleTimeoutMs?: number;
@@ -26,9 +28,12 @@ export type ClientSettings = {
   readonly maxHeadersKibibytes?: number;
   /** The default for listeners without TLS parameters. */
   readonly tls?: TlsParameters;
-  /** What `x-forwarded-client-cert` has besides the hash. Undefined: backends do not get the header. */
+  /**
+   * The details of a client's certificate that `x-forwarded-client-cert` has besides its hash. Undefined: backends do
+   * not get the header.
+   */
   readonly certificateDetails?: readonly ("Subject" | "URI" | "DNS" | "Cert" | "Chain")[];
-  /** The silence before TCP keepalive probes, in whole seconds. 0 disables them. */
+  /** How long a connection is idle before TCP keepalive probes start: a whole number of seconds. 0 disables them. */
   readonly keepaliveMs?: number;
   /** The protocols for upgrades besides those that are always allowed, in lower case. */
   readonly upgrades?: readonly string[];

@@ -11,13 +11,13 @@ export type Cluster = {
     | { readonly kind: "eds" }
     /** The cluster never has endpoints, because connections to the backend are not allowed. */
     | { readonly kind: "none" }
-    /** For upgrades: each attempt goes to the next of these clusters. */
+    /** For upgrade requests, such as WebSockets: each attempt of a request goes to the next of these clusters. */
     | { readonly kind: "attempts"; readonly clusters: readonly string[] }
     /** The cluster has no endpoints of its own: a request or connection goes to the first member that accepts it. */
     | { readonly kind: "failover"; readonly members: readonly FailoverMember[] }
     /**
-     * For the receiving side of mTLS: the endpoint is this port of the pod that the caller has connected to. It gets
-     * the caller's version of HTTP.
+     * For the receiving side of mTLS: the endpoint is this port of the pod that the caller has connected to. Envoy
+     * speaks the same HTTP version to the pod as the caller does.
      */
     | { readonly kind: "pod"; readonly port: number }
     /** An external name: resolved by Envoy. */
@@ -32,43 +32,48 @@ export type Cluster = {
   readonly ruleRetries?: { readonly statsName: string };
   /** Set if a rule with sessions uses the cluster. Draining endpoints then still get the requests of their sessions. */
   readonly hasSessions?: true;
-  /** Like `hasSessions`, for a rule's own cluster, whose weighted endpoints stand for several backends. */
+  /** Like `hasSessions`, for a cluster that belongs to one rule and merges the endpoints of its weighted backends. */
   readonly keepsSessions?: true;
   /**
-   * Set for a cluster that upgrades of a rule with sessions use. It takes the session's endpoint from the request's
-   * metadata.
+   * Set if the cluster serves upgrade requests, such as WebSockets, for a rule with sessions. It takes the session's
+   * endpoint from the request's metadata.
    */
   readonly followsSession?: true;
-  /** Set if a filter, the picker, names the endpoints for each request in the request's metadata. */
+  /** Set if an InferencePool's endpoint picker chooses the endpoints, and names them in each request's metadata. */
   readonly followsPicker?: true;
   /** Connections use TLS, and Envoy verifies the backend's certificate. */
   readonly tls?: UpstreamTls;
   /**
    * Set if the cluster leads to a port with mTLS; never together with `tls` or `proxyProtocol`. A cluster that only
-   * tries other clusters has the value of the first one.
+   * tries other clusters has the `mtls` of the first of them.
    */
   readonly mtls?: UpstreamMtls;
   /** Connections begin with a header of this version of the PROXY protocol. */
   readonly proxyProtocol?: "V1" | "V2";
-  /** The silence before TCP keepalive probes, as in `ClientSettings`. */
+  /** How long a connection is idle before TCP keepalive probes start, as in `ClientSettings`. */
   readonly keepaliveMs?: number;
   /** Set if each connection of a client gets its own connections to the backend. */
   readonly isPerClient?: true;
   readonly traffic?: TrafficPolicy;
-  /** Filters with the trait `runsInCluster`. Never empty. */
+  /**
+   * The filters that add the backend's credentials in the cluster: those with the trait `runsInCluster`. Never empty.
+   */
   readonly credentials?: readonly RequestFilter[];
   /** Set if Envoy fetches the OAuth tokens for backends' credentials through this cluster. */
   readonly servesTokens?: true;
   /**
-   * Set for sessions with standbys. The cluster then has the endpoints of these clusters, and uses later ones only
-   * while the earlier have none.
+   * Set if a rule with sessions uses a backend with standbys: the clusters of the primary and its standbys, in order.
+   * This cluster has the endpoints of all of them, and uses those of a later one only while the earlier ones have none.
    */
   readonly priorities?: readonly string[];
   /** Set for a member of failover clusters, which recognize the member's endpoints by this label. */
   readonly label?: string;
 };
 
-/** A primary or a standby in a failover cluster. That cluster adds the member's credentials and sheds its load. */
+/**
+ * A primary or a standby in a failover cluster. The failover cluster adds the member's credentials, and does the load
+ * shedding for it.
+ */
 export type FailoverMember = Pick<Cluster, "credentials"> & {
   readonly cluster: string;
   readonly label: string;
@@ -82,7 +87,7 @@ export type FailoverMember = Pick<Cluster, "credentials"> & {
 export const membersOf = ({ endpoints, priorities = [] }: Cluster): readonly string[] =>
   endpoints.kind === "failover" ? endpoints.members.map(({ cluster }) => cluster) : priorities;
 
-/** The host that calls to a backend name if nothing better is known. */
+/** The default host name of a backend, for the `Host` or SNI of calls that Envoy itself makes to it. */
 export function hostOf({ origin: { kind, namespace, name }, tls, endpoints }: Cluster): string {
   if (kind === "Service") return `${name}.${namespace}.svc`;
   if (kind === "ServiceImport") return `${name}.${namespace}.svc.clusterset.local`;

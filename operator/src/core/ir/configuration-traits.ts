@@ -4,9 +4,14 @@ import { type ConfigurationKey, type ConfigurationOwner, nodesConfiguration } fr
 export type ConfigurationTraits = {
   /** What routes, filters and policies attach to, and what their statuses name. */
   readonly parentKind: "Gateway" | "Service";
-  /** Whether the parent gets traffic before it has a listener, so that a new listener must not wait for anything. */
+  /**
+   * Whether traffic already flows before Envoy has a listener for it, as it does to a Service. A new listener must then
+   * not wait for anything, such as the download of a module.
+   */
   readonly hasEarlierTraffic: boolean;
-  /** Whether clients may be proxies that forward for others, whatever the settings say. */
+  /**
+   * Whether clients may themselves be proxies that forward others' requests, even if no trusted proxies are configured.
+   */
   readonly hasForwardingClients: boolean;
   /** Whether clients connect from outside of the cluster. */
   readonly isAtEdge: boolean;
@@ -44,10 +49,12 @@ const traits: Readonly<Record<ConfigurationOwner["kind"], ConfigurationTraits>> 
     isAtEdge: false,
     needsAddress: false,
     hasVolumes: false,
-    // A table has one virtual host for all names. Clients know a Service by many names, and Envoy would ask for each.
+    // Each route table has a single virtual host for all names of its Service. With VHDS, Envoy would ask for each of
+    // the many names that clients use.
     discoversHosts: false,
     isInDashboard: false,
-    // A node's key is in its Envoy, where a dynamic module could use it to get the pull secrets that agents get.
+    // Agents may fetch pull secrets. A node's Envoy holds the node's key, so a dynamic module in it could pose as the
+    // agent and fetch them too.
     hasAgent: false,
     isInstalled: true,
   },

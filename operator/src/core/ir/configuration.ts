@@ -4,10 +4,9 @@ declare const keyOf: unique symbol;
 export type GatewayKey = string & { readonly [keyOf]?: "Gateway" };
 
 /**
- * Names a configuration: the resources that a set of Envoys share. An Envoy is mapped to its configuration when it connects, and nothing is
- * kept for one Envoy and one resource.
- *
- * The text appears in the names of Envoy's route tables, in `node.cluster` and in stored refusals, so it never changes: for a Gateway it is
+ * Names a configuration: the resources that a set of Envoys share. An Envoy is mapped to its configuration when it
+ * connects, so that we need no state for each pair of an Envoy and a resource. The key appears in the names of Envoy's
+ * route tables, in `node.cluster` and in stored rejections, so its format must never change: for a Gateway it is
  * `namespace/name`. Only this file reads or writes it.
  */
 export type ConfigurationKey = string & { readonly [keyOf]?: "configuration" };

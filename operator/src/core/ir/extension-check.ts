@@ -1,6 +1,6 @@
 import type { ExtensionConfig } from "./extension-config.ts";
 
-/** What an HTTPFilter asks of Envoy. */
+/** The name and configuration of an Envoy filter, as an HTTPFilter states them. */
 export type ExtensionSpec = { readonly filter: string; readonly typedConfig: unknown };
 
 /** The configuration for an `ExtensionSpec`, or its violations of Envoy's rules. */

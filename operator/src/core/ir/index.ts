@@ -16,7 +16,7 @@ export {
   parseConfigurationKey,
 } from "./configuration.ts";
 export { configurationTraits } from "./configuration-traits.ts";
-/** Programs that were written against release 0.1 know it by this name. */
+/** `ProxyKey` is the name that release 0.1 had for this type, kept for programs that use it. */
 export type { ConfigurationKey as ProxyKey } from "./configuration.ts";
 export {
   configurationOfNodeCluster,

@@ -33,8 +33,8 @@ const marks = { inline: "+list", vhds: "+host" } as const;
 const earlierVhdsMark = "+vhds";
 
 /**
- * A route table's name in Envoy. It includes the discovery mode and the form of filters, so that Envoy warms a new table before it drops the
- * old one when either changes.
+ * A route table's name in Envoy. Its suffix changes with the discovery mode, and differs from those of releases whose
+ * routes carry filters in another form. After either change, Envoy thus warms a new table before it drops the old.
  */
 export const routeTableName = (key: string, discovery: "inline" | "vhds"): string => key + marks[discovery];
 
@@ -79,9 +79,9 @@ export function parseUseKey(key: string): { readonly proxy: ConfigurationKey; re
 }
 
 /**
- * The `node.cluster` with which Envoys connect to an operator. Earlier operators do not know the suffix, so they reject
- * the Envoy, which keeps its configuration. That is intended: they would send routes whose guards its filter chains
- * ignore (docs/adr/0038-earlier-chains-keep-their-tables.md).
+ * The `node.cluster` with which Envoys connect to an operator. An operator of an earlier release does not know the
+ * suffix, so it rejects the Envoy, which keeps its configuration. That is intended: such an operator would send guards
+ * in a form that this Envoy's filter chains ignore (docs/adr/0038-earlier-chains-keep-their-tables.md).
  */
 export const nodeClusterOf = (key: ConfigurationKey): string => `${key}@shared-entries`;
 

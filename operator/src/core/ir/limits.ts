@@ -4,7 +4,9 @@
  */
 export const maxHeaders = { count: 1_000, kibibytes: 128 } as const;
 
-/** Envoy's heap without a memory limit, as Envoy recommends for an edge. */
+/**
+ * The limit of Envoy's heap if its container has no memory limit. Envoy's docs recommend this size for edge proxies.
+ */
 export const defaultHeapBytes = 2 * 1024 ** 3;
 
 /**

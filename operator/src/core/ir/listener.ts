@@ -37,7 +37,8 @@ export type Listener = {
   /** The TrafficExtensions of all the listener's filter chains, in the order in which they run. Never empty. */
   readonly extensions?: readonly TrafficExtension[];
   /**
-   * Set while the code of an extension is being fetched. Other changes wait for the code only while this is `briefly`.
+   * Set while the listener waits for the download of an extension's code: `long` if all those downloads are slow. Other
+   * changes are held back for the code only while this is `briefly`.
    */
   readonly awaits?: "briefly" | "long";
 };

@@ -91,7 +91,7 @@ export const closingChain = "closed";
 /** The name of the network filter that gives a connection the identity of its pod. */
 export const callerFilter = "gatewright.caller";
 
-/** A port of a Service, and a port of pods that it leads to. A named `targetPort` can have several numbers. */
+/** A port of a Service, with one port number of its pods. A named `targetPort` can have another number in each pod. */
 export type ReceivedPort = CapturedPort & { readonly targetPort: number };
 
 /** The key of a received port's route table, which is also the name of its filter chain. */
@@ -125,8 +125,8 @@ export type MeshNode = {
   /** The step of each enrolled port of the mesh, by `enrolledPortKey`. */
   readonly steps: Readonly<Record<string, EnrolmentStep>>;
   /**
-   * The port numbers on which any pod of the cluster refuses plain text. A pod that the node does not know yet takes no
-   * connection on them.
+   * The port numbers on which any pod of the cluster refuses plain text. A new pod that the node does not know yet
+   * might be such a pod, so the node holds back connections to it on these ports.
    */
   readonly heldPorts: readonly number[];
 };
@@ -144,9 +144,12 @@ export type NodePod = {
 
 export type EnrolledPodPort = ReceivedPort & {
   readonly refusesPlaintext: boolean;
-  /** The SNI that selects this port. Undefined if the pod is not served under this Service. */
+  /**
+   * The SNI that selects this port. Undefined if the receiver does not serve this pod for this Service, as when the pod
+   * has no identity.
+   */
   readonly serverName?: string;
-  /** The pod is ready, so it should listen. */
+  /** Set if the pod is ready and not terminating, so we expect it to accept connections. */
   readonly isReady?: true;
 };
 

@@ -8,7 +8,7 @@ export const reportPath = "/mtls";
 export type NodeReport = {
   /** The enrolment step that the node's kernel applies to each port, by `enrolledPortKey`. */
   readonly steps: Readonly<Record<string, EnrolmentStep>>;
-  /** Whether all connections that are older than their routes have ended. */
+  /** Whether all connections that bypass Envoy, because they were opened before their port was captured, have ended. */
   readonly isSettled: boolean;
   /** Why the node enforces nothing, or cannot tell. */
   readonly problem?: string;
@@ -22,7 +22,10 @@ export type DialTarget = {
   readonly address: string;
   readonly targetPort: number;
   readonly refusesPlaintext: boolean;
-  /** What the testing pod has found. `open`: the pod took a direct connection. `unreachable`: the node took none for mTLS. */
+  /**
+   * What the testing pod has found wrong. `open`: the pod accepted a direct connection. `unreachable`: the node
+   * accepted no connection for mTLS.
+   */
   readonly failure?: "open" | "unreachable";
 };
 

@@ -1,6 +1,9 @@
 import type { ClientSettings } from "./client-settings.ts";
 
-/** The set of Envoys that serve one Gateway. It exists before its placement, which is derived from this table. */
+/**
+ * The set of Envoys that serve one Gateway. It has no assigned addresses: those are in its placement, which is derived
+ * from it later.
+ */
 export type Proxy = {
   /** The fields from here to `className` are the Gateway's. */
   readonly namespace: string;

@@ -10,11 +10,11 @@ export type RequestFilter<Config = unknown> = {
   readonly servers?: readonly Server[];
   /** The providers whose keys the operator fetches. Never empty. */
   readonly keySources?: readonly KeySource[];
-  /** Set for limits: those with the same counter count together. */
+  /** Set for a filter that limits requests. Filters with the same `counter` share one count. */
   readonly counter?: string;
   /**
-   * Set for a rate limit: the names of the login filters that are written after it, and that it must therefore run
-   * before.
+   * Set for a rate limit: the names of the authenticating filters that the rule lists after it. The limit must run
+   * before them.
    */
   readonly precedes?: readonly string[];
   /**
@@ -80,5 +80,8 @@ export type BackendFilters = {
   readonly last: readonly RequestFilter[];
 };
 
-/** The filters of a Service that may wait. They must fit into the slots of the filter chain beside those of any rule. */
+/**
+ * How many of a Service's filters may make a request wait. That many must fit into the slots of the filter chain beside
+ * the filters of any rule.
+ */
 export const maxWaitingOfService = 16;

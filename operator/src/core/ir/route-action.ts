@@ -5,7 +5,7 @@ import type { BackendFilters } from "./request-filter.ts";
 export type RouteAction =
   | ForwardAction
   | RedirectAction
-  /** Answers by itself; 500 where a reference of the rule cannot be resolved. */
+  /** Envoy responds itself, without a backend: for example with 500 if a reference of the rule cannot be resolved. */
   | {
       readonly kind: "respond";
       readonly status: number;
@@ -45,7 +45,10 @@ export type ForwardAction = {
 export type WeightedBackend = {
   /** Name in the `clusters` table. */
   readonly cluster: string;
-  /** For a backend with HTTP/2: the cluster for upgrades, followed by those that it tries. */
+  /**
+   * For a backend with HTTP/2: the cluster for upgrade requests, such as WebSockets, followed by the clusters that it
+   * tries.
+   */
   readonly upgradeClusters?: readonly string[];
   /** For a backend with standbys: the clusters that `cluster` tries. */
   readonly members?: readonly string[];
@@ -114,7 +117,7 @@ export type Mirror = {
   readonly cluster: string;
   /** `numerator` of `denominator` requests. */
   readonly fraction: { readonly numerator: number; readonly denominator: number };
-  /** The headers that are removed from the copies, in each spelling. Never empty. */
+  /** The headers that are removed from the mirrored requests, however their names are spelled. Never empty. */
   readonly withoutHeaders?: readonly string[];
 };
 

@@ -5,7 +5,10 @@ export type RouteMatch = {
   readonly queryParams: readonly ValueMatch[];
 };
 
-/** `exact` and `prefix` encode only the characters that need it, in uppercase hex. `%c3` in a request equals `%C3`. */
+/**
+ * The values of `exact` and `prefix` percent-encode only the characters that need it, in uppercase hex. A request with
+ * `%c3` matches `%C3`.
+ */
 export type PathMatch =
   | { readonly kind: "exact"; readonly value: string }
   /**
@@ -13,7 +16,7 @@ export type PathMatch =
    * slash.
    */
   | { readonly kind: "prefix"; readonly value: string }
-  /** RE2, the whole path, within `maxRegexProgramSize`. */
+  /** An RE2 expression that must match the whole path. Its program is no larger than `maxRegexProgramSize`. */
   | { readonly kind: "regex"; readonly value: string };
 
 export type ValueMatch = { readonly name: string; readonly kind: "exact" | "regex"; readonly value: string };

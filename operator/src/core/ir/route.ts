@@ -36,9 +36,9 @@ export type VirtualHost = {
    * run before the filters of rules.
    */
   readonly rerouting?: "early" | "late";
-  /** The dynamic modules that its routes override. Never empty. */
+  /** The dynamic modules for which routes of this host have their own configuration. Never empty. */
   readonly modules?: readonly Pick<ModuleOverride, "extension" | "builds">[];
-  /** What the class sets for those of its filters that have settings there, by their names. Never empty. */
+  /** The settings that the GatewayClass has for this host's filters, by the name of the filter. Never empty. */
   readonly filterSettings?: Readonly<Record<string, unknown>>;
   /** Set for a host that receives mTLS: the callers that it admits. Others get 403. */
   readonly callers?: AdmittedCallers;
@@ -53,7 +53,7 @@ export type Route = {
   readonly requestHeaders?: HeaderChange;
   readonly responseHeaders?: HeaderChange;
   readonly cors?: CorsPolicy;
-  /** Run in this order, before the extensions. Never empty. */
+  /** These filters run in this order, before those in `extensions`. Never empty. */
   readonly filters?: readonly RequestFilter[];
   /** The HTTPFilters that run in the order that the class sets. */
   readonly extensions: readonly RouteExtension[];

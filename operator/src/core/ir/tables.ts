@@ -22,10 +22,15 @@ export type Ir = {
   readonly clusters: Table<Cluster>;
   /** Keyed by cluster name; only for clusters with EDS. */
   readonly endpoints: Table<Endpoints>;
-  /** Keyed by `useKey(proxy, cluster name)`; the members are keys of virtual hosts, or of listeners. */
+  /**
+   * Keyed by `useKey(proxy, cluster name)`; each value has the keys of the virtual hosts or listeners that use the
+   * cluster.
+   */
   readonly clusterUses: Table<ReadonlySet<string>>;
   /** Keyed by secret name. */
   readonly secrets: Table<TlsCertificate>;
-  /** Keyed by `useKey(proxy, secret name)`; the members are keys of listeners, or of Gateways. */
+  /**
+   * Keyed by `useKey(proxy, secret name)`; each value has the keys of the listeners or Gateways that use the secret.
+   */
   readonly secretUses: Table<ReadonlySet<string>>;
 };

@@ -47,7 +47,7 @@ export type Tracing = {
   readonly parentRate?: number;
 };
 
-/** Envoy counts and times requests by route. */
+/** If a listener has this, Envoy counts and times its requests by route. */
 export type Observation = {
   /** If set, Envoy also writes a line for each request to this file, for the dashboard. */
   readonly logPath?: string;

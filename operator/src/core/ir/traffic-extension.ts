@@ -28,7 +28,7 @@ export type ExtensionCode =
   /** The code cannot run, so traffic passes, is denied, or is answered 500. */
   | { readonly kind: "allow" | "deny" | "error" };
 
-/** A verified file at the operator's mirror. */
+/** A module's file, which the operator has verified and serves to Envoys. */
 export type ModuleFile = { readonly url: string; readonly cluster: string; readonly sha256: string };
 
 export type WasmCode = {
@@ -74,7 +74,7 @@ const prefix = "extensions.istio.io/trafficextension/";
 export const extensionName = ({ namespace, name }: Pick<Origin, "namespace" | "name">): string =>
   `${prefix}${namespace}.${name}`;
 
-/** The key of a network guard's version in the metadata of a filter chain. */
+/** The key under which a filter chain's metadata has the version of a guard of the network stage. */
 export const guardKey = (filter: string): string => `guard ${filter}`;
 
 /** The suffix of a dynamic module's filter name, which identifies its build. */
@@ -86,5 +86,8 @@ export const withoutBuildSuffix = (filter: string): string => filter.replace(/@\
 export const parseExtensionName = (name: string): string | undefined =>
   name.startsWith(prefix) ? name.slice(prefix.length).replace(".", "/") : undefined;
 
-/** The variable in a wasm plugin's environment that lists its `callouts`, separated by commas. The delivery enforces it. */
+/**
+ * The variable in a wasm plugin's environment that lists its `callouts`, separated by commas. `serve/relay` restricts
+ * the plugin's calls to these clusters.
+ */
 export const calloutsVariable = "GATEWRIGHT_CLUSTERS";

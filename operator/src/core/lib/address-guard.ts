@@ -44,7 +44,8 @@ function blockListOf(cidrs: readonly string[]): BlockList {
       list.addSubnet(address, prefix, "ipv6");
       continue;
     }
-    // This also matches IPv4-mapped addresses. Gateways between IPv6 and IPv4 translate the ranges below.
+    // The IPv4 subnet also matches IPv4-mapped addresses. The two IPv6 subnets lead to the same hosts by NAT64 and
+    // 6to4.
     list.addSubnet(address, prefix, "ipv4");
     list.addSubnet(`64:ff9b::${address}`, 96 + prefix, "ipv6");
     list.addSubnet(sixToFour(address), 16 + prefix, "ipv6");

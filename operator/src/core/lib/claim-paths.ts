@@ -1,4 +1,4 @@
-/** A name with more parts than this could mean too many different paths. */
+/** The most dot-separated parts for which all readings of a name are tried. Their number doubles with each part. */
 const maxParts = 6;
 
 /**

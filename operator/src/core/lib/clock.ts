@@ -2,7 +2,7 @@
 export type Clock = {
   /** Runs `action` once after the delay. Returns a function that cancels it. */
   readonly after: (delayMs: number, action: () => void) => () => void;
-  /** A monotonic time in milliseconds. Undefined if time only passes in `after`. */
+  /** A monotonic time in milliseconds. A test's clock may lack it, and only run the actions of `after`. */
   readonly now?: () => number;
 };
 

@@ -4,8 +4,7 @@ export const databaseKinds = ["country", "asn"] as const;
 export type DatabaseKind = (typeof databaseKinds)[number];
 
 /**
- * The name of the script that takes the place of a GeoIP lookup in routes. Its filter has this name after
- * `gatewright.`.
+ * The name of the script that routes carry as a stand-in for a GeoIP lookup. Its filter is named `gatewright.geoip`.
  */
 export const lookupScript = "geoip";
 

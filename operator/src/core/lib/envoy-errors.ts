@@ -1,4 +1,5 @@
-// Envoy's errors have no codes. This file has all texts that we rely on, as of Envoy 1.40; the tests with a real Envoy meet each of them.
+// Envoy's errors have no codes. This file has all texts that we rely on, as of Envoy 1.40; the tests make a real Envoy
+// produce each of them.
 
 const notCached = "module not cached; background fetch in progress. SHA256: ";
 
@@ -10,8 +11,8 @@ const underWay = new RegExp(`${notCached}([0-9a-f]{64})`, "g");
 const notThere = /envoy_dynamic_module_([0-9a-f]{64})\.so: cannot open shared object file/g;
 
 /**
- * The hashes of the files that Envoy waits for. In an error about a filter, `notThere` means instead that the file is
- * for another processor.
+ * The hashes of the module files that an error says Envoy has yet to download. `notThere` does not count in an error
+ * about a filter, where it means that the file is for another CPU architecture.
  */
 export const awaitedFiles = (error: string, isFilter: boolean): readonly string[] =>
   [...error.matchAll(underWay), ...(isFilter ? [] : error.matchAll(notThere))].map(([, sha256 = ""]) => sha256);
@@ -56,8 +57,8 @@ export const errorOfListener = (error: string, name: string): string => error.sp
 const maxLength = 512;
 
 /**
- * Envoy prints the whole resource before its reason (`text: reason`) or after it. Protobuf starts such text with this
- * mark.
+ * Matches the dump of a resource, which Envoy prints before or after its reason. Protobuf starts such a dump with a
+ * `goo.gle/…` link.
  */
 const resourceText = /goo\.gle\/\w+\s[\s\S]*?(\n: |$)/g;
 

@@ -7,7 +7,7 @@ export type Few<T extends object | string> = undefined | T | readonly T[] | Set<
 /** Above this size a `Set` is faster than a list. */
 const maxListed = 16;
 
-/** The items of a list, for a set that is only iterated. */
+/** Makes a `Few` of a list without looking for duplicates, so use it only for a set that is just iterated. */
 export const fewOf = <T extends object | string>(items: readonly T[]): Few<T> =>
   items.length > 1 ? trimmed(items) : items[0];
 
@@ -48,5 +48,8 @@ export function hasItem<T extends object | string>(few: Few<T>, item: T): boolea
 
 const isList = <T extends object | string>(few: T | readonly T[]): few is readonly T[] => Array.isArray(few);
 
-/** A copy without spare room, for a list that is kept for each route: `push` and `flatMap` reserve 16 more items. */
+/**
+ * Copies a list without its spare capacity, to save memory in lists that are kept for each route. In V8, `push` and
+ * `flatMap` reserve room for 16 more items.
+ */
 export const trimmed = <T>(items: readonly T[]): readonly T[] => items.slice();

@@ -2,7 +2,10 @@ import { get } from "node:http";
 
 const maxLength = 4 * 1024 * 1024;
 
-/** Sends a plain HTTP request, past any proxy. Rejects unless the status is 200 and the body is complete in time. */
+/**
+ * Sends a plain HTTP request, ignoring any configured HTTP proxy. Rejects unless the status is 200 and the body is
+ * complete in time.
+ */
 export const getText = (
   target: { readonly host: string; readonly port: number; readonly path: string },
   timeoutMs: number,

@@ -1,5 +1,5 @@
-// The syntax of HTTP headers, and headers that users must not change. Manifests in files are not checked by an API
-// server.
+// The syntax of HTTP headers, and headers that users must not change. We check these ourselves, because no API server
+// has checked manifests in files.
 
 /** Whether a text is a token of HTTP, as a header's name must be: https://www.rfc-editor.org/rfc/rfc9110#name-tokens */
 export const isToken = (text: string): boolean => /^[A-Za-z0-9!#$%&'*+\-.^_`|~]{1,256}$/.test(text);
@@ -32,7 +32,7 @@ export const isFraming = (headerName: string): boolean => framing.has(headerName
 /**
  * Returns the warning for a change of a header that Envoy manages itself, such as `Connection: keep-alive`, which
  * recipes for other proxies often set. Such a change is left out. Returns undefined for other headers, and for changes
- * on which the author may rely: those of the length, and those that refuse upgrades.
+ * on which the author may rely: any change of `Content-Length`, and the removal of a request's `Upgrade`.
  */
 export function whyLeftOut(
   name: string,

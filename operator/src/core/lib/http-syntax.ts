@@ -1,4 +1,5 @@
-// The characters allowed in hosts and paths. No API server has checked files.
+// The characters allowed in hosts and paths. We check them ourselves, because no API server has checked manifests in
+// files.
 
 /** A precise hostname, as Gateway API spells it. */
 export const isPreciseHostname = (text: string): boolean =>

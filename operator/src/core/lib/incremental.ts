@@ -90,8 +90,8 @@ type Cell = {
   dependents: Few<Cell>;
   dependencies: Few<Cell>;
   /**
-   * The state: the bits below, plus `wanted` for each followed table that has the key. It is packed into one number,
-   * because there are many cells.
+   * The flags `isDue` and `isChanged`, plus `wanted` once for each table in `keysOf` that has this key. They are packed
+   * into one number, because there are many cells.
    */
   state: number;
 };
@@ -102,7 +102,10 @@ const isDue = 1;
 const isChanged = 2;
 const wanted = 4;
 
-/** Work is queued in lists of cells. Sets of keys would take a fifth of the time of a start with many routes. */
+/**
+ * The internal state of a table. Its pending work is in lists of cells, because sets of keys would take a fifth of the
+ * startup time with many routes.
+ */
 type InternalTable = {
   readonly name: string;
   readonly rank: number;
@@ -124,7 +127,10 @@ type InternalTable = {
   size: number;
 };
 
-/** Most groups of an index have one key, and a `Set` takes 200 bytes. */
+/**
+ * The keys in one group of an index. A single key is stored bare, since most groups have one and a `Set` takes 200
+ * bytes.
+ */
 type Members = string | Set<string>;
 
 const setOf = (members: Members): Set<string> => (typeof members === "string" ? new Set([members]) : members);
@@ -133,7 +139,10 @@ const nothing: ReadonlySet<string> = new Set();
 
 /** The clock is read only once in this many steps, because most steps take less time than reading it. */
 const stepsPerLook = 8;
-/** Among more reads than this, looking for a repeated one costs more than storing it twice. */
+/**
+ * Once a computation has read more cells than this, we stop looking for repeated reads: the search would cost more than
+ * storing a read twice.
+ */
 const maxSearchedReads = 32;
 
 export function createGraph(options: GraphOptions = {}): Graph {
@@ -236,7 +245,8 @@ export function createGraph(options: GraphOptions = {}): Graph {
     const share = sharesParts ? createSharing() : undefined;
 
     function refresh(cell: Cell): void {
-      // While it is due, the cell stays in its table.
+      // Forget what the cell has read. `isDue` is cleared only afterwards, so that `dropIfUnused` keeps the cell
+      // meanwhile.
       release(cell);
       const before = cell.value as V | undefined;
       const after = cell.state < wanted ? undefined : computeAt(cell);
@@ -281,7 +291,8 @@ export function createGraph(options: GraphOptions = {}): Graph {
     const memberships = new Map<string, Few<string>>();
 
     function refresh({ key, value: stored }: Cell): void {
-      // The cell may have been replaced since it was queued, and an index stores its groups in another form.
+      // Look the value up again if the queued cell is empty, since a new cell may have replaced it. Do so too if the
+      // grouped table is an index, whose cells hold `Members` instead of sets.
       const value = stored === undefined || isIndex.has(upstream) ? of.get(key) : (stored as V);
       const before = memberships.get(key);
       let after: Few<string>;
@@ -326,7 +337,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
     for (let rank = busy.indexOf(true); rank !== -1; rank = busy.indexOf(true, rank + 1)) {
       const table = tables[rank];
       if (table === undefined || (defers && table.isDeferrable)) continue;
-      // Only earlier tables add cells here, and they are finished.
+      // `due` does not grow during this loop: only earlier tables add cells to it, and they are finished.
       let done = 0;
       try {
         for (const cell of table.due) {

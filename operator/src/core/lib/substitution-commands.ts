@@ -1,4 +1,7 @@
-/** The parameter of a command, and whether a length may follow it. */
+/**
+ * The syntax of a command in Envoy's format strings, such as `%REQ(name):10%`: its parameter, and whether a maximum
+ * length may follow.
+ */
 export type CommandForm = {
   readonly parameter: "none" | { readonly pattern: RegExp; readonly required: boolean; readonly form: string };
   readonly length: boolean;
@@ -235,7 +238,10 @@ export const formatCommands: ReadonlyMap<string, CommandForm> = new Map<string, 
   ],
 ]);
 
-/** The commands that read a body. Only a filter that `formatsBodies` has them, and Envoy would ignore a maximum length. */
+/**
+ * The commands that read a body. Only a filter with `formatsBodies` may use them. We allow no maximum length, because
+ * Envoy would ignore it.
+ */
 export const bodyCommands: ReadonlyMap<string, CommandForm> = new Map(
   ["REQUEST_BODY", "RESPONSE_BODY"].map((name): [string, CommandForm] => [
     name,

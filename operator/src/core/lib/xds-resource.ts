@@ -14,8 +14,9 @@ export type Resource = {
   /** Set for a route table that only draining connections use. */
   readonly isDraining?: true;
   /**
-   * Set if the resource has users' code, and so is sent in a response of its own. Envoy accepts a repeat of a rejected
-   * filter without looking at it, so a search among several would find no culprit.
+   * Set if the resource has users' code, and so is sent in a response of its own. If Envoy rejected several such
+   * resources together, resending them in halves would not find the culprit: Envoy accepts a repeat of a rejected
+   * filter unchecked.
    */
   readonly isSentAlone?: true;
   /**

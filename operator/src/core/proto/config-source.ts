@@ -3,11 +3,10 @@ import { ApiVersion, type ConfigSourceSchema } from "@gatewright/crd-types/proto
 import type { Init } from "./init.ts";
 
 /**
- * A proxy fetches referenced resources over its ADS stream.
- *
- * There is no timeout. We serve every resource that we refer to, so waiting ends when the operator answers; the default
- * of 15 seconds would put a cluster without endpoints or a listener without routes into service while the operator
- * restarts. https://github.com/istio/istio/issues/31818
+ * The config source that makes Envoy fetch a referenced resource over its ADS stream. There is no timeout. We serve
+ * every resource that we refer to, so waiting ends when the operator answers; the default of 15 seconds would put a
+ * cluster without endpoints or a listener without routes into service while the operator restarts.
+ * https://github.com/istio/istio/issues/31818
  */
 export function adsConfigSource(): Init<typeof ConfigSourceSchema> {
   return {

@@ -31,7 +31,10 @@ export function createLazyRegistry(set: Uint8Array): Registry {
     return file;
   }
 
-  /** The types built so far, including the requested one, which may be nested. */
+  /**
+   * Builds the file that defines a type, which may be nested in another, and returns the registry of all types built so
+   * far.
+   */
   function having(typeName: string): Registry {
     for (let name = typeName; name !== ""; name = name.slice(0, Math.max(0, name.lastIndexOf(".")))) {
       const file = contents.fileOfType.get(name);

@@ -21,11 +21,11 @@ export type Request = {
   readonly unsettled: Set<string>;
 };
 
-/** Something that happens to a request. If `on` is set, it may or may not happen, depending on that. */
+/** Something that happens to a request. If `on` is set, the event is uncertain, and `on` says what it depends on. */
 export type Event = {
   readonly label: string;
   readonly text: string;
-  /** The configuration of the filter that gives this response. */
+  /** If the event is a filter's response, the configuration of that filter. */
   readonly filter?: Any;
   /** The name of that filter. */
   readonly name?: string;
@@ -33,7 +33,7 @@ export type Event = {
   readonly status?: number;
 };
 
-/** Stands in a path for a value that is not known. No request has this character. */
+/** The placeholder for a part of a path whose value is not known. No real request has this character. */
 export const unknownValue = "…";
 
 export function splitPath(whole: string): { readonly path: string; readonly query: string } {

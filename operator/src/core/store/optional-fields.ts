@@ -1,8 +1,8 @@
 import type { StoredKind } from "./kinds.ts";
 
 /**
- * Fields that only some releases and channels of the Gateway API have. Without them the API server drops their values,
- * and users cannot set them.
+ * Fields that only some releases and channels of the Gateway API have. If the installed CRD lacks one, the API server
+ * drops its value.
  */
 export const optionalFields = {
   "Gateway.spec.listeners.filters": { kind: "Gateway", path: ["spec", "listeners", "filters"] },

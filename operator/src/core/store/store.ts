@@ -9,7 +9,8 @@ export type Change =
   | Removal;
 
 /**
- * Removals have a type of their own, because the compiler tries each kind of a union in turn only for up to 25 kinds.
+ * A removal of an object of any kind. It needs its own type: TypeScript matches a value against each member of a union
+ * only for up to 25 members, and we have more kinds.
  */
 type Removal = { readonly kind: StoredKind; readonly key: string; readonly object: undefined };
 
@@ -50,8 +51,8 @@ export function watchChanges({ objects }: Store): () => readonly Change[] {
 type Stored = { readonly metadata: { readonly resourceVersion?: string }; readonly status?: unknown };
 
 /**
- * Whether two versions of an object are the same to translation. Of a status, it reads only which controllers have
- * entries, and whether a ServiceImport has slices. So our own writes of statuses cause no recomputation.
+ * Whether two versions of an object are the same to translation. Of a status, translation reads only which controllers
+ * have entries, and whether a ServiceImport has slices. So our own writes of statuses cause no recomputation.
  */
 const differInWordsOnly = (left: Stored, right: Stored): boolean => deepEqual(essenceOf(left), essenceOf(right));
 

@@ -26,9 +26,9 @@ export type Metrics = {
 };
 
 /**
- * The longest interval of a timer. We give it to prom-client, whose timer for event loop lag would otherwise fire a
- * hundred times a second: most of the work of an idle operator. The event loop's own counters are enough for an
- * average.
+ * The longest interval that a timer can have. It in effect turns off prom-client's timer for event loop lag, which
+ * would fire a hundred times a second and be most of an idle operator's work. The metrics in `eventLoop` give the
+ * average lag instead.
  */
 const maxTimerMs = 2 ** 31 - 1;
 

@@ -12,7 +12,8 @@ const blockHeader = /^( *(?:- +)*)(?:[^\s#].*[\s:])?[|>][-+\d]*[ \t]*(?:#.*)?\r?
 
 /**
  * Rewrites what YAML 1.1, and so kubectl, accepts but YAML 1.2 does not: the escape `\'`, and quoted or bracketed
- * values that continue with less indentation. Both are common: `spec: {` is mostly closed in the first column.
+ * values that continue with less indentation. Both are common: `spec: {` is usually closed by a `}` in the first
+ * column.
  */
 export function relax(text: string): Relaxed {
   let relaxed = "";

@@ -8,7 +8,7 @@ const words: ReadonlyMap<string, null | boolean> = new Map<string, null | boolea
   ...["n", "N", "no", "No", "NO", "off", "Off", "OFF", "false", "False", "FALSE"].map((word) => [word, false] as const),
 ]);
 
-/** Numbers that JSON does not have. kubectl rejects them; `readYaml` does so with their place. */
+/** Numbers that JSON does not have. kubectl rejects them; `readYaml` does so too, and reports where they are. */
 const beyondJson: ReadonlyMap<string, number> = new Map([
   ...[".nan", ".NaN", ".NAN"].map((word) => [word, Number.NaN] as const),
   ...[".inf", ".Inf", ".INF", "+.inf", "+.Inf", "+.INF"].map((word) => [word, Number.POSITIVE_INFINITY] as const),

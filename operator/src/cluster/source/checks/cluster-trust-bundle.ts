@@ -5,8 +5,8 @@ import { labelViolations, subdomainViolations } from "./names.ts";
 // https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests/#cluster-trust-bundles
 
 /**
- * Returns the check of a bundle's name. With a signer, the name must start with it: `example.com/signer` has
- * `example.com:signer:v1`.
+ * Returns the check of a bundle's name. If the bundle has a signer, its name must start with the signer's: a bundle of
+ * `example.com/signer` may be named `example.com:signer:v1`.
  */
 export function bundleNameViolations(bundle: Fields): (name: string) => readonly string[] {
   const signer = textOf(fieldsOf(bundle["spec"])["signerName"]);

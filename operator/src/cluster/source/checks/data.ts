@@ -4,7 +4,7 @@ import { decodeBase64 } from "./base64.ts";
 import { type Violation, violationAt, invalid, required, tooLong } from "./violation.ts";
 import { dataKeyViolations } from "./names.ts";
 
-/** An object as the API server stores it, with the problems that prevent that. */
+/** An object in the form in which the API server would store it, and the violations for which it would refuse to. */
 export type Completed = { readonly object: Fields; readonly violations: readonly Violation[] };
 
 const maxDataBytes = 1024 * 1024;
@@ -24,7 +24,7 @@ export function completeSecret({ stringData, ...secret }: Fields): Completed {
     object: {
       ...secret,
       ...(Object.keys(merged).length === 0 || !isFields(given) ? {} : { data: merged }),
-      // The schema check reports it.
+      // The parts of `stringData` that have a wrong type stay in the object, so that the schema check reports them.
       ...(wrong.length === 0 ? (isOdd ? { stringData } : {}) : { stringData: Object.fromEntries(wrong) }),
     },
     violations,
@@ -39,7 +39,10 @@ export function completeConfigMap(configMap: Fields): Completed {
   };
 }
 
-/** Leaves values that are not text to the schema check. */
+/**
+ * Decodes and re-encodes each base64 value, and reports invalid ones. Values that are not text are left to the schema
+ * check.
+ */
 function readBytes(data: unknown, path: Path): { readonly bytes: Fields; readonly violations: readonly Violation[] } {
   const violations: Violation[] = [];
   const bytes = Object.entries(fieldsOf(data)).map(([key, text]): [string, unknown] => {

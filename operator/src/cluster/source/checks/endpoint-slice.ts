@@ -88,7 +88,7 @@ function endpointViolations(
 
 const maxHints = 8;
 
-/** Checks the zones or nodes that should use an endpoint. */
+/** Checks an endpoint's topology hints: the names in `forZones` or `forNodes`. */
 function hintViolations(
   hints: unknown,
   path: Path,

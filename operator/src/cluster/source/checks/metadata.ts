@@ -5,7 +5,7 @@ import { labelViolations, labelValueViolations, qualifiedNameViolations, subdoma
 
 const text: Schema = { type: "string" };
 const optionalText: Schema = { type: "string", nullable: true };
-/** Null means an empty value. */
+/** The schema of labels and annotations, in which null means an empty value. */
 const texts: Schema = { type: "object", nullable: true, additionalProperties: optionalText };
 const time: Schema = { type: "string", format: "date-time", nullable: true };
 const anyList: Schema = { type: "array", nullable: true };
@@ -55,7 +55,7 @@ export function metadataViolations(
     ...namespaceProblems(namespace, isNamespaced),
     ...labelProblems(fieldsOf(labels)),
     ...annotationProblems(fieldsOf(annotations)),
-    // Only a cluster uses these fields, so an object in a file is still served.
+    // Owner references and finalizers matter only in a cluster, so mistakes in them are only warnings.
     ...lifecycleProblems(metadata).map((violation) => ({ ...violation, isWarning: true })),
     ...Object.keys(metadata)
       .filter((field) => !Object.hasOwn(fields, field))
@@ -128,7 +128,10 @@ function annotationProblems(annotations: Fields): Violation[] {
   ];
 }
 
-/** The API server's message names the whole map; the reported line is that of the key. */
+/**
+ * A violation in one entry of a map. Its message names the whole map, as the API server's does, but its path leads to
+ * the key, so that the key's line is reported.
+ */
 const invalidKey = (at: readonly string[], map: readonly string[], value: unknown, violation: string): Violation => ({
   path: at,
   message: invalid(map, value, violation).message,

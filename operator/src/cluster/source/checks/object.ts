@@ -30,7 +30,7 @@ const withNamelessZones = (schema: Schema): Schema =>
     ),
   );
 
-/** `readPod` takes what it needs, and leaves the rest to the API server. */
+/** The schemas by kind. That of pods accepts any object, because `readPod` picks out the few fields that we need. */
 const known = { ...schemas, Pod: { type: "object" } } as const;
 
 const adjusted: Readonly<Partial<Record<StoredKind, Schema>>> = {

@@ -6,8 +6,8 @@ import { isFields } from "../../../core/lib/index.ts";
 const overlaidField = "clusterTrustBundleRef";
 
 /**
- * The schema of our overlay for objects that use the field which it adds to the Gateway API; undefined for all others,
- * which keep the released schema. docs/adr/0011.
+ * For an object that uses `clusterTrustBundleRef`, the schema to which our overlay has added that unreleased field of
+ * the Gateway API (docs/adr/0011). Undefined for all other objects, which keep the released schema.
  */
 export function overlaySchemaOf(kind: StoredKind, object: unknown): Schema | undefined {
   const schema = kind === "Pod" ? undefined : overlaySchemas[kind];

@@ -3,7 +3,7 @@ import { fieldOf, type Fields, fieldsOf, listOf, textOf } from "../../../core/li
 
 /**
  * Reads the fields of a pod that backends and mTLS need. Returns undefined if the pod has no address, or has finished:
- * it then still reports the address that it has released.
+ * a finished pod still reports an address that is no longer its own.
  */
 export function readPod({ metadata, spec, status }: Fields): Pod | undefined {
   const { podIP, podIPs, phase, conditions, startTime } = fieldsOf(status);

@@ -6,11 +6,10 @@ import type { SourceProblem } from "./problem.ts";
 import type { ReadObject } from "./read-object.ts";
 
 /**
- * Decides which objects are in effect, out of all that the files contain.
- *
- * If two objects have the same name, the first one by path and line wins, and the other is reported. Invalid input
- * removes nothing: an object that became invalid keeps its last valid version, and so do the objects of a file with a
- * syntax error. An invalid guard without such a version stands as it is, and closes its targets.
+ * Decides which objects are in effect, out of all that the files contain. If two objects have the same name, the first
+ * one by path and line wins, and the other is reported. Invalid input removes nothing: an object that became invalid
+ * keeps its last valid version, and so do the objects of a file with a syntax error. An invalid guard without such a
+ * version takes effect all the same, and makes its targets fail closed.
  */
 export type Catalog = {
   /** Sets the content of a file. */
@@ -185,7 +184,10 @@ function problemsOf(file: string, { content, entries }: File): readonly SourcePr
   return [...content.problems, ...told, ...rest];
 }
 
-/** Adds a note if an earlier version of the object stays in effect, or if a guard has no version at all. */
+/**
+ * The message of a problem. For an error it adds that the object's last valid version stays in effect, or that the
+ * object is a guard which now protects nothing.
+ */
 function explain({ object, severity, message }: Omit<SourceProblem, "file">, entries: File["entries"]): string {
   if (severity !== "error" || object === undefined) return message;
   const standing = entries.get(withNamespace(object));

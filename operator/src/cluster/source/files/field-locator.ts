@@ -8,8 +8,8 @@ import { parseDocument } from "./parse.ts";
 import { type DocumentText, splitDocuments } from "./split.ts";
 
 /**
- * Finds `file:line` of a field such as `spec.rules[2]`. Sources keep no text, so it reads each file again on first use.
- * `streams` has the bytes of inputs that cannot be read twice.
+ * Finds `file:line` of a field such as `spec.rules[2]`. The text of files is not kept in memory after loading, so the
+ * locator reads a file again when it first needs it. `streams` has the bytes of inputs that cannot be read twice.
  */
 export function createFieldLocator(
   placeOf: (kind: string, key: string) => Place | undefined,
@@ -45,7 +45,7 @@ function documentsOf(file: string, bytes: Uint8Array | undefined): readonly Docu
   }
 }
 
-/** The names of the objects in a List that could not be split. */
+/** The names of the items, if the document is a List that `splitDocuments` has left whole. Otherwise empty. */
 function itemsOf(document: DocumentText): readonly string[] {
   const parsed = document.text.includes("items") ? parseDocument(document, true) : undefined;
   return listOf(parsed?.kind === "value" && fieldOf(parsed.value, "items")).map((item) => {

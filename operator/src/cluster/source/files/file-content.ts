@@ -12,7 +12,7 @@ import { type DocumentText, splitDocuments } from "./split.ts";
 /** At most this many problems of a file are reported in detail; the rest is counted. */
 export const maxToldProblems = 100;
 
-/** The content of a file. Documents whose text is unchanged are taken from `previous`. */
+/** The content of a file. `byHash` lets the next read of the file reuse the documents whose text is unchanged. */
 export type FileContent = {
   readonly documents: readonly Document[];
   readonly byHash: ReadonlyMap<string, Document>;
@@ -28,10 +28,11 @@ export type Document = {
   readonly reading: Reading;
 };
 
-/** Lines are counted from 1 within the document. */
+/** What was read from one document. Lines are counted from 1 within the document. */
 type Reading = {
   /**
-   * The objects of the file. One with `isInvalid` is an invalid guard, which is kept so that its targets fail closed.
+   * The objects of the document. One with `isInvalid` is an invalid guard, which is kept so that its targets fail
+   * closed.
    */
   readonly objects: readonly (ReadObject & { readonly line: number; readonly isInvalid?: true })[];
   readonly problems: readonly (Omit<SourceProblem, "file" | "line"> & { readonly line: number })[];

@@ -95,7 +95,10 @@ export function createFileSource(options: FileSourceOptions): FileSource {
     return false;
   }
 
-  /** The parent folder of a given path is watched, too; ignore everything else in it. */
+  /**
+   * Whether a path is one of the given paths or below one. Their parent folders are watched too, and report other
+   * entries.
+   */
   const isInside = (path: string): boolean =>
     roots.some(
       (root) =>
@@ -190,7 +193,7 @@ export function createFileSource(options: FileSourceOptions): FileSource {
   }
 
   function take(file: string, now: Known): void {
-    // Keep the last readable content for comparison with the next one.
+    // Remember the content, so that the next read can skip the file, or those of its documents that are unchanged.
     known.set(file, now);
     catalog.put(file, now.content);
   }

@@ -1,10 +1,9 @@
 import type { Placed } from "./locate.ts";
 
 /**
- * Adds a hint if the likely cause of an error is a mistake in YAML, or one that published manifests often have.
- *
- * https://yaml.org/type/bool.html lists the words that are not text. The value is not quoted, because it may be a
- * password.
+ * Returns a hint to append to an error whose likely cause is a mistake in YAML, or one that published manifests often
+ * have. https://yaml.org/type/bool.html lists the words that YAML reads as booleans. A hint never shows the value,
+ * because it may be a password.
  */
 export function hintFor(message: string, { source, lineText }: Placed): string {
   const mismatch = /must be of type (\w+): "(\w+)"$/.exec(message);

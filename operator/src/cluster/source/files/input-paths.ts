@@ -24,7 +24,7 @@ function isFileOrFolder(path: string): boolean {
   return found !== undefined && (found.isFile() || found.isDirectory());
 }
 
-/** Stops as soon as the content is too large for a manifest. */
+/** Reads a stream to its end, or until it has exceeded `maxFileBytes`. */
 export async function readStream(path: string): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;

@@ -40,8 +40,8 @@ export function splitDocuments(text: string): readonly DocumentText[] {
 type Add = (start: number, end: number, kind?: { readonly value: unknown } | { readonly refusal: string }) => void;
 
 /**
- * Replaces the dash before an item by a space, so that columns stay correct. The indentation is limited, in case the
- * item is far out in a long line.
+ * The text of a List's item as a document of its own. It is indented as in the file, with a space for its dash, so that
+ * columns stay correct. The indentation is limited, because an item may start far into a long line of JSON.
  */
 function itemText(text: string, { start, end }: Extent): string {
   const indent = " ".repeat(Math.min(start - text.lastIndexOf("\n", start - 1) - 1, 1_000));

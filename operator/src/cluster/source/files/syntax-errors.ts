@@ -144,7 +144,8 @@ function unclosed({ text, offset, message, line, column }: Context): SyntaxProbl
   if (open === undefined) return undefined;
   const { line: openLine, col } = lines.linePos(open.offset);
   const isQuote = open.sign === '"' || open.sign === "'";
-  // If it opens on the same line, the mistake is more likely inside it: an unknown escape or a missing comma.
+  // If the quote or bracket opens on the line where the parser gave up, the mistake is more likely inside it: an
+  // unknown escape or a missing comma.
   if (openLine === line && !message.includes("unexpected end") && (isQuote || !isBracket(text[offset]))) {
     if (isQuote || !message.includes("missed comma")) return undefined;
     return at(line, column, "a comma is missing here, or a quote or bracket before it is not closed");

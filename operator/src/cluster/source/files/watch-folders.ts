@@ -53,7 +53,7 @@ export function watchFolders(
   return {
     follow: (folders) => {
       const wanted = new Set(folders);
-      // A watcher stays with its folder even if another folder takes over the path.
+      // A watcher stays with its original folder when another one takes over the path, so drop it and open a new one.
       for (const folder of watchers.keys()) if (!wanted.has(folder) || isOther(folder)) drop(folder);
       const opened = [...wanted].filter((folder) => !watchers.has(folder) && open(folder));
       return opened.length > 0;

@@ -39,9 +39,12 @@ export type KubernetesSourceOptions = {
   readonly namespaces?: Namespaces;
   readonly logger: Logger;
   readonly onChanges: (changes: readonly Change[]) => void;
-  /** The Secrets and ConfigMaps of which an object needs all data. Default: none. */
+  /** The Secrets and ConfigMaps that an object refers to, whose data must therefore be kept whole. Default: none. */
   readonly dataRefsOf?: (change: Change) => readonly DataRef[];
-  /** Called once, when at most routes and endpoints are left to read, which do not change what other routes translate to. */
+  /**
+   * Called once, when all kinds have been read except perhaps HTTPRoutes, GRPCRoutes and EndpointSlices. Translation
+   * can start then, because these do not change what other routes translate to.
+   */
   readonly onNearlySynced?: () => void;
   /** Called once, when all served kinds have been read. */
   readonly onSynced: () => void;
@@ -76,11 +79,13 @@ type Reading = { readonly watch: ListWatch; readonly skipped: Set<string>; versi
 export function createKubernetesSource(options: KubernetesSourceOptions): KubernetesSource {
   const { served, logger, onChanges, namespaces = allNamespaces } = options;
   const gate = namespaces.list() === undefined ? undefined : createNamespaceGate();
-  /** Namespaces that have been listed, but whose objects may still wait for data. */
+  /**
+   * Namespaces that have been listed, but are held back while some object waits for a Secret or ConfigMap to be reread.
+   */
   const listed = new Set<string>();
   const readings = new Map<StoredKind, Reading>();
   const referenced = createReferencedData({ refsOf: options.dataRefsOf ?? (() => []), reread });
-  /** The objects that need pods. Without one, pods are not watched. */
+  /** The objects that need pods. While there is no such object, pods are not watched. */
   const selecting = new Set<string>();
   let isNearlySynced = false;
   let isSynced = false;
@@ -124,7 +129,10 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
     return { watch, skipped, version: at.version };
   }
 
-  /** If the object was deleted meanwhile, the watch of its kind reports that. */
+  /**
+   * Reads one Secret or ConfigMap again, to get the data that was dropped from it. Returns a function that stops the
+   * reading. If the object was deleted meanwhile, the watch of its kind reports that.
+   */
   function reread({ kind, key }: DataRef): () => void {
     const [namespace, name] = key.split("/");
     const { onState: _, ...shared } = options;

@@ -4,7 +4,7 @@ import { schemas } from "@gatewright/crd-types/schemas";
 import { fieldOf, fieldsOf, isFields, textOf } from "../../../core/lib/index.ts";
 import type { RawObject } from "../../kubernetes/index.ts";
 import { type Change, keyOf, type StoredKind } from "../../../core/store/index.ts";
-// The following checks are not imported through their folder's index, whose other checks load the CEL library.
+// These checks are imported directly, because the index of their folder would also load the CEL library.
 import { overlaySchemaOf } from "../checks/overlay.ts";
 import { readPod } from "../checks/pod.ts";
 import { findUnreadFields, withTypesOf } from "./unread-fields.ts";
@@ -19,8 +19,9 @@ type Fields = Readonly<Record<string, unknown>>;
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
 const maxProblems = 5;
 /**
- * Values above this size are dropped unless something refers to them. It is enough for some CAs; a bundle of all public
- * ones has over 200 KB, and may be in every namespace.
+ * Larger values in Secrets and ConfigMaps are mostly dropped unless something refers to the object: see `keptData`. The
+ * size fits a few CA certificates, but not a bundle of all public CAs, which has over 200 KB and may be in every
+ * namespace.
  */
 const largeValue = 16 * 1024;
 
@@ -35,7 +36,7 @@ export function readClusterObject(kind: StoredKind, raw: RawObject, keepsAllData
   const { apiVersion, source } = kinds[kind];
   const schema = overlaySchemaOf(kind, given) ?? schemas[kind];
   const metadata = slimMetadata(raw.metadata);
-  // Drop the default status of an object that has none.
+  // Drop the status that the schema's defaults have added. The object's real status, if any, is put back below.
   const { status: _, ...defaulted } = fieldsOf(applyDefaults(schema, { ...given, apiVersion, kind, metadata }));
   const isBuiltIn = source === "kubernetes";
   const problems = isBuiltIn ? validate(schema, defaulted) : [];
@@ -86,7 +87,8 @@ function slim(kind: StoredKind, object: Fields): Fields {
   const isKept = keptData[kind];
   if (isKept === undefined) return object;
   const slimmed = { ...object };
-  // Without its revocation lists, a CA would admit revoked clients until the object has been read again.
+  // `ca.crl` is kept along with `ca.crt`. Otherwise a new reference to the CA would admit revoked clients until the
+  // object has been read again.
   const hasAuthority = dataFields.some((field) => "ca.crt" in fieldsOf(object[field]));
   for (const field of dataFields) {
     const entries = object[field];
@@ -101,7 +103,7 @@ function slim(kind: StoredKind, object: Fields): Fields {
   return slimmed;
 }
 
-/** Words a schema problem. It must not quote the value, as it usually does, if the object is a Secret. */
+/** The message for a schema problem. The usual message quotes the value, so for a Secret we give only the path. */
 const wordsOf =
   (kind: StoredKind) =>
   ({ path, message }: SchemaProblem): string =>

@@ -43,7 +43,7 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
   let working: Promise<void> | undefined;
   let retry: (() => void) | undefined;
   let nextCheck: (() => void) | undefined;
-  /** The identity of the folder that was last written to. */
+  /** The `identityOf` the folder at the last write, by which we notice that it has been replaced. */
   let home: string | undefined;
   /** The last logged failure: a full disk is logged once, not for every object. */
   let told = "";
@@ -148,7 +148,7 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
 
   /**
    * The path of an object's status file; cluster-scoped kinds have no folder for the namespace. Undefined if the name
-   * would lead out of the folder, since anybody may have written it.
+   * would lead out of the folder, since names come from untrusted manifests.
    */
   const pathOf = (key: string): string | undefined => {
     const segments = key.split(/[ /]/);
@@ -199,8 +199,8 @@ async function identityOf(folder: string): Promise<string | undefined> {
 type Stored = { readonly generation: number | undefined; readonly status: Status };
 
 /**
- * Reads a status file, which has the transition times of the conditions. Undefined if it is missing or broken; "foreign"
- * unless it has nothing but the status of the object that its path names.
+ * Reads a status file, so that its conditions keep their transition times. Returns undefined if it is missing or
+ * broken, and "foreign" if it holds anything but the status of the object that its path names.
  */
 async function readStored(directory: string, path: string): Promise<Stored | "foreign" | undefined> {
   try {

@@ -51,7 +51,7 @@ export type ApplierOptions = {
   readonly logger: Logger;
   /** Objects that another Gatewright controller created are left alone. */
   readonly controllerName: string;
-  /** Whether a GatewayClass is ours, by the value of the label that objects have for it. */
+  /** Whether a GatewayClass is ours. `label` is the value of an object's `gateway-class-name` label. */
   readonly isOwnClass: (label: string) => boolean;
   /** The kinds of all objects that are created. */
   readonly kinds: readonly OwnKind[];
@@ -68,7 +68,7 @@ export type ApplierOptions = {
   readonly onPlacement: (gateway: string, placement: Placement | undefined) => void;
   /** Called when the state of a proxy has changed. */
   readonly onState: (gateway: string, state: ProxyState | undefined) => void;
-  /** Gets the events of the pods that the operator has marked. */
+  /** Gets the watch events of the pods that have our `managed-by` label. */
   readonly onPods?: ListWatchOptions["onEvents"];
   readonly clock?: Clock;
   /** A monotonic clock. Default: `performance.now`. */
@@ -108,13 +108,13 @@ export type Applier = {
    */
   readonly want: (gateway: string, wanted: Wanted | undefined) => void;
   /**
-   * Checks all Gateways, also for objects that nobody wants. Call it when all wants are known, and when this replica
-   * becomes the leader.
+   * Checks the objects of all Gateways, and allows unwanted ones to be deleted from now on. Call it once `want` has
+   * been called for every Gateway, and when this replica becomes the leader.
    */
   readonly compareAll: () => void;
   /**
-   * Reports that some object was deleted, so that a Gateway that waits for its name can use it. `key` is
-   * `namespace/name`.
+   * Call it when any object is deleted. If the object had a name that a Gateway needs for one of its own, that Gateway
+   * is tried again. `key` is `namespace/name`.
    */
   readonly noteGone: (kind: string, key: string) => void;
   /** `data` of a Gateway's Secret in the cluster; undefined if there is none. */
@@ -154,7 +154,7 @@ export function createApplier(options: ApplierOptions): Applier {
    * them.
    */
   const sent = new Map<string, Sent>();
-  /** Gateways that wait for a name which another object has, by reference. */
+  /** For each foreign object whose name a Gateway needs, that Gateway. Keyed by `refOf` the object. */
   const hindered = new Map<string, string>();
   const rivals = createRivals(now);
   const writes: Record<string, number> = {};
@@ -225,7 +225,7 @@ export function createApplier(options: ApplierOptions): Applier {
     const steps: Step[] = [];
     for (const object of objects) {
       const step = addressed(want?.addressServices, object, await bringAboutObject(gateway, object));
-      // The watch will report the deletion.
+      // The Gateway or its namespace is being deleted. No retry is needed, because the watch will report that.
       if (step.kind === "going") return undefined;
       steps.push(step);
       // The server is unavailable: stop here.
@@ -270,7 +270,7 @@ export function createApplier(options: ApplierOptions): Applier {
     if (current !== undefined && !isOwnObject(current)) return current;
     if (current !== undefined && !isOurs(current, gateway)) return adopt(gateway, desired, current);
     hindered.delete(ref);
-    // Continue with the other objects; when this one is deleted, the watch starts another attempt.
+    // This object is being deleted, so skip it. When it is gone, the watch starts another attempt, which creates it.
     if (current?.metadata.deletionTimestamp !== undefined) return done;
     const content = contentOf(desired);
     const before = sent.get(ref);
@@ -322,7 +322,8 @@ export function createApplier(options: ApplierOptions): Applier {
     if (delayMs > 0) return { kind: "wait", delayMs };
     const version = current?.metadata.resourceVersion;
     const step = await apply(gateway, desired, current);
-    // The API server may have stored the same content in another form, which is no change.
+    // If the resourceVersion is unchanged, the API server had only stored our content in another form, so there was no
+    // external change to count.
     if (step.kind !== "done" || observed.get(ref)?.metadata.resourceVersion === version) return step;
     corrections++;
     rivals.note(ref);
@@ -383,7 +384,7 @@ export function createApplier(options: ApplierOptions): Applier {
     const outcome = await write({
       method: "DELETE",
       path: pathOf(kind, object.metadata),
-      // Another controller may have taken over the object together with the Gateway.
+      // The preconditions make the deletion fail if another controller has just taken over the Gateway and this object.
       body: { propagationPolicy: "Background", preconditions: { uid, resourceVersion } },
     });
     if (outcome === undefined) return done;
@@ -431,7 +432,7 @@ export function createApplier(options: ApplierOptions): Applier {
   const selectors = { labelSelector: `${managedBy.name}=${managedBy.value}` };
   let resolveSynced: () => void;
   const synced = new Promise<void>((resolve) => (resolveSynced = resolve));
-  // The objects of Gateways in a namespace that is no longer watched must be seen until they are deleted.
+  // These watches linger in a namespace that is no longer watched, so that we can still delete our objects there.
   const watchOwn = (given: ListWatchOptions) => options.namespaces?.watch({ ...given, lingers: true }) ?? watch(given);
   const watches = kinds.map((kind) =>
     watchOwn({

@@ -73,7 +73,7 @@ export function createClassFinalizers(options: ClassFinalizersOptions): ClassFin
         method: "PATCH",
         path: resourcePath({ group: "gateway.networking.k8s.io", version: "v1", plural: "gatewayclasses", name }),
         contentType: "application/merge-patch+json",
-        // The patch replaces the whole list, so the resourceVersion makes it fail if the object has changed.
+        // The patch replaces the whole list. With the resourceVersion it fails rather than overwrite another's change.
         body: { metadata: { resourceVersion, finalizers: isInUse ? [...others, finalizer] : others } },
       }),
     );

@@ -26,7 +26,8 @@ function isSameAmount(desired: unknown, observed: unknown, path: string): boolea
 function differencesOfLists(desired: readonly unknown[], observed: unknown, path: string): readonly string[] {
   if (!Array.isArray(observed)) return [path];
   const list: readonly unknown[] = observed;
-  // Platforms add items of their own, and removing them would restart the pods each time.
+  // Platforms add tolerations and spread constraints of their own. We accept those, since removing them would restart
+  // the pods each time.
   if (/\.(tolerations|topologySpreadConstraints)$/.test(path))
     return desired.every((value) => list.some((item) => differences(value, item).length === 0)) ? [] : [path];
   if (!desired.every((value) => nameOf(value) !== undefined))

@@ -2,8 +2,9 @@ import { type DesiredObject, fieldOf } from "../../../../core/lib/index.ts";
 import { isWorkloadKind, type Workload } from "../observed/workload.ts";
 
 /**
- * Returns a function that tells, by an object's reference, whether it is an old workload that must stay. It stays while
- * the wanted workload, of the other kind, has neither all its pods available nor as many as the old one has.
+ * For a switch between Deployment and DaemonSet: returns a function that tells whether a reference names the old
+ * workload, and that workload must still stay. It stays until the new one has all its pods available, or as many as the
+ * old one has ready.
  */
 export function awaitsReplacement(
   objects: readonly DesiredObject[],
@@ -13,8 +14,8 @@ export function awaitsReplacement(
   const previous = workloads.find((each) => each.kind !== kind);
   if (kind === undefined || previous === undefined) return () => false;
   const { wanted = 0, available = 0 } = workloads.find((each) => each.kind === kind) ?? { wanted: 1 };
-  // A DaemonSet without any node is a mistake, while a Deployment with 0 replicas is not. An autoscaler may not have
-  // acted yet.
+  // The fewest pods that the new workload is meant to have. A DaemonSet needs one, since matching no node is a mistake.
+  // A Deployment may have 0 replicas, unless it has an autoscaler, which may not have scaled it up yet.
   const autoscaler = objects.find((object) => object.kind === "HorizontalPodAutoscaler");
   const least = kind === "DaemonSet" ? 1 : Number(fieldOf(fieldOf(autoscaler, "spec"), "minReplicas") ?? 0);
   const waits = available < Math.min(Math.max(wanted, least), Math.max(1, previous.ready));

@@ -52,8 +52,8 @@ export function isOwnObject(value: unknown): value is OwnObject {
 const ownerGroup = "gateway.networking.k8s.io";
 
 /**
- * The Gateway that owns an object, as `namespace/name`. Objects of an earlier Gateway with the same name are taken
- * over.
+ * The Gateway that owns an object, as `namespace/name`. The owner's uid is ignored, so a new Gateway takes over the
+ * objects of an earlier one with the same name.
  */
 export function gatewayOf({ metadata }: OwnObject): string | undefined {
   const owner = metadata.ownerReferences?.find(
@@ -91,7 +91,8 @@ const sorted = (_: string, value: unknown): unknown =>
     : value;
 
 /**
- * Adds the hash of the content. For an existing object, also its uid, so that the request cannot change a replacement.
+ * The body of an apply request: the desired object, annotated with the hash of its content. If the object exists, the
+ * body has its uid, so that the request fails if another object has taken its name.
  */
 export function applied(desired: DesiredObject, current: OwnObject | undefined): DesiredObject {
   const { annotations = {} }: ObjectMeta = desired.metadata;
@@ -109,8 +110,8 @@ export const appliedContent = ({ metadata }: OwnObject): string | undefined =>
   metadata.annotations?.[contentAnnotation];
 
 /**
- * When an autoscaler takes over `replicas`, keeps the current number until it owns the field: omitting the field would
- * set it to 1.
+ * When a Deployment gets an autoscaler, we keep applying the current `replicas` until the autoscaler owns that field.
+ * Omitting the field earlier would reset it to 1.
  * https://kubernetes.io/docs/reference/using-api/server-side-apply/#transferring-ownership
  */
 function withCarriedReplicas(desired: DesiredObject, current: OwnObject | undefined): DesiredObject {

@@ -37,7 +37,7 @@ export type EventRecorderOptions = {
  */
 export type EventRecorder = {
   readonly record: (write: StatusWrite) => void;
-  /** Records another event of an object. */
+  /** Records an event that does not come from a change of status. */
   readonly tell: (object: Regarding, happening: Happening) => void;
   readonly stats: () => EventRecorderStats;
   readonly close: () => Promise<void>;
@@ -58,7 +58,10 @@ const seriesMs = 300_000;
 const burst = 50;
 const refillMs = 500;
 const maxWaiting = 200;
-/** How long a namespace gets no events after a 403, which may come from a policy of its own. */
+/**
+ * How long we write no events in a namespace after a 403. Other namespaces go on, since the cause may be a policy of
+ * that namespace alone.
+ */
 const pauseMs = 300_000;
 const requestTimeoutMs = 10_000;
 const maxNameLength = 253;
@@ -153,7 +156,7 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
       apiVersion: "events.k8s.io/v1",
       kind: "Event",
       metadata: {
-        // Events of cluster-scoped objects are in this namespace: https://github.com/kubernetes/kubernetes/issues/6577
+        // Events of cluster-scoped objects belong in `default`: https://github.com/kubernetes/kubernetes/issues/6577
         namespace: namespace ?? "default",
         name: `${name.slice(0, maxNameLength - suffix.length).replace(/[^a-z0-9]+$/, "")}${suffix}`,
       },

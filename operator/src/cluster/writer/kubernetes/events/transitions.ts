@@ -29,8 +29,9 @@ const actions: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Finds conditions of ours that started to report a problem or have another cause (Warning), or recovered (Normal), and
- * new warnings of conditions that are true. Similar changes are combined.
+ * The events for a change of status. There is a Warning for each of our conditions that reports a new or different
+ * problem, and for each new warning in `problems`. There is a Normal event for each recovery, and for each step of a
+ * module's rollout. Similar events are combined.
  */
 export function happeningsIn(
   before: Status | undefined,
@@ -50,8 +51,8 @@ export function happeningsIn(
     if (!isFailure(then.condition)) return [];
     const now = are.find((candidate) => isSame(candidate, then));
     if (now !== undefined) return isFault(now.condition) ? [] : [recovery(then, now.condition.reason)];
-    // A condition that reports a fault is removed when the fault ends. That counts as a recovery only if its subject
-    // still exists.
+    // A condition that reports a fault is removed when the fault ends. That counts as a recovery only if the listener
+    // or parent that had the condition is still in the status.
     const isThere = are.some(({ place }) => deepEqual(place, then.place));
     return faultConditions.has(then.condition.type) && isThere ? [recovery(then, then.condition.reason)] : [];
   });

@@ -9,8 +9,9 @@ export function balancerProblemOf(services: readonly Service[]): string | undefi
     const protocols = protocolsOf(service);
     const errors = errorsOf(service);
     const isMixed = protocols.length > 1;
-    // Most providers report a refused protocol only in an event, so we infer it from a protocol without an address. If
-    // no load balancer has an address yet, they are probably just pending.
+    // Most cloud providers report a refused protocol only in an event, so we infer the refusal when no load balancer
+    // with an address has that protocol. If none has an address yet, one with a single protocol is probably just
+    // pending.
     const isMissed = protocols.some((protocol) => !served.has(protocol)) && (isMixed || served.size > 0);
     if (errors.length === 0 && !isMissed) return awsProblemsOf(service);
     const what = errors.length > 0 ? `reports ${errors.join(", ")}` : "has no address yet (see its events)";
@@ -38,7 +39,7 @@ function errorsOf({ status }: Service): readonly string[] {
     .map(({ reason, message }) => (message === "" ? reason : `${reason} (${message})`));
   const ofPorts = (status?.loadBalancer?.ingress ?? [])
     .flatMap(({ ports = [] }) => ports)
-    // The API's schema calls the field required, but a healthy port lacks it.
+    // The API's schema calls `error` required, but a healthy port lacks it.
     .filter(({ error }) => Boolean(error))
     .map(({ port, protocol, error }) => `${error} for ${protocol} port ${port}`);
   return [...new Set([...ofConditions, ...ofPorts])];

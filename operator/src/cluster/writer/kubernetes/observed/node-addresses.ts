@@ -22,8 +22,8 @@ export type NodeAddressesOptions = {
 
 export type NodeAddresses = {
   /**
-   * The addresses of ready nodes, sorted by name. Nodes are many and large, so they are read only from the first call
-   * on.
+   * The addresses of ready nodes, sorted by name. Nodes are many and large, so their watch starts only with the first
+   * call.
    */
   readonly current: () => ReadonlyMap<string, readonly string[]>;
   readonly close: () => void;

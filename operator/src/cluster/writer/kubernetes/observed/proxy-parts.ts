@@ -84,7 +84,10 @@ export function createObserved(controllerName: string, onChange: (gateway: strin
   const objects = new Map<string, OwnObject>();
   /** Keyed by Gateway. */
   const owned = new Map<string, Set<string>>();
-  /** Keyed by group and key. Pods are not owned by the Gateway, but share a label with its workload. */
+  /**
+   * Keyed by `groupOf` the pod, then by the pod's key. The Gateway does not own its pods, so we find them by the label
+   * that they share with its workload.
+   */
   const pods = new Map<string, Map<string, PodFacts>>();
   const gatewayOfGroup = new Map<string, string>();
 
@@ -202,7 +205,10 @@ const isDaemonSet = (object: OwnObject | undefined): object is OwnObject & Daemo
 const isSecret = (object: OwnObject | undefined): object is OwnObject & Secret => object !== undefined;
 const isPod = (object: RawObject): object is RawObject & Pod => "status" in object;
 
-/** The label that a workload shares with its pods. Its value may be a shortened name. */
+/**
+ * The key that links a workload to its pods: `namespace/` and the value of their label with the Gateway's name. It may
+ * differ from the Gateway's key, since long names are shortened in labels.
+ */
 const groupOf = (object: OwnObject | Pod | undefined): string | undefined => {
   const { namespace, labels } = object?.metadata ?? {};
   return labels?.[gatewayLabel] === undefined ? undefined : `${namespace}/${labels[gatewayLabel]}`;

@@ -22,8 +22,8 @@ export type ProxyPlace = {
 export function placementOf({ services, reservedPorts, hasHostPorts = false, ...nodes }: ProxyPlace): Placement {
   const hasIPv6 = services.some(({ spec }) => spec?.ipFamilies?.includes("IPv6") === true);
   const isOuter = hasHostPorts || !services.every(isInner);
-  // Services for internal addresses come before those that have a cluster IP besides another address; the Gateway's
-  // main Service comes first.
+  // The cluster IPs: first those of ClusterIP Services, then those of LoadBalancer and NodePort Services. Within each
+  // group, the Gateway's main Service comes first.
   const inner = [...services.filter(isInner), ...services.filter((service) => !isInner(service))].flatMap(
     clusterAddresses,
   );
@@ -31,13 +31,14 @@ export function placementOf({ services, reservedPorts, hasHostPorts = false, ...
   const hosts = nodes.readyPods.filter(({ hostPorts }) => hostPorts.length > 0);
   const outer = ofServices.length > 0 ? ofServices : addressesOfNodes(services[0]?.spec, nodes.nodeAddresses, hosts);
   const boundPorts = boundPortsOf(nodes.readyPods);
-  // Without a load balancer, clients reach the ports of nodes.
+  // If no Service has an external address but the pods have host ports, clients use those, so we report no problem of a
+  // load balancer.
   const balancerProblem = ofServices.length === 0 && hasHostPorts ? undefined : balancerProblemOf(services);
   return {
     ...(balancerProblem !== undefined && { balancerProblem }),
     addresses: distinct(isOuter ? outer : inner),
     ...(isOuter && inner.length > 0 && { furtherAddresses: distinct(inner) }),
-    // If Services have IPv6 addresses, so do pods. Otherwise a dual-stack socket may not be available.
+    // Bind a dual-stack socket only if a Service has IPv6. Then the pods have IPv6 too; otherwise binding might fail.
     bind: (port) => (hasIPv6 ? { address: "::", port, ipv4Compat: true } : { address: "0.0.0.0", port }),
     unavailablePorts: reservedPorts,
     ...(boundPorts && { onlyPorts: boundPorts }),

@@ -5,7 +5,7 @@ import { awsUdpProblem, http3RefusedAnnotation } from "../../../../core/lib/inde
 const hostsOf = ({ status }: Service): readonly string[] =>
   (status?.loadBalancer?.ingress ?? []).flatMap(({ ip = "", hostname = "" }) => ip || hostname || []);
 
-/** Where clients reach UDP beside each port of the Services. */
+/** For each port number of the Services, whether and where clients can reach that port by UDP, as HTTP/3 needs. */
 export const publicUdpOf = (services: readonly Service[]): Readonly<Record<number, PublicUdp>> =>
   Object.fromEntries(
     services.flatMap(({ spec }) => spec?.ports ?? []).map(({ port }) => [port, udpAt(services, port)]),

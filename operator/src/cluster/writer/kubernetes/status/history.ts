@@ -3,8 +3,8 @@ import { growingPause } from "../../../../core/lib/index.ts";
 /** The earlier writes of one status, which limit when it may be written again. */
 export type History = {
   /**
-   * How long to wait before a write with this effect; 0 if it may start at once. A write with `isMinor` may not use the
-   * burst.
+   * How long to wait before a write; 0 if it may start at once. `effect` is the hash of its patch, from `effectOf`. A
+   * write with `isMinor` always waits until a second has passed since the last write.
    */
   readonly delayMs: (effect: string, isMinor?: boolean) => number;
   /** Records a write with this effect. Returns how often in a row another client has reverted it. */
@@ -18,7 +18,7 @@ const refillMs = 1_000;
 /** A reverted write is repeated after this pause, which doubles each time. */
 const undonePauses = { firstMs: 1_000, maxMs: 300_000 };
 
-/** After this long, an equal write does not count as reverted. */
+/** Having to repeat a write means that another client has reverted it, unless this much time has passed since. */
 const peaceMs = 900_000;
 
 export function createHistory(nowMs: () => number, random: () => number): History {

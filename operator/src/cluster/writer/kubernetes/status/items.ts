@@ -26,7 +26,9 @@ export function itemPatch({ uid, status: before }: Observed, after: Status): rea
   return [isSame, ...steps];
 }
 
-/** A test for null checks that the field is missing. */
+/**
+ * The steps that set or remove a whole field, after testing its old value. A test for null checks that it is missing.
+ */
 function put(path: string, from: unknown, to: unknown): readonly PatchStep[] {
   const test = { op: "test", path, value: from ?? null } as const;
   return [

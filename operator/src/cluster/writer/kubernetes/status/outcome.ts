@@ -39,7 +39,7 @@ export async function outcomeOf(request: Promise<ApiResponse>): Promise<Outcome>
       return { kind: "conflict" };
     case 403:
       return { kind: "forbidden", message, ofEndingNamespace: isOfEndingNamespace(response) };
-    // Credentials affect all objects and are renewed elsewhere.
+    // A 401 counts as unavailable too: it affects all objects, and the API client renews the credentials itself.
     case 401:
     case 429:
     case 502:

@@ -44,8 +44,8 @@ export function planStatus(desired: DesiredStatus | undefined, options: PlanOpti
 }
 
 /**
- * The status of an object that is no longer ours. Conditions do not name their controller, so they are reset only while
- * no other controller can have written them.
+ * The status of an object that is no longer ours. A route or policy loses our entries. The conditions of a Gateway or
+ * ListenerSet do not name their controller, so we reset them only if no other controller can have written them.
  */
 function released({ base, former, controllerName, now }: PlanOptions): Status {
   const { status = {}, generation } = base;
@@ -55,7 +55,7 @@ function released({ base, former, controllerName, now }: PlanOptions): Status {
     (former.generation < generation ||
       statusPatch(status, mergeStatus(status, former.status, controllerName, now)) === undefined);
   if (!isOurs) return status;
-  // The default of the CRDs.
+  // The conditions go back to the default that the CRDs give a new object.
   const waiting = { status: "Unknown", reason: "Pending", message: "Waiting for controller" };
   const conditions = ["Accepted", "Programmed"].map((type) => ({ type, ...waiting }));
   const { conditions: merged } = mergeStatus(status, { conditions }, controllerName, now);

@@ -91,7 +91,7 @@ export type StatusWriterStats = {
     readonly outcome: Outcome["kind"];
     readonly count: number;
   }[];
-  /** Objects that were read because the watch was too slow. */
+  /** How often an object was read from the API server, mostly because the watch was too slow. */
   readonly reads: number;
   readonly inFlight: number;
   /** Objects that wait to be compared. */
@@ -140,9 +140,15 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
   const busy = new Map<string, boolean>();
   /** Objects without a desired status after a complete round. During a round, a missing status means nothing. */
   const left = new Set<string>();
-  /** The last desired status of each Gateway and ListenerSet, until it is removed from one that is no longer ours. */
+  /**
+   * The last desired status of each Gateway and ListenerSet. When one stops being ours, this tells what to remove from
+   * its status.
+   */
   const formers = new Map<string, DesiredStatus>();
-  /** Objects of namespaces that are no longer watched. */
+  /**
+   * The last versions of the objects in namespaces that are no longer watched, kept so that we can withdraw our
+   * statuses.
+   */
   const departed = new Map<string, unknown>();
   const departures = new Set<() => void>();
   let isSlicing = false;
@@ -200,7 +206,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
   }
 
   function takeDue(): string | undefined {
-    // The next leader compares everything.
+    // A replica that does not lead can drop its queue, because each new leader compares everything.
     if (isClosed || !isLeader()) queue.clear();
     return gate.isOpen() && busy.size < maxInFlight ? queue.take() : undefined;
   }
@@ -221,7 +227,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     if (target === undefined) return forget(key);
     const track = tracks.get(key);
     if (track?.reread === true) return start(target, () => readAndWrite(target));
-    // The watch is too slow: its version is outdated already.
+    // After repeated conflicts, the watch's version is probably outdated too, so wait for the scheduled read.
     if (track?.wait !== undefined && track.conflicts > patientConflicts) return;
     const write = planFor(target);
     if (write !== undefined) start(target, () => perform(target, write));
@@ -326,7 +332,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
 
   async function perform(target: Target, write: Write): Promise<void> {
     const { base, status, patch } = write;
-    // If the resourceVersion changes constantly, only the changed items have to be current.
+    // After repeated conflicts, send a JSON patch that tests only the items that it changes, not the resourceVersion.
     const isByItem = (tracks.get(target.key)?.conflicts ?? 0) > patientConflicts;
     const outcome = await send(target, {
       method: "PATCH",
@@ -385,8 +391,8 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
   }
 
   /**
-   * The fields that a repeated write would change again. The server has dropped them, because an older CRD does not
-   * have them.
+   * Checks whether the server has dropped part of the status that we just wrote, as it does if an older CRD lacks a
+   * field. If so, logs that and returns the `effectOf` the remaining patch, which is useless to send.
    */
   function ineffectiveIn({ kind }: Target, desired: DesiredStatus | undefined, object: unknown): string | undefined {
     const stored = observedOf(object);
@@ -405,7 +411,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
       track.reread = true;
       again(key);
     });
-    // The watch may already have the new version.
+    // Compare the object again right after this request, since the watch may already have the new version.
     if (track.conflicts <= patientConflicts) busy.set(key, true);
   }
 

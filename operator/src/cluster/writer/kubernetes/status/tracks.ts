@@ -16,7 +16,7 @@ export type Track = {
   failures: number;
   /** The status that could not be written. A different one may be tried at once. */
   failed?: unknown;
-  /** The effect of a write that the server accepted but dropped: repeating it is useless. */
+  /** The hash (`effectOf`) of a patch whose fields the server drops, so that sending it is useless. */
   ineffective?: string | undefined;
   /** Set once we have logged that the entries of others leave no room for ours. */
   crowded?: boolean;
