@@ -43,8 +43,8 @@ export function translatePicker(pool: InferencePool, { store, resolveOwn }: Kind
   const isPlain = service?.ports?.some(
     ({ port, appProtocol }) => port === ref.port && appProtocol === "kubernetes.io/h2c",
   );
-  // The Inference Extension's own picker makes a self-signed certificate at each start. So TLS accepts any certificate
-  // unless a policy configures TLS.
+  // The Inference Extension's own picker makes a self-signed certificate at each start. So we accept any certificate,
+  // unless the port is plain h2c or a policy configures TLS.
   const called = pickerCluster(cluster.name, { anyTls: !isPlain && !tlsUseOf(cluster.name), watched: failsOpen });
   return {
     cluster,
