@@ -13,7 +13,7 @@ export const layerNames = ["debian", "node", "dependencies", "gatewright"] as co
 export type Contents = Readonly<Record<(typeof layerNames)[number], readonly Entry[]>>;
 
 export type AssembleOptions = {
-  /** The folder for the layout. An earlier layout is replaced. */
+  /** The folder to which the image is written, as an OCI image layout. An earlier layout is replaced. */
   readonly output: string;
   readonly cache: string;
   readonly platforms: readonly { readonly architecture: Architecture; readonly contents: Contents }[];
@@ -126,7 +126,7 @@ const labels = (manifest: Manifest, { created, revision }: Source): Readonly<Rec
 });
 
 /**
- * A separate manifest that refers to the image:
+ * Stores the SBOM under a manifest of its own, which refers to the image's manifest:
  * https://github.com/opencontainers/image-spec/blob/main/manifest.md#guidelines-for-artifact-usage
  */
 async function attachSbom(

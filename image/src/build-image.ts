@@ -13,7 +13,7 @@ import { type Architecture, ownArchitecture } from "./platform.ts";
 import { readLock, readManifest, readSource } from "./project.ts";
 
 export type BuildOptions = {
-  /** The folder for the layout. An earlier layout is replaced. */
+  /** The folder to which the image is written, as an OCI image layout. An earlier layout is replaced. */
   readonly output: string;
   readonly architectures: readonly Architecture[];
   readonly mirrors?: Mirrors;

@@ -1,11 +1,11 @@
-// `node compile-bundle.ts FOLDER URL CACHE` fills Node's compile cache as if the modules of FOLDER were at URL: entries are
-// found by the URL of a module, and contain it.
+// `node compile-bundle.ts FOLDER URL CACHE` fills Node's compile cache as if the modules of FOLDER were at URL. Node
+// finds a cache entry by the module's URL, so that must be the URL that the module will have in the image.
 import { readdirSync, readFileSync } from "node:fs";
 import { enableCompileCache, registerHooks } from "node:module";
 import path from "node:path";
 
 const [folder = "", base = "", cache] = process.argv.slice(2);
-/** Node compiles a module before it resolves its imports, so there is no need to run it. */
+/** Thrown at a module's first import, to keep the module from running. Node has already compiled it by then. */
 const compiled = new Error("compiled");
 
 enableCompileCache(cache);

@@ -1,4 +1,5 @@
-// V8's code cache for the bundle, so that a new pod does not parse it. The launcher hands it to Node.
+// V8's code cache for the operator's bundled JavaScript, so that a new pod need not parse it. The image's start script,
+// `image/gatewright`, hands the cache to Node.
 import { execFile } from "node:child_process";
 import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -19,7 +20,8 @@ export async function compileCacheEntries(root = "/"): Promise<readonly Entry[]>
   try {
     const script = path.join(import.meta.dirname, "compile-bundle.ts");
     const url = `file://${path.join(root, appFolder, bundle)}`;
-    // V8 rejects a cache that was made with other flags, except for `--predictable`, which makes it reproducible.
+    // `--predictable` makes the cache reproducible. V8 rejects a cache that was made with other flags than it runs
+    // with, but ignores this flag in that comparison.
     await promisify(execFile)(process.execPath, ["--predictable", script, path.join(projectRoot, bundle), url, cache], {
       env: { NODE_OPTIONS: environment["NODE_OPTIONS"] },
     });

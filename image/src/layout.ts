@@ -36,7 +36,7 @@ export type Layer = {
 /** A content-addressed store. */
 export type BlobStore = { readonly put: (mediaType: string, bytes: Uint8Array) => Promise<Descriptor> };
 
-/** Builds a layout in a temporary folder, which replaces `folder` when it is complete. */
+/** Builds an OCI image layout in a temporary folder, which replaces `folder` when it is complete. */
 export async function createLayout(folder: string) {
   const names = await readdir(folder).catch((): string[] => []);
   if (names.length > 0 && !names.includes("oci-layout"))
@@ -74,7 +74,7 @@ export async function makeLayer(
   const tar = writeTar(all);
   const diffId = sha256(tar);
   const folder = path.join(cache, "layers");
-  // Other versions of zlib may compress differently.
+  // The cache key includes zlib's version, because other versions may compress differently.
   const file = path.join(folder, `${diffId}-${process.versions["zlib"]}.gz`);
   const known = await readFile(file).catch(() => undefined);
   const compressed = known ?? gzipSync(tar, { level: 9 });

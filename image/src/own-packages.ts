@@ -1,4 +1,4 @@
-// Our own packages, built.
+// Builds this repository's own packages, and collects their files for the image.
 import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import { buildPackages } from "../../packaging/src/build-packages.ts";

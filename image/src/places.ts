@@ -19,8 +19,8 @@ export const environment: Readonly<Record<string, string>> = {
   SSL_CERT_FILE: "/etc/ssl/certs/ca-certificates.crt",
   // The cache is in /tmp, which is usually a writable mount, while the root file system may be read-only.
   GATEWRIGHT_CACHE: "/tmp/gatewright",
-  // The semi-space size in MiB. By default V8 sizes its young generation by the available memory (up to 128 MiB with 24 GiB, 33 MiB with 1
-  // GiB), and all of it stays resident. Limiting it to 8 MiB has no measurable CPU cost.
-  // The heap may take 80 % of the container's limit. By default V8 gives up at half of it.
+  // `--max-semi-space-size` (in MiB) keeps V8's young generation small, at no measurable CPU cost. By default it grows
+  // with the available memory, up to 128 MiB, and all of it stays resident.
+  // The second flag lets the heap take 80 % of the container's limit. By default V8 gives up at half of it.
   NODE_OPTIONS: "--max-semi-space-size=4 --max-old-space-size-percentage=80",
 };

@@ -6,7 +6,7 @@ export const mustRun = (command: readonly string[], cwd: string, input = ""): Pr
   new Promise((resolve, reject) => {
     const [program = "", ...args] = command;
     const child = spawn(program, args, { cwd, stdio: "pipe" });
-    // If the command ends without reading, its exit code tells why.
+    // Ignore a failed write to a command that has ended without reading: its exit code says what went wrong.
     child.stdin.on("error", () => undefined).end(input);
     let stdout = "";
     let stderr = "";
@@ -15,7 +15,7 @@ export const mustRun = (command: readonly string[], cwd: string, input = ""): Pr
     child.on("error", (error) => reject(new ImageError(`cannot run ${program}: ${error.message}`)));
     child.on("close", (code) => {
       if (code === 0) resolve(stdout);
-      // npm prints errors to standard error, the compiler to standard output.
+      // Report both streams: npm prints errors to standard error, the compiler to standard output.
       else reject(new ImageError(`${command.join(" ")} failed:\n${`${stdout}${stderr}`.trim()}`));
     });
   });

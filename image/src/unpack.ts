@@ -19,7 +19,10 @@ export type Unpacked = {
 type Index = { readonly manifests: readonly Descriptor[] };
 type ImageManifest = { readonly config: Descriptor; readonly layers: readonly Descriptor[] };
 
-/** Writes the root file system of a layout's image to `folder/root`, and its configuration to `folder/config.json`. */
+/**
+ * Reads the image from the OCI image layout in the folder `layout`. Writes its root file system to `folder/root`, and
+ * its configuration to `folder/config.json`.
+ */
 export async function unpackImage(layout: string, architecture: Architecture, folder: string): Promise<Unpacked> {
   const blob = async ({ digest }: Descriptor): Promise<Buffer> =>
     await readFile(path.join(layout, "blobs", ...digest.split(":")));

@@ -1,5 +1,5 @@
-// Compiles packages into their `dist` folders, once for the same sources. So the image, the tarballs and tests that run side by side
-// share one build, and none of them removes files that another reads.
+// Compiles packages into their `dist` folders, unless their sources are unchanged. So the image build, `npm run pack`
+// and tests can run side by side, and none of them removes files that another reads.
 import { execFileSync } from "node:child_process";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
@@ -21,7 +21,7 @@ export function buildPackages(names: readonly PackageName[] = packages): Promise
     () => undefined,
     async () => {
       npm("generate");
-      // Bundles contain the code of other packages, so one hash covers them all.
+      // One hash covers the sources of all packages, because a package's bundle contains code of others.
       const sources = await hashFiles(root, [...packages, "packaging", "package-lock.json", "tsconfig.json"], (file) =>
         /^[^/]+\/(dist|node_modules)\/|\.test\.ts$/.test(file),
       );

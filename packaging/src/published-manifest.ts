@@ -6,8 +6,8 @@ export type Manifest = {
 
 const ofDevelopment = new Set(["//", "devDependencies", "scripts"]);
 /**
- * Whether `operator/bundle.ts` has put a dependency into the package. Sigstore's manifests ask for a newer Node than
- * ours, which would fail strict installations.
+ * Whether `operator/bundle.ts` has bundled a dependency into the package. We bundle Sigstore's libraries because they
+ * declare a newer Node than we require, which fails installations with `engine-strict`.
  */
 const isBundled = (dependency: string): boolean => dependency.startsWith("@sigstore/");
 

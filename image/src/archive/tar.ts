@@ -1,5 +1,5 @@
-// Tar archives as image layers have them: https://pubs.opengroup.org/onlinepubs/9799919799/utilities/pax.html
-// Written without owner, time or anything else of this machine, so that the same entries are the same bytes.
+// Archives are written without this machine's owners or times, so the same entries always give the same bytes. The
+// format is that of image layers: https://pubs.opengroup.org/onlinepubs/9799919799/utilities/pax.html
 import type { Entry } from "../entry.ts";
 import { ImageError } from "../image-error.ts";
 
@@ -19,7 +19,8 @@ function blocksOf(entry: Entry): readonly Uint8Array[] {
   const path = entry.kind === "folder" ? `${entry.path}/` : entry.path;
   const target = entry.kind === "link" ? entry.target : "";
   const content = entry.kind === "file" ? entry.content : new Uint8Array();
-  // PAX records before the header carry values that do not fit; readers ignore the truncated value in the header.
+  // A path or link target that does not fit in the header goes into a PAX record before it. Readers then ignore the
+  // header's value.
   const records = [
     ...(fits(path) ? [] : [record("path", path)]),
     ...(fits(target) ? [] : [record("linkpath", target)]),
@@ -70,7 +71,7 @@ function header({ path, mode, size, type, target }: Header): Buffer {
   block.write(octal(0, 7), 108); // Owner: root,
   block.write(octal(0, 7), 116); // and its group.
   block.write(octal(size, 11), 124);
-  block.write(octal(0, 11), 136); // The time is the beginning of all times.
+  block.write(octal(0, 11), 136); // The modification time is always 0.
   block.write(" ".repeat(8), 148);
   block.write(type, 156);
   block.write(target, 157);

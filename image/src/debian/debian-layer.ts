@@ -8,7 +8,7 @@ import type { Architecture } from "../platform.ts";
 import { type Archive, mirrorOf, type Mirrors } from "./mirror.ts";
 import type { Pin, Pins } from "./pins.ts";
 
-/** The image's user. Nothing else has this ID, so it means the same on every node. */
+/** The user that the container runs as. The ID is far above those of a node's usual accounts. */
 export const user = { name: "gatewright", id: 65532 } as const;
 
 export type DebianOptions = {
@@ -82,8 +82,8 @@ function bundle(entries: readonly Entry[]): string {
 }
 
 /**
- * The image's basic folders and links. Programs are linked against libraries in /lib, which Debian has moved, so that
- * needs a link.
+ * The image's basic folders and links. Programs look for their libraries in /lib, but Debian keeps them in /usr/lib, so
+ * /lib must be a link.
  */
 const skeleton = (architecture: Architecture): readonly Entry[] => [
   folder("tmp", 0o1777),

@@ -58,7 +58,8 @@ export function parseArguments(args: readonly string[]): DeployCommand {
   if (given.help) return { kind: "help" };
   const { registry, context, channel = "standard", namespace = "gatewright-system", values } = given;
   if (registry === undefined) return wrong("--registry is required");
-  // Without a dot or a port, the name would mean a user of Docker Hub.
+  // The host must be localhost, or have a dot or a port. Otherwise container tools would take it for a user of Docker
+  // Hub.
   if (
     !/^(localhost|[\w-]+(\.[\w-]+)+|[\w-]+(?=:)|\[[\da-f:]+\])(:\d+)?(\/[a-z\d]+([._-]+[a-z\d]+)*)*\/?$/.test(registry)
   )

@@ -20,9 +20,12 @@ const gatewayCrd = "gateways.gateway.networking.k8s.io";
 const isCrd = ({ kind }: Manifest) => kind === "CustomResourceDefinition";
 const listOf = (items: readonly Manifest[]) => JSON.stringify({ apiVersion: "v1", kind: "List", items });
 
-/** Throws if the options or the cluster are wrong, so that nobody waits for a build first. It changes nothing. */
+/**
+ * Checks the options and the cluster, and changes nothing. It throws if they are wrong, so that the user learns of that
+ * before the slow build of the image.
+ */
 export async function openCluster({ context, channel, namespace, values }: Installation): Promise<Cluster> {
-  // npm runs scripts in the project's root.
+  // npm runs scripts in the project's root. `INIT_CWD` is the user's folder, to which a path in `--values` is relative.
   const cwd = process.env["INIT_CWD"] ?? process.cwd();
   const kubectl = (args: readonly string[], input?: string) =>
     mustRun(["kubectl", ...(context === undefined ? [] : [`--context=${context}`]), ...args], cwd, input);
@@ -31,7 +34,8 @@ export async function openCluster({ context, channel, namespace, values }: Insta
     const charts = [process.execPath, "--conditions=source", path.join(projectRoot, "charts/src/main.ts")];
     const common = ["install", `--namespace=${namespace}`, ...(values === undefined ? [] : [`--values=${values}`])];
     const text = await mustRun([...charts, ...common, ...args], cwd).catch((error: unknown) => {
-      // Keep only the part of the message between the command and its usage.
+      // Show only the error that the chart's command printed, without the command line before it and the usage after
+      // it.
       throw new ImageError(messageOf(error).replace(/^.*\n/, "").split("\n\nUsage:")[0]);
     });
     return parseAllDocuments(text).map((document): Manifest => document.toJS());

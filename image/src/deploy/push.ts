@@ -9,7 +9,10 @@ import type { Architecture } from "../platform.ts";
 import { report } from "../progress.ts";
 import { readManifest } from "../project.ts";
 
-/** Returns the image's reference. It has the digest, so that nodes pull a new build of the same version. */
+/**
+ * Returns the image's reference, including its digest: with only the tag, nodes would not pull a new build of the same
+ * version.
+ */
 export async function buildAndPush(
   { repository, isInsecure }: { readonly repository: string; readonly isInsecure: boolean },
   architectures: readonly Architecture[],

@@ -8,7 +8,7 @@ import { builtFor, closeRange, fromAbi, claimProblem, parseEnvoyVersion, type Ve
 export type ModuleFile = {
   readonly path: string;
   readonly sha256: string;
-  /** The version of Envoy that the module's metadata claims, outside of the file itself. */
+  /** The versions of Envoy that the module's image or manifest.yaml says it supports. */
   readonly claim: VersionClaim | undefined;
 };
 

@@ -1,8 +1,8 @@
 import type { Clock } from "../core/lib/index.ts";
 
 /**
- * A clock whose timers keep the process alive, unlike the system clock's: a command has nothing else that does so
- * between retries.
+ * A clock whose timers keep the process alive, unlike those of `systemClock`. Without that, a CLI command would exit
+ * while it waits for a retry.
  */
 export const commandClock: Clock = {
   after: (delayMs, action) => {

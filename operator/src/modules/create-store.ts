@@ -30,7 +30,7 @@ type Slot = {
   readonly job: string;
   /** The id of the module's signature policy. */
   readonly policyId: string | undefined;
-  /** The previous module, until the job is done. */
+  /** The module that the key had before. It stays in use until the job has fetched the new one. */
   readonly previous: ReadyModule | undefined;
 };
 
@@ -78,7 +78,8 @@ export function createModuleStore(options: ModuleStoreOptions): RunningModuleSto
     const progress = jobs.get(slot.job)?.progress ?? { kind: "pending" };
     if (progress.kind === "ready") return toReady(progress.module, slot);
     if (progress.kind === "pending") return { ...progress, ...(previous && { previous }) };
-    // Under a new signature policy, a module runs on only until its verification has ended.
+    // The job has failed, so fall back on an earlier module, but only on one that has passed the current signature
+    // policy.
     const { earlier, ...failure } = progress;
     const kept = previous && isTrusted(previous, slot) ? previous : earlier && toReady(earlier, slot);
     return { ...failure, ...(kept && { previous: kept }) };
@@ -114,7 +115,9 @@ export function createModuleStore(options: ModuleStoreOptions): RunningModuleSto
           const old = before.get(key);
           const slot = { wanted, job, previous: undefined, policyId: policyIdOf(wanted.policy.signatures) };
           if (old?.job === job) return [key, { ...slot, previous: old.previous }];
-          // Only a new policy starts the time in which a module runs unverified. Otherwise edits could prolong it for ever.
+          // Keep the old module while the new one is fetched. If it has not passed the signature policy, keep it only
+          // if this very edit changes the policy. Otherwise repeated edits could keep an unverified module running for
+          // ever.
           const previous = readyOf(old);
           const stays = previous && (old?.policyId !== slot.policyId || isTrusted(previous, slot));
           return [key, stays ? { ...slot, previous } : slot];
@@ -163,7 +166,8 @@ const isTrusted = ({ verifiedUnder }: Pick<ReadyModule, "verifiedUnder">, slot: 
 /** A key that is equal for requests that can share a download. */
 function identityOf({ request, policy }: WantedModule): string {
   const { requester: _, pullSecret, revision, ...rest } = request;
-  // Under `Always`, a change of the extension triggers a new pull, unless a hash pins the content.
+  // With the pull policy `Always`, each edit of the extension (`revision`) causes a new pull, unless a hash pins the
+  // content.
   const sign = request.sha256 === undefined ? revision : undefined;
   const secret = pullSecret && createHash("sha256").update(pullSecret.reveal()).digest("hex");
   return JSON.stringify([{ ...rest, failOpen: undefined }, { ...policy, delivery: undefined }, sign, secret]);

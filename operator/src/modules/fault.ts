@@ -6,7 +6,7 @@ export class ModuleFault extends Error {
   readonly reason: ModuleFailureReason;
   /** Whether the same request may succeed a moment later. */
   readonly isPassing: boolean;
-  /** The requested file itself is invalid, so fetching it again cannot help. */
+  /** Set if the requested file itself is invalid, so that fetching it again cannot help. */
   readonly isFinal: boolean;
   /** How long the server asks clients to wait. */
   readonly retryAfterMs: number;

@@ -47,9 +47,9 @@ export type Fetched = { readonly signer: Signer | undefined } & (
       readonly kind: "file";
       readonly path: string;
       readonly sha256: string;
-      /** Hex digits of the digests under which it came. */
+      /** The digests, in hex, of the image that the module came from, and of its index. */
       readonly digests: readonly string[];
-      /** The version of Envoy that the module's metadata claims, outside of the file itself. */
+      /** The versions of Envoy that the module's image or manifest.yaml says it supports. */
       readonly claim: VersionClaim | undefined;
     }
   /** The caller already has the module of the image with these digests, so nothing was downloaded. */
@@ -75,8 +75,8 @@ export async function fetchModule(request: FileRequest, policy: ModulePolicy, fe
 }
 
 /**
- * Verifies the signature of a module that is not in an image. The signature is beside the file, and covers it as it is
- * stored, also if it is an archive.
+ * Verifies the signature of a module that is not in an image. The signature is in a second file, whose name adds a
+ * suffix. It covers the download as it is: an archive is verified before it is unpacked.
  */
 async function signerOfFile(
   source: Exclude<SourceUrl, { kind: "image" }>,
@@ -96,7 +96,8 @@ async function signerOfFile(
     const url = new URL(source.url);
     url.pathname += suffix;
     return retried(async () => {
-      // A signature cannot be forged on the way, so its download needs no TLS.
+      // `isPinned` permits plain HTTP. That is safe here, because a signature that was changed on the way does not
+      // verify.
       const response = await fetching.client.get(url, { signal: fetching.signal, isPinned: true });
       if (response.status === 404) return void response.body.destroy();
       return readBody(await expectOk(response, name + suffix), maxSignatureBytes, name + suffix);
@@ -114,7 +115,7 @@ async function fetchFile(
 ): Promise<string> {
   const what = `${url.origin}${url.pathname}`;
   const path = join(folder, "download");
-  // Plain HTTP is safe only without credentials, because a hash protects the content but not them.
+  // A hash protects the content, so the download may then use plain HTTP, unless that would expose credentials.
   const isPinned = sha256 !== undefined && authorization === undefined;
   await retried(
     async () =>
@@ -140,7 +141,7 @@ async function findFile(
   if (stats?.isFile() !== true) throw new ModuleFault("NotFound", `there is no file ${path}`);
   if (stats.size > maxBytes) throw new ModuleFault("TooLarge", `${path} has more than ${maxBytes} bytes`);
   if (signatures === undefined) return path;
-  // The file must not change between its verification and its use.
+  // Work on a copy, so that nobody can change the file between its verification and its use.
   await copyFile(path, join(folder, "download"));
   return join(folder, "download");
 }
@@ -164,7 +165,7 @@ async function fetchImage(
     (await loadSignatures().then(({ findSigner, signedImage }) =>
       findSigner(signedImage(repository, image.digests, name), signatures),
     ));
-  // The manifest's digest determines the whole image.
+  // The manifest's digest determines the whole image, so a module that is cached under it needs no download.
   if (await isKnown(digests)) return { kind: "known", digests, signer };
 
   const annotations = image.annotations.map((each) => each[versionAnnotation]);
@@ -219,8 +220,8 @@ function expectVersion(claim: VersionClaim | undefined, { envoyVersion, enforceE
 }
 
 /**
- * The range of Envoy versions that a module claims. The first of `versions` that is set wins, and else the manifest
- * decides.
+ * The range of Envoy versions that a module claims. The first of `versions` that is set wins. If none is, the text of
+ * the module's manifest.yaml decides.
  */
 function claimOf(versions: readonly (string | undefined)[], manifest: string | undefined): VersionClaim | undefined {
   const stated = versions.find((version) => version !== undefined);
@@ -243,8 +244,8 @@ function claimInManifest(text: string): VersionClaim | undefined {
 type Choosing = { readonly request: FileRequest; readonly name: string; readonly digests: readonly string[] };
 
 /**
- * Chooses the module among an image's files. The stated hash may be that of the file, or that of the whole image, in
- * which case every link down to the file has been checked.
+ * Chooses the module among an image's files, and checks the request's `sha256`. That may be the hash of the file or a
+ * digest of the image. A digest suffices, because the manifest and the layers were verified against it.
  */
 function choose(collector: ReturnType<typeof createCollector>, { request, name, digests }: Choosing) {
   const { path, sha256 } = chooseCandidate(collector.candidates(), {

@@ -15,7 +15,10 @@ export type FetcherOptions = {
   readonly defaultCredentials?: () => Promise<Sensitive | undefined>;
   /** Returns a client for URLs that the usual one cannot reach. */
   readonly clientFor?: (url: string) => HttpClient | undefined;
-  /** Returns another replica's cache while that is worth asking. */
+  /**
+   * Returns the cache of another operator replica to try before the module's source, or undefined to go straight to the
+   * source.
+   */
   readonly peer?: () => PeerCache | undefined;
 };
 
@@ -92,7 +95,7 @@ export function createFetcher(cache: ModuleCache, clock: Clock, options: Fetcher
     signal: AbortSignal,
     onFetch: Obtaining["onFetch"],
   ): Promise<ObtainedModule> {
-    // A process without modules never loads the readers of images, archives and ELF files.
+    // Imported late, so that a process without modules never loads the readers of images, archives and ELF files.
     const { obtainModule } = await import("./obtain-module.ts");
     const pullSecret = request.pullSecret ?? (await options.defaultCredentials?.());
     let isHit = true;

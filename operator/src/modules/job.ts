@@ -23,7 +23,10 @@ export type JobOptions = {
   readonly onProgress: () => void;
 };
 
-/** After this time the module is reported as failed for now, so that no listener waits longer. */
+/**
+ * A download that takes longer is reported as failed, although it continues, so that no Gateway's listener waits longer
+ * for it.
+ */
 const patienceMs = 10_000;
 /** The timeout for one attempt, even if data still arrives. */
 const attemptMs = 600_000;
@@ -75,8 +78,9 @@ export class Job {
   }
 
   /**
-   * Starts the time after which a download is reported as slow. A local file has no such limit, since it cannot hang as
-   * a server can. While a replica copies from another one, that one serves the Envoys.
+   * Starts the timer after which a download is reported as slow. It is called only before the source is asked, not
+   * during a copy from another replica, since that replica serves the Envoys meanwhile. A local file gets no timer: it
+   * cannot hang as a server can.
    */
   #awaitSource(earlier: ObtainedModule | undefined): void {
     if (/^file:/i.test(this.#options.wanted.request.url)) return;
@@ -110,7 +114,7 @@ export class Job {
     const isNews = this.#progress.kind !== "failed" || this.#progress.message !== message;
     if (isNews) logger.warn({ extension: requester, url, reason, problem: message }, "the module cannot be used");
     this.#set({ kind: "failed", reason, message, ...(earlier && isSignatureReason(reason) && { earlier }) });
-    // A listener may have stopped the job.
+    // `#set` has called `onProgress`, which may have stopped the job.
     if (fault.isFinal || this.#stopped.signal.aborted) return;
     const pauseMs = Math.max(
       growingPause(failures, fault.isPassing ? soon : later),

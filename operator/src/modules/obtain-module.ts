@@ -52,7 +52,8 @@ export async function obtainModule(
     try {
       return await check(known);
     } catch (error) {
-      // The image's annotation may have changed since.
+      // If the cached module is for another Envoy version, ask the source again: the image may state another version by
+      // now.
       if (!(error instanceof ModuleFault) || error.reason !== "IncompatibleVersion") throw error;
     }
   }
@@ -103,10 +104,13 @@ const isSigned = ({ signers = [] }: CachedModule, { signatures }: ModulePolicy):
   signatures === undefined || signers.some((signer) => accepts(signatures, signer));
 
 /**
- * The key of a module in the cache. It includes the URL, because two images can state different Envoy versions for one
- * file. Without a hash it includes the credentials too: knowing the name of a private image must not be enough to get
- * it from the cache. It also keeps a class that needs no signature from replacing the last signed build of one that
- * does.
+ * The key of a module in the cache.
+ *
+ * It includes the URL, because two images can state different Envoy versions for one file.
+ * Without a hash it includes the credentials: knowing the name of a private image must not be enough to get it from the
+ * cache.
+ * It says whether signatures are required, so that an unsigned build for one GatewayClass cannot replace the last
+ * signed build of another.
  */
 function keyOf({ kind, url, sha256, pullSecret }: FileRequest, policy: ModulePolicy, architecture: string): string {
   const parts = [kind, expandUrl(url, policy.envoyVersion), architecture, sha256 ?? pullSecret?.reveal()];
@@ -115,8 +119,8 @@ function keyOf({ kind, url, sha256, pullSecret }: FileRequest, policy: ModulePol
 }
 
 /**
- * The cache key of a module in an image with known digests. These alone are not enough, because an image can have
- * several files, among which the kind, the hash and the repository's name choose.
+ * The cache key of a module in an image with known digests. The digests alone are not enough: an image can have several
+ * files, and the request's kind, hash and repository name decide which is the module.
  */
 function imageKeyOf(request: FileRequest, policy: ModulePolicy, digests: readonly string[]): string {
   const source = parseSourceUrl(request, policy);

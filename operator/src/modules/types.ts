@@ -21,9 +21,12 @@ export type ModuleRequest = {
   readonly revision?: string;
   /** The registry's credentials, as in a Secret of type `kubernetes.io/dockerconfigjson`. Undefined: none. */
   readonly pullSecret?: Sensitive;
-  /** For files and http(s), which carry no annotation: the `major.minor` of Envoy that the author says it was built for. */
+  /**
+   * The `major.minor` of Envoy that the extension's author says the module was built for. It is meant for files and
+   * http(s), which have no annotation that says so.
+   */
   readonly builtForEnvoy?: string;
-  /** Whether requests pass an Envoy that cannot load the module. Default: they are denied. */
+  /** Whether an Envoy that cannot load the module lets requests through. Default: it denies them. */
   readonly failOpen?: boolean;
   /** Who the download is for, in logs and messages: `TrafficExtension namespace/name`. Ignored when requests are compared. */
   readonly requester: string;
@@ -49,8 +52,8 @@ export type WantedModule = {
   readonly request: ModuleRequest;
   readonly policy: ModulePolicy;
   /**
-   * Data of this request, such as the filter's configuration in JSON. It is returned with the module, so that old code
-   * keeps its own configuration until the new code is ready.
+   * The extension's settings, such as the filter's configuration in JSON. The store returns them in `ReadyModule`, so
+   * that an old build keeps its old settings until the new build is ready.
    */
   readonly settings?: string;
   /** Whether the module refuses or authenticates requests, so that traffic must not pass while its file is late. */
@@ -59,7 +62,7 @@ export type WantedModule = {
   readonly proxies?: readonly string[];
   /** A value that changes with each edit of the extension. */
   readonly edition?: string;
-  /** How the class runs Envoy. A trial of the module does the same. */
+  /** How the GatewayClass runs its Envoys. The Envoy of the module's trial runs in the same way. */
   readonly envoy?: {
     readonly image?: string;
     readonly imagePullSecrets?: readonly string[];
@@ -72,14 +75,16 @@ export type WantedModule = {
   readonly isCandidate?: boolean;
   /** The clusters that the code may call. */
   readonly callouts?: readonly string[];
-  /** What routes may give the module in place of its settings. */
+  /** The settings that single routes use in place of `settings`. */
   readonly overrides?: readonly RouteSettings[];
 };
 
-/** The content of an override. The default `filterName` is that of the extension. */
+/** A route's override of an extension's settings. The default `filterName` is that of the extension. */
 export type RouteSettings = { readonly config: string; readonly filterName?: string };
 
-/** An override that Envoys must not get: it has failed its trial, or, without a `failure`, is still on trial. */
+/**
+ * An override that Envoys must not get. With a `failure`, it has failed its trial; without one, it is still on trial.
+ */
 export type WithheldOverride = RouteSettings & { readonly failure?: ModuleFailure };
 
 /** The administrator's settings for modules, from a MeshConfig. */
@@ -142,10 +147,10 @@ export type ModuleState = ModuleProgress & {
 };
 
 type ModuleProgress =
-  /** A download or a trial is under way. `awaits`: what the trial waits for. */
+  /** A download or a trial is under way. `awaits` says what the trial waits for. */
   | { readonly kind: "pending"; readonly isOnTrial?: true; readonly awaits?: string; readonly previous?: ReadyModule }
   | ReadyModule
-  /** Retried with backoff if that can help. The state changes when a retry succeeds. */
+  /** The store retries with backoff if that can help, and the state changes when a retry succeeds. */
   | {
       readonly kind: "failed";
       readonly reason: ModuleFailureReason;
@@ -161,7 +166,10 @@ export type ReadyModule = {
   /** The settings of the request for which the module was prepared. */
   readonly settings?: string;
   readonly source: ModuleSource;
-  /** Whether a native module takes configuration of single routes. Without it Envoy rejects the whole route table. */
+  /**
+   * Whether a native module accepts per-route configuration. If a route has some for a module that does not, Envoy
+   * rejects the whole route table.
+   */
   readonly acceptsRouteConfig: boolean;
   /**
    * Set if the module starts threads. Envoy must then not unload it: a thread that still runs its code would crash the
@@ -172,20 +180,23 @@ export type ReadyModule = {
   readonly verifiedUnder?: string;
   /** The builds that served before, the latest first. Routes keep their configuration for them while Envoys switch. */
   readonly replaced?: readonly ReadyModule[];
-  /** Set if an earlier operator has verified the file, and this one lacks it. Only Envoys that have it can run it. */
+  /**
+   * Set if an earlier operator process has verified the file, but this process does not have it. Only Envoys that have
+   * the file already can run it.
+   */
   readonly isLost?: boolean;
   /** Why the module may still fail, such as a version mismatch that is not enforced. */
   readonly warning?: string;
   /** Why the module serves without a trial. */
   readonly untried?: string;
   /**
-   * A configuration in which an Envoy has crashed with this module. The module is not withdrawn for that, because a
-   * webhook or a person had changed that pod.
+   * The key of a configuration one of whose Envoys has crashed with this module. The crash does not cause a withdrawal,
+   * because a webhook or a person had changed that pod.
    */
   readonly ignoredCrashAt?: string;
   /**
-   * Set while the module is tried in a new image or environment of its class. Gateways get these only after it has
-   * passed.
+   * Set while the module is on trial again, because its GatewayClass has a new Envoy image or environment. Gateways get
+   * that change only after the module has passed.
    */
   readonly isOnRetrial?: true;
   /** Set while only some Envoys run this revision: which ones, and for how long they do so before the others follow. */

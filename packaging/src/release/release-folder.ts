@@ -1,4 +1,5 @@
-// What `release:build` writes, and the later steps read. They build nothing, so what was tried is what is published.
+// A built release: `release:build` writes it, and the later steps read it. They build nothing, so exactly what was
+// tested is published.
 import { hash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";

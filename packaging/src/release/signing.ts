@@ -1,7 +1,10 @@
 // How cosign signs and verifies: docs/adr/0073.
 import { ReleaseError } from "./run.ts";
 
-/** Options for cosign's commands that sign. Only a workflow's identity reaches Sigstore's public services. */
+/**
+ * Options for cosign's commands that sign. With a key, nothing goes to Sigstore's public services; without one, the
+ * GitHub workflow signs through them with its identity.
+ */
 export function signingOptions(key: string | undefined, env: NodeJS.ProcessEnv): readonly string[] {
   if (key !== undefined) return ["--yes", `--key=${key}`, "--use-signing-config=false", "--tlog-upload=false"];
   if (env["ACTIONS_ID_TOKEN_REQUEST_URL"] === undefined)

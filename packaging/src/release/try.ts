@@ -1,4 +1,4 @@
-// Installs a built release in a cluster that is made for this, and sends a request through a Gateway.
+// Installs a built release in an empty test cluster, and sends a request through a Gateway.
 import path from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { pushReleasedImage } from "./registries.ts";

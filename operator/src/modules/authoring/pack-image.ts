@@ -6,7 +6,10 @@ import { digestOf } from "../oci/registry.ts";
 
 export type Build = { readonly architecture: string; readonly bytes: Buffer };
 
-/** An image with the file `name`, or an index of one for each build. The same input gives the same digest. */
+/**
+ * Packs a build into an OCI image, as the file `name`. Several builds give an index with an image for each. The same
+ * input gives the same digest.
+ */
 export async function packImage(
   name: string,
   builds: readonly Build[],

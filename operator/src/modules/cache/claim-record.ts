@@ -1,7 +1,7 @@
 import { isFields, textOf } from "../../core/lib/index.ts";
 import { formatEnvoyVersion, supports, type VersionClaim } from "../version/index.ts";
 
-/** The JSON form of a claim. */
+/** Turns the range of Envoy versions that a module declares into the JSON that the cache stores. */
 export const formatClaim = (claim: VersionClaim): Readonly<Record<string, string>> =>
   claim.kind === "unreadable"
     ? { unreadable: claim.text }

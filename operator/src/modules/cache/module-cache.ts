@@ -11,14 +11,14 @@ import { formatClaim, parseClaim } from "./claim-record.ts";
 export type CachedModule = {
   readonly path: string;
   readonly sha256: string;
-  /** Hex digits of the digests of the image that it came in. */
+  /** The digests, in hex, of the image that the module came from, and of its index. */
   readonly digests: readonly string[];
   readonly claim: VersionClaim | undefined;
-  /** The signers whose signatures were verified for this file. Only the record of an alias has them. */
+  /** The signers whose signatures were verified. Only set if the module was looked up by one of its `aliases`. */
   readonly signers?: readonly Signer[] | undefined;
 };
 
-/** A file in a work folder, which is moved from there. */
+/** A module to add to the cache. Its file is in a work folder (see `inWorkFolder`), and `keep` moves it from there. */
 export type NewModule = CachedModule & {
   readonly kind: FileKind;
   /** Lookup keys in addition to its hash and digests. */
@@ -47,7 +47,7 @@ export type ModuleCache = {
 
 const isKind = (text: string): text is FileKind => Object.hasOwn(suffixes, text);
 const isKey = (text: string): boolean => /^[a-f0-9]{64}$/.test(text);
-/** Whether the cache has created an entry of its folder, which may have other people's files too. */
+/** Whether the cache has created the file with this name. Its folder may also hold other people's files. */
 const isOwnEntry = (name: string): boolean => /^([a-f0-9]{64}\.(so|wasm|mmdb|json)|\.work-\w{6})$/.test(name);
 
 type KnownModule = Omit<CachedModule, "path"> & { readonly file: string };
@@ -93,7 +93,7 @@ export function createModuleCache(folder: string): ModuleCache {
     const mark = markOf(path);
     if ((await hashFile(path)) === known.sha256) {
       const now = new Date();
-      // Touching the file itself would make it look changed.
+      // Record the use, for `purge`, in the time of the record. Touching the module's file would make it look changed.
       await utimes(recordPath(key), now, now);
       marks.set(known.sha256, { path, mark });
       return { path, ...known };
@@ -103,8 +103,8 @@ export function createModuleCache(folder: string): ModuleCache {
   }
 
   /**
-   * Describes an entry of the cache's folder. One that belongs to no module, such as a work folder, has its name in
-   * place of a hash.
+   * Returns the hash of the module to which an entry of the cache's folder belongs, and when the entry was last used.
+   * An entry that belongs to no module, such as a work folder, has its name in place of a hash.
    */
   async function describeEntry(name: string) {
     const path = join(folder, name);

@@ -3,7 +3,7 @@ import { ModuleFault } from "../fault.ts";
 
 export const types = { pointer: 1, text: 2, uint16: 5, uint32: 6, map: 7, uint64: 9, array: 11, boolean: 14 } as const;
 
-/** The sizes that a number or a byte string may have, by the code of its type. */
+/** Whether a number or a byte string may have this size, by the code of its type. */
 const widths: Readonly<Record<number, (size: number) => boolean>> = {
   3: (size) => size === 8,
   4: () => true,

@@ -16,7 +16,7 @@ import { createFetcher } from "../fetcher.ts";
 import type { ObtainedModule } from "../obtain-module.ts";
 import type { FetchPolicy, FileRequest, ModulePolicy } from "../types.ts";
 
-/** A database that a class names. */
+/** A request for a GeoIP database that the settings of a GatewayClass name. */
 export type DatabaseOrder = {
   readonly className: string;
   readonly kind: DatabaseKind;
@@ -40,8 +40,8 @@ export type DatabaseSource = Pick<FileRequest, "url" | "sha256" | "pullSecret"> 
 export type DatabaseState = { readonly sha256?: string; readonly failure?: string };
 
 /**
- * A database that a replica can give to agents. Replicas fetch at different times, so `fetchedAtMs` tells which has the
- * later one. It is 0 for a copy from a cache.
+ * A database that an operator replica can give to the Envoys' sidecars (agents). Replicas fetch at different times, so
+ * `fetchedAtMs` tells which has the later one. It is 0 for a copy from a cache.
  */
 export type DatabaseOffer = { readonly sha256: string; readonly fetchedAtMs: number };
 
@@ -53,7 +53,7 @@ export type DatabaseStore = {
   readonly onChange: (listener: () => void) => () => void;
 };
 
-/** A verified database on disk. The file at `offerPath` has its offer as JSON. */
+/** A verified database on disk. The file at `offerPath` holds its `DatabaseOffer` as JSON. */
 export type StoredDatabase = DatabaseOffer & { readonly path: string; readonly offerPath: string };
 
 export type RunningDatabaseStore = DatabaseStore & {
@@ -82,7 +82,10 @@ type Slot = {
 export const databaseKey = ({ className, kind }: Pick<DatabaseOrder, "className" | "kind">): string =>
   `${className} ${kind}`;
 
-/** Fetches databases as modules are fetched, and again at their intervals. A failure keeps the last good one. */
+/**
+ * Fetches GeoIP databases with the fetcher of modules, and refreshes each every `refreshMs`. After a failure, the last
+ * good database stays in use.
+ */
 export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabaseStore {
   const { logger, clock = systemClock } = options;
   const folder = join(options.cacheFolder, "databases");

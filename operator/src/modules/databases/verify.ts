@@ -15,8 +15,8 @@ const separatorBytes = 16;
 const sliceMs = 8;
 
 /**
- * For each kind of database, the path of the value that Envoy reads in a record, and a test of whether Envoy can make a
- * header of it.
+ * For each kind of database: the path of the value that Envoy reads in a record, and a test of whether Envoy can put
+ * that value into a header.
  */
 const results: {
   readonly [kind in DatabaseKind]: {

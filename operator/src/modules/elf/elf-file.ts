@@ -102,7 +102,8 @@ export async function readSharedLibrary(file: FileHandle): Promise<SharedLibrary
   const names = await read(offsetOf(tags.strings, "names of symbols"), namesBytes, "the list of names");
   const needed = entries.filter(([tag]) => tag === tags.needed).slice(0, maxLibraries);
   const libraries = needed.map(([, at]) => names.toString("latin1", at, at + maxFileNameBytes).replace(/\0.*/s, ""));
-  // The names of the versions that it needs are in the same list.
+  // The glibc versions that the library needs, such as `GLIBC_2.34`, are in the same string table as the symbols'
+  // names.
   const versions = names.toString("latin1").matchAll(/\0GLIBC_2\.(\d{1,3})/g);
   const glibcMinor = versions.reduce((newest, [, minor]) => Math.max(newest, Number(minor)), 0);
   return { architecture, libraries, glibcMinor, ...parseSymbols(symbols, names) };

@@ -67,15 +67,15 @@ const resolveHost = async (host: string): Promise<readonly string[]> =>
   (await lookup(host, { all: true })).map(({ address }) => address);
 
 /**
- * A client for servers that users name: each host is looked up once, all of its addresses are checked, and the connection goes to one of them.
- * That holds for redirects as well.
+ * A client for URLs that users supply. It looks up each host once, checks all its addresses against
+ * `options.addresses`, and connects only to those. It does the same for each redirect.
  */
 export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
   const { authorities = [], insecureHosts = [], stallMs = 15_000 } = options;
   const { resolve = resolveHost, transport: direct = sendRequest, content = "modules", via } = options;
   const transport = via === undefined ? direct : through(via, direct);
   const guard = createAddressGuard(options.addresses);
-  // Reading a hundred certificates takes longer than a handshake.
+  // Build the TLS context once, not for each request: parsing the system's CAs takes longer than a handshake.
   const trust =
     authorities.length === 0 ? undefined : createSecureContext({ ca: [...getCACertificates(), ...authorities] });
   const isInsecure = (url: URL): boolean => isListedHost(url, insecureHosts);
@@ -184,7 +184,7 @@ export class UnreachableFault extends ModuleFault {
   readonly isPortClosed: boolean;
 
   constructor(url: URL, error: unknown) {
-    // OpenSSL has no code of its own for this.
+    // OpenSSL has no error code for a server that answers in plain HTTP, so we recognize its messages.
     const speaksPlainHttp = /wrong version number|packet length too long/.test(messageOf(error));
     const why = speaksPlainHttp ? "it answers without TLS" : messageOf(error);
     super("FetchFailed", `${url.host} cannot be reached: ${why}`, { isPassing: true });

@@ -18,7 +18,10 @@ export async function expectOk(response: HttpResponse, what: string, expected = 
   });
 }
 
-/** How long to wait before another attempt. A rate limit that names no time is rarely over within seconds. */
+/**
+ * How long to wait before another attempt, by `Retry-After`. A 429 without that header gets 30 s, because a rate limit
+ * is rarely over sooner.
+ */
 function retryAfterMs({ status, headers: { "retry-after": after = "", date = "" } }: HttpResponse): number {
   const delayMs = /^\d+$/.test(after) ? Number(after) * 1_000 : Date.parse(after) - Date.parse(date);
   if (!Number.isNaN(delayMs)) return delayMs;
@@ -26,7 +29,8 @@ function retryAfterMs({ status, headers: { "retry-after": after = "", date = "" 
 }
 
 /**
- * Reads the error in a response. Only a registry's own form of errors is passed on to the status:
+ * Reads the error message in a response, for the extension's status. Returns nothing unless the body has the form of a
+ * registry's errors:
  * https://github.com/opencontainers/distribution-spec/blob/v1.1.1/spec.md#error-codes
  */
 async function readError(response: HttpResponse): Promise<string> {

@@ -13,7 +13,7 @@ export const retried = <T>(action: () => Promise<T>, retrying: Retrying): Promis
       return { kind: "done", result: await action() };
     } catch (error) {
       if (!(error instanceof ModuleFault) || !error.isPassing || failures + 1 === maxAttempts) throw error;
-      // A longer wait is left to the caller, who reports the failure meanwhile.
+      // If the server asks for a long wait, give up here. The caller reports the failure, and retries later.
       if (error.retryAfterMs > pauses.maxMs) throw error;
       return { kind: "again", afterMs: Math.max(growingPause(failures, pauses), error.retryAfterMs) };
     }

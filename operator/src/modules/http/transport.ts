@@ -61,7 +61,7 @@ export const sendRequest: Transport = (request) =>
     sent.end(body);
   });
 
-/** Returns the addresses that were already resolved and checked. */
+/** A replacement for the DNS lookup, which returns the addresses that were already resolved and checked. */
 const lookupIn =
   (addresses: readonly string[]): LookupFunction =>
   (_host, { all }, callback) => {

@@ -2,8 +2,7 @@ import { ModuleFault } from "../fault.ts";
 import type { IndexEntry } from "./manifest.ts";
 
 /**
- * The image for a processor in an index. Builders also list attestations there, for no platform or for an unknown one.
- *
+ * Chooses the image for a processor architecture from an index. Skips the attestations that builders also list there:
  * https://docs.docker.com/build/metadata/attestations/attestation-storage/
  */
 export function chooseManifest(
@@ -17,10 +16,10 @@ export function chooseManifest(
   );
   const wanted = architecture ?? "amd64";
   const matching = images.filter(({ platform }) => platform?.os === "linux" && platform.architecture === wanted);
-  // The first 64-bit ARM variant is the default, whether or not it is stated.
+  // Prefer the baseline variant of the architecture: none, `v8` for arm64, or `v1` for amd64.
   const usual = matching.find(({ platform }) => ["", "v8", "v1"].includes(platform?.variant ?? ""));
   const found = usual ?? matching[0] ?? images.find(({ platform }) => platform === undefined);
-  // An image without a platform works on all of them.
+  // If the module needs no particular architecture, as with wasm, any image will do.
   const chosen = found ?? (architecture === undefined ? images[0] : undefined);
   if (chosen !== undefined) return chosen;
   const offered = images.map(({ platform }) => `${platform?.os}/${platform?.architecture}`);

@@ -50,7 +50,8 @@ export function connect(
         return response;
       response.body.destroy();
       challengers.add(server.origin);
-      // The challenge of another server could name any token server, which must not get this registry's credentials.
+      // A redirect may have led to another server. Its challenge could name any token server, so we answer it without
+      // this registry's credentials.
       const isOwn = server.origin === origin.origin;
       const login = { client, scope, signal, credentials: isOwn ? credentials : undefined };
       const authorization = await authorize(server, response.headers["www-authenticate"], login);
@@ -61,7 +62,10 @@ export function connect(
     }
   };
 
-  /** Reaches the registry, with TLS if it can. The client decides whether the registry may do without. */
+  /**
+   * Sends a request over TLS, and falls back on plain HTTP if the registry has no TLS. The HTTP client throws if plain
+   * HTTP is not allowed for this host.
+   */
   async function reach(ask: (at: URL) => Promise<HttpResponse>): Promise<HttpResponse> {
     try {
       return await ask(origin);

@@ -31,7 +31,7 @@ export function listCredentials(config: Sensitive, { registry, repository }: Ima
 export const findCredentials = (config: Sensitive, image: Image): Credentials | undefined =>
   listCredentials(config, image)[0];
 
-/** Reads a member of a JSON object regardless of case, as Go, and so the kubelet, does. */
+/** Reads a member of a JSON object regardless of its name's case, as the kubelet does with Go's JSON parser. */
 const memberOf = (value: unknown, name: string): unknown =>
   Object.entries(fieldsOf(value)).findLast(([key]) => key.toLowerCase() === name)?.[1];
 
@@ -45,8 +45,8 @@ function parseJson(text: string): unknown {
 }
 
 /**
- * The host and path that a key of Docker's configuration stands for. Docker writes some keys as URLs of an API's
- * version.
+ * The host and path that a key in `auths` stands for. Some keys are URLs with an API version, such as
+ * `https://index.docker.io/v1/`; that version is not part of the path.
  */
 function placeOf(key: string): { readonly host: string; readonly path: string } {
   const [host = "", ...path] = key.replace(/^https?:\/\//, "").split("/");

@@ -14,7 +14,7 @@ const fileOf = (env: NodeJS.ProcessEnv): string =>
 const readConfig = async (env: NodeJS.ProcessEnv): Promise<unknown> =>
   parseJson(await readFile(fileOf(env), "utf8").catch(() => "{}"));
 
-/** The credentials in the file itself, in the form of a pull secret. */
+/** The credentials in Docker's config.json itself, without asking credential helpers, in the form of a pull secret. */
 export async function readDockerAuths(env: NodeJS.ProcessEnv): Promise<Sensitive | undefined> {
   const auths = fieldOf(await readConfig(env), "auths");
   return isFields(auths) ? new Sensitive(JSON.stringify({ auths })) : undefined;

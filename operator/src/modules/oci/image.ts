@@ -16,7 +16,7 @@ export type Image = {
 
 const maxNesting = 3;
 
-/** Finds the image for an architecture; undefined means platform-independent. */
+/** Finds the image for an architecture. Pass undefined for a module that runs on any, such as wasm. */
 export async function findImage(
   repository: Repository,
   tagOrDigest: string,

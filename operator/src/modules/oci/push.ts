@@ -32,14 +32,17 @@ export type PushOptions = {
   readonly authorities?: readonly string[];
   /** The registry may use any certificate, or plain HTTP. The command's option for this is `--insecure`. */
   readonly isInsecure?: boolean;
-  /** Returns the signature that the image still needs. It is pushed before the tag moves. */
+  /** Returns the signature to attach, or undefined if the image has it already. It is pushed before the tag is set. */
   readonly sign?: (repository: Repository, digest: string) => Promise<Referrer | undefined>;
 };
 
 const manifestType = "application/vnd.oci.image.manifest.v1+json";
 const indexType = "application/vnd.oci.image.index.v1+json";
 
-/** Pushes an image to `registry/repository:tag` with the user's Docker credentials. The tag moves last. Throws a `ModuleFault`. */
+/**
+ * Pushes an image to `registry/repository:tag` with the user's Docker credentials. The tag is set last, when all parts
+ * are there. Throws a `ModuleFault`.
+ */
 export async function pushImage(target: string, image: LocalImage, options: PushOptions): Promise<void> {
   const { env, authorities = [], isInsecure } = options;
   const reference = parseReference(target);

@@ -17,9 +17,12 @@ export type FetchedManifest = { readonly bytes: Buffer; readonly mediaType: stri
 
 /** One repository of a registry, read only. */
 export type Repository = {
-  /** Fetches by tag or digest, and verifies a digest. */
+  /** Fetches a manifest by tag or digest. If by digest, it verifies the content against that. */
   readonly manifest: (tagOrDigest: string) => Promise<FetchedManifest>;
-  /** Fetches a manifest that may be absent, with the login that has worked. Its digest is not verified. */
+  /**
+   * Fetches a manifest, or returns undefined if there is none. It tries no further credentials, and does not verify the
+   * digest.
+   */
   readonly findManifest: (tagOrDigest: string) => Promise<Buffer | undefined>;
   /**
    * Lists the artifacts that refer to a manifest, as pages of an index. It yields nothing if the registry has no such
@@ -49,7 +52,7 @@ const manifestTypes = [
 
 export const digestOf = (bytes: Uint8Array): string => `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
 
-/** The tag of the index of a manifest's referrers, in a registry without an API for them. */
+/** A registry without the referrers API lists the artifacts that refer to a manifest in an index under this tag. */
 export const referrersTag = (digest: string): string => digest.replace(":", "-");
 
 const maxPages = 10;
@@ -69,7 +72,8 @@ export function openRepository(reference: ImageReference, options: RepositoryOpt
     try {
       return await expectOk(await connection.send(path, { headers: { accept: accept.join(", ") } }), what);
     } catch (error) {
-      // Some registries answer 404 for what the user may not see.
+      // Try the next credentials after any lasting failure, not only 401 and 403: some registries answer 404 for what
+      // the user may not see.
       if (!(error instanceof ModuleFault) || error.isPassing || logins.length === 1) throw error;
       logins = logins.slice(1);
       connection = logIn();

@@ -8,8 +8,8 @@ import type { Signed, Verdict } from "./verify.ts";
 
 const suffixes = [".sigstore.json", ".sig"];
 /**
- * The largest file that is verified on the main thread; the signature of an image can be as large. A larger file would
- * stall the event loop, since it is hashed in one piece for each key.
+ * The largest file that is verified on the main thread. A larger file would stall the event loop, since it is hashed in
+ * one piece for each key.
  */
 const maxInlineBytes = 1024 * 1024;
 /** At most two threads run at once, because each holds a whole file in the memory of this process. */

@@ -9,7 +9,7 @@ import { type Found, readBundle, readSignedLayer } from "./signature.ts";
 import { judge, type Signed } from "./verify.ts";
 
 const maxSignatureBytes = 1024 * 1024;
-/** The limit of downloads for each place where signatures can be. A registry must not keep the operator busy. */
+/** The most downloads for each place where signatures can be, so that a registry cannot keep the operator busy. */
 const maxDownloads = 200;
 
 const bundleType = /^application\/vnd\.dev\.sigstore\.bundle/;
@@ -36,7 +36,7 @@ export function signedImage(repository: Repository, digests: readonly string[], 
       : readBundle(parseJson(bytes.toString()));
   }
 
-  /** Reads a manifest with signatures, or an index of such manifests. The latest entry comes first. */
+  /** Yields the signatures in a manifest, or in an index of such manifests, the latest first. */
   async function* within(bytes: Buffer | undefined, budget: { left: number }, isEntry = false): AsyncIterable<Found> {
     const manifest = bytes && parseManifest(bytes, what);
     if (manifest === undefined || (manifest.kind === "index" && isEntry)) return;

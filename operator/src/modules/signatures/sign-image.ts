@@ -7,7 +7,7 @@ import { signaturePredicate, statementType } from "./signature.ts";
 import { BUNDLE_V03_MEDIA_TYPE, bundleToJSON, dsse, toDSSEBundle } from "./sigstore.ts";
 import { findSigner } from "./verify.ts";
 
-/** The signature of an image, as cosign 3 makes it without a transparency log. Undefined if the key has signed it already. */
+/** Signs an image as cosign 3 does without a transparency log. Returns undefined if the key has signed it already. */
 export async function signImage(repository: Repository, digest: string, key: KeyObject): Promise<Referrer | undefined> {
   const publicKey = createPublicKey(key);
   const publicKeys = [publicKey.export({ type: "spki", format: "pem" }).toString()];

@@ -13,13 +13,13 @@ export type Signature = {
   readonly subjects: readonly string[];
 };
 
-/** One entry that was found where signatures are stored: a signature, or the reason why it is not one. */
+/** An entry from a place where signatures are stored: either a signature, or the reason why the entry is none. */
 export type Found = Signature | { readonly problem: string };
 
 export const statementType = "application/vnd.in-toto+json";
 /**
- * The predicate of a statement that approves a module. Other predicates, such as an SBOM or a scan, only say something
- * about it.
+ * The in-toto predicate type by which cosign marks a signature. Statements of other types, such as an SBOM or a scan,
+ * describe a module but do not approve it.
  */
 export const signaturePredicate = "https://sigstore.dev/cosign/sign/v1";
 
@@ -49,7 +49,10 @@ export const readBundle = (json: unknown, file?: Buffer): Found =>
     return { bundle, message: Buffer.of(), subjects };
   });
 
-/** A layer of cosign's older layout: the payload names the image, and the annotations have the signature. */
+/**
+ * Reads a signature in cosign's older format, a layer whose payload names the image and whose annotations hold the
+ * signature.
+ */
 export const readSignedLayer = (payload: Buffer, annotations: Readonly<Record<string, string>>): Found =>
   readOrNot(() => {
     const { type, image } = fieldsOf(fieldOf(parseJson(payload.toString()), "critical"));

@@ -1,4 +1,5 @@
-// All that we use of Sigstore's libraries. `operator/bundle.ts` puts them into this file's build: docs/adr/0089-modules-are-signed.md
+// Everything that we use of Sigstore's libraries. `operator/bundle.ts` bundles them into the compiled form of this file
+// (docs/adr/0089-modules-are-signed.md).
 import seeds from "@sigstore/tuf/seeds.json" with { type: "json" };
 
 export {

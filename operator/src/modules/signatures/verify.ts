@@ -109,7 +109,8 @@ function isSignedBy({ bundle: { content }, message }: Signature, key: KeyObject)
  */
 function certifiedSigner({ bundle, message }: Signature, policy: SignaturePolicy): Signer & { kind: "identity" } {
   const root = TrustedRoot.fromJSON(JSON.parse(policy.trustRoot ?? publicRoot()));
-  // A private instance may have no logs. One that has them must have logged the signature.
+  // Demand an entry in a transparency log only if the trust root has such a log. A private Sigstore instance may have
+  // none.
   const verifier = new Verifier(toTrustMaterial(root), {
     tlogThreshold: Math.min(root.tlogs.length, 1),
     ctlogThreshold: Math.min(root.ctlogs.length, 1),

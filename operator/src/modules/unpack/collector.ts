@@ -20,7 +20,7 @@ export type Collector = Taker & {
    */
   readonly forLayer: (title: string) => Taker;
   readonly candidates: () => readonly Candidate[];
-  /** `manifest.yaml` at the top, as modules of the *Built on Envoy* collection have it. */
+  /** The text of a top-level `manifest.yaml`, which modules of the *Built on Envoy* collection have. */
   readonly manifest: () => string | undefined;
 };
 
@@ -49,7 +49,7 @@ export function createCollector(folder: string, kind: FileKind): Collector {
   }
 
   const taker: Taker = {
-    // Whiteouts and the metadata that macOS adds have the names of real files after a prefix.
+    // Skip a layer's whiteouts (`.wh.NAME`) and macOS's metadata (`._NAME`), whose names end like those of real files.
     wants: (path) => (path.endsWith(suffix) && !/^\.(wh\.|_)/.test(basename(path))) || plain(path) === manifestName,
     take: async ({ path, bytes }: FoundFile) => {
       const archivePath = path === undefined ? undefined : plain(path);

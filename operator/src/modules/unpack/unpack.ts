@@ -59,7 +59,8 @@ async function openArchive(archive: Readable, taker: Taker, budget: Budget): Pro
     const isFile = header.type === "file";
     if (isFile) budget.expect(header.size);
     if (isFile && taker.wants(header.name)) await taker.take({ path: header.name, bytes: body });
-    // Cancelling a body that modern-tar has already read would cut off the next one, which then never ends.
+    // Read an unwanted body to its end. Cancelling one that modern-tar has already read would cut off the next body,
+    // and reading that would hang.
     else await body.pipeTo(new WritableStream());
   }
 }

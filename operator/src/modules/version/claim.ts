@@ -6,7 +6,10 @@ export type VersionClaim =
   /** The declared value is not a version. */
   | { readonly kind: "unreadable"; readonly text: string };
 
-/** This annotation can be on the manifest, on its entry in an index, or a label of the image. */
+/**
+ * The annotation that says which Envoy version a module was built for. It can be on the manifest or on its entry in an
+ * index, or be a label of the image.
+ */
 export const versionAnnotation = "io.envoyproxy.envoy.version";
 
 /**
@@ -20,7 +23,7 @@ export function builtFor(text: string): VersionClaim {
   return { kind: "range", oldest: version, newest: { ...version, minor: version.minor + 1 } };
 }
 
-/** A range as modules of the *Built on Envoy* collection state it. Undefined: neither end is given. */
+/** Parses a range of Envoy versions, as the manifest.yaml of a module states it. Undefined if neither end is given. */
 export function supports(oldest: string | undefined, newest: string | undefined): VersionClaim | undefined {
   const ends = { oldest: oldest && parseEnvoyVersion(oldest), newest: newest && parseEnvoyVersion(newest) };
   if (oldest && !ends.oldest) return { kind: "unreadable", text: oldest };
@@ -45,7 +48,10 @@ const envoysOfAbi: Readonly<Record<string, VersionClaim>> = {
 export const fromAbi = (version: string): VersionClaim | undefined =>
   envoysOfAbi[version.split(".").slice(0, 2).join(".")];
 
-/** The Envoy version to state for a module of this ABI, so that the range of `builtFor` ends where the ABI does. */
+/**
+ * The Envoy version to put into the annotation of a module with this ABI. It is the last but one that loads the ABI,
+ * because `builtFor` adds the next version.
+ */
 export function envoyOfAbi(version: string): string | undefined {
   const claim = fromAbi(version);
   const newest = claim?.kind === "range" ? claim.newest : undefined;
@@ -53,8 +59,8 @@ export function envoyOfAbi(version: string): string | undefined {
 }
 
 /**
- * Gives an open range of versions an end, since no module runs on every later Envoy. It takes the end from the file's
- * ABI, or else from the ABI of the range's oldest Envoy.
+ * Gives an open range of versions an end, since no module runs on every later Envoy. The end is the last Envoy that
+ * loads the file's ABI (by default, the first ABI), but at least the version after the range's oldest.
  */
 export function closeRange(claim: VersionClaim | undefined, ofAbi: VersionClaim | undefined): VersionClaim | undefined {
   if (claim?.kind !== "range" || claim.oldest === undefined || claim.newest !== undefined) return claim;

@@ -7,7 +7,7 @@ export const unreadable = (why: string) =>
 export const unsupported = (what: string, code: number) =>
   unreadable(`${what} 0x${code.toString(16)} is not supported`);
 
-/** Numbers, vectors, and untyped references. */
+/** The codes of the value types that we support: numbers, vectors, and untyped references. */
 const valueTypes = new Set([0x7f, 0x7e, 0x7d, 0x7c, 0x7b, 0x70, 0x6f, 0x69]);
 
 /** Reads a part of a module, and makes a copy in which some indices are replaced. */

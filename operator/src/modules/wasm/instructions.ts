@@ -22,7 +22,7 @@ const fixed = (length: number) => (cursor: Cursor) => cursor.bytes(length);
 
 function address(cursor: Cursor): void {
   const alignment = cursor.integer();
-  // Higher bits announce more operands.
+  // A larger value would have flag bits that announce more operands, such as the index of a memory.
   if (alignment > 4) throw unsupported("alignment", alignment);
   cursor.integer();
 }
@@ -91,8 +91,8 @@ export function redirectInstruction(cursor: Cursor, redirects: Redirects): numbe
 }
 
 /**
- * Redirects the functions that a constant expression names. Such an expression has no blocks, so its first `end` is its
- * last.
+ * Replaces the function indices in a constant expression. Such an expression has no nested blocks, so it ends at the
+ * first `end`.
  */
 export function redirectConstant(cursor: Cursor, redirects: Redirects): void {
   while (redirectInstruction(cursor, redirects) !== end);

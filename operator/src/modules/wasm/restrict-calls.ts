@@ -1,7 +1,10 @@
 import { encodeInteger } from "./binary.ts";
 import { wrapImports } from "./wrap-imports.ts";
 
-/** A host function whose first two parameters are the address and length of its target. */
+/**
+ * Limits a host function to calls for one of `targets`. The function's first two parameters are the address and length
+ * of the target's name.
+ */
 type Restriction = {
   readonly parameters: number;
   readonly targets: readonly Uint8Array[];
@@ -23,8 +26,9 @@ const firstField = (bytes: Uint8Array) =>
   Buffer.of(0x0a, ...(bytes.length < 128 ? [bytes.length] : encodeInteger(bytes.length)), ...bytes);
 
 /**
- * Rewrites a plugin so that it can call only `clusters`. Envoy itself can only allow or deny a host function as a whole.
- * Returns undefined if the plugin imports none of the `capabilities` that need this. Throws a `ModuleFault` if it cannot be read.
+ * Rewrites a wasm plugin so that it can call only `clusters`. Envoy itself can only allow or deny a host function as a
+ * whole. Returns undefined if the plugin imports no host function that is in `capabilities` and needs restricting.
+ * Throws a `ModuleFault` if the plugin cannot be read.
  */
 export function restrictCalls(
   plugin: Buffer,
@@ -32,7 +36,8 @@ export function restrictCalls(
   capabilities: readonly string[],
 ): Buffer | undefined {
   const names = clusters.map((name) => Buffer.from(name));
-  // The C++ SDK passes a GrpcService with `envoy_grpc.cluster_name`. Its other fields can name any address and any file.
+  // The C++ SDK names a cluster by an encoded GrpcService. Accept only one with nothing but `envoy_grpc.cluster_name`:
+  // its other fields can name any address and any file.
   const services = [...names, ...names.map((name) => firstField(firstField(name)))];
   const functions = foreignFunctions.split(" ").map((name) => Buffer.from(name));
   const restrictions = new Map(

@@ -30,7 +30,8 @@ export function wrapImports(
     return body === undefined ? [] : { index, type, body };
   });
   if (wrappers.length === 0) return undefined;
-  // A wrapper must read the memory that the host reads.
+  // Demand a single memory. Otherwise a wrapper might check arguments in one memory while Envoy reads them from
+  // another.
   if (imports.filter(({ kind }) => kind === kinds.memory).length + entriesOf(ids.memory, skipLimits).length !== 1)
     throw unreadable("it must have exactly one memory");
 
