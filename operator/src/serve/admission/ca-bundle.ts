@@ -4,8 +4,8 @@ import { ageOf, certificatesIn } from "../../cluster/identity/index.ts";
 const overlapMs = 3_600_000;
 
 /**
- * The CAs that API servers should trust: the current ones, and for an hour the previous ones. Requests therefore succeed while replicas
- * switch to a new CA.
+ * Returns a function that builds the webhook's CA bundle from the `wanted` CAs and the registered (`standing`) bundle.
+ * Previous CAs stay in it for an hour, so that requests succeed while replicas switch to a new CA.
  */
 export function createCaBundle(now: () => number): (wanted: string, standing: string) => string {
   /** When each CA was first found to be outdated. */

@@ -11,7 +11,10 @@ export function createExtensionRoots() {
         else stated.set(key, object.spec?.rootNamespace);
       }
     },
-    /** The namespaces that may have dynamic modules. Only MeshConfigs in `homes`, the namespaces of operators, count. */
+    /**
+     * The namespaces whose TrafficExtensions may use dynamic modules. Only MeshConfigs in `homes`, the namespaces of
+     * operators, count.
+     */
     list: (homes: readonly string[]): readonly string[] =>
       homes.flatMap((home) => {
         const roots = [...stated].flatMap(([key, root = home]) => (key.startsWith(`${home}/`) ? [root] : []));

@@ -33,7 +33,7 @@ export type RegistrationOptions = {
   readonly authorities: () => string;
   /** Only the leader writes. */
   readonly isLeader: () => boolean;
-  /** If several operators watch all namespaces, the first one validates for all. */
+  /** Whether this operator is the oldest of those that watch all namespaces. Only that one registers a webhook. */
   readonly isFirst: () => boolean;
   /** An operator that watches only these namespaces validates only there. Undefined: all. */
   readonly watched?: () => readonly string[] | undefined;
@@ -59,7 +59,9 @@ export type Registration = {
 };
 
 const group = { group: "admissionregistration.k8s.io", version: "v1", plural: "validatingwebhookconfigurations" };
-/** The nodes learn of a new endpoint of the Service a moment later than we do. */
+/**
+ * How long we wait after our Service has a ready endpoint, because kube-proxy learns of it a moment later than we do.
+ */
 const spreadMs = 2_000;
 /** The pause between two writes. */
 const pauseMs = 1_000;
@@ -68,8 +70,9 @@ const retryMs = 5_000;
 const lookMs = 600_000;
 
 /**
- * Registers the webhook once the operator is reachable, so that filters installed together with the operator are not rejected. The
- * installer owns the ValidatingWebhookConfiguration, so an uninstall removes it; this code writes its webhooks.
+ * Registers the webhook, but only once the operator is reachable: otherwise the API server would reject HTTPFilters
+ * that are installed together with the operator. The installer creates the ValidatingWebhookConfiguration, so that an
+ * uninstall removes it; this code writes only its field `webhooks`.
  */
 export function createRegistration(options: RegistrationOptions): Registration {
   const { api, namespace, isServed, authorities, isLeader, isFirst, onBelieved, logger, clock, now } = options;
@@ -83,7 +86,7 @@ export function createRegistration(options: RegistrationOptions): Registration {
   let isWriting = false;
   let cancelPause: (() => void) | undefined;
   let cancelRestore: (() => void) | undefined;
-  /** The last webhook that this replica has written, without additions. */
+  /** The last webhook that this replica has written, without what others have added to it (see `withAdditions`). */
   let written: unknown;
   let isClosed = false;
   let cancelLook = clock.after(lookMs, look);
@@ -110,7 +113,8 @@ export function createRegistration(options: RegistrationOptions): Registration {
       : undefined;
     const webhooks = ours === undefined ? [] : [withAdditions(ours, standing()[0])];
     if (deepEqual(webhooks, standing())) return;
-    // A write for new CAs or namespaces is not delayed; only one that reverts somebody's change is.
+    // If we revert somebody's change, back off, so as not to fight another controller. A write for new CAs or
+    // namespaces goes out at once.
     const isRestoring = deepEqual(ours, written);
     const delayMs = isRestoring ? rivals.delayOf(name) : 0;
     if (delayMs > 0) return void (cancelRestore = clock.after(delayMs, update));

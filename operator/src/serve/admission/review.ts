@@ -103,11 +103,11 @@ function validateObject(kind: ValidatedKind, { object, isNew }: Proposal, surrou
     },
   });
   if (reading.kind === "problems") return { problems: reading.problems.map((message) => ({ message })), warnings: [] };
-  // If the object has unread fields, the cluster's CRDs are from another release. Otherwise the API server would have
-  // rejected it.
+  // The API server has already checked the object against the cluster's CRDs. So if it has fields that we cannot read,
+  // those CRDs are from another release.
   const unread = reading.change.object === undefined ? [] : unreadFieldsOf(reading.change.object);
   if (unread.length === 0) return validate(reading.change, surroundings);
-  // A newer replica, or another controller, may know the fields.
+  // Unknown fields only get a warning, since a newer replica or another controller may know them.
   return unread.every(({ reason }) => reason === "UnknownField")
     ? { problems: [], warnings: unread }
     : { problems: unread, warnings: [] };

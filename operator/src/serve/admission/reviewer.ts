@@ -23,7 +23,7 @@ export type Reviewer = {
  * smaller.
  */
 const maxInlineBytes = 8 * 1024;
-/** The API server's timeout, which includes time in the queue. */
+/** How long a review may take, including its time in the queue. It equals the API server's timeout for the webhook. */
 const deadlineMs = 10_000;
 /** How long an idle worker thread is kept. It takes some 50 MiB, and starts again in less than a second. */
 const idleMs = 60_000;

@@ -62,7 +62,8 @@ export function createAdmissionServer(options: AdmissionServerOptions): Admissio
   function finish(response: ServerResponse, status: number, body: string, isJson = false): void {
     response.writeHead(status, {
       "content-type": isJson ? "application/json" : "text/plain; charset=utf-8",
-      // During shutdown, the next request should go to another replica. An unread body makes the connection unusable.
+      // Close the connection during shutdown, so that the next request goes to another replica. Also close it if the
+      // request's body was not read to its end, which makes the connection unusable.
       ...((isClosing || !response.req.complete) && { connection: "close" }),
     });
     response.end(isJson ? body : `${body}\n`);

@@ -11,7 +11,7 @@ export type TrustedCredentialsOptions = {
 
 export type TrustedCredentials = {
   readonly credentials: ServerCredentials;
-  /** The CAs that API servers trust now, in PEM. Undefined if no webhook is registered. */
+  /** Call it with the CA bundle of the registered webhook, in PEM, or with undefined if no webhook is registered. */
   readonly believe: (caBundle: string | undefined) => void;
   readonly close: () => void;
 };
@@ -25,8 +25,8 @@ export function createTrustedCredentials({ issued, clock, now }: TrustedCredenti
   let current = issued.material();
   let isTold = false;
   /**
-   * `latest` is the CA bundle that was last written for API servers, and `settled` the one that all of them have by
-   * now.
+   * `latest` is the CA bundle in the webhook's registration now. `settled` is the last bundle that all API servers have
+   * had time to receive.
    */
   let latest: string | undefined;
   let settled: string | undefined;
@@ -59,7 +59,8 @@ export function createTrustedCredentials({ issued, clock, now }: TrustedCredenti
       if (isTold && caBundle === latest) return;
       latest = caBundle;
       cancel?.();
-      // All API servers already have a bundle that was stored before we started.
+      // Give API servers time to receive a changed bundle. The first bundle that we hear of needs no wait: it was
+      // stored before we started.
       if (isTold && caBundle !== undefined) cancel = clock.after(spreadMs, settle);
       else settle();
       isTold = true;

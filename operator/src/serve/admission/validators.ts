@@ -14,13 +14,13 @@ export type Validation = {
 
 /** The inputs of validation besides the object. */
 export type Surroundings = {
-  /** The root namespace of this operator. */
+  /** This operator's own namespace. */
   readonly rootNamespace: string;
-  /** The root namespaces of other operators in the cluster. */
+  /** The namespaces of the other operators in the cluster. */
   readonly otherRoots: readonly string[];
-  /** The namespaces that may have dynamic modules. Default: `rootNamespace`. */
+  /** The namespaces whose TrafficExtensions may use dynamic modules. Default: `rootNamespace`. */
   readonly extensionRoots?: readonly string[];
-  /** Stored HTTPFilters of scope `chain`, of which a Service can have one. */
+  /** The stored HTTPFilters of scope `chain`. A Service can have only one, so a new one is checked against these. */
   readonly chainFilters: readonly HTTPFilter[];
   /** The filters that some GatewayClass or the mesh allows. Undefined while there is no class. */
   readonly allowedFilters?: readonly string[] | undefined;
@@ -70,8 +70,8 @@ function validateHttpFilter(filter: HTTPFilter, { chainFilters, allowedFilters }
   const older = chainFilters.filter((other) => isOlder(other, filter));
   const { problems, warnings, config } = validateFilter(filter, checkExtension, older);
   const { typedConfig } = filter.spec;
-  // Only an opaque form gets warnings about deprecated fields: the author of a typed form has not chosen Envoy's
-  // fields.
+  // Warn of deprecated fields only in `typedConfig`, where the user has written Envoy's fields. For a typed form, such
+  // as `forwardAuth`, we choose them.
   const deprecated = config === undefined || typedConfig === undefined ? [] : deprecatedFields(config, typedConfig);
   const message = "is deprecated in Envoy's API: a later version of Envoy may refuse it";
   const { filter: name } = filter.spec;

@@ -3,7 +3,9 @@ import { type Fields, fieldOf, fieldsOf, listOf } from "../../core/lib/index.ts"
 import { validatedKinds } from "./validators.ts";
 import { reviewPath } from "./server.ts";
 
-/** The ValidatingWebhookConfiguration that the installer makes, without webhooks, for the operator in a namespace. */
+/**
+ * The name of the ValidatingWebhookConfiguration for the operator in this namespace. The installer creates it empty.
+ */
 export const configurationName = (namespace: string): string => `gatewright-operator-${namespace}`;
 
 /** The installer's Service, through which the API server reaches the operator. */
@@ -20,11 +22,11 @@ const byName = { key: "kubernetes.io/metadata.name", operator: "In" } as const;
 export type Webhook = ReturnType<typeof webhookFor>;
 
 /**
- * The webhook's registration. All fields are set, so that it can be compared with the stored one. `watched`: the
- * namespaces to which it is limited.
+ * The webhook's registration. All fields are set, even to their defaults, so that it can be compared with the stored
+ * one. `watched` limits it to some namespaces.
  *
- * The condition skips changes of labels and finalizers, so that they and namespace deletion work while the operator is down. Deletions and
- * statuses match no rule.
+ * The condition `changes-the-spec` skips edits of labels and finalizers, so that those edits, and the deletion of
+ * namespaces, work while the operator is down. The rules match neither deletions nor status updates.
  */
 export const webhookFor = (namespace: string, caBundle: string, watched?: readonly string[]) => ({
   name,
@@ -44,7 +46,8 @@ export const webhookFor = (namespace: string, caBundle: string, watched?: readon
       name: "changes-the-spec",
       expression: "request.operation == 'CREATE' || object.?spec != oldObject.?spec",
     },
-    // Istio's TrafficExtensions must not depend on this operator.
+    // Istio uses the kind TrafficExtension too. Skip those that may be Istio's, so that they can be written while this
+    // operator is down.
     {
       name: "is-not-for-istio",
       expression: `request.kind.kind != 'TrafficExtension' || request.namespace == '${namespace}' || has(object.spec.dynamicModule)`,

@@ -44,7 +44,7 @@ export class Bisection {
     this.#reconsider();
   }
 
-  /** Skips a group whose resources have all changed since. */
+  /** Skips the current group without an answer, as when all its resources have changed since the search began. */
   skipped(): void {
     this.#queue.shift();
     this.#reconsider();

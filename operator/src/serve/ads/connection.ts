@@ -25,7 +25,7 @@ export type Connection = {
   /** Handles the waiting requests and sends what is due. */
   readonly serve: () => void;
   readonly send: (bytes: Buffer) => void;
-  /** Writes to the client directly, without passing the relay. */
+  /** Writes to the client directly, bypassing the relay, which may rewrite what goes through `send`. */
   readonly write: (bytes: Buffer) => void;
   readonly end: Call["end"];
   /**
@@ -124,7 +124,8 @@ export function createConnection(options: ConnectionOptions, pipe: Pipe): Connec
   function dispatch(relayed: Relayed | Promise<Relayed>): void {
     if (relayed instanceof Promise) return void relayed.then(dispatch).catch(fail);
     if (ended) return;
-    // The stream expects an answer only after it has finished sending.
+    // Feed the relay's NACK back as if Envoy had sent it. Do so in a microtask, because the stream expects an answer
+    // only after it has finished sending.
     if (relayed.kind === "reject") queueMicrotask(() => onMessage(relayed.request));
     if (relayed.kind !== "forward") return;
     pipe.wrote(relayed.framed.length);

@@ -28,8 +28,8 @@ export function subscribeDelta(
   // For wildcard types, an empty first request subscribes to everything.
   const legacy = first && request.subscribe.length === 0 && traits[type].wildcard;
   if (legacy || request.subscribe.includes(everything)) subscribeAll(parts, type, claims);
-  // After a reconnect Envoy subscribes to clusters first, unless some of them are still waiting for endpoints. Then it
-  // subscribes to endpoints first, and wrongly claims to have the endpoints that it is waiting for.
+  // After a reconnect, Envoy subscribes to clusters first, unless some are still waiting for endpoints. In that case it
+  // subscribes to endpoints first, and wrongly claims to have those that it waits for. So we ignore its claims then.
   const needy = first && type === "endpoint" && !parts.sessions.cluster.asked;
   for (const name of request.subscribe)
     if (name !== everything) subscribe(parts, type, name, needy ? undefined : claims.get(name));
@@ -38,10 +38,10 @@ export function subscribeDelta(
 }
 
 export function subscribe(parts: StreamParts, type: ResourceType, name: string, claim?: string): void {
-  // A client that subscribes again has dropped the resource, so it is sent again.
+  // A client that subscribes to a route table without stating a version has dropped it, with its virtual hosts.
   if (type === "route" && claim === undefined) parts.hosts.forgotten(name);
   const forced = type === "endpoint" && parts.warming.has(name);
-  // All streams share one string, to save memory.
+  // Store the snapshot's copy of the name, so that all streams share one string and save memory.
   const shared = parts.snapshot.get(type, name)?.name ?? name;
   parts.sessions[type].subscribe(shared, forced ? awaiting : (claim ?? awaiting));
 }
@@ -65,7 +65,7 @@ function subscribeAll(parts: StreamParts, type: ResourceType, claims: ReadonlyMa
   for (const [name, version] of claims) {
     if (parts.view.shown(type, name) !== "nothing") continue;
     if (type === "cluster") {
-      // The cluster is removed after the routes that may use it.
+      // The client has a cluster that is no longer published. Remove it only after updating the routes that may use it.
       parts.view.hide(type, name, undefined);
       parts.rollouts.retire(name);
     }

@@ -26,8 +26,8 @@ export class Fanout {
   }
 
   /**
-   * Encodes a response, or reuses an equal one. `after` is the serial of the stream's last response, so that a stream
-   * never sees a nonce twice.
+   * Encodes a response, or reuses an equal one. `after` is the serial number of the stream's last response. Only later
+   * responses are reused, so that a stream never sees a nonce twice.
    */
   encode(draft: Draft, after: number): Encoded {
     const key = `${draft.type} ${draft.form}`;

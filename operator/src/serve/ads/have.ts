@@ -1,5 +1,5 @@
-// What Envoy has of a resource, where that may differ from what it should have: a version, or one of these states.
-// Nothing is stored for a resource that is up to date.
+// What Envoy has of a resource: a version, or one of the states below. We track that only for resources of which Envoy
+// may lack the current version.
 
 /** Envoy has nothing and does not wait: the resource is new, was removed, or its first version was rejected. */
 export const absent: unique symbol = Symbol("absent");
@@ -20,7 +20,10 @@ export const inFlight: unique symbol = Symbol("inFlight");
  */
 export const uncertain = "";
 
-/** The suffix of the version of a resource for which a relay has sent a substitute. */
+/**
+ * Appended to a resource's version if a relay has sent Envoy a substitute. At a reconnect the version then differs from
+ * the published one, so the resource is sent again.
+ */
 export const substitutedSuffix = "-substituted";
 
 export type Have = string | typeof absent | typeof awaiting | typeof toldAbsent | typeof inFlight;

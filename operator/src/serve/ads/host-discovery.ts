@@ -31,7 +31,10 @@ export class HostDiscovery {
     this.#hosts = hosts;
   }
 
-  /** What Envoy has of a virtual host that was shown to it: nothing if it does not have the table. */
+  /**
+   * Returns `seen`, the content of a virtual host that Envoy was meant to get, or undefined if Envoy lacks the host's
+   * route table and so cannot have the host.
+   */
   given(name: string, seen: Resource | undefined): Resource | undefined {
     return this.#held.has(routeTableOf(name)) ? seen : undefined;
   }
@@ -40,7 +43,7 @@ export class HostDiscovery {
     const table = routeTableOf(name);
     if (!this.#held.has(table)) return "gone";
     const desired = this.#view.desired("virtualHost", name, have);
-    // The table was removed with its virtual hosts, but draining connections still use it.
+    // If the virtual host was removed together with its table, leave it with Envoy: draining connections still use it.
     const drains = desired === "gone" && typeof have === "string" && this.#snapshot.get("route", table) === undefined;
     return drains ? "leave" : desired;
   }
@@ -92,14 +95,19 @@ export class HostDiscovery {
     return names;
   }
 
-  /** Removes virtual hosts that Envoy claims to have of tables that it does not have. */
+  /**
+   * Notes the virtual hosts that Envoy claims to have although it lacks their table, so that it is sent their removal.
+   */
   #settleClaims(): void {
     for (const [name, version] of this.#claims)
       if (!this.#held.has(routeTableOf(name))) this.#hosts.know(name, version);
     this.#claims = new Map();
   }
 
-  /** Takes all tables in one pass: each HTTPS listener has its own, so there may be thousands. */
+  /**
+   * Makes the virtual hosts of these tables due for sending, unless Envoy claims to have them. It takes all tables at
+   * once, since each HTTPS listener has a table and there may be thousands.
+   */
   #fill(tables: ReadonlySet<string>, claims: ReadonlyMap<string, string>): void {
     const empty = new Set(tables);
     for (const name of this.#hostsToSee(tables)) {

@@ -10,7 +10,7 @@ export type LogService = {
   readonly onRecords: (listener: (records: readonly LogRecord[], peer: Peer) => void) => void;
 };
 
-/** Only this many records at the end of a batch are read, so that a flood of failures costs little. */
+/** Only this many records at the end of a batch are read, so that a flood of log lines costs little. */
 const maxRecords = 100;
 
 /** Receives the access logs that Envoys send by OTLP. */

@@ -3,7 +3,7 @@ import type { Desired } from "./view.ts";
 /** An admitted client, as its certificate proves it. */
 export type SecretsClient = {
   readonly proxy: string;
-  /** The node's name, if the certificate proves one: see `Authorization`. */
+  /** The name of the Kubernetes node, if the client's certificate proves one: see `Authorization`. */
   readonly node: string | undefined;
   /** To be called when the secret that `get` returns for this name has changed. */
   readonly onChange: (name: string) => void;

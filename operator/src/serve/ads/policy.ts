@@ -1,7 +1,7 @@
 import type { Resource } from "./resource.ts";
 import type { ResourceType } from "./resource-types.ts";
 
-/** Adds rules to the order in which one stream sends resources. */
+/** Lets a caller hold back resources on one stream, beyond the order that rollouts keep. */
 export type Policy = {
   /** Whether a resource that is due has to wait. `had` is the client's version, if it has one. */
   readonly holds: (type: ResourceType, resource: Resource, had: string | undefined) => boolean;
@@ -23,7 +23,9 @@ export type PolicyStream = {
   readonly after: (delayMs: number, action: () => void) => () => void;
   /** Whether a rollout is sending listeners or routes. */
   readonly isRollingOut: () => boolean;
-  /** Whether all changes are rolled out, and the client runs no old version in place of a rejected one. */
+  /**
+   * Whether all changes are rolled out, and the client has not kept an old version because the new one was rejected.
+   */
   readonly isSettled: () => boolean;
   readonly published: (type: ResourceType) => readonly Resource[];
   /** Whether the client has sent any request for the type. */

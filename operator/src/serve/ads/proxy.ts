@@ -8,7 +8,10 @@ import { Snapshot } from "./snapshot.ts";
 import type { Stream } from "./stream.ts";
 import { Amending, Tailoring } from "./tailoring.ts";
 
-/** The configuration served under one key, to all clients that are authorized for it. */
+/**
+ * One configuration, with the streams of all clients that are authorized for its key. In this folder, "proxy" means
+ * this, and "client" a single Envoy.
+ */
 export class Proxy {
   readonly key: string;
   readonly snapshot = new Snapshot();
@@ -28,7 +31,8 @@ export class Proxy {
 
   /**
    * Applies changes; the caller then runs the streams. Returns undefined if nothing changed. Otherwise it returns the
-   * earlier answers for content that was rejected before: that content is not sent again, so no client will report it.
+   * stored NACKs of those changes whose content was rejected before. Such content is not sent again, so no client would
+   * report it.
    */
   apply(changes: readonly ResourceChange[]): readonly Answer[] | undefined {
     const first = !this.snapshot.published;
@@ -44,15 +48,15 @@ export class Proxy {
   /** Records that a client rejected a resource. Returns undefined if that was known. */
   reject(type: ResourceType, resource: Resource, message: string): Answer | undefined {
     if (this.rejections.has(type, resource)) return undefined;
-    // Other clients may have accepted it.
+    // Other clients may have accepted this version, so each stream must check again what its client should have.
     for (const stream of this.streams) stream.reconsider(type, resource.name);
     this.rejections.add(type, resource, message);
     return this.#answer({ type, name: resource.name, version: resource.version, message });
   }
 
   /**
-   * Records that a client accepted resources. Returns those that were on record as rejected: clients can differ, as
-   * when a port is in use on one node only.
+   * Records that a client accepted resources. Returns those that another client had rejected, which can happen: a port
+   * may be in use on one node only.
    */
   accept(type: ResourceType, resources: readonly Resource[]): readonly Resource[] {
     return this.rejections.size === 0 ? [] : resources.filter((resource) => this.#pardon(type, resource));

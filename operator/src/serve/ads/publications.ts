@@ -3,8 +3,8 @@ import type { AppliedChange } from "./resource.ts";
 type Entry = { readonly changes: readonly AppliedChange[]; left: number };
 
 /**
- * Changes that some streams of a proxy have not processed yet. A thousand changes for a thousand clients are a million
- * steps, so each stream processes them in its own turn.
+ * A queue of the changes that some streams of a proxy have not processed yet. Each stream reads it when its turn comes,
+ * because applying a thousand changes to a thousand streams at once would block the process.
  */
 export class Publications {
   readonly #entries: Entry[] = [];

@@ -1,7 +1,7 @@
 import type { Node } from "./request-decoding.ts";
 import type { Protocol } from "./stream.ts";
 
-/** Adapts the responses that all clients of a proxy share to one of them. */
+/** Adapts the responses, which all clients of a proxy share, to one client. */
 export type Relay = {
   /** Sees each request of the client. */
   readonly observe: (request: Buffer) => void;

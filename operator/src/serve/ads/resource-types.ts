@@ -17,9 +17,10 @@ export const resourceTypes = [
 /**
  * The steps in which a rollout sends a change. Resources come before those that refer to them:
  *
- * - `make`: clusters, endpoints and secrets. It ends when Envoy has answered and its new clusters have endpoints.
- * - `extend`: filter configurations. A listener that returns while its old connections drain opens at once, with those that Envoy still has.
- *   This and later steps end with Envoy's answers.
+ * - `make`: clusters, endpoints and secrets. It ends when Envoy has answered and its new clusters have endpoints. The
+ *   later steps end with Envoy's answers.
+ * - `extend`: filter configurations. They precede listeners, because a listener that is added again while its old
+ *   connections drain opens at once, with the filter configurations that Envoy still has.
  * - `listen`: listeners and new route tables.
  * - `route`: changes of existing route tables.
  * - `host`: virtual hosts.
@@ -37,15 +38,15 @@ type Traits = {
   readonly typeUrl: string;
   readonly step: Step;
   /**
-   * Whether clients subscribe to all resources of the type; an empty first request means that too. Clients subscribe to
-   * other types by name and keep a resource until they unsubscribe: a draining filter chain uses its route table to the
-   * end.
+   * Whether clients subscribe to all resources of the type at once, by `*` or by an empty first request. Resources of
+   * other types are subscribed to by name, and a client keeps each until it unsubscribes: a draining filter chain, for
+   * example, keeps its route table.
    */
   readonly wildcard: boolean;
   /**
-   * Whether Envoy 1.40 stops waiting for a resource when it is told that the resource does not exist. For other types
-   * it waits until it gets one, even one that it rejects. That matters because a starting Envoy serves no listener
-   * while one of them waits.
+   * Whether Envoy 1.40 stops waiting for a resource when it is told that the resource does not exist. If not, only a
+   * version of the resource ends the wait, even an invalid one. That matters because a starting Envoy serves none of
+   * its listeners while one of them waits.
    */
   readonly goneEndsWaiting: boolean;
 };

@@ -13,7 +13,7 @@ export type RolloutTarget = {
   /** Removes clusters, or calls `Rollouts.retire` again if they are still needed. */
   readonly removeClusters: (clusters: ReadonlySet<string>) => void;
   readonly sendDue: () => void;
-  /** See `TypeSession`. */
+  /** These two call the methods of the same name in the type's `TypeSession`. */
   readonly lastDue: (type: ResourceType) => number;
   readonly isAnswered: (type: ResourceType, response: number) => boolean;
   /** Clusters that wait for their endpoints. */
@@ -34,8 +34,8 @@ const maxPauseMs = 250;
 
 type Rollout = {
   /**
-   * The first rollout of a stream holds back all resources of the types that belong to later steps. Later rollouts keep
-   * the order only by hiding changes.
+   * Set for the first rollout of a stream, which sends nothing of a type before that type's step. Later rollouts hold
+   * back only the resources that have changed.
    */
   readonly isFirst: boolean;
   step: Step;
@@ -47,9 +47,9 @@ type Rollout = {
   readonly expired: Set<string>;
   /** For each type, the response whose answer the step waits for. Filled when the step first checks its answers. */
   awaited: Map<ResourceType, number>;
-  /** Clusters whose endpoints the step waits for; undefined until the step has its answers. */
+  /** Clusters whose endpoints the step waits for; undefined until the client has answered the step's responses. */
   warming: Set<string> | undefined;
-  /** When the first changes of listeners or routes were sent. */
+  /** When the step after `make` began. The time that the rollout takes from then on decides the pause after it. */
   routesSince: number | undefined;
   timedOut: boolean;
 };
@@ -136,8 +136,8 @@ export class Rollouts {
   }
 
   /**
-   * Call it when the client has subscribed to resources. New clusters need them to become warm, so the step waits for
-   * them too.
+   * Call it when the client has subscribed to resources. If they are endpoints or secrets, new clusters need them to
+   * finish warming, so the step `make` also waits for the response with them.
    */
   asked(type: ResourceType): void {
     if (this.#current?.step === "make" && traits[type].step === "make") this.#current.awaited.delete(type);
@@ -201,7 +201,8 @@ export class Rollouts {
   }
 
   #responseToAwait(current: Rollout, type: ResourceType): number {
-    // A step waits for its own changes only. Before clusters are used or removed, everything that was sent must be answered.
+    // Usually a step waits for answers only if this rollout has changed the type. It waits for all responses if routes
+    // are about to use new clusters, or if clusters are about to be removed.
     const waits = current.isFirst || current.step === "make" || current.unused.size > 0 || current.contents.has(type);
     return waits ? this.#target.lastDue(type) : 0;
   }
@@ -247,7 +248,7 @@ export class Rollouts {
     const { unused, expired, routesSince } = current;
     const now = this.#now();
     if (!current.isFirst) this.#pauseUntil = now + Math.min(now - (routesSince ?? now), maxPauseMs);
-    // The client may still have routes to these clusters: they are removed after the next rollout.
+    // After a timeout, the client may still have routes to these clusters, so leave their removal to the next rollout.
     if (current.timedOut) for (const cluster of [...unused, ...expired]) this.#unused.add(cluster);
     else {
       if (expired.size > 0) this.#target.removeClusters(expired);
@@ -258,7 +259,8 @@ export class Rollouts {
   #startGrace(clusters: Set<string>): void {
     const cancel = this.#options.clock.after(this.#options.graceMs, () => {
       this.#graces.delete(clusters);
-      // The current rollout may switch a listener to an old route table that still uses the clusters: finish it first.
+      // If a rollout is running, remove the clusters only after it: it may switch a listener to an old route table that
+      // still uses them.
       if (this.#current === undefined) this.#target.removeClusters(clusters);
       else for (const cluster of clusters) this.#current.expired.add(cluster);
       this.run();

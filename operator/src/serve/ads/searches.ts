@@ -17,8 +17,8 @@ export class Searches {
   readonly #running = new Map<ResourceType, RunningSearch>();
 
   /**
-   * A search ends after `patienceMs` at the latest, since its client may never answer. `onOver` must run the waiting
-   * streams.
+   * A search ends after `patienceMs` at the latest, since its client may never answer. `onOver` is then called, as at
+   * any other end, and must let the waiting streams continue.
    */
   constructor(clock: Clock, patienceMs: number, onOver: () => void) {
     this.#clock = clock;

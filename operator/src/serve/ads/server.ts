@@ -41,7 +41,7 @@ export type Authorization =
   | {
       readonly kind: "proxy";
       readonly key: string;
-      /** The name that the client has proven. It replaces the node ID that the client claims. */
+      /** The node name that the client's certificate proves. It replaces the node ID that the client claims. */
       readonly node?: string;
     }
   | { readonly kind: "refused"; readonly message: string };
@@ -50,17 +50,17 @@ export type AdsServerOptions = {
   readonly logger: Logger;
   /** Decides which proxy's configuration a client gets. Default: that of its `node.cluster`. */
   readonly authorize?: (request: AuthorizeRequest) => Authorization;
-  /** How listeners differ for all clients with this `node.cluster`. Default: not at all. */
+  /** Returns the function that adapts listeners for all clients with this `node.cluster`. Default: none. */
   readonly tailorOf?: (nodeCluster: string) => Tailor | undefined;
   /** Finds the files that proxies download over the same connection, by path. Default: none. */
   readonly findFile?: FindFile;
   /** Other gRPC methods on the same port, by path. */
   readonly methods?: Readonly<Record<string, (call: Call) => CallHandlers>>;
-  /** Called for each admitted client. Default: all clients get responses unchanged. */
+  /** Opens the `Relay` of each admitted client. Default: all clients get responses unchanged. */
   readonly openRelay?: (client: RelayClient) => Relay;
-  /** Called for each admitted client. Default: only the steps of a rollout order its resources. */
+  /** Opens the `Policy` of each admitted client. Default: only the steps of a rollout order its resources. */
   readonly openPolicy?: (stream: PolicyStream) => Policy;
-  /** Called for each admitted client. Default: it gets only published secrets. */
+  /** Supplies the secrets that are made for one admitted client alone. Default: clients get only published secrets. */
   readonly openSecrets?: (client: SecretsClient) => OwnSecrets;
   readonly clock?: Clock;
   /** How long a step of a rollout waits for a client; clusters may take a while to warm. Default: 10,000. */
@@ -73,7 +73,9 @@ export type AdsServerOptions = {
 };
 
 export type AdsLimits = {
-  /** Sending pauses while this many bytes are unread, slow clients aside. Default: 32 MiB. */
+  /**
+   * Sending pauses while clients have this many bytes unread, not counting slow clients (`slowMs`). Default: 32 MiB.
+   */
   readonly maxBytesUnderWay: number;
   /** A client that has read nothing for this time no longer holds up others. Default: 1,000. */
   readonly slowMs: number;
@@ -111,7 +113,9 @@ export type AdsClient = {
 export type AdsServer = {
   /** Publishes changes of a proxy's resources. Each client gets them when its rollout allows. */
   readonly publish: (proxy: string, changes: readonly ResourceChange[]) => void;
-  /** Sets how the listeners of a published proxy differ for one of its clients. With undefined, they do not differ. */
+  /**
+   * Sets the function that adapts a proxy's listeners for one of its clients, or removes it if `tailor` is undefined.
+   */
   readonly tailor: (proxy: string, nodeId: string, tailor: Tailor | undefined) => void;
   /** Sets the amendments for one client of a proxy: bytes that are appended to some of its resources. */
   readonly amend: (proxy: string, nodeId: string, amendments: readonly Amendment[]) => void;
@@ -125,13 +129,16 @@ export type AdsServer = {
   readonly retry: (proxy: string, type: ResourceType, name: string) => void;
   /** Calls `listener` asynchronously with every answer of a client. Returns a function that unsubscribes. */
   readonly onVerdict: (listener: (answer: Answer) => void) => () => void;
-  /** Returns a function that tells whether the proxy's clients have answered for all that is published now. */
+  /**
+   * Returns a function that tells whether the proxy's clients have answered everything that was published before this
+   * call.
+   */
   readonly barrier: (proxy: string) => () => boolean;
   readonly tableSubscriptions: TableSubscriptions;
   readonly onConnection: (listener: (event: ConnectionEvent) => void) => () => void;
   /**
-   * Listens on `unix:/path` or `host:port`, in plain text without credentials. Resolves to the port, 0 for a Unix
-   * socket.
+   * Listens on `unix:/path` or `host:port`, with mTLS if there are `credentials`, else in plain text. Resolves to the
+   * port, or to 0 for a Unix socket.
    */
   readonly listen: (address: string, credentials?: TlsCredentials) => Promise<number>;
   /** Ends all streams. Resolves when all connections are closed; those still open after `graceMs` are destroyed. */
@@ -258,7 +265,8 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       ownSecrets: options.openSecrets?.({ proxy: proxy.key, node: provenNode, onChange }),
       onAccepted: (type, resources, news) => {
         counters.types[type].acks++;
-        // Each version is reported once: a thousand clients accept it, and each report costs as much as a translation.
+        // Report only the first ACK of each version: a thousand clients may accept it, and each report costs as much as
+        // a translation.
         const told = new Set([...news, ...proxy.accept(type, resources)]);
         if (told.size === 0) return;
         tell(answerListeners, {
@@ -328,7 +336,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       counters.streams.open--;
       if (proxy === undefined || node === undefined) return;
       proxy.streams.delete(stream);
-      // A key without a publication is kept only while a client is connected.
+      // A proxy for which nothing was published exists only because of its clients, so drop it with the last one.
       if (proxy.streams.size === 0 && !proxy.snapshot.published) drop(proxy);
       logger.info({ proxy: proxy.key, node: node.id, reason }, "Envoy disconnected");
       tellConnection("disconnected", proxy, node, protocol);

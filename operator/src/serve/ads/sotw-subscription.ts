@@ -7,8 +7,8 @@ import type { StreamParts } from "./stream-parts.ts";
 const everything = "*";
 
 /**
- * Applies a state-of-the-world request to the client's subscriptions. The request does not say which resources the
- * client has: its version may be only partly applied, since Envoy applies part of what it rejects.
+ * Applies a state-of-the-world request to the client's subscriptions. We ignore the version in the request. It does not
+ * tell which resources the client has, since Envoy applies part of a response that it rejects.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/api-docs/xds_protocol#how-the-client-specifies-what-resources-to-return
  */
 export function subscribeSotw(parts: StreamParts, type: ResourceType, request: SotwRequest, first: boolean): void {

@@ -6,7 +6,7 @@ import type { TypeSession } from "./type-session.ts";
 import type { View } from "./view.ts";
 import type { Warming } from "./warming.ts";
 
-/** The state of a stream that requests change. */
+/** The parts of a stream's state that a client's requests can change. */
 export type StreamParts = {
   readonly snapshot: Snapshot;
   readonly view: View;

@@ -39,13 +39,15 @@ export type StreamOptions = {
   readonly openPolicy?: ((stream: PolicyStream) => Policy) | undefined;
   /** Sends a response and returns its nonce. */
   readonly deliver: (draft: Draft) => string;
-  /** `news` are the resources that no client of the proxy had accepted before. */
+  /**
+   * The client accepted a response. `news` are those of its resources that no client of the proxy had accepted before.
+   */
   readonly onAccepted: (type: ResourceType, resources: readonly Resource[], news: readonly Resource[]) => void;
   /** The client rejected a response; which of its resources is bad may not be known yet. */
   readonly onNack: (type: ResourceType, message: string) => void;
   /** The client has connected with a route table that is not published. */
   readonly onUnknownTable?: (name: string) => void;
-  /** This resource is the one that the client rejects. */
+  /** Called when it is known which resource of a rejected response is the bad one. */
   readonly onRejected: (type: ResourceType, resource: Resource, message: string) => void;
 };
 
@@ -62,7 +64,7 @@ export class Stream {
   readonly #options: StreamOptions;
   readonly #parts: StreamParts;
   #backlog: Request[] = [];
-  /** The types for which the client may expect a response, each with the number of responses that were sent before. */
+  /** For the debug log: the types for which a response may be expected now, each with its count of responses so far. */
   readonly #expected = new Map<ResourceType, number>();
   readonly #policy: Policy | undefined;
   #started = false;
@@ -194,7 +196,8 @@ export class Stream {
     } else {
       subscribeSotw(this.#parts, type, request, first);
     }
-    // The client may have the shared version from an earlier stream.
+    // Resend the resources that are adapted to this client: from an earlier stream, it may have their unadapted
+    // version.
     if (first) this.#resendVariants(type);
     this.#parts.rollouts.asked(type);
     return "taken";
@@ -228,8 +231,8 @@ export class Stream {
       if (traits[change.type].step !== "make") this.#hideUntilRollout(change);
       else if (change.type !== "cluster") this.#applyNow(change);
     }
-    // A client may still have a resource that we have removed. If it comes back with the same shared version, it would
-    // not be sent, and the client would lack its amendment.
+    // A client may still have a resource that we have removed. If that resource is published again with the same
+    // version, we would not send it, and the client would lack its amendment (see `Amendment`). So force it to be sent.
     for (const { type, name } of this.#options.amended?.() ?? [])
       if (changes.some((each) => each.type === type && each.name === name && each.before === undefined))
         this.#sendAgain(type, name);
@@ -247,7 +250,10 @@ export class Stream {
     sessions[type].touch(name, typeof shown === "string" ? undefined : shown);
   }
 
-  /** Sends the selected resources again, although their shared content is unchanged. The caller then calls `run`. */
+  /**
+   * Sends the selected resources again although their published content is unchanged, as when this client's variant has
+   * changed. The caller then calls `run`.
+   */
   resend(type: ResourceType, isSelected: (resource: Resource) => boolean): void {
     this.#catchUp();
     const { view, sessions } = this.#parts;
@@ -330,12 +336,13 @@ export class Stream {
       view.unhide(type, name);
       if (type === "cluster") rollouts.keep(name);
     } else if (type === "cluster" && (session.mayHave(name) || rollouts.step !== undefined)) {
-      // The current rollout may bring routes that need the cluster, even if the cluster was not sent yet.
+      // Keep the removed cluster for now. Even if it was not sent yet, the current rollout may bring routes that need
+      // it.
       view.hide(type, name, seen);
       rollouts.retire(name);
       return;
     } else if (type === "endpoint" && view.isHidden("cluster", name)) {
-      // The client may subscribe to the endpoints while it has the cluster.
+      // Keep the removed endpoints while their cluster is kept, since the client may still subscribe to them.
       view.hide(type, name, seen);
       return;
     } else if (type !== "secret") {
@@ -346,7 +353,7 @@ export class Stream {
 
   #reveal(type: ResourceType, name: string, content: Resource | undefined): void {
     const { snapshot, view, sessions, hosts } = this.#parts;
-    // An earlier change had the same content and has already revealed it.
+    // An earlier rollout has already revealed the same content.
     if (!view.isHidden(type, name)) return;
     const seen = view.given(type, view.hidden(type, name));
     if (snapshot.get(type, name)?.version === content?.version) view.unhide(type, name);
@@ -401,7 +408,7 @@ export class Stream {
       const mayRetry = this.#canWait(type) && session.resourcesUnderWay().length > 0;
       if (mayRetry && this.#policy?.postpones(type, session.resourcesUnderWay(), error)) return session.postponed();
       this.#options.onNack(type, error);
-      // Some of these clusters may be sent again, others never.
+      // Stop waiting for the rejected clusters to warm, since some of them may never be sent again.
       if (type === "cluster") for (const name of session.underWay()) this.#parts.warming.done(name);
       session.rejected(error);
       return;

@@ -18,8 +18,8 @@ export const locatedDraft = (draft: Draft, location: EnvoyLocation | undefined):
       };
 
 /**
- * Variants of listeners for single clients of a proxy, by node ID. They are made when a response is sent and never stored: rollouts and
- * answers go by the shared listener.
+ * Variants of listeners for single clients of a proxy, by node ID. A variant is made when a response is sent, and never
+ * stored. Rollouts, ACKs and NACKs refer to the shared listener.
  */
 export class Tailoring {
   readonly #tailors = new Map<string, Tailor>();
@@ -43,7 +43,10 @@ export class Tailoring {
 export const tailored = (draft: Draft, tailor: Tailor): Draft =>
   draft.type === "listener" ? { ...draft, resources: draft.resources.map(tailor) } : draft;
 
-/** The amendments of single clients of a proxy, by node ID. Like variants of listeners, they apply only when a response is sent. */
+/**
+ * Amendments, which are bytes appended to a shared resource for one client, by node ID. Like variants of listeners,
+ * they are applied only when a response is sent.
+ */
 export class Amending {
   readonly #amendments = new Map<string, readonly Amendment[]>();
 

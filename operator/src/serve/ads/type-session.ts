@@ -30,7 +30,7 @@ export type TypeSessionOptions = {
   readonly contentOf: (name: string, version: string) => Resource | undefined;
   readonly isProven: (resource: Resource) => boolean;
   readonly isRejected: (resource: Resource) => boolean;
-  /** The client rejects this resource, and no other of its response. */
+  /** Called when this resource has turned out to be a bad one in a rejected response. */
   readonly onRejected: (resource: Resource, message: string) => void;
   readonly searches: Pick<Searches, "running" | "begin">;
 };
@@ -39,7 +39,7 @@ type Item = { readonly name: string; readonly resource: Resource | undefined; re
 
 type Flight = { readonly nonce: string; readonly items: ReadonlyMap<string, Item> };
 
-/** What a response contained that the client accepted. */
+/** The content of a response that the client has accepted. */
 export type Answered = { readonly resources: readonly Resource[]; readonly removed: readonly string[] };
 
 /**
@@ -59,11 +59,11 @@ export class TypeSession {
   #flight: Flight | undefined;
   #nonce = "";
   #bisection: Bisection | undefined;
-  /** The search that the bisection belongs to. */
+  /** Announces the running bisection to the proxy's other clients, which wait for its result. */
   #search: OwnSearch | undefined;
   /** Another client's search, which may find what this client rejected. Nothing is sent until it is over. */
   #awaitedSearch: RunningSearch | undefined;
-  /** What the client had of the resources that the bisection is about. */
+  /** For each resource in the running bisection, what the client had before it rejected the response. */
   readonly #hadBefore = new Map<string, Have>();
   /** How many responses were sent, and how many of these are fully answered. */
   #sent = 0;
@@ -123,8 +123,8 @@ export class TypeSession {
   }
 
   /**
-   * Call it when the version that the client should have of a resource may have changed. `before` is what it should
-   * have had until now.
+   * Call it when the version that is meant for the client may have changed. `before` is the one that was meant for it
+   * until now.
    */
   touch(name: string, before: Resource | undefined): void {
     if (!this.wants(name)) return;
@@ -228,7 +228,8 @@ export class TypeSession {
 
   /** The client rejected the response, for a cause that will pass. */
   postponed(): void {
-    // Envoy remembers a rejected filter, or runs its fail strategy. So it needs the old version again if the change is undone.
+    // After rejecting a filter, Envoy may not go back to the old one: it remembers the rejected one, or fails open or
+    // closed. So mark the filter as uncertain, and the old version is sent again if the change is undone.
     const isFilter = this.#options.type === "extension";
     const count = this.resourcesUnderWay().length;
     this.#land((item) => (isFilter ? uncertain : this.#hasAfterRejection(item, count)));
@@ -363,7 +364,7 @@ export class TypeSession {
     return all;
   }
 
-  /** What the client has of a resource that the response does not change. */
+  /** For a `whole` response, which must repeat unchanged resources: the version of one that the client already has. */
   #present(name: string): Resource | undefined {
     const have = this.#behind.get(name);
     if (typeof have === "string") return this.#options.contentOf(name, have);

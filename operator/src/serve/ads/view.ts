@@ -53,7 +53,10 @@ export class View {
     this.#hidden[type].delete(name);
   }
 
-  /** What to send in place of this version: itself, or the last accepted one if it was rejected. */
+  /**
+   * Returns the resource, or its last accepted version if this one was rejected. Undefined if there is no usable
+   * version.
+   */
   given(
     type: ResourceType,
     resource: Resource | undefined,
@@ -92,13 +95,14 @@ export class View {
     return traits[type].goneEndsWaiting ? "gone" : (this.#snapshot.get(type, name) ?? "gone");
   }
 
-  /** Whether the client should not get `shown`, an earlier version in place of a rejected one. */
+  /** Whether to withhold `shown`, if that is an earlier version that stands in for the current one. */
   #isOutOfPlace(type: ResourceType, name: string, have: Have, shown: Resource): boolean {
     const current = this.#snapshot.get(type, name)?.version;
     if (current === undefined || current === shown.version) return false;
     // The client has accepted the version that another client of the proxy rejected.
     if (have === current) return true;
-    // An older listener may refer to a removed route table and then wait for it forever.
+    // Do not give an older listener to a client that has none: it may name a removed route table, and wait for that
+    // forever.
     return type === "listener" && !this.isHidden(type, name) && typeof have !== "string";
   }
 

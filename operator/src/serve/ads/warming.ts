@@ -4,7 +4,8 @@ import type { TypeSession } from "./type-session.ts";
 import type { View } from "./view.ts";
 
 /**
- * Clusters that were sent to a client and wait for their endpoints, which have the cluster's name.
+ * Clusters that were sent to a client and wait for their endpoints. A cluster's endpoint resource has the same name as
+ * the cluster.
  *
  * Envoy treats a changed cluster as new and warms it until endpoints arrive, but does not subscribe to them again. So
  * they must be sent again, even unchanged.

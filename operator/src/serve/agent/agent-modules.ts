@@ -10,7 +10,9 @@ import {
   resolveModule,
 } from "../relay/index.ts";
 
-/** The modules that the operator has ordered. They outlive connections to it. */
+/**
+ * The modules that the operator has told this agent to fetch. They are kept when the connection to the operator ends.
+ */
 export type AgentModules = ModuleSupply & {
   readonly order: (orders: AgentOrders) => void;
   /** Call it when a new Envoy has connected, which runs no module yet. */
@@ -21,7 +23,7 @@ export type AgentModules = ModuleSupply & {
 export function createAgentModules(store: RunningModuleStore, architecture = ownArchitecture): AgentModules {
   let orders: AgentOrders = new Map();
   let byId: ReadonlyMap<string, Order> = new Map();
-  /** The files that Envoy may have loaded, by order. */
+  /** The files that Envoy may have loaded, by the id of their order. */
   const offered = new Map<string, Extract<Resolution, { kind: "ready" }>>();
   /**
    * The orders for which the agent uses the operator's copy from now on, because their source has failed, is slow, or
@@ -44,7 +46,8 @@ export function createAgentModules(store: RunningModuleStore, architecture = own
     }
     store.want(wanted);
   }
-  // This listener is registered first, so Envoy never sees a failure that the operator's copy makes up for.
+  // Registered before all other listeners, so that a failed order switches to the operator's copy before Envoy can hear
+  // of the failure.
   store.onChange(want);
 
   return {
@@ -65,7 +68,8 @@ export function createAgentModules(store: RunningModuleStore, architecture = own
       if (resolution.kind === "ready") offered.set(id, resolution);
       return resolution;
     },
-    // A deleted file is still offered, because the dynamic loader finds a library that it has loaded by its path.
+    // Envoy can still use a deleted file that it has loaded: the dynamic loader recognizes a loaded library by its
+    // path.
     lost: (id) => {
       const file = offered.get(id);
       return file && !existsSync(file.path) ? file : undefined;

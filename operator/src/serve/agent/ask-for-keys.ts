@@ -5,7 +5,9 @@ import { connectToOperator, type OperatorClient } from "./operator-client.ts";
 /** The timeout of a request to the operator, which is as long as Envoy waits for the answer. */
 const timeoutMs = 4_000;
 
-/** Passes on Envoy's question for the keys of a provider. Undefined if the operator does not answer. */
+/**
+ * Forwards Envoy's request for an identity provider's keys to the operator. Undefined if the operator does not answer.
+ */
 export async function askForKeys(access: () => OperatorAccess, id: string): Promise<string | undefined> {
   const { promise, resolve } = Promise.withResolvers<string | undefined>();
   const giveUp = () => resolve(undefined);

@@ -10,7 +10,10 @@ export type FetchModuleOptions = AccessOptions & { readonly sha256: string; read
 const patienceMs = 60_000;
 const retryMs = 200;
 
-/** Copies a module from the operator. The replica that answers may not have it yet, so it asks again. */
+/**
+ * Downloads a module from the operator for a trial. It retries for a minute, because the replica that answers may not
+ * have the module yet.
+ */
 export async function fetchModule(options: FetchModuleOptions): Promise<void> {
   const { sha256, output } = options;
   const [access, signal] = [readAccess(options), AbortSignal.timeout(patienceMs)];

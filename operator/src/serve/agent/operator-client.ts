@@ -21,10 +21,10 @@ export function connectToOperator(
   const client = new Client(address, credentials.createSsl(ca, key, cert), {
     "grpc.ssl_target_name_override": servername,
     "grpc.max_receive_message_length": -1,
-    // If the operator's machine dies, nothing closes the connection.
+    // Keepalive pings detect that the operator's machine has died, which would not close the connection.
     "grpc.keepalive_time_ms": 30_000,
     "grpc.keepalive_timeout_ms": 5_000,
-    // Envoy decides when to try again.
+    // The agent does not retry: it ends Envoy's stream, and Envoy decides when to reconnect.
     "grpc.enable_retries": 0,
     "grpc.use_local_subchannel_pool": 1,
     "grpc.service_config_disable_resolution": 1,

@@ -30,7 +30,7 @@ const maxReceiveBytes = 64 * 1024 * 1024;
 export async function startAgent(options: AgentOptions): Promise<Agent> {
   const { socket, logger, metricsPort } = options;
   const access = () => readAccess(options);
-  // Missing files are reported now, rather than with each connection.
+  // Read the certificate files once now, so that a missing one fails the start instead of each connection.
   access();
   const cacheFolder = resolve(options.cacheFolder);
   for (const folder of [cacheFolder, dirname(socket)]) await mkdir(folder, { recursive: true });

@@ -17,7 +17,7 @@ export type AgentReport = {
   readonly failures: readonly OrderFailure[];
 };
 
-/** All that an agent's Envoy needs, by order. */
+/** All modules that an agent must fetch for its Envoy, by the id of their order. */
 export type AgentOrders = ReadonlyMap<string, AgentOrder>;
 
 export type AgentOrder = WantedModule &

@@ -70,8 +70,9 @@ export function serveAgent(call: Call, { store, orders, roster, authorize, watch
 }
 
 /**
- * What an agent is told to fetch. Only the delivery `Agent` reveals a module's source and credentials. Otherwise, and
- * for files on the operator's disk, the agent downloads from the mirror. Undefined while the mirror is fetching.
+ * What an agent is told to fetch. Only with `delivery: Agent` does it learn a module's source and credentials.
+ * Otherwise, and for `file:` URLs, it downloads the operator's copy. Undefined while the operator is still fetching
+ * that.
  */
 function orderFor({ id, wanted }: Order, envoyVersion: string, store: RunningModuleStore): AgentOrder | undefined {
   const { architecture = ownArchitecture, ...policy } = { ...wanted.policy, envoyVersion };
@@ -79,8 +80,8 @@ function orderFor({ id, wanted }: Order, envoyVersion: string, store: RunningMod
   const request = { kind, use, requester, failOpen, url: "" };
   const state = store.state(buildKey(id, envoyVersion));
   const sha256 = usableOf(state)?.sha256;
-  // The copy states the Envoy version, because the operator has checked it against annotations that the bare file
-  // lacks.
+  // The copy lacks the image's annotations, by which the operator has checked the Envoy version. So set
+  // `builtForEnvoy`, or the agent's own check could refuse the file.
   const copy = sha256 && {
     ...request,
     url: formatReference({ order: id, sha256 }),

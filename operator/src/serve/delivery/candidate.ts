@@ -4,7 +4,7 @@ import type { ModuleFailure, ReadyModule, RouteSettings, WantedModule } from "..
 import { buildCapabilities } from "../../xds/native/index.ts";
 import type { Revision, Verdict } from "./trial-record.ts";
 
-/** A verified file with its settings. */
+/** A module that is ready for its trial: a verified file with its settings. */
 export type Candidate = (Omit<NativeCode, "file" | "kind"> | { readonly plugin: ReturnType<typeof triedPlugin> }) & {
   readonly wanted: WantedModule;
   readonly use: Revision["use"];
@@ -15,8 +15,9 @@ export type Candidate = (Omit<NativeCode, "file" | "kind"> | { readonly plugin: 
 };
 
 /**
- * Loads a module in an Envoy that serves no traffic. Resolves with undefined if it loads; rejects if no such Envoy can
- * run. `onWait` is told what that Envoy waits for before it can start, or gets an empty text.
+ * Loads a module in an Envoy that serves no traffic. Resolves to undefined if the module loads, or else to the failure.
+ * Rejects if no such Envoy can run. `onWait` is called with what keeps that Envoy from starting, or with "" if nothing
+ * does.
  */
 export type TryModule = (
   candidate: Candidate,
@@ -42,7 +43,10 @@ export const verdictOf = (trial: ReturnType<TryModule>, { wanted }: Candidate): 
     (error: unknown) => ({ untried: messageOf(error) }),
   );
 
-/** Envoy's PluginConfig for a trial, without the code. It may call nothing, because the file lacks the checks of the target. */
+/**
+ * Envoy's PluginConfig for a trial, without the code. The plugin may make no calls, because a trial loads the original
+ * file, into which `restrictCalls` has not put its checks.
+ */
 function triedPlugin(code: Omit<WasmCode, "file">, { request, callouts = [] }: WantedModule) {
   const { rootId, config, env, hostEnv, isPrivileged } = code;
   const keyValues = { ...env, ...(callouts.length > 0 && { [calloutsVariable]: callouts.join(",") }) };

@@ -36,8 +36,8 @@ export type DeliveryOptions = ModuleStoreOptions &
     /** Whether a client may copy the whole cache. Default: none may. */
     readonly isReplica?: DeliveryParts["isReplica"];
     /**
-     * Set if Envoys can read this process's cache, which then acts as their agent. That is safer than a download, which
-     * would crash an Envoy whose `TMPDIR` was deleted.
+     * Set if Envoys can read this process's cache, so that they load modules straight from there. That is safer than a
+     * download, which would crash an Envoy whose `TMPDIR` was deleted.
      */
     readonly sharesDisk?: boolean;
   };
@@ -48,7 +48,7 @@ export type Delivery = ModuleStore & {
   readonly serving: Required<Pick<AdsServerOptions, "findFile" | "methods" | "openRelay" | "openPolicy">>;
   readonly metrics: readonly MetricDefinition[];
   readonly databases?: DatabaseStore;
-  /** Resolves when every module is verified or has failed. A download from the source has ten seconds for that. */
+  /** Resolves when every module is verified or has failed. A download that takes over ten seconds counts as failed. */
   readonly fetched: () => Promise<void>;
   /** Like `fetched`, but also waits for trials. */
   readonly settled: () => Promise<void>;
@@ -128,8 +128,8 @@ export function deliverFrom(store: RunningModuleStore, options: DeliveryOptions)
   function openRelay(client: RelayClient): Relay {
     const { proxy, node } = client;
     const envoy = { proxy, envoyVersion: envoyVersionOf(node) };
-    // The process that has restarted this Envoy reports in its metadata how the previous one ended. That cannot be
-    // trusted in a Gateway's pod, whose owner could say anything.
+    // If our process that runs this Envoy has restarted it after a crash, `lastCrash` in the metadata says so. We
+    // ignore that from a Gateway's pod, whose owner could forge it.
     const { atMs, message } = fieldsOf(node.metadata?.["lastCrash"]);
     if (atMs !== undefined && (options.cluster === undefined || configurationTraits(proxy).isInstalled))
       trials.crashed({ proxy, atMs: Number(atMs), message: textOf(message).slice(0, 512) });
@@ -146,7 +146,9 @@ export function deliverFrom(store: RunningModuleStore, options: DeliveryOptions)
           report: (failures) => sightings.set([envoy, ...failures.map((failure) => ({ ...envoy, failure }))]),
         });
     relay?.start();
-    // The published fail strategy was meant for another version; it must not replace a module that this Envoy runs.
+    // A module may have failed for the other Envoy versions, and not be checked for this one yet. The published
+    // resources then fail open or closed, which must not replace a module that this Envoy runs. So send nothing until
+    // the check.
     const isEarly = orders.isUndecided(proxy, envoy.envoyVersion);
     function refresh(): void {
       if (!isEarly) relay?.refresh();

@@ -22,8 +22,8 @@ export type EnvoyPod = {
 export type Fleet = readonly (readonly EnvoyPod[])[];
 
 /**
- * Chooses one ready Envoy of each Gateway that has several. It prefers pods with the class's image, since a pod with
- * another one cannot withdraw a module for other Gateways.
+ * Chooses one ready Envoy of each Gateway that has several. It prefers pods with the GatewayClass's image and
+ * environment, since a failure in another pod does not withdraw the module from other Gateways.
  */
 export function chooseFirst(fleet: Fleet, runtime: Runtime): readonly string[] {
   const groups = fleet
@@ -33,9 +33,11 @@ export function chooseFirst(fleet: Fleet, runtime: Runtime): readonly string[] {
   const oneOfEach = (fits: (pod: EnvoyPod) => boolean) =>
     groups.flatMap((ready) => ready.flatMap((pod) => (fits(pod) ? [pod.envoy] : [])).toSorted(compareText)[0] ?? []);
   const usual = oneOfEach((pod) => fleet.length === 1 || isSameRuntime(runtime, pod.runtime));
-  // Fall back on changed pods: a webhook may change all pods of a cluster, and that must not switch the wait off.
+  // If there are none, take pods that somebody has changed. A mutating webhook may change all pods of a cluster, and a
+  // new revision must still go to a few Envoys first.
   const chosen = usual.length > 0 ? usual : oneOfEach((pod) => pod.runtime === undefined);
-  // Namespaces take turns, so that the idle Gateways of one cannot take all places.
+  // At most `maxFirst` are chosen. Namespaces take turns, so that the idle Gateways of one cannot take all those
+  // places.
   const byNamespace = Map.groupBy(chosen, namespaceOf);
   const turnOf = (envoy: string) => byNamespace.get(namespaceOf(envoy))?.indexOf(envoy) ?? 0;
   return chosen.toSorted((left, right) => turnOf(left) - turnOf(right)).slice(0, maxFirst);
@@ -45,8 +47,8 @@ const maxFirst = 8;
 const maxCompared = 4;
 const minAnswers = 5;
 /**
- * How long a first Envoy must be silent before it counts as hung. The report of a crash, which says more, has this long
- * to arrive first.
+ * How long a first Envoy must be unready and silent before it counts as hung. If it has crashed instead, the more
+ * informative report of the crash can arrive meanwhile.
  */
 const silenceMs = 4_000;
 
@@ -100,7 +102,7 @@ export function watchFirst(first: readonly string[]): (fleet: Fleet, nowMs: numb
     if (own || pod.isReady) return { kind: "well" };
     silentSinceMs.set(pod.envoy, sinceMs);
     if (nowMs - sinceMs < silenceMs) return { kind: "unready" };
-    // A Gateway that was out of reach all along, and is down as a whole, says nothing about the module.
+    // If this Envoy has never answered us, and no other Envoy of its Gateway is ready, do not blame the module.
     if (before === undefined && compared.length === 0) return { kind: "gone" };
     const message = `the Envoy ${pod.envoy} hangs: it is not ready, and does not answer`;
     return { kind: "failed", failure: { reason: "CrashedInTraffic", message } };

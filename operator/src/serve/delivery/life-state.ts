@@ -11,13 +11,13 @@ export type Notes = {
   /** What a trial waits for. */
   awaits?: string;
   /**
-   * Set if a pod of this configuration has crashed, but does not count because it was changed. `sinceMs` identifies the
-   * revision by the time since which it serves.
+   * Set if a pod of the configuration `proxy` has crashed, but the crash does not count because somebody had changed
+   * the pod. `sinceMs` is that of the revision that was serving, and identifies it.
    */
   ignoredCrash?: { readonly proxy: string; readonly sinceMs: number };
 };
 
-/** The builds that routes configure. */
+/** The builds, current and replaced, that accept per-route configuration. */
 export function configuredBuilds({ serving }: Files): readonly ReadyModule[] {
   const module = usableOf(serving);
   return module ? [module, ...(module.replaced ?? [])].filter((build) => build.acceptsRouteConfig) : [];

@@ -10,7 +10,7 @@ export type Life = {
   readonly edit: string;
   /** The id of the class's image and environment. */
   readonly envoy: string;
-  /** The last good revisions. The latest is first, and serves. */
+  /** The last good revisions, the latest first. That one serves. */
   readonly served: readonly Served[];
   readonly withdrawal: Withdrawal | undefined;
   readonly verdicts: Verdicts;
@@ -29,15 +29,19 @@ export type LifeEvent =
       readonly first: readonly string[];
       readonly isStuck: boolean;
     }
-  /** The verdict on the serving revision in a new image or environment. */
+  /** The serving revision has had another trial, because the class has a new Envoy image or environment. */
   | { readonly kind: "retried"; readonly verdict: Verdict }
   | { readonly kind: "judged"; readonly verdicts: Verdicts }
   /**
-   * Drops the verdicts that are no longer needed: all but those for `builds`, and those that the leader has `recorded`.
+   * Drops the verdicts that are no longer needed. Those for `builds` and for the wanted and served revisions stay, as
+   * do those that the leader has `recorded`.
    */
   | { readonly kind: "pruned"; readonly builds: readonly Build[]; readonly recorded: Verdicts }
   | { readonly kind: "failed"; readonly revision: Revision; readonly failure: ModuleFailure }
-  /** The first Envoys are gone, and these take their place for the rest of the time. Without any, all Envoys get the revision. */
+  /**
+   * The first Envoys are gone, and these take their place for the rest of the wait. If the list is empty, all Envoys
+   * get the revision.
+   */
   | { readonly kind: "moved"; readonly first: readonly string[] }
   /** The first Envoys have had no failure until now. */
   | { readonly kind: "watched" }
@@ -59,8 +63,8 @@ export function revisionOf({ request, settings = "{}" }: WantedModule): Revision
 }
 
 /**
- * The wanted module with the build and settings of a revision. The fail strategy, the credentials and the targets are
- * always the current ones.
+ * The wanted module with the build and settings of a revision. All else, such as `failOpen` and the credentials, stays
+ * as it is wanted now.
  */
 function withRevision(wanted: WantedModule, revision: Revision): WantedModule {
   const { url, sha256, pull, settings, builtForEnvoy } = revision;
@@ -123,7 +127,7 @@ export const createLife = (wanted: WantedModule): Life => ({
 export function step(before: Life, event: LifeEvent, nowMs: number): Life {
   const life = apply(before, event, nowMs);
   const { kind, use } = revisionOf(life.wanted);
-  // Code for another kind of filter cannot stand in.
+  // Drop withdrawn revisions, and those for another kind of filter, which cannot serve as a fallback.
   const served = life.served.filter(
     (each) => each.kind === kind && each.use === use && !life.withdrawal?.revisions.includes(revisionId(each)),
   );
@@ -174,7 +178,7 @@ function edited(before: Life, { key, wanted, envoy }: LifeEvent & { readonly kin
   const life = { ...before, wanted, envoy, edit, withdrawal: edit === before.edit ? before.withdrawal : undefined };
   // A revision that only the first Envoys have run is not known to be good, so it is dropped when the next one comes.
   const served = life.served.filter((each) => each.first === undefined || isWanted(life, each));
-  // The same file may have moved to another URL.
+  // The serving file may have moved to another URL, so update its revision from the wanted one.
   return { ...life, served: served.map((each) => (isWanted(life, each) ? { ...each, ...revision } : each)) };
 }
 
@@ -191,15 +195,15 @@ function passed(life: Life, event: LifeEvent & { readonly kind: "tried" }, nowMs
   };
   const earlier = life.served.filter((each) => !isWanted(life, each));
   const recent = earlier.slice(0, maxServed[isStuck ? "stuck" : "usual"] - 2);
-  // The latest earlier revision that has outlasted its probation stays as a fallback. While there is none, the oldest
-  // stays.
+  // Besides the recent revisions, keep one as a safe fallback: the latest that began to serve at least `probationMs`
+  // ago, or else the oldest.
   const proven = earlier.find(({ sinceMs }) => nowMs - sinceMs >= probationMs) ?? earlier.at(-1);
   return { ...life, served: [...new Set([latest, ...recent, ...(proven ? [proven] : [])])] };
 }
 
 /**
- * Whether the other Envoys can do without the latest revision for a while. They cannot if it is a new guard, or other
- * new code that fails closed.
+ * Whether the other Envoys can do without the latest revision while the first ones run it. They can if they have an
+ * earlier revision, or if the extension is no guard and fails open. Wasm plugins go to all Envoys at once.
  */
 function canWait({ wanted, served: [latest, earlier] }: Life): boolean {
   if (!latest?.first?.length || latest.kind === "wasm" || !wanted.firstEnvoyMs) return false;
@@ -233,7 +237,7 @@ function recorded(life: Life, record: TrialRecord): Life {
     // Earlier releases did not record the image.
     envoy: life.envoy,
     ...each,
-    // The tag of an earlier revision may name the build that has failed.
+    // After a withdrawal, pin an earlier revision to the hash of its file: its tag may by now name the failed build.
     ...(record.withdrawal && !isKnown(each) && { sha256: each.file ?? each.sha256 }),
   }));
   return heard({ ...life, served, verdicts: { ...life.verdicts, ...record.verdicts } }, record.withdrawal);

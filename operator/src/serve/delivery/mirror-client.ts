@@ -32,11 +32,12 @@ export const getFromMirror = (
         new ModuleFault("FetchFailed", `the operator cannot be reached: ${messageOf(error)}`, { isPassing: true }),
       );
     const session = connect(`https://${address}`, tls).on("error", fail);
-    // After a TLS alert, Node never closes the session's socket.
+    // Destroy the socket ourselves on an error: after a TLS alert, Node never closes it.
     session.on("connect", (_, socket) => socket.on("error", () => socket.destroy()));
     session.setTimeout(stallMs, () => session.destroy(new Error("timeout")));
     const stream = session.request({ ":path": path }, { signal }).on("error", fail);
-    // An HTTP/2 stream that closes before its reader starts counts as broken, although it has all its data.
+    // Start to read at once, into a buffer. If an HTTP/2 stream closes before its reader starts, Node treats it as
+    // broken, although it has all its data.
     const body = pipeline(stream, new PassThrough(), () => undefined).on("error", fail);
     stream.on("response", (headers) => resolve({ status: headers[":status"] ?? 0, headers: {}, body }));
     stream.on("close", () => {

@@ -5,7 +5,9 @@ import { buildKey } from "./orders.ts";
 
 export const cachePath = (key: string, part: "record" | "file"): string => `/cache/${key}/${part}`;
 
-/** The configuration that the certificate of a trial's pod names. No Gateway has this key, because it has no slash. */
+/**
+ * The configuration key in the certificate of a trial's pod. It cannot be a Gateway's key, since those have a slash.
+ */
 export const trialConfiguration = "trial";
 export const trialPath = (sha256: string): string => `/trial/${sha256}`;
 

@@ -15,12 +15,16 @@ const pauses = { firstMs: 50, maxMs: 5_000 };
 const patienceMs = 3_000;
 
 /**
- * Orders the resources of one stream so that no request meets half of a module:
+ * Orders the resources of one stream so that no request meets a module without its configuration, or the reverse:
  *
- * - A new build follows the routes that configure it. They carry its overrides beside the old build's.
- * - A new listener gets its route table after its modules. Envoy would otherwise open it when it rejects any filter, and answer 500.
- * - A listener that drains for a changed network guard follows that guard, so that clients reconnect to the new code.
- * - What was rejected for a missing file is sent again, after growing pauses: nobody says when the file arrives.
+ * - A new build is sent after the routes that configure it. Those routes carry overrides for both the old and the new
+ *   build.
+ * - A new listener gets its route table after its modules. Otherwise Envoy would open the listener as soon as it
+ *   rejects one of them, and answer 500.
+ * - If a listener changes because its network guard has, it is sent after that guard. The clients that it drains then
+ *   reconnect to the new code.
+ * - A resource that was rejected for a missing file is sent again after growing pauses, since Envoy does not report
+ *   when the file arrives.
  */
 export function createModuleOrder(stream: PolicyStream): Policy {
   /** Keyed by type and name. */
@@ -40,9 +44,9 @@ export function createModuleOrder(stream: PolicyStream): Policy {
     stream.published("route").some(({ facts }) => facts?.modules?.includes(build));
 
   /**
-   * Whether a stage must wait for the routes, as one with a new build does. Its other changes go before the routes,
-   * since a new guard may replace one of theirs. What that guard replaces in its stage stays until the routes have
-   * arrived.
+   * Whether the filter resource of a stage must wait for the routes. It must if it brings a new build of a module that
+   * routes override. Other changes of a stage go before the routes, since a new guard in it may replace one that the
+   * routes drop.
    */
   function followsRoutes({ name, version, facts }: Resource): boolean {
     const before = running.get(name);
@@ -73,8 +77,8 @@ export function createModuleOrder(stream: PolicyStream): Policy {
     );
 
   /**
-   * Forgets the listeners that were removed. If one returns, it opens at once, so its filters must not wait for its
-   * routes.
+   * Forgets which modules ran in filters that are no longer published, as after the removal of their listener. If that
+   * listener is added again, it opens at once, so its filters must not wait for its routes.
    */
   function forgetRemoved(): void {
     const published = new Set(stream.published("extension").map(({ name }) => name));
@@ -83,7 +87,8 @@ export function createModuleOrder(stream: PolicyStream): Policy {
 
   function awaitsGuard({ facts }: Resource, had = ""): boolean {
     if (facts?.guards === undefined) return false;
-    // After a reconnect Envoy subscribes to listeners before filters.
+    // After a reconnect, Envoy subscribes to listeners before filters, so we do not know yet which guards it has. Hold
+    // the listener only if Envoy has a relay's substitute for it.
     if (!stream.hasAsked("extension")) return had.endsWith(substitutedSuffix);
     return facts.guards.some((guard) => stream.lacks("extension", guard));
   }
@@ -109,7 +114,8 @@ export function createModuleOrder(stream: PolicyStream): Policy {
     isHolding: () => lacksModules() || postponed().some(() => true),
     postpones: (type, resources, error) => {
       if (type === "extension" && error !== "") for (const { name } of resources) errors.set(name, error);
-      // Envoy 1.40 builds a changed listener with the last filters that it got, even if it rejected them.
+      // Envoy 1.40 builds a changed listener with the last filters that it got, even if it rejected them. So a listener
+      // that is rejected with a filter's error is not at fault, and is sent again later.
       const isOfFilter = type === "listener" && errors.values().some((each) => error.includes(each));
       if (!isOfFilter && awaitedFiles(error, type === "extension" || type === "listener").length === 0) return false;
       for (const resource of resources) retry(type, resource);

@@ -35,25 +35,27 @@ export function ordersFor(orders: ReadonlyMap<string, Order>, envoy: string): Re
 type Slot = {
   current: Order;
   /**
-   * The last good revisions before the current one. Undefined if no life cycle runs: any replaced order may then stand
-   * in.
+   * The last good revisions before the current one. Undefined if the caller does not track them: any replaced order may
+   * then serve as a fallback.
    */
   lastGood?: readonly Order[] | undefined;
   /** The orders that served until a short while ago, the latest first. Some Envoys may still run them. */
   replaced: readonly Order[];
   /**
-   * Cancels the timer that drops this order. Undefined until Envoys can switch to the current order, when that timer
-   * starts.
+   * Cancels the timer that drops the `replaced` orders. That timer starts when Envoys can switch to the current order.
    */
   cancelExpiry?: (() => void) | undefined;
-  /** The versions of Envoy that the module is checked for. They stay while no Envoy is connected. */
+  /** The versions of Envoy that the module is checked for. The list is kept while no Envoy is connected. */
   versions: readonly string[];
 };
 
 /** What translation needs to know of a verified file. */
 export type ModuleRecord = Pick<ReadyModule, "sha256" | "acceptsRouteConfig" | "startsThreads" | "verifiedUnder">;
 
-/** The orders of a slot. They include the last good revisions for as long as Envoys may have their files. */
+/**
+ * All orders of a slot: the current one, the last good revisions whose files Envoys may still have, and the replaced
+ * ones.
+ */
 function ordersOf({ current, lastGood, replaced }: Slot): readonly Order[] {
   const files = new Set([current, ...replaced].map(({ wanted }) => wanted.request.sha256));
   const good = lastGood?.filter(({ wanted }) => files.has(wanted.request.sha256)) ?? [];
@@ -82,7 +84,7 @@ const switchMs = 60_000;
  */
 const maxReplaced = { usual: 2, stuck: 8 };
 
-/** Failures of the source. A file that was verified earlier stays valid. */
+/** Failures to download a module. They do not invalidate a file that was verified earlier. */
 const sourceFailures = new Set(["FetchFailed", "Unauthorized", "NotFound"]);
 
 /** The store's key for an order and a version of Envoy. */
@@ -94,12 +96,15 @@ export class Orders {
   readonly #roster: Roster;
   readonly #after: Clock["after"];
   #slots = new Map<string, Slot>();
-  /** The slots of extensions that were deleted or have moved. Their stages keep them for a moment: docs/adr/0045-guards-overlap-during-an-edit.md */
+  /**
+   * The slots of extensions that were deleted, or have moved to other Gateways. Envoys still run such an extension for
+   * a moment: docs/adr/0045-guards-overlap-during-an-edit.md
+   */
   readonly #leaving = new Set<Slot>();
   #byProxy = new Map<string, Map<string, Order>>();
   #records: ReadonlyMap<string, ModuleRecord> = new Map();
 
-  /** `after` runs an action, and then `sync`. */
+  /** `after` must run an action after a delay, and then call `sync`. */
   constructor(store: RunningModuleStore, roster: Roster, after: Clock["after"]) {
     this.#after = after;
     this.#store = store;
@@ -119,7 +124,8 @@ export class Orders {
   }
 
   /**
-   * Keeps the slot of a removed module for a moment, unless the next module replaces its code in all of its proxies.
+   * Moves an old slot to `#leaving` for a while, unless the extension's `next` module replaces it in all of its
+   * configurations.
    */
   #keepLeaving(old: Slot, next: WantedModule | undefined): void {
     const { wanted } = old.current;
@@ -145,15 +151,17 @@ export class Orders {
     const earlier = revisions.flatMap((each, at) => {
       const file = fileId(key, each);
       if (files.indexOf(file) === at) return at === 0 ? [] : [{ id: file, wanted: each }];
-      // Only a dynamic module can fall back to earlier settings on one Envoy.
+      // This earlier revision has the same file as a later one, with other settings. It gets an order of its own only
+      // for a native module, since only those can run with different settings on single Envoys.
       return each.request.kind === "native" ? [{ id: settingsId(file, each), wanted: each }] : [];
     });
     const instead = first ? earlier.slice(0, 1) : [];
-    // Withdrawn settings are still published for a moment. All Envoys are held on the earlier ones meanwhile.
+    // After a withdrawal, the published resources still have the failed settings for a moment. So if the wanted
+    // settings are those that the waiting Envoys already run, keep the hold, and extend it to all Envoys (`first: []`).
     const lingering = old.held?.instead === settingsId(id, wanted) ? { ...old.held, first: [] } : undefined;
     slot.current = { id, wanted, held: first ? { first, instead: instead[0]?.id ?? "" } : lingering };
     slot.lastGood = lastGood && earlier;
-    // Code for another kind of filter cannot stand in.
+    // Keep earlier orders as fallbacks only if they are for the same kind of filter.
     const fits = (order: Order) => order.id !== id && isSameKind(order.wanted, wanted);
     slot.replaced = distinct([...instead, ...(this.#usable(old, slot) ? [old] : []), ...replaced]).filter(fits);
     if (id === old.id && !first) return slot;
@@ -164,7 +172,7 @@ export class Orders {
 
   /** Tells the store what is needed now. */
   sync(): void {
-    // Leaving orders come first, so that none stands in for a wanted one.
+    // Leaving slots come first, so that a wanted order with the same id overwrites theirs below.
     const slots = [...this.#leaving, ...this.#slots.values()];
     this.#store.want(new Map(slots.flatMap((slot) => this.#buildsOf(slot))));
     this.#byProxy = new Map();
@@ -216,8 +224,8 @@ export class Orders {
   }
 
   /**
-   * Whether Envoys can be held back on the earlier build. If that can no longer be had, the new one is better than the
-   * fail strategy.
+   * Whether Envoys can be held back on the earlier build. If its file is no longer available, they get the new build,
+   * which is better than failing open or closed.
    */
   #canHold({ held }: Order, slot: Slot): boolean {
     const earlier = ordersOf(slot).find(({ id }) => id === held?.instead);
@@ -228,7 +236,8 @@ export class Orders {
   #expire(slot: Slot, wasStuck = false): void {
     slot.replaced = slot.replaced.slice(0, wasStuck || this.#isStuck(slot) ? maxReplaced.stuck : maxReplaced.usual);
     slot.cancelExpiry = this.#after(switchMs, () => {
-      // An Envoy that moves to another replica is not reported as stuck for some seconds.
+      // Keep the replaced orders for one more period after the last report of a stuck Envoy: while an Envoy moves to
+      // another replica, nobody reports it for some seconds.
       const isStuck = this.#isStuck(slot) && this.#slots.values().some((each) => each === slot);
       if (isStuck || wasStuck) return this.#expire(slot, isStuck);
       slot.replaced = [];
@@ -266,7 +275,10 @@ export class Orders {
     return this.#records.has(fileId(key, wanted));
   }
 
-  /** An earlier operator's record, while the source does not deliver the file. */
+  /**
+   * The file that an earlier operator has verified for this order. Undefined unless our own download is pending or has
+   * failed.
+   */
   recorded(id: string, envoyVersion: string): ModuleRecord | undefined {
     const build = this.#build({ id }, envoyVersion);
     const isMissing = build.kind === "pending" || (build.kind === "failed" && sourceFailures.has(build.reason));
@@ -284,8 +296,8 @@ export class Orders {
   }
 
   /**
-   * Whether a verdict on this Envoy version is still open: no version so far can load one of the configuration's
-   * modules, and this one has not been checked yet.
+   * Whether an Envoy of this version must wait for a check: one of its configuration's modules has failed for other
+   * Envoy versions, is usable for none, and is still being checked for this one.
    */
   isUndecided(proxy: string, envoyVersion: string): boolean {
     return this.#slots

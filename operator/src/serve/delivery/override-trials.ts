@@ -1,4 +1,5 @@
-// Tries the overrides of routes. Each one needs a verdict for each build that routes configure with it.
+// Runs trials of overrides, the settings that single routes give a module. Each pair of an override and a build needs
+// its own verdict.
 import { halves } from "../../core/lib/index.ts";
 import type { ReadyModule, RouteSettings, WantedModule, WithheldOverride } from "../../modules/index.ts";
 import { idOf, type Verdict } from "./trial-record.ts";
@@ -11,7 +12,7 @@ type Pair = { readonly id: string; readonly override: RouteSettings; readonly ve
 /** The size limit of one batch of overrides, since the bootstrap of a trial has to fit into a Secret. */
 const maxBatchLength = 200_000;
 
-/** Caches the overrides by their hashes, since one may have 64 KiB, and is looked up at each change of any module. */
+/** Caches the hashes of overrides: one may have 64 KiB, and they are looked up at each change of any module. */
 const hashed = new WeakMap<readonly RouteSettings[], ReadonlyMap<string, RouteSettings>>();
 
 export function pairsOf({ wanted: { overrides }, verdicts }: Judged, { sha256, settings = "{}" }: Build): Pair[] {
@@ -43,7 +44,10 @@ export async function* judgeOverrides(
   }
 }
 
-/** The overrides that Envoys must not get. A build whose file is lost cannot be tried, and withholds none. */
+/**
+ * The overrides that Envoys must not get, because they have failed or still await their trial. If a build's file is
+ * lost, no trial is possible, so its untried overrides are let through.
+ */
 export const withheldOverrides = (life: Judged, builds: readonly ReadyModule[]): readonly WithheldOverride[] =>
   builds.flatMap((build) =>
     pairsOf(life, build).flatMap(({ override, verdict }): readonly WithheldOverride[] => {

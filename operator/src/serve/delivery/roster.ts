@@ -34,7 +34,7 @@ type Entry = { readonly sighting: Sighting; readonly count: number };
 export class Roster {
   readonly #clock: Clock;
   readonly #onChange: (proxies: readonly string[]) => void;
-  /** Keyed by configuration, then by content. */
+  /** The sightings on this replica's own streams, by configuration and then by their JSON. */
   readonly #own = new Map<string, Map<string, Entry>>();
   readonly #byReplica = new Map<string, ReadonlyMap<string, readonly Sighting[]>>();
 
@@ -55,7 +55,7 @@ export class Roster {
     return { set, close: () => void this.#clock.after(lingerMs, () => set([])) };
   }
 
-  /** Equal sightings count as one. */
+  /** Counts the streams that report a sighting. Calls `onChange` only when the first begins or the last ends. */
   #count(sighting: Sighting, change: 1 | -1): void {
     const [{ proxy }, key] = [sighting, JSON.stringify(sighting)];
     const entries = this.#own.get(proxy) ?? new Map<string, Entry>();
@@ -90,5 +90,8 @@ export class Roster {
   }
 }
 
-/** The most versions of Envoy that we track. Each can cost a download, and a client can claim any. */
+/**
+ * The most Envoy versions that we track for a configuration. Each can cost a download, and a client can claim any
+ * version.
+ */
 const maxVersions = 8;

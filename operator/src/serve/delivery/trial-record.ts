@@ -9,7 +9,8 @@ export type Revision = {
   readonly kind?: "wasm";
   readonly url: string;
   /**
-   * The hash of the module. Empty for a plugin without one, which has the `revision` of its request as `pull` instead.
+   * The hash of the module. Empty for a wasm plugin whose extension states none; `pull`, the `revision` of its request,
+   * then identifies the build.
    */
   readonly sha256: string;
   readonly pull?: string;
@@ -27,7 +28,7 @@ export type Served = Revision & {
   readonly everywhereMs?: number;
   /** The id of the image and environment in which it was tried. */
   readonly envoy?: string;
-  /** The hash of what was tried, if the revision has none. */
+  /** The hash of the file that had the trial. Only set if `sha256` is empty. */
   readonly file?: string;
   /** Why the revision serves without a trial. */
   readonly untried?: string;
@@ -44,7 +45,7 @@ export type Withdrawal = Pick<ModuleFailure, "reason" | "message"> & {
 /** How a trial has ended. Empty if it has passed. */
 export type Verdict = { readonly failure?: ModuleFailure; readonly untried?: string };
 
-/** The state of trials that is saved beyond the operator's process, for one extension and class. */
+/** The state of trials for one extension and GatewayClass, as it is stored for other replicas and for a restart. */
 export type TrialRecord = {
   /** The edit of the extension that the writer of this record knew. */
   readonly edit?: string;
@@ -53,7 +54,7 @@ export type TrialRecord = {
   /** The revisions that Envoys were given, the latest first. The first one serves now. */
   readonly served: readonly Served[];
   readonly withdrawal?: Withdrawal | undefined;
-  /** Keyed by the id of a build with an override. */
+  /** The verdicts on overrides, keyed by the id of a pair of build and override. */
   readonly verdicts?: Readonly<Record<string, Verdict>>;
 };
 

@@ -42,8 +42,8 @@ export type TrialsOptions = {
 };
 
 /**
- * Work that a state calls for, such as a trial. It yields its findings as events, and is aborted when the state no
- * longer calls for it.
+ * Work that an extension's state requires, such as a trial. It yields its results as events, and is aborted when the
+ * state no longer requires it.
  */
 type Job = (signal: AbortSignal) => AsyncIterable<LifeEvent>;
 type Load = (overrides?: readonly RouteSettings[]) => Promise<Verdict>;
@@ -59,13 +59,13 @@ type Entry = Notes & {
 const tickMs = 1_000;
 const watchMs = 2_000;
 /**
- * How long a replica waits for the leader's record before it decides by itself: briefly if the record shows no trial,
- * and long if it does.
+ * How long a replica waits for the leader's result before it runs a job itself: `trying` if the leader's record shows a
+ * trial, and `silent` otherwise.
  */
 const patienceMs = { silent: 30_000, trying: 900_000 };
 /**
- * How often the overrides that arrive during a trial are tried too. The limit keeps a team that changes its overrides
- * all the time from holding back a build.
+ * How many rounds of trials a new build's overrides get, since more may arrive during each round. The limit keeps a
+ * team that changes its overrides all the time from holding back the build.
  */
 const maxOverrideRounds = 3;
 
@@ -90,7 +90,10 @@ export class Trials {
   readonly #nowMs: () => number;
   #wanted: ReadonlyMap<string, WantedModule> = new Map();
   readonly #entries = new Map<string, Entry>();
-  /** The keys that have had an entry. An extension that is created again inherits nothing. */
+  /**
+   * The keys that have ever had an entry. If such an extension is deleted and created again, it starts without the old
+   * one's record.
+   */
   readonly #seen = new Set<string>();
   #records: ReadonlyMap<string, TrialRecord> = new Map();
   readonly #byReplica = new Map<string, readonly Withdrawal[]>();
@@ -132,7 +135,8 @@ export class Trials {
 
   #inherited({ key, life }: Entry): TrialRecord | undefined {
     if (this.#records.has(key) || !this.#orders.wasServed(key, life.wanted)) return this.#records.get(key);
-    // Earlier releases have recorded only the hashes of what they served.
+    // Earlier releases stored no trial records, only the hashes of what they served. Treat such a module as having
+    // passed.
     const served = { ...revisionOf(life.wanted), sinceMs: 0 };
     return { served: [served], verdicts: verdictsFor(pairsOf(life, served), {}) };
   }
@@ -172,8 +176,8 @@ export class Trials {
   }
 
   /**
-   * Takes over the leader's decision on what serves. Each replica sees the crashes of other Envoys, so the withdrawals
-   * of all replicas count.
+   * Takes over the leader's decision on what serves. Withdrawals count from every replica, since each sees only the
+   * crashes of the Envoys that are connected to it.
    */
   #follow(entry: Entry): void {
     const record = this.#leadersRecord(entry);
@@ -212,7 +216,7 @@ export class Trials {
     const isLeaders = () =>
       !this.#isLeader && this.#nowMs() < dueMs + patienceMs[this.#leadersRecord(entry)?.isTrying ? "trying" : "silent"];
     const events = job(signal)[Symbol.asyncIterator]();
-    // Wait a moment first, so that `sync` is not entered again while it starts this job.
+    // The loop begins with an `await`, so that the job cannot call back into `sync`, which is still running.
     for (await Promise.resolve(); !signal.aborted; ) {
       const next = await (isLeaders() ? this.#pause(tickMs, signal) : events.next());
       if (signal.aborted || next?.done) break;
@@ -280,8 +284,8 @@ export class Trials {
       const seen = await observe(this.#fleetOf(entry.life), this.#nowMs());
       if (seen.kind === "failed") yield blame(latest, seen.failure);
       if (seen.kind === "gone") yield { kind: "moved", first: this.#chooseFirst(entry.life) };
-      // If a first Envoy still runs another revision at the end, because it could not load this one, the wait has
-      // proved nothing.
+      // If a first Envoy could not load this revision by the end of the wait, the revision has not proved itself, and
+      // is withdrawn.
       const { failure } = this.#lacking(entry).find(({ proxy }) => hasFirst(proxy)) ?? {};
       if (failure && this.#nowMs() >= endOfWait(entry.life)) yield blame(latest, failure);
       if (seen.kind === "well" && !failure) yield { kind: "watched" };

@@ -9,7 +9,7 @@ export type Runtime = { readonly image: string; readonly env: Readonly<Record<st
 export const isSameRuntime = (left: Runtime, right: Runtime | undefined): boolean =>
   left.image === right?.image && deepEqual({ ...left.env, ENVOY_UID: "" }, { ...right.env, ENVOY_UID: "" });
 
-/** An Envoy of the configuration `proxy` has crashed, at a time since 1970. */
+/** An Envoy of the configuration `proxy` has crashed. `atMs` is in milliseconds since 1970. */
 export type Crash = {
   readonly proxy: string;
   readonly atMs: number;
@@ -24,7 +24,7 @@ export type Crash = {
   };
 };
 
-/** A module that has reached Envoys. */
+/** A revision of a module that has reached Envoys, and so may have caused a crash. */
 type Suspect = Pick<Served, "sinceMs" | "first"> & {
   readonly proxies: readonly string[];
   /** The image and environment of the extension's class. */
@@ -37,8 +37,8 @@ type Suspect = Pick<Served, "sinceMs" | "first"> & {
  */
 const graceMs = 5_000;
 /**
- * How much later than a withdrawal an Envoy may still crash because of the withdrawn module: if it hangs, its watchdog
- * takes this long to end it.
+ * How long Envoy's watchdog may take to end a hung Envoy. So a module that hangs can cause a crash this long after its
+ * withdrawal.
  */
 const hangMs = 35_000;
 
@@ -52,7 +52,7 @@ type History = { streams: readonly Stream[]; crashesMs: readonly number[] };
 export class Witnesses {
   readonly #nowMs: () => number;
   readonly #histories = new Map<string, History>();
-  /** When the Envoys of each configuration last lost a revision that may crash them. */
+  /** For each configuration, when a revision that may crash its Envoys was last withdrawn. */
   readonly #withdrawnMs = new Map<string, number>();
   readonly #startMs: number;
   #sweptMs = 0;
@@ -75,8 +75,8 @@ export class Witnesses {
   }
 
   /**
-   * Whether a crash counts against the suspect. It must be called for each crash. Only the replica that has served an
-   * Envoy knows whether that Envoy had received the module.
+   * Whether a crash counts against the suspect. Call it for every crash, since it also records them. For a pod, only
+   * the replica that served its Envoy can return true: only that one knows that the Envoy had received the module.
    */
   accuses({ proxy, atMs, pod }: Crash, suspect: Suspect | undefined): boolean {
     const withdrawnMs = this.#withdrawnMs.get(proxy) ?? -Infinity;
@@ -88,13 +88,14 @@ export class Witnesses {
     if (suspect === undefined) return false;
     const { sinceMs, first = [], proxies, runtime } = suspect;
     const fromMs = Math.max(sinceMs, pod.startedMs);
-    // This Envoy may have hung in a module that was withdrawn since. The suspect is older than that module, and is not
-    // to blame.
+    // This Envoy may have hung in another module, which was withdrawn after the suspect arrived. Do not blame the
+    // suspect for that.
     if (fromMs < withdrawnMs && atMs < explainedMs + hangMs) return false;
     if (!streams.some(({ openedMs, closedMs }) => openedMs <= atMs && closedMs >= fromMs)) return false;
     if (proxies.every((each) => each === proxy)) return true;
     const wasUnstable = crashesMs.some((ms) => ms > Math.max(explainedMs, sinceMs - probationMs) && ms < sinceMs);
-    // A first Envoy may have any runtime, since its crash can only bring back the revision that the others still run.
+    // The crash of a first Envoy counts whatever its image and environment: a withdrawal then only brings back the
+    // revision that the other Envoys still run.
     return !wasUnstable && (first.includes(pod.envoy) || isSameRuntime(runtime, pod.runtime));
   }
 

@@ -87,7 +87,7 @@ export function probeVersion(path: string, timeoutMs = versionTimeoutMs): Promis
       // too.
       const version = /version: [^/\s]*\/(\d+\.\d+\.\d+[^/\s]*)\//.exec(stdout)?.[1];
       if (version !== undefined) return done({ kind: "version", version });
-      // Node also kills a program that prints too much, but gives that error a code.
+      // A timeout. Node also sets `killed` for a program that prints too much, but that error has a string as its code.
       if (error?.killed === true && typeof error.code !== "string")
         return done({ kind: "failed", message: `${path} --version timed out after ${timeoutMs / 1000} s` });
       done({ kind: "failed", message: error === null ? `${path} is not Envoy` : explain(path, error, stderr) });

@@ -186,8 +186,7 @@ async function lock(file: string, wanted: string, report: (line: string) => void
       if (!(error instanceof Error && "code" in error && error.code === "EEXIST")) throw error;
     }
     if (await exists(wanted)) return async () => undefined;
-    // If the lock file is empty, its holder has created it a moment ago. If the holder is dead, it has left the file
-    // behind.
+    // Remove a lock file whose holder has died. An empty one is not stale: its holder has yet to write its process ID.
     const holder = Number((await readFile(file, "utf8").catch(() => "")) || Number.NaN);
     if (!Number.isNaN(holder) && !isAlive(holder)) await rm(file, { force: true });
     else if (tries === 0) report("another process is downloading Envoy; waiting for it");

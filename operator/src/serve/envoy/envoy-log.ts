@@ -13,12 +13,13 @@ const expected = [
   "AggregatedResources gRPC config stream to",
   // Envoy always rejects this listener. Its only job is to make Envoy load code before that code serves.
   "gatewright-download-probe",
-  // We use this field despite Envoy's warning, because it is the only one for this purpose that is not deprecated.
+  // Envoy warns that this field is unfinished. We use it anyway, because the alternative is deprecated.
   "udp_proxy.v3.UdpProxyConfig.matcher\\' is marked as work-in-progress",
-  // The filter's page in the docs says this already, and Envoy repeats it for each use, at each edit.
+  // Our docs for these filters already say that they are unfinished, and Envoy repeats it for each use, at each edit.
   "api_key_auth.proto\\' marked as work-in-progress",
   "maxmind.proto\\' marked as work-in-progress",
-  // Our bootstrap shares a login's refresh with this filter, and tests pin what it needs of it (ADR 81).
+  // Our bootstrap uses this unfinished filter, so that parallel requests share one refresh of an OIDC token. Tests
+  // cover what we need of it (ADR 81).
   "cache_v2/v3/cache.proto\\' marked as work-in-progress",
   // Any client can cause these with a large body, and gets 413.
   "content length exceeds maximum (",

@@ -17,7 +17,7 @@ export type EnvoyProcessOptions = {
   /** Runs before each start. */
   readonly prepare?: () => Promise<void>;
   readonly concurrency: number;
-  /** Let Envoy log more than warnings, at our debug level. */
+  /** If set, Envoy also logs its info messages. They appear in our log at debug level. */
   readonly verbose: boolean;
   readonly logger: Logger;
   readonly guard: Watchdog;
@@ -109,8 +109,8 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
     // A separate session, so that Ctrl-C in the terminal reaches only us and we can drain Envoy first.
     const running = spawn(binary, [...flags(options, bootstrapPath), "--config-yaml", JSON.stringify({ node })], {
       detached: true,
-      // Envoy writes downloaded modules to its temporary folder, and reports that folder to the operator. It gets a
-      // private one, because the system's is open to other users.
+      // Envoy writes downloaded modules to TMPDIR, which `node.metadata` reports to the operator. Give it a private
+      // folder, because the system's is open to other users.
       env: { ...process.env, TMPDIR: folder },
       stdio: ["ignore", options.stdout ?? "ignore", "pipe"],
     });
@@ -170,7 +170,7 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
     await beginDrain(admin);
     const deadline = performance.now() + drainMs;
     while (performance.now() < deadline) {
-      // An Envoy that was ready and does not respond may still have requests.
+      // Keep waiting if an Envoy that was ready does not respond: it may still have running requests.
       const active = await activeRequests(admin);
       if (active === 0 || (active === undefined && !isServing)) return;
       await pause(drainPollMs, undefined);
@@ -191,7 +191,7 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
 
 function* flags({ concurrency, verbose }: EnvoyProcessOptions, bootstrapPath: string): Generator<string> {
   yield* ["--config-path", bootstrapPath];
-  // Hot restart uses shared memory, for which all Envoys of a host would need distinct numbers.
+  // Hot restart uses shared memory, for which each Envoy on a host would need its own `--base-id`.
   yield "--disable-hot-restart";
   yield* ["--concurrency", String(concurrency)];
   // Close connections with the next response when a listener is removed or changed, not gradually.

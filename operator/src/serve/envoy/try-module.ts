@@ -137,7 +137,7 @@ export const timedOut = (timeoutMs = trialTimeoutMs): TrialFailure => ({
   message: `Envoy was still loading it after ${timeoutMs / 1000} s`,
 });
 
-/** Reads how the Envoy of a trial has ended. */
+/** Turns the exit code and log of a trial's Envoy into a failure. Undefined if the module has loaded. */
 export function trialFailure(exitCode: number, log: string): TrialFailure | undefined {
   if (exitCode === 0) return undefined;
   const [, error] = /^error initializing configuration '.*?': (.*)/m.exec(log) ?? [];

@@ -63,8 +63,8 @@ export function createAnswers(
   });
 
   /**
-   * Whether a suspect overrides a module's configuration. Whether Envoy accepts such an object also depends on the
-   * builds of that module.
+   * Whether a suspect, an object that may have caused a rejection, overrides a module's configuration. Envoy may accept
+   * such an object with one build of the module, and reject it with another.
    */
   function isOverride(suspect: string): boolean {
     const { kind, key } = parseQuarantineKey(suspect);
@@ -93,8 +93,8 @@ export function createAnswers(
   }
 
   /**
-   * Records an answer about clusters. All configurations share a cluster of the same name, so the answer applies to all
-   * of them, until a later one replaces it.
+   * Records Envoy's answer about clusters. Clusters of the same name are equal in all configurations, so the answer
+   * applies to all of those, until a later answer replaces it.
    */
   function handleClusters({ kind, proxy, resources, message }: Answer): boolean {
     let changed = false;

@@ -1,4 +1,5 @@
-// Open connections keep their filter chain, and so the name of its route table: docs/adr/0003-route-table-names-carry-discovery.md.
+// When a route table is removed or renamed, open connections keep their filter chain, and still use the table's old
+// name. This file builds what they get under that name: docs/adr/0003-route-table-names-carry-discovery.md
 import { misdirected, type Placement } from "../../gatewayapi/index.ts";
 import {
   capturedRouteTable,
@@ -82,8 +83,8 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
   }
 
   /**
-   * Builds a removed route table of the mesh. Clients that had consumer routes fall back to the routes of the Service's
-   * own namespace.
+   * Builds a removed route table of the mesh. If it held the consumer routes of a client namespace, those clients fall
+   * back to the routes of the Service's own namespace.
    */
   function buildForNodes(name: string) {
     const own = routeTableKeyOf(name);

@@ -1,5 +1,5 @@
-// Envoys and kernels apply an edit at different times. So a port enrols and leaves in steps, each of which works beside the one before it:
-// docs/adr/0108-ports-enrol-in-steps.md
+// Envoys and kernels apply an edit at different times. So a port switches to mTLS (enrols) and back (leaves) in steps.
+// Traffic works while some nodes are at one step and others at the next: docs/adr/0108-ports-enrol-in-steps.md
 import {
   type ConfigurationKey,
   configurationOf,
@@ -30,10 +30,11 @@ type Options = {
 type Wait = { readonly step: EnrolmentStep; readonly isLeaving: boolean; isApplied?: () => boolean; waitedMs: number };
 
 const checkMs = 250;
-/** The least time that a step takes. It is for the Envoys of other replicas, and for requests that are on their way. */
+/** The least time that a step takes. It lets the Envoys of other replicas catch up, and running requests finish. */
 export const minStepMs = 4_000;
 /**
- * The longest time that a step waits for a node that does not answer. A node needs a minute to end a busy connection.
+ * The longest time that a step waits for the nodes. It exceeds the minute that a node may need to end a busy
+ * connection.
  */
 export const maxStepMs = 90_000;
 
@@ -52,15 +53,15 @@ export function createEnrolmentSteps(
   let cancelCheck: (() => void) | undefined;
 
   /**
-   * The step at which a newly enrolled port begins. While the replica starts, that is the last one: it cannot tell how
-   * far a port has come, and must not open one that is enforced.
+   * The step at which a newly enrolled port begins. While this replica starts, that is `enforced`: the replica cannot
+   * tell how far a port has come, and must not let plain text into one that already requires mTLS.
    */
   function firstStepOf({ service, isImported, problem }: Enrolment, served: () => ReadonlySet<string>): EnrolmentStep {
     const canWait = !isStarting && problem === undefined && meshNodes.get(nodesConfiguration)?.kind === "some";
     return canWait && (isImported || served().has(service)) ? "receiving" : "enforced";
   }
 
-  /** The Services that have endpoints. Only they can have requests that enrolment must not break. */
+  /** The Services that have endpoints. Others have no traffic that enrolment could break, and can skip the steps. */
   function servicesWithEndpoints(): ReadonlySet<string> {
     const { EndpointSlice } = store.objects;
     const slices = [...EndpointSlice.keys()].flatMap((key) => EndpointSlice.get(key) ?? []);
@@ -72,7 +73,8 @@ export function createEnrolmentSteps(
     const [settings, isLeaving] = [now ?? last, now === undefined];
     const reached = last?.step ?? (now && firstStepOf(now, served));
     const wait = waits.get(key);
-    // A leaving port lets plain text in again at once: nothing has to be awaited for that.
+    // A port moves on when its wait is over. One that leaves `enforced` moves at once, since allowing plain text again
+    // breaks nothing.
     const moves = (due.has(key) && wait?.isLeaving === isLeaving) || (isLeaving && reached === "enforced");
     const step = moves ? enrolmentSteps[rankOf(reached) + (isLeaving ? -1 : 1)] : reached;
     steps.set(key, settings && step && { ...settings, step });

@@ -7,7 +7,7 @@ import { objectKey, type Store } from "../../core/store/index.ts";
  */
 export function createEnvoyLocations(graph: Graph, { objects: { EndpointSlice } }: Store): Table<EnvoyLocation> {
   const slicesOf = graph.index("slices of Envoys", EndpointSlice, ({ metadata, endpoints = [] }) =>
-    // A slice has the labels of its Service.
+    // Take only the slices of our Envoys' Services. An EndpointSlice has the labels of its Service.
     metadata.labels?.["app.kubernetes.io/name"] === "gatewright-proxy"
       ? endpoints.map(({ targetRef }) => objectKey(metadata.namespace ?? "", targetRef?.name ?? ""))
       : [],

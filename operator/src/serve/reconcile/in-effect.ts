@@ -4,8 +4,8 @@ import { deepEqual, type Graph } from "../../core/lib/index.ts";
 /** Remembers the last valid parameters of GatewayClasses and Gateways, and the extensions of listeners. */
 export type InEffectMemory = InEffect & {
   /**
-   * Returns a function that records the valid parameters; call it after each update of the graph. It marks nothing as
-   * changed.
+   * Returns a function that records the valid parameters; call it after each update of the graph. The graph need not
+   * settle again after it.
    */
   readonly follow: (translation: Pick<Translation, "classes" | "xmeshes" | "gateways" | "ir">) => () => void;
 };

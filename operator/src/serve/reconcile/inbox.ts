@@ -12,8 +12,8 @@ export type Inbox = {
 };
 
 /**
- * Queues actions for the loop. Changes of EndpointSlices and pods take the fast lane, unless an earlier change of the same
- * Service, slice or pod still waits.
+ * Queues actions for the loop. Changes of EndpointSlices and pods take the fast lane, which skips the batching delay.
+ * They do not if they would overtake a waiting change of the same Service, slice or pod.
  */
 export function createInbox({ objects }: Store): Inbox {
   let fast: (() => void)[] = [];

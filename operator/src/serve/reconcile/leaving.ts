@@ -11,8 +11,8 @@ export type Edit = {
   /** Whether nothing else is on its way to the listener's Envoys. */
   readonly isAlone: boolean;
   /**
-   * When routes configure the extension, relative to the edit. With `throughout`, their table owns its instances, so
-   * two versions cannot overlap.
+   * When routes override the extension's settings, relative to the edit. With `throughout`, the route table has its own
+   * instance of the filter, so the old and the new version cannot run side by side.
    */
   readonly overridden: (extension: TrafficExtension) => "never" | "before" | "after" | "throughout";
   readonly isRejected: (extension: TrafficExtension) => boolean;
@@ -28,8 +28,8 @@ const versionOf = (extension: TrafficExtension, extensions: Extensions): Traffic
   extensions.find((each) => each.stage === extension.stage && hasSameName(each, extension));
 
 /**
- * The extensions that a listener runs until its Envoys have applied an edit. These are the new ones, plus each old one
- * that may be refusing requests until another part of the edit takes that over.
+ * The extensions that a listener runs until its Envoys have applied an edit: the new ones, plus each old one that may
+ * be a guard whose replacement is in another resource, and so may arrive later.
  */
 export function withLeaving(edit: Edit): Extensions {
   const { before, isAlone, overridden, isRejected } = edit;
@@ -43,7 +43,7 @@ export function withLeaving(edit: Edit): Extensions {
     return overridden(old) === "never" ? old.stage !== "last" : overridden(old) !== "throughout";
   });
   const coming = without(next, before);
-  // Envoy updates a stage at once.
+  // Envoy applies all changes of one stage at once, so an edit within one stage needs no overlap.
   const isAtomic = coming.every(({ stage }) => stage !== "network" && leaving.every((old) => old.stage === stage));
   if (leaving.length === 0 || (isAlone && isAtomic)) return next;
 
@@ -58,7 +58,10 @@ export function withLeaving(edit: Edit): Extensions {
   });
 }
 
-/** A table fills the slot of each module that it overrides, by name, and arrives before the hosts that have the overrides. */
+/**
+ * Renames a leaving module that routes override only after the edit. The new route table would otherwise replace it, by
+ * its name, before the virtual hosts with the overrides have arrived.
+ */
 const renamed = (extension: TrafficExtension): TrafficExtension =>
   extension.code.kind === "native"
     ? { ...extension, origin: { ...extension.origin, name: `${extension.origin.name}~` } }

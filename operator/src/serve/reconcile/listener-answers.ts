@@ -31,7 +31,10 @@ export type ListenerAnswers = {
    * Processes Envoy's answer about listeners. Returns true if something has changed, so that the loop must run again.
    */
   readonly handle: (answer: Answer) => boolean;
-  /** Sends rejected listeners again. Envoy rejects a new filter chain while the last version of one of its ECDS resources is rejected. */
+  /**
+   * Sends the rejected listeners of a configuration again. Call it when Envoy accepts a filter (ECDS): it rejects a new
+   * filter chain for as long as the last version of one of its filters is rejected.
+   */
   readonly retryAll: (proxy: ConfigurationKey) => void;
   readonly close: () => void;
 };

@@ -1,7 +1,9 @@
 import type { Logger } from "../../core/lib/index.ts";
 import { createPace } from "./pace.ts";
 
-/** A round of the `fast` lane does only the urgent work; one of the `whole` lane does everything. */
+/**
+ * A round of the `fast` lane applies only changes of endpoints and pods; one of the `whole` lane applies all changes.
+ */
 export type Lane = "fast" | "whole";
 
 export type Loop = {
@@ -18,8 +20,8 @@ export type Loop = {
 };
 
 /**
- * Runs `round` whenever it was woken, one at a time. During a burst, it collects changes for at most `maxDelayMs`, except after
- * a round that ends while `isHurried`.
+ * Runs `round` after each `wake`, one round at a time. During a burst, it pauses between rounds for up to `maxDelayMs`,
+ * to collect changes. There is no pause while `isHurried` returns true.
  */
 export function createLoop(
   maxDelayMs: number,
@@ -101,7 +103,7 @@ export function createLoop(
     settled: () =>
       new Promise((resolve) => {
         waiters.push(resolve);
-        // Nothing settles before the start, and nothing more happens after the end.
+        // Resolve at once if the loop is idle or has ended. Before `start`, the promise stays pending.
         if (state === "idle" || ended) release();
       }),
     stop: () => {

@@ -4,20 +4,21 @@ import type { ModuleState, ModuleStore } from "../../modules/index.ts";
 
 export type ModuleFeed = {
   /**
-   * Orders the modules that translation wants, and copies their states to its input. Call it when the tables are settled. Returns the keys
-   * of the TrafficExtensions whose states have changed; the tables must then be settled again before anything is published.
+   * Orders the modules that translation wants, and copies their states to its input. Call it when the tables are
+   * settled. Returns the keys of the TrafficExtensions whose states have changed; if there are any, the tables must be
+   * settled again before anything is published.
    */
   readonly sync: () => ReadonlySet<string>;
   readonly close: () => void;
 };
 
-/** How long a new listener and other changes wait for a download. */
+/** How long a module's download may hold back a new listener, and the other changes of its configuration. */
 const patienceMs = 2_000;
-/** How long other changes wait for a trial, whose pod has to start. */
+/** How long a module's trial may hold them back. That is longer, since the trial's pod has to start. */
 const trialPatienceMs = 14_000;
 /**
- * How long other changes wait for one namespace, however many extensions it creates meanwhile. This matters because the
- * Envoys of the mesh serve all namespaces.
+ * How long the modules of one namespace may hold back other changes in total, however many extensions it creates
+ * meanwhile. This matters because the Envoys of the mesh serve all namespaces.
  */
 const namespacePatienceMs = 30_000;
 
@@ -35,8 +36,8 @@ export function createModuleFeed(
   /** For each pending extension, the function that cancels its timer. */
   const timers = new Map<string, () => void>();
   /**
-   * The namespaces for whose modules other changes wait. Once a namespace's time `isOver`, nobody waits for it, so that
-   * those changes are published.
+   * The namespaces whose modules hold back other changes. Once a namespace's time `isOver`, those changes are published
+   * without waiting for it.
    */
   const namespaces = new Map<string, { readonly cancel: () => void; readonly isOver: boolean }>();
   let hasNews = false;

@@ -25,7 +25,10 @@ export function createProviderFeed(
   const changedStates = states.watch();
   let hasNews = false;
 
-  /** An HTTPFilter belongs to no class, so the rules of all apply. */
+  /**
+   * The MeshConfigs' rules for fetching. An HTTPFilter belongs to no GatewayClass, so the rules of all classes and of
+   * the mesh apply.
+   */
   const policies = () =>
     [...valuesOf(classes).map((view) => view.mesh), ...valuesOf(mesh).map(({ config }) => config)].flatMap(
       (config) => config?.spec?.modules?.fetch ?? [],

@@ -27,7 +27,7 @@ export type Publications = {
 type Options = {
   readonly publisher: Publisher | undefined;
   readonly removedTables: Table<RemovedTable>;
-  /** Whether the changes of a configuration wait for the code of an extension. */
+  /** Whether the changes of a configuration are held back until the module of an extension has been fetched. */
   readonly isHeld: (proxy: ConfigurationKey) => boolean;
   readonly onGone: Quarantine["gone"];
 };
@@ -54,7 +54,8 @@ export function createPublications(
   function publish(): ReturnType<Publications["publish"]> {
     const wanted = new Set(changedProxies.flatMap((changed) => [...changed.take()]));
     const moved = [...changedPlacements.take()];
-    // Whether a Service gets HTTP/3's ports depends on its load balancer.
+    // With HTTP/3, a new placement may change the Gateway's Service: whether it gets the UDP ports depends on its load
+    // balancer.
     for (const gateway of moved) if (ir.proxies.get(gateway)?.clients?.http3) wanted.add(gateway);
     for (const nodeId of changedLocations.take()) publisher?.locate?.(nodeId, locations.get(nodeId));
     for (const name of changedNodes.take()) {
@@ -65,8 +66,8 @@ export function createPublications(
   }
 
   function publishChanges(gateways: readonly GatewayKey[]): readonly ConfigurationKey[] {
-    // A new Envoy waits for a first response even if there are no resources, as without a valid listener. Do not send
-    // it before the Gateway has its placement, because its listeners are unknown until then.
+    // Publish even a Gateway without resources, such as one with no valid listener, since a new Envoy waits for a first
+    // response. But wait until the Gateway has its placement, because its listeners are unknown before.
     const placed = gateways.filter((gateway) => ir.proxies.get(gateway) && placements.get(gateway));
     const byProxy = new Map<ConfigurationKey, ResourceChange[]>(
       placed.map((gateway) => [configurationOf(gateway), []]),
@@ -87,7 +88,7 @@ export function createPublications(
       publisher?.publish(proxy, dueOf(proxy, changes));
       publishedProxies.add(proxy);
     }
-    // Last, since a publication for a removed proxy would create it again.
+    // Remove configurations last, since a publication for a removed one would create it again.
     for (const proxy of removed) {
       publisher?.remove(proxy);
       publishedProxies.delete(proxy);
@@ -98,8 +99,8 @@ export function createPublications(
   }
 
   /**
-   * The changes that may be published now. While code is fetched, these are only endpoints, because the same edit may
-   * have added a route that the code guards, or removed another guard.
+   * The changes that may be published now. While a module is being fetched, only endpoints may: the edit that added the
+   * module may also have added a route that it guards, or removed the guard that it replaces.
    */
   function dueOf(proxy: ConfigurationKey, changes: readonly ResourceChange[]): readonly ResourceChange[] {
     const earlier = heldBack.get(proxy);

@@ -10,7 +10,7 @@ export type QuarantineView = {
    * The virtual hosts in a resource of type `route` or `virtualHost`; none if another version has been published since.
    */
   readonly virtualHostsIn: (answer: Answer, resource: Answer["resources"][number]) => readonly VirtualHost[];
-  /** The HTTPFilters of the limits in a resource of type `route`, by its name. Default: none. */
+  /** The HTTPFilters behind the rate limits of a route table, by the table's name. Default: none. */
   readonly limitsIn?: (name: string) => readonly Origin[];
   /** The TrafficExtensions in a resource of type `extension`. Default: none. */
   readonly extensionsIn?: (proxy: string, name: string) => readonly TrafficExtension[];
@@ -26,8 +26,8 @@ export type Quarantine = {
   /** Processes Envoy's answer. Returns true if the quarantine has changed, so that the loop must run again. */
   readonly handle: (answer: Answer) => boolean;
   /**
-   * Call it after each publication. Envoy does not answer a trial whose resource equals the version that it accepted
-   * last, so that trial has passed. Returns true as `handle` does.
+   * Call it after each publication. A step of a search may publish the version of a resource that Envoy accepted last.
+   * Envoy then sends no answer, so this counts the step as passed. Returns true as `handle` does.
    */
   readonly published: () => boolean;
   /** Forgets a resource that no proxy needs any more. */
@@ -52,11 +52,12 @@ type Running = {
 };
 
 /**
- * Leaves out the objects that make Envoy reject a route table, a virtual host or extensions, so that everything else is served.
+ * Leaves out the objects that make Envoy reject a route table, a virtual host or extensions, so that everything else is
+ * served.
  *
- * The suspects are the HTTPFilters in the rejected resource whose current version no Envoy has accepted yet; if there
- * are none, its routes of that kind. With several suspects, a `Search` finds the bad ones. Translation leaves out all
- * objects in `table`.
+ * The suspects are the HTTPFilters in the rejected resource whose current version no Envoy has accepted yet. If there
+ * are none, the suspects are the routes in it that no Envoy has accepted yet. With several suspects, a `Search` finds
+ * the bad ones. Translation leaves out all objects in `table`.
  */
 export function createQuarantine(table: Source<Rejection>, view: QuarantineView, logger: Logger): Quarantine {
   /** The last version of each object that some Envoy has accepted. */
@@ -147,10 +148,11 @@ export function createQuarantine(table: Source<Rejection>, view: QuarantineView,
       const found = suspectsOf(answer, resource);
       if (found === undefined) continue;
       const { filters, routes, code } = found;
-      // Another rejected resource has the same filter, which is held back already: this one will be published again
-      // without it.
+      // One of these filters is already left out because of another rejected resource. No search is needed: this
+      // resource will be published again without that filter.
       if (filters.some(isHeld)) continue;
-      // Users' code is a suspect even if it has loaded before or in another Envoy, since it may fail all the same.
+      // As a last resort, suspect extensions and overrides that Envoys have accepted before: users' code can load once
+      // and fail the next time.
       const suspects = unproven(filters) ?? unproven(routes) ?? code;
       if (suspects.length === 0) {
         logger.error(
@@ -159,7 +161,8 @@ export function createQuarantine(table: Source<Rejection>, view: QuarantineView,
         );
         continue;
       }
-      // Listeners share extensions. A second search would release suspects during the trials of the first.
+      // Several listeners can share these extensions. Start no second search among the same suspects, since it would
+      // release some that the first is holding back.
       if (
         answer.type === "extension" &&
         searches.values().some((other) => suspects.every((each) => other.suspects.includes(each)))

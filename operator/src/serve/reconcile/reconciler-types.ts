@@ -27,7 +27,10 @@ export type ReconcilerOptions = {
   readonly publisher?: Publisher;
   /** For commands that serve nothing, such as `explain`: says which virtual hosts must be built. Default: all. */
   readonly needsHost?: ((host: string) => boolean) | undefined;
-  /** Fetches the code of TrafficExtensions. Without it their fail strategies apply. It may also fetch the databases of classes. */
+  /**
+   * Fetches the code of TrafficExtensions, and optionally GeoIP databases. Without it, extensions that need a module
+   * fail open or closed.
+   */
   readonly modules?: ModuleStore & { readonly databases?: DatabaseStore };
   /** Fetches the keys of identity providers. Without it, providers get stand-in keys that verify no token. */
   readonly providers?: Omit<ProviderStore, "fetchKeys">;
@@ -57,7 +60,7 @@ export type Reconciler = {
   readonly waiting: Table<true>;
   /** Applies changes of objects. */
   readonly apply: (changes: readonly Change[]) => void;
-  /** Sets the names of all objects in files that are invalid, as `HTTPFilter team-a/x`. */
+  /** Sets which objects in the input files are invalid, by names such as `HTTPFilter team-a/x`. */
   readonly invalidate: (names: ReadonlySet<string>) => void;
   /** Translates objects as they arrive, so that `synced` leaves little to do. Nothing is published, fetched or reported. */
   readonly prepare: () => void;
@@ -79,11 +82,14 @@ export type Reconciler = {
   readonly useSessionKey: (key: Sensitive) => void;
   /** Whether the mesh allows consumer routes, which need the addresses of pods. */
   readonly needsPods: () => boolean;
-  /** Sets whether an Envoy with this configuration is connected. Default: true. */
+  /** Sets whether an Envoy with this configuration is connected to this replica. Default: true. */
   readonly attend: (proxy: ConfigurationKey, isHere: boolean) => void;
-  /** Sets which kinds cannot be read. Default: none. */
+  /** Sets which kinds and optional fields cannot be read from the cluster, and why. Default: none. */
   readonly serve: (unavailable: ReadonlyMap<StoredKind | OptionalField, Unavailability>) => void;
-  /** What connected Envoys reject, to be shared with other replicas. Excludes objects whose search is still running. */
+  /**
+   * What this replica's Envoys reject, to be shared with other replicas. Excludes objects that are only suspects in a
+   * running search.
+   */
   readonly refusals: () => readonly SharedRejection[];
   /** Sets everything that the Envoys of another replica reject; undefined if the replica has ended. */
   readonly adopt: (replica: string, rejections: readonly SharedRejection[] | undefined) => void;

@@ -109,7 +109,8 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
 
   async function runRound(lane: Lane): Promise<void> {
     const started = performance.now();
-    // Objects that arrive during this round are not part of it.
+    // Note now whether all objects have been read. If that happens during this round, the round lacks the last ones,
+    // and must not publish.
     const isComplete = isSynced;
     for (const action of inbox.take(sequence === 0 ? "whole" : lane)) action();
     await settle();
@@ -144,7 +145,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     store,
     translation,
     quarantined: rejections.all.objects,
-    // The next round starts in a later turn of the event loop.
+    // `look` runs in a microtask, and so before the next round, which starts in a later turn of the event loop.
     read: (look) => new Promise<void>((resolve) => loop.between(resolve)).then(look),
     ir,
     xds,

@@ -45,7 +45,10 @@ export type Telling = {
   readonly cluster: (name: string, rejection: ClusterRejection) => boolean;
 };
 
-/** The object whose version a rejected listener belongs to, by `quarantineKey`. */
+/**
+ * The `quarantineKey` of the object that owns a listener. A rejection of the listener holds for one version of that
+ * object.
+ */
 const ownerOfListener = (key: string): string => ownerOf(parseListenerKey(key).proxy);
 
 /** `contentOf` returns the current version of an object by `quarantineKey`; undefined if it was deleted. */
@@ -93,7 +96,10 @@ export function createRejections(graph: Graph, contentOf: (object: string) => st
     return rejection && isHere(rejection.proxy) ? rejection : undefined;
   };
 
-  /** Replicas may be behind, so only rejections of the current version count. */
+  /**
+   * The first of these rejections that is for the object's current version. Another replica may still report one for an
+   * older version.
+   */
   const present = (object: string, mine: Rejection | undefined, others: readonly Rejection[] | undefined) =>
     [mine ?? [], others ?? []].flat().find((rejection) => isPresent(object, rejection));
 
@@ -110,7 +116,8 @@ export function createRejections(graph: Graph, contentOf: (object: string) => st
         compute: (key) => present(key, own.objects.get(key), adopted.object.get(key)),
         equal: deepEqual,
       }),
-      // The replica that shares a cluster's rejection withdraws it when the cluster changes.
+      // No check of the version here: the replica that reported a cluster's rejection takes it back when the cluster
+      // changes.
       clusters: graph.derive<string>("rejected clusters of all", {
         keysOf: [own.clusters, adopted.cluster],
         compute: (name) => (ownCluster(name) ?? adopted.cluster.get(name)?.[0])?.message,

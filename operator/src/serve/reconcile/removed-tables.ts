@@ -29,7 +29,7 @@ type Options = {
   readonly enqueue: (action: () => void) => void;
 };
 
-/** How often tables without subscribers are forgotten. It leaves an Envoy time to reconnect. */
+/** How often we check whether a removed table still has subscribers. The interval leaves an Envoy time to reconnect. */
 const checkMs = 60_000;
 
 /** Remembers each removed route table for as long as an Envoy subscribes to it. */
@@ -80,7 +80,8 @@ export function createRemovedTables(
     );
     if (keys.length === 0) return false;
     const names = keys.map(parseUseKey);
-    // A table that crosses the VHDS threshold leaves its listener in the IR unchanged.
+    // Also look at listeners that have not changed: a table gets a new name when it switches to or from VHDS, while its
+    // listener in the IR stays the same.
     const current = new Set(names.flatMap(({ name }) => listeners.get(listenerKeyOfTable(name)) ?? []));
     const chains = new Map(
       [...current, ...replaced].flatMap(({ filterChains }) =>

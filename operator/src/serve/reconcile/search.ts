@@ -1,7 +1,8 @@
 import { halves } from "../../core/lib/index.ts";
 
 /**
- * Finds the bad ones among several suspects when only all of them together can be tried.
+ * Finds the objects that make Envoy reject a resource, by publishing it with some of the suspects left out. Each such
+ * attempt is called a trial here.
  *
  * At first all suspects are held back, so that everything else is served at once. Then groups of them are released and
  * tried; a group that fails is held back again and split in half. With n suspects and k bad ones this takes about

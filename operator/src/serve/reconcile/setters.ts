@@ -54,7 +54,8 @@ export function createSetters(
         for (const what of unavailable.keys()) unavailable.set(what, known.get(what));
         for (const [kind, state] of now) unavailable.set(kind, state);
       }),
-    // Store nothing for a deleted Gateway, whose Envoys disconnect later.
+    // The Envoys of a deleted Gateway disconnect after its placement is gone. Treat them as connected, the default, so
+    // that no entry is left behind.
     attend: (proxy, isHere) =>
       enqueue(() => rejections.attend(proxy, isHere || placements.get(gatewayOf(proxy)) === undefined)),
     useSessionKey: (key) => enqueue(() => sessionKeys.set("current", key)),

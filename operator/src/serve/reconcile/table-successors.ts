@@ -15,7 +15,8 @@ export type Successor = {
   /** The key of the table that new connections get instead. */
   readonly table: string | undefined;
   /**
-   * For each domain, the key of the virtual host that the removed table copies. With undefined, the domain answers 421.
+   * For each domain, the key of the virtual host that the removed table copies. If the key is undefined, requests for
+   * the domain get 421.
    */
   readonly hosts: ReadonlyMap<string, string | undefined>;
 };
@@ -36,7 +37,8 @@ export function successorOf(name: string, { chain }: RemovedTable, ir: Ir): Succ
   if (next.tls.clients !== undefined && !deepEqual(next.tls.clients, chain.tls.clients)) return closed;
   const table = next.http.routeTable;
   if (serverNameOf(next) === serverName) return { table, hosts: new Map(hostsOf(table, ir)) };
-  // Thousands of listeners may give way to one wildcard, so each copies only its own hosts.
+  // The connections' listener is gone, and one with a wider hostname serves them now. Copy only the hosts that their
+  // server name covers, since one wildcard may replace thousands of listeners.
   const all = ir.virtualHostsOf.get(table);
   const closest = candidates.map((each) => virtualHostKey(table, each)).find((each) => all?.has(each));
   const within = serverName.startsWith("*") ? hostsOf(table, ir).filter(([host]) => covers(serverName, host)) : [];

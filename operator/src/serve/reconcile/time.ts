@@ -4,8 +4,8 @@ import type { Clock, Graph, Table } from "../../core/lib/index.ts";
 const maxWaitMs = 3_600_000;
 
 /**
- * The time as translation sees it. It advances only when a status depends on the time, so that other changes cause no
- * work for it.
+ * The time as translation sees it. It advances only at a deadline, when some result changes, so that the passing of
+ * time causes no other recomputation.
  */
 export type Time = {
   readonly table: Table<number>;

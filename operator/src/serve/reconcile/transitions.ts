@@ -39,7 +39,7 @@ type RouteChanges = {
 export type Transitions = {
   /** Call it when the graph has settled. Returns whether it must settle again. */
   readonly sync: () => boolean;
-  /** Whether the changes of a configuration wait for the code of an extension. */
+  /** Whether the changes of a configuration are held back until the module of an extension has been fetched. */
   readonly isHeld: (proxy: ConfigurationKey) => boolean;
   /** Call it after each publication. */
   readonly published: () => void;
@@ -59,8 +59,8 @@ type Options = {
 };
 
 /**
- * How often we check whether all Envoys have applied an edit. Only the first one's answer is reported, so the others
- * must be polled.
+ * How often we check whether all Envoys have applied an edit. We must poll, because the xDS server reports only the
+ * first Envoy's ACK.
  */
 const checkMs = 100;
 /**
@@ -71,14 +71,17 @@ const maxChecks = 600;
 
 const keyOf = ({ origin }: TrafficExtension): string => objectKey(origin.namespace, origin.name);
 
-/** The listeners as Envoys get them, and the table that sets other extensions for some. */
+/**
+ * Returns `served`, the listeners as Envoys get them, and `overlapping`, which replaces a listener's extensions during
+ * an edit.
+ */
 export function createServedListeners(graph: Graph, listeners: Table<Listener>) {
   const overlapping = graph.source<Extensions>("overlapping extensions", deepEqual);
   const served = graph.derive<Listener>("served listeners", {
     keysOf: [listeners],
     compute: (key) => {
       const [listener, extensions] = [listeners.get(key), overlapping.get(key)];
-      // HTTP/3 would bypass a network extension that is still leaving.
+      // Leave out the QUIC listener while the TCP listener still runs a network extension, which HTTP/3 would bypass.
       if (listener?.quic && hasNetworkExtensions(overlapping.get(listenerKey(listener.proxy, listener.port))))
         return undefined;
       return listener && extensions ? { ...listener, extensions } : listener;
@@ -102,7 +105,7 @@ export function createTransitions(
   );
   const overridden = graph.derive("overridden extensions", { keysOf: [overriding], compute: () => true });
   const changedOverridden = overridden.watch();
-  /** The state as of the last round. This map and the next two are by the key of the listener. */
+  /** The listeners as of the last round. This map and the next two are keyed by listener key. */
   const known = new Map<string, Listener>();
   const running = new Map<string, Transition>();
   const finished = new Map<string, Transition>();
@@ -164,8 +167,8 @@ export function createTransitions(
         continue;
       }
       known.set(key, listener);
-      // When a listener is removed and comes back, Envoy opens it with the stages that it had. A first publication,
-      // however, must be complete, and cannot wait.
+      // A new listener that waits for a module counts as an edit too: if it was removed shortly before, Envoy would
+      // open it with its old stages. The exception is a configuration's first publication, which must be complete.
       const isEdit = last
         ? last.awaits !== listener.awaits || !deepEqual(last.extensions, listener.extensions)
         : listener.awaits === "briefly" && isPublished(listener.proxy);
@@ -182,8 +185,8 @@ export function createTransitions(
   }
 
   /**
-   * Looks for overlaps whose edit the Envoys have applied. They are ended only in a later round, because a rejection
-   * may be on its way to the quarantine.
+   * Looks for transitions whose edit the Envoys have applied. It only queues their end for a later round, so that the
+   * quarantine can first handle a rejection that is on its way.
    */
   function check(): void {
     for (const [key, transition] of running) {
@@ -216,7 +219,7 @@ export function createTransitions(
       const own = [...running].filter(([, transition]) => transition.proxy === proxy);
       if (own.length === 0) return;
       if (!isRejection) return check();
-      // The next round publishes what takes the place of the rejected resource.
+      // After a rejection, wait anew: the next round publishes a replacement, which the Envoys must apply too.
       for (const [key, transition] of own) running.set(key, { ...transition, isApplied: undefined });
       enqueue(() => {});
     },

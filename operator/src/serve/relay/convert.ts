@@ -28,8 +28,8 @@ export type Conversion = { readonly lookups: readonly Lookup[] } & (
       readonly kind: "converted";
       readonly framed: Buffer;
       /**
-       * Set if a module is not known yet, or no longer. Routes then lack their configuration for it, and its filter
-       * denies all traffic.
+       * Set if a module is not available yet, or is no longer wanted. In `framed`, routes then lack their configuration
+       * for it, and its filter denies all traffic.
        */
       readonly pending?: Rejection;
     }
@@ -55,7 +55,8 @@ export function convertResponse(protocol: Protocol, framed: Buffer, resolve: Res
       const before = lookups.length;
       if (entry.resource === undefined || !mayHaveModules(entry.resource)) continue;
       if (rewriteModules(entry.resource, lookUp) === "changed") isChanged = true;
-      // Envoy states its versions when it reconnects, and then gets this resource again.
+      // Mark the version of a resource with a substitute. When Envoy reconnects and states that version, the server
+      // sends the resource again.
       if (lookups.slice(before).some(deviates)) entry.version += substitutedSuffix;
     }
   } catch (error) {
@@ -67,7 +68,7 @@ export function convertResponse(protocol: Protocol, framed: Buffer, resolve: Res
       message: `the resource cannot be converted: ${messageOf(error)}`,
     };
   }
-  // Uses Envoy's error text, so that the server sends the resources again.
+  // Use Envoy's own error text for a missing download, which makes the server send the resources again later.
   const message = lookups
     .filter(
       ({ resolution }) =>

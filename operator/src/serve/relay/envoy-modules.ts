@@ -17,16 +17,18 @@ import type { ReadyFile, Resolution } from "./resolution.ts";
 import { typeUrls } from "./response.ts";
 import { rewritten } from "./rewrite.ts";
 
-/** What the operator or an agent has for one Envoy. */
+/** The modules that the operator or an agent can offer one Envoy. */
 export type ModuleSupply = {
   /** Keyed by id. The later builds of an extension come first. */
   readonly orders: () => ReadonlyMap<string, Order>;
   readonly resolve: (order: string) => Resolution;
   /** A file that this process has lost, and that Envoy may still have. */
   readonly lost: (order: string) => ReadyFile | undefined;
-  /** A failure that the operator does not know by itself. */
+  /** A failure that only an agent sees, and must report to the operator. */
   readonly failure?: (order: string) => ModuleFailure | undefined;
-  /** Called when half of the time that Envoy may wait for the file has passed. */
+  /**
+   * Called once Envoy has waited half of its time limit for the file. An agent then switches to the operator's copy.
+   */
   readonly hurry?: (order: string) => void;
 };
 
@@ -42,8 +44,8 @@ type Probed = {
 type Wait = { state: "holding" | "late" | "overdue"; readonly hold: Promise<void>; wake: () => void };
 
 /**
- * How long a serving Envoy waits for a file, since it gets no listeners, filters or routes meanwhile. A starting one
- * loses nothing by waiting.
+ * How long a serving Envoy waits for a module's file. It is short, since that Envoy gets no listeners, filters or
+ * routes meanwhile. A starting Envoy loses nothing by waiting, and waits for `overdueMs`.
  */
 const lateMs = 2_000;
 const overdueMs = 10_000;
@@ -55,8 +57,8 @@ const stuck: ModuleFailure = {
 
 /**
  * Decides which modules one Envoy gets. It gets a dynamic module only after a probe has loaded it, which also starts
- * its download. If a module is late or fails, Envoy gets the last good revision that it can load, or else the fail
- * strategy. docs/adr/0094-one-way-back.md
+ * its download. If a module is late or fails, Envoy gets the last good revision that it can load, or else a filter that
+ * allows or denies everything, as the extension's fail strategy says. docs/adr/0094-one-way-back.md
  */
 export class EnvoyModules {
   readonly #supply: ModuleSupply;
@@ -67,7 +69,7 @@ export class EnvoyModules {
   /** This map and the next are keyed by the id of an order. */
   readonly #probed = new Map<string, Probed>();
   readonly #waits = new Map<string, Wait>();
-  /** The orders that a starting Envoy has found. */
+  /** The orders that existed when this Envoy started. Empty if it has only reconnected. */
   #atStart: ReadonlyMap<string, Order> = new Map();
   /** Extensions whose code or fail strategy Envoy may be running, or that a new listener must not open without. */
   readonly #expected = new Set<string>();
@@ -85,7 +87,7 @@ export class EnvoyModules {
     this.#openedMs = this.#now();
   }
 
-  /** Call it when the supply has the orders from before this stream. */
+  /** Call it once the supply has its initial orders. */
   start(): void {
     if (this.#isStarting) this.#atStart = this.#supply.orders();
     this.#expectAll();
@@ -110,7 +112,7 @@ export class EnvoyModules {
       const wait = this.#waits.get(id) ?? (this.#isUnprobed(id) || this.#isLacking(id) ? this.#wait(id) : undefined);
       return wait?.state === "holding" ? [wait.hold] : [];
     });
-    // The settings may change meanwhile.
+    // Check again after the wait, since the settings may have changed meanwhile.
     return holds.length === 0 ? undefined : Promise.all(holds).then(() => this.prepare(references));
   }
 
@@ -135,7 +137,8 @@ export class EnvoyModules {
     const { wanted } = this.#supply.orders().get(id) ?? {};
     const { state = "holding" } = this.#waits.get(id) ?? {};
     if (wanted !== undefined && own.kind === "ready") this.#expected.add(wanted.request.requester);
-    // An edit can keep a replaced build in its stage for a moment. If Envoy could not load it, it keeps the substitute.
+    // During an edit, a stage may still name a replaced (`obsolete`) build for a moment. If this Envoy has probed that
+    // build and could not load it, it still needs the substitute.
     const needsSubstitute =
       own.kind === "obsolete"
         ? this.#probed.has(id)
@@ -143,7 +146,8 @@ export class EnvoyModules {
     if (wanted === undefined || !needsSubstitute) return own;
     const [previous] = this.#earlier(id).flatMap((each) => this.#standIn(each) ?? []);
     if (previous !== undefined) return previous;
-    // A new module that is no guard need not be waited for: its absence is no worse than before.
+    // While a new module that is no guard is merely late, let requests pass without it: that is no worse than before
+    // the edit.
     const mayWait = state !== "overdue" && !wanted.isGuard && !this.#expected.has(wanted.request.requester);
     return { kind: "failed", failOpen: mayWait || wanted.request.failOpen === true };
   }
@@ -251,7 +255,8 @@ export class EnvoyModules {
 
   #probeOf(id: string): Probed | undefined {
     const [probe, build] = [this.#probed.get(id), this.#buildOf(id)];
-    // Envoy can load a deleted file only while it still runs that code, and only a new probe tells.
+    // Discard a probe from before the file was deleted. Envoy can load a deleted file only while it still runs that
+    // code, which only a new probe can show.
     if (probe?.wasDeleted === false && this.#isDeleted(id)) return undefined;
     return probe?.build.sha256 === build?.sha256 && probe?.build.settings === build?.settings ? probe : undefined;
   }
@@ -267,8 +272,8 @@ export class EnvoyModules {
   }
 
   /**
-   * The build that an order names; undefined for wasm. It is also undefined if a starting Envoy would load a replaced
-   * build, which may be why it has restarted.
+   * The build that an order names; undefined for wasm. It is also undefined for a build that was already replaced when
+   * this Envoy started: that build may have crashed the previous Envoy.
    */
   #buildOf(id: string): Build | undefined {
     const [order, file] = [this.#supply.orders().get(id), this.#fileOf(id)];

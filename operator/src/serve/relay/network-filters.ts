@@ -12,9 +12,10 @@ import { readHead, typeUrls } from "./response.ts";
 /**
  * Protects the listeners with network extensions on one delta stream.
  *
- * - When Envoy rejects any filter, it opens the listeners that wait for filters, and they close all connections. So while a listener may
- *   be waiting, a probe tries all other code first.
- * - A listener whose guard is a substitute gets other metadata, so that Envoy drains it again when the real guard arrives.
+ * - When Envoy rejects any filter, it opens all listeners that still wait for filters, and these then close every
+ *   connection. So while a listener may be waiting, every other filter must pass a probe before it is sent.
+ * - If a listener's guard is a substitute, we mark the listener's metadata. The real guard removes the mark, and that
+ *   change makes Envoy drain the listener's connections.
  */
 export class NetworkFilters {
   readonly #probes: Probes;
@@ -58,7 +59,7 @@ export class NetworkFilters {
       }
       return relayed;
     };
-    // A filter with code is alone in its response.
+    // Only the first resource matters, since a filter with users' code is always sent alone.
     const { name, resource } = resources[0] ?? {};
     const mayOthersWait = this.#nonce !== undefined || this.#awaited.values().some((each) => each !== name);
     if (!mayOthersWait || resource === undefined || resources.length > 1) return forward();

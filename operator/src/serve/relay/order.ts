@@ -10,7 +10,7 @@ export type Order = {
   readonly isWithdrawn?: boolean;
   /**
    * Set while only the Envoys `first` run this order. The others run the order `instead`, or no module if that is "".
-   * Only waiting Envoys get this field, and it does not tell them the names of other Envoys.
+   * In the orders for a single Envoy, it is set only if that Envoy must wait, and `first` is empty.
    */
   readonly held?: { readonly first: readonly string[]; readonly instead: string } | undefined;
 };

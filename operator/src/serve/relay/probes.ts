@@ -13,8 +13,9 @@ const probeName = "gatewright-download-probe";
 const lastFilter = "download-complete";
 
 /**
- * Lets one Envoy load filters without any effect on traffic. A probe is a listener that Envoy always rejects: for the filter, or else for
- * the next one, which has no type. The server ignores the rejection, because it does not know the nonce.
+ * Lets one Envoy load filters without any effect on traffic. A probe is a listener with the filter to try, followed by
+ * a filter without a type. So Envoy always rejects it, and the error shows whether the first filter has loaded. The xDS
+ * server ignores the rejection, because it does not know the nonce.
  */
 export class Probes {
   readonly #send: (framed: Buffer) => void;
@@ -55,7 +56,8 @@ const buildManager = (filter: Any): Any =>
   );
 
 function buildProbe(filter: Any, nonce: string): Buffer {
-  // The connection manager must be the last network filter.
+  // An HTTP filter goes into a connection manager. That must be the last network filter, so `slice` drops the one after
+  // it.
   const filters = filter.typeUrl.includes(".network.")
     ? filtersOf(filter)
     : filtersOf(buildManager(filter)).slice(0, 1);

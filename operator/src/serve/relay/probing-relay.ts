@@ -28,7 +28,8 @@ export function openEnvoyRelay(
 ): EnvoyRelay {
   const probes = new Probes(client.send);
   const modules = new EnvoyModules(supply, probes, clock, onChange);
-  // A state-of-the-world response with a probe would remove all listeners. Such an Envoy rejects a filter until it has the file.
+  // Probes need the delta protocol: a state-of-the-world response with only the probe would remove all other listeners.
+  // Without probes, Envoy simply rejects a filter until it has downloaded the file.
   const canProbe = client.protocol === "delta";
   const untried: Resolve = ({ order }) => {
     const resolution = supply.resolve(order);

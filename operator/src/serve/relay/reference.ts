@@ -7,8 +7,8 @@ export const mirrorOrigin = `https://${mirrorCluster}`;
 export const mirrorPrefix = `${mirrorOrigin}/modules/`;
 
 /**
- * The id of the order that owns this order's file. An order for earlier settings of a file has that id plus a suffix;
- * any other owns its file itself.
+ * The id of the order that fetches this order's file. That is the order itself, except for an order for earlier
+ * settings of the same file, whose id is `OWNER+SUFFIX`.
  */
 export const ownerOf = (order: string): string => order.replace(/\+.*/, "");
 

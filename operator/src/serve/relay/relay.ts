@@ -31,7 +31,10 @@ export type ModuleRelay = {
 /** Caches the conversions of each response, which the Envoys of a configuration share. */
 const conversions = new WeakMap<Buffer, readonly Conversion[]>();
 
-/** How often a resource is postponed at most. With the server's growing pauses, that makes about three seconds. */
+/**
+ * How often a response may be postponed for a pending module. With the server's growing pauses, that takes about three
+ * seconds.
+ */
 const maxPostponements = 6;
 
 /** Gives one Envoy the modules that it can load, and the fail strategy in place of the others. */
@@ -41,7 +44,7 @@ export function createModuleRelay(
   counters: ConversionCounters,
 ): ModuleRelay {
   const substitutes = new Map<string, Lookup>();
-  /** Keyed by type. */
+  /** How often in a row the responses of each type have been postponed. */
   const postponements = new Map<string, number>();
   let subscription: Subscription | undefined;
   const isCurrent = ({ reference, resolution }: Lookup) => deepEqual(resolve(reference), resolution);

@@ -23,8 +23,8 @@ export type ReadyFile = Pick<ReadyModule, "kind" | "sha256" | "acceptsRouteConfi
   /** @deprecated Resolve to `previous`. With it, a route table's own instance keeps the settings that it has accepted, if any. */
   readonly rejectsSettings?: { readonly accepted: Build | undefined };
   /**
-   * A number that changes the filter's bytes. Envoy 1.40 accepts a filter unchecked if it equals the last one, even if
-   * it rejected that for a download.
+   * A number that changes the filter's bytes, so that Envoy loads it anew. Envoy 1.40 accepts a filter unchecked if it
+   * equals the previous one, even if it rejected that one for a missing download.
    */
   readonly variant?: number;
 };

@@ -53,7 +53,8 @@ const registry = createRegistry(
 );
 
 /**
- * What became of a use of a module. `unusable` is a route's configuration for a module that this Envoy does not get.
+ * The result of rewriting a message. `unusable` means that it is a route's configuration for a module that this Envoy
+ * does not get, and must be removed.
  */
 type Outcome = "same" | "changed" | "unusable";
 
@@ -85,7 +86,8 @@ function rewriteFields(value: unknown, resolve: Resolve, isInRoutes: boolean): O
   for (const [name, field] of Object.entries(value)) {
     const outcome = rewriteFields(field, inner, isInRoutes);
     if (outcome === "unusable") {
-      // The whole entry of `typed_per_filter_config` is removed, including the messages that wrap the module.
+      // Pass `unusable` up to the map `typed_per_filter_config`, and delete the whole entry there, with the messages
+      // that wrap the module.
       if (isMessage(value) || Array.isArray(value)) return outcome;
       Reflect.deleteProperty(value, name);
     }
@@ -94,7 +96,10 @@ function rewriteFields(value: unknown, resolve: Resolve, isInRoutes: boolean): O
   return result;
 }
 
-/** A filter that runs a previous build gets the name under which routes configure that build. */
+/**
+ * Wraps `resolve`: if the filter is to run a previous build, it is renamed to the name under which routes configure
+ * that build.
+ */
 const renaming =
   (filter: { name: string }, resolve: Resolve): Resolve =>
   (reference) => {
@@ -185,12 +190,14 @@ function localSource(
   if (plugin !== undefined) {
     const bytes = readFileSync(path);
     const restricted = restrict(bytes, plugin);
-    // Envoy rejects wasm that it is still downloading with the same error as broken wasm, so it gets the bytes.
+    // Send wasm inline rather than let Envoy download it: Envoy reports an unfinished download with the same error as
+    // broken wasm, so we could not tell them apart.
     if (restricted !== undefined || downloadFolder !== undefined)
       return { case: "inlineBytes", value: restricted ?? bytes };
   }
   if (downloadFolder === undefined) return { case: "filename", value: path };
-  // A route cannot have a remote source. It names the file that the filter's download leaves.
+  // Envoy does not download modules for per-route configuration. So name the file that the filter's own download has
+  // left on Envoy's disk.
   return isOfRoutes(place) ? { case: "filename", value: `${downloadFolder}/${downloadName(sha256)}` } : undefined;
 }
 

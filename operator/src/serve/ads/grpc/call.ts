@@ -18,7 +18,7 @@ export type Call = {
    * Queues a framed message. `onTaken` is called with the number of bytes each time the network accepts some of them.
    */
   readonly send: (framed: Buffer, onTaken: (bytes: number) => void) => void;
-  /** While paused, requests stay in the network. */
+  /** Stops reading from the network, so that further requests wait there. */
   readonly pause: () => void;
   readonly resume: () => void;
   /** Ends the call after everything queued is sent. With `closesConnection`, the connection takes no further calls. */
@@ -32,8 +32,8 @@ export type CallHandlers = {
   /** Called once when the call ends, for any reason; no other handler is called after it. */
   readonly onEnd: (reason: string) => void;
   /**
-   * Whether the handler still owes an answer when the client has sent its last message. If not, that last message ends
-   * the call.
+   * Asked when the client has finished sending. If true, the call stays open until the handler ends it; otherwise it
+   * ends at once.
    */
   readonly answersLater?: () => boolean;
 };
@@ -142,7 +142,8 @@ export function createCall(
     return end(status.unimplemented, "compressed messages are not supported");
   stream.on("data", receive);
   stream.on("end", () => {
-    // `end` also fires for a stream that was reset, which is destroyed by the next turn.
+    // Node also emits `end` for a stream that was reset, and destroys that stream by the next turn of the event loop.
+    // Wait for that turn, to tell a reset from a normal end.
     setImmediate(() => {
       if (isOver || stream.destroyed || handlers.answersLater?.() === true) return;
       over("the client closed the stream");

@@ -9,7 +9,8 @@ export type TlsMaterial = {
 export type TlsCredentials = {
   readonly material: () => TlsMaterial;
   /**
-   * Calls `listener` when the material has changed; open connections keep theirs. Returns a function that unsubscribes.
+   * Calls `listener` when the material has changed, which affects only new connections. Returns a function that
+   * unsubscribes.
    */
   readonly onChange: (listener: () => void) => () => void;
 };

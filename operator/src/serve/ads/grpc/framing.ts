@@ -2,7 +2,10 @@ import { GrowingBuffer } from "../../../core/lib/index.ts";
 
 const headerBytes = 5;
 
-/** A frame with room for an uncompressed message, which the caller must fill. A flag and the length come before it. */
+/**
+ * Allocates a gRPC frame, and writes its header: the flag for "uncompressed", and the length. The caller must fill in
+ * the message.
+ */
 export function allocateFrame(messageBytes: number): Buffer {
   const framed = Buffer.allocUnsafe(headerBytes + messageBytes);
   framed.writeUInt8(0, 0);

@@ -5,8 +5,8 @@ import { type Peer, peerOf } from "./call.ts";
 export type FindFile = (path: string, peer: Peer) => Promise<string | undefined>;
 
 /**
- * A piece is sent only when the network has taken the previous one. Envoy's flow control allows 256 MiB, so the whole
- * file would otherwise wait in memory, once for each Envoy.
+ * Files are sent in pieces of this size, each only when the network has taken the previous one. Envoy's flow control
+ * allows 256 MiB, so the whole file would otherwise wait in memory, once for each Envoy.
  */
 const pieceBytes = 64 * 1024;
 

@@ -24,15 +24,15 @@ export type GrpcServerOptions = {
 
 export type GrpcServer = {
   /**
-   * Listens on `unix:/path` or `host:port`, in plain text without credentials. Resolves to the port, 0 for a Unix
-   * socket.
+   * Listens on `unix:/path` or `host:port`, with mTLS if there are `credentials`, else in plain text. Resolves to the
+   * port, or to 0 for a Unix socket.
    */
   readonly listen: (address: string, credentials?: TlsCredentials) => Promise<number>;
   /** Stops accepting connections. Resolves when all are closed; those still open after `graceMs` are destroyed. */
   readonly close: (graceMs: number) => Promise<void>;
 };
 
-/** Envoy needs a single stream. */
+/** The limit of streams is ample: Envoy needs only one for xDS. */
 const settings = { enablePush: false, maxConcurrentStreams: 100 };
 
 /**

@@ -9,8 +9,8 @@ export type DatabaseSupply = {
   /** The operator's current database of this kind. Undefined while it has none. */
   readonly offer: (kind: DatabaseKind, signal: AbortSignal) => Promise<DatabaseOffer | undefined>;
   /**
-   * Whether the operator's fetch has failed, so that waiting for a first offer is of no use. Absent if that cannot be
-   * known.
+   * Whether the operator's fetch has failed, so that there is no point in waiting for the first database. A supply that
+   * cannot know this leaves it out.
    */
   readonly hasFailed?: (kind: DatabaseKind) => boolean;
   /** Saves the offered database at `path`. Throws unless the file has the hash of the offer. */

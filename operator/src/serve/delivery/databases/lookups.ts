@@ -1,5 +1,5 @@
-// In place of each GeoIP lookup, routes have a script that fails closed. These functions replace it with Envoy's own
-// filter.
+// The published routes have a placeholder for each GeoIP lookup: a Lua script that fails closed. These functions
+// replace it with Envoy's GeoIP filter if the Envoy has the database.
 import { create, createRegistry, fromBinary, isMessage, toBinary } from "@bufbuild/protobuf";
 import { type Any, anyPack, AnySchema } from "@bufbuild/protobuf/wkt";
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
@@ -22,7 +22,10 @@ export type PathOf = (kind: DatabaseKind) => string | undefined;
 
 export const standInName = `gatewright.${lookupScript}`;
 
-/** The messages that can contain a lookup. None of them has a filter whose name a user chooses. */
+/**
+ * The messages in which we search for placeholders. Users cannot name a filter in any of them, so they cannot forge a
+ * placeholder.
+ */
 const holders = createRegistry(
   RouteConfigurationSchema,
   VirtualHostSchema,
@@ -35,7 +38,7 @@ const holders = createRegistry(
 export const mayHaveLookups = ({ buffer, byteOffset, length }: Uint8Array): boolean =>
   Buffer.from(buffer, byteOffset, length).includes(standInName);
 
-/** Replaces the scripts with lookups in a resource, or in any part of one. It changes `value` in place. */
+/** Replaces the placeholders in a resource, or in any part of one, with GeoIP filters. It changes `value` in place. */
 export function insertLookups(value: unknown, pathOf: PathOf): void {
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return;
   if (isMessage(value, TypedExtensionConfigSchema) && value.name === standInName && value.typedConfig)
@@ -50,8 +53,8 @@ export function insertLookups(value: unknown, pathOf: PathOf): void {
 }
 
 /**
- * Builds Envoy's GeoIP filter from the settings of the script. It has no settings for the address, so Envoy looks up
- * the client's as the connection manager has found it.
+ * Builds Envoy's GeoIP filter from the settings of the placeholder. The filter does not say which address to look up,
+ * so Envoy takes the client address that the connection manager has determined.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/geoip_filter
  */
 function buildLookup(standIn: Any, pathOf: PathOf): Any {

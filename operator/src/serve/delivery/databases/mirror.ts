@@ -13,7 +13,10 @@ export type Access = {
   readonly isReplica?: (subjectAltName: string | undefined) => boolean;
 };
 
-/** Finds the file for a GET request. A proxy gets the databases of its own class, a replica the whole cache. */
+/**
+ * Finds the file for a GET request. An Envoy's agent may get the databases of its GatewayClass, and an operator replica
+ * the whole cache.
+ */
 export async function findDatabase(
   path: string,
   peer: Peer,

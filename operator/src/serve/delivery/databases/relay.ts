@@ -12,8 +12,8 @@ import type { LocalDatabases } from "./local-databases.ts";
 import { insertLookups, mayHaveLookups } from "./lookups.ts";
 
 /**
- * Makes a relay give its Envoy the lookups whose databases that Envoy can read. When a missing database arrives, it
- * makes the Envoy reconnect.
+ * Extends a relay so that it replaces the GeoIP placeholders in routes with real lookups, if its Envoy has the
+ * databases. When a missing database arrives, it makes the Envoy reconnect to get those routes again.
  */
 export function withDatabases<R extends Relay>(
   relay: R,
@@ -29,7 +29,8 @@ export function withDatabases<R extends Relay>(
     for (const entry of resources) {
       const before = missed.length;
       insertLookups(entry.resource, (kind) => databases.pathOf(kind) ?? void missed.push(kind));
-      // The version is marked. Envoy states its versions when it reconnects, and so gets this resource again.
+      // Mark the version of a resource for which a database is missing. When Envoy reconnects and states that version,
+      // the server sends the resource again.
       if (missed.length > before && !entry.version.endsWith(substitutedSuffix)) entry.version += substitutedSuffix;
     }
     const arrivals = [...new Set(missed)].flatMap((kind) => databases.arrival(kind) ?? []);

@@ -29,8 +29,8 @@ export function servingDatabases<D extends Base>(
 
   function localFor(gateway: string): LocalDatabases {
     const supply: DatabaseSupply = {
-      // There is no other replica, so this store's database always counts as the latest, even if the Gateway has moved
-      // to another class.
+      // With a shared disk there are no other replicas to compare with. So date each offer now, and it always replaces
+      // the local file, even if the Gateway has moved to a class with an older database.
       offer: async (kind) => {
         const database = store.find(gateway, kind);
         return database && { sha256: database.sha256, fetchedAtMs: performance.now() };
