@@ -4,7 +4,10 @@ import { ApiObject, Chart } from "cdk8s";
 import type { Construct } from "constructs";
 import { parseAllDocuments } from "yaml";
 
-/** A release channel of the Gateway API: `experimental` has all that `standard` has, and more. `none` is for clusters that have its definitions. */
+/**
+ * A release channel of the Gateway API: `experimental` has all that `standard` has, and more. `none` is for clusters
+ * that already have the Gateway API's CRDs.
+ */
 export type Channel = "standard" | "experimental" | "none";
 
 export const channels: readonly Channel[] = ["standard", "experimental", "none"];

@@ -57,8 +57,8 @@ function merged(under: object, over: object): Readonly<Record<string, unknown>> 
 }
 
 /**
- * Reads the chart's values from `text`, a file as for Helm's `--values`. `given` takes precedence over it, and it over
- * the defaults. If the values are wrong, it returns a sentence that says why.
+ * Reads the chart's values from `text`, a file as for Helm's `--values`. `given` overrides the file, and the file
+ * overrides the defaults. If the values are wrong, the result is a sentence that says why.
  */
 export function readValues(text: string, given: object = {}): InstallOptions | string {
   let documents: readonly unknown[];
@@ -91,7 +91,8 @@ export function readValues(text: string, given: object = {}): InstallOptions | s
     sharedCrds,
     ...operator
   } = stated;
-  // Empty resources stop the operator's own defaults from applying: the values already include them.
+  // The values already include the default resources. If the user has removed them with null, `{}` keeps the cdk8s
+  // charts from applying the defaults again.
   return {
     operator: { resources: {}, meshResources: {}, ...operator },
     extras: { guard, webhook, userRoles, networkPolicy, rateLimit, serviceMonitor, alerts, monitoringLabels },

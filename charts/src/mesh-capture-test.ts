@@ -36,8 +36,8 @@ export function addCaptureTest(
         pod: everyNode,
         resources: { requests: { cpu: "5m", memory: "48Mi" } },
       }),
-      // A node keeps its result during an update, and a node whose test fails does not hold up the update of the
-      // others.
+      // All new pods start at once, beside the old ones. So each node has a test result throughout an update, and a
+      // node whose test fails does not hold up the others.
       updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: "100%", maxUnavailable: 0 } },
     },
   });

@@ -34,7 +34,7 @@ const hostPorts = { capture: 15_001, health: 15_020, metrics: 15_090 };
  */
 const everyNode = { nodeSelector: { "kubernetes.io/os": "linux" }, tolerations: [{ operator: "Exists" }] } as const;
 
-/** How long a replaced pod keeps its open connections. */
+/** How long the old pod of a node keeps serving its open connections after a new pod has taken over. */
 const handoverSeconds = 300;
 
 /**
@@ -51,14 +51,15 @@ const tokenVolume = {
 };
 
 export const meshDefaults = {
-  /** The distroless variant of the image will not do, because it has no `cp`. */
+  /** The init container copies Envoy out of this image. The distroless variant will not do, because it has no `cp`. */
   envoyImage: "docker.io/envoyproxy/envoy:v1.40.2",
   resources: { requests: { cpu: "100m", memory: "256Mi" } },
 } as const;
 
 /**
- * The DaemonSet that applies routes of Services on each node. It needs the node's network, so it has a namespace of its own, and the
- * operator's stays restricted. The operator needs the option `mesh`.
+ * The DaemonSet that applies routes of Services on each node. It needs the node's network, so it gets a privileged
+ * namespace of its own, and the operator's namespace keeps the Pod Security level `restricted`. The operator needs the
+ * option `mesh`.
  */
 export class MeshNodes extends Chart {
   constructor(scope: Construct, id: string, options: OperatorOptions) {
@@ -117,8 +118,8 @@ function daemonSet(scope: Construct, options: OperatorOptions): DaemonSet {
     dns: { policy: DnsPolicy.CLUSTER_FIRST_WITH_HOST_NET },
     automountServiceAccountToken: false,
     terminationGracePeriod: Duration.seconds(handoverSeconds + 10),
-    // Kubernetes grants added capabilities only to the user root. The group root may reach enrolled ports without mTLS,
-    // so Envoy runs in another group.
+    // The pod runs as root, because Kubernetes grants added capabilities only to that user. Its group is not root,
+    // because processes of that group may reach enrolled ports without mTLS, and Envoy must not.
     securityContext: { ensureNonRoot: false, user: 0, group: 15_001 },
     initContainers: [copyEnvoy(envoy, options)],
     containers: [agent(scope, envoy, options)],
@@ -129,8 +130,8 @@ const copyEnvoy = (envoy: Volume, { meshEnvoyImage = meshDefaults.envoyImage }: 
   name: "copy-envoy",
   image: meshEnvoyImage,
   command: ["cp", "/usr/local/bin/envoy", "/opt/envoy/envoy"],
-  // The ports are declared here, because the scheduler would reserve those of the main container, and no new pod could
-  // start beside the old one. Prometheus finds them here too.
+  // The ports are declared on this init container. On the main container, the scheduler would reserve them on the node,
+  // and no new pod could start beside the old one. Prometheus finds them here too.
   ports: Object.entries(hostPorts).map(([port, number]) => ({ name: port, number })),
   securityContext: { ensureNonRoot: false, capabilities: noCapabilities },
   volumeMounts: [{ volume: envoy, path: "/opt/envoy" }],
@@ -162,8 +163,8 @@ const agent = (scope: Construct, envoy: Volume, options: OperatorOptions): Conta
   // During an update, the old pod answers on the ports, so the probe looks for a file instead. `ip` is the image's
   // smallest program that can tell whether this empty file exists.
   startup: Probe.fromCommand(["ip", "-batch", "/tmp/gatewright-node/started"], startupTiming(5)),
-  // That file outlasts a restart of the container, after which the startup probe passes at once. Without a delay, the
-  // kubelet would then end a slow start again and again.
+  // The liveness probe is delayed, because the startup probe's file outlasts a restart of the container. The startup
+  // probe then passes at once, and the kubelet would kill a slowly starting container again and again.
   liveness: livenessAt(hostPorts.health, Duration.minutes(5)),
   securityContext: { ensureNonRoot: false, capabilities: { ...noCapabilities, add: [Capability.NET_ADMIN] } },
   volumeMounts: [

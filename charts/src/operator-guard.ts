@@ -56,13 +56,14 @@ export class OperatorGuard extends Chart {
             message: `Gatewright may only write objects with the label ${label}: gatewright`,
           },
           {
-            // An object that the operator has applied passes even without its mark, so that the operator can restore a
-            // mark that someone removed.
+            // An object that the operator has applied passes even without our label, so that the operator can restore a
+            // label that someone removed.
             expression: `request.operation == 'CREATE' || ${isMarked("oldObject")} || ${isApplied("oldObject")}`,
             message: "Gatewright may only change objects that it has created",
           },
           {
-            // Objects of another controller are taken over when their Gateway moves to one of our classes: updated, never deleted.
+            // The operator may update an object of another controller to make it its own, as it does when a Gateway
+            // moves to one of our classes. It may never delete such an object.
             expression: `request.operation == 'DELETE' ? ${isOf("oldObject", controllerName)} : ${isOf("object", controllerName)}`,
             message: `this operator may only write objects for the controller ${controllerName}, and only delete those`,
           },

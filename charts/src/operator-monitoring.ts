@@ -60,7 +60,7 @@ const alerts: readonly Alert[] = [
     name: "GatewrightRateLimitFails",
     severity: "warning",
     for: "5m",
-    // This is not limited to the operator's namespace, because Envoys run in any.
+    // The expression has no `OF`, because this metric comes from Envoys, which run in any namespace.
     expression: "sum by (namespace) (rate(envoy_cluster_ratelimit_error[2m])) > 0",
     summary: "Envoys in {{ $labels.namespace }} get no answer from the rate limit service",
     description: "Global limits allow all requests, or answer 503 if their failureMode is Closed.",
@@ -78,8 +78,8 @@ const alerts: readonly Alert[] = [
     name: "GatewrightBackendHasNoEndpoints",
     severity: "warning",
     for: "5m",
-    // A backend without healthy endpoints counts only for Gateways, or if it gets requests, because the mesh also has
-    // backends that nobody calls.
+    // A Gateway's backend raises the alert as soon as it has no healthy endpoint. A backend of the mesh raises it only
+    // if it also gets requests, because the mesh has backends that nobody calls.
     expression: [
       `max by (envoy_cluster_name) (envoy_cluster_membership_healthy{gateway=~".+/.+", ${ofBackends}}) == 0`,
       `sum by (envoy_cluster_name) (rate(envoy_cluster_upstream_cx_none_healthy{gateway="mesh"}[5m])) > 0`,

@@ -3,8 +3,8 @@ import type { Construct } from "constructs";
 import { labels, name, type OperatorOptions, ports, selectorLabels } from "./operator-options.ts";
 
 /**
- * Allows ingress only to xDS (with mTLS), metrics and the admission webhook. Envoys run in any namespace.
- * NetworkPolicies do not block the kubelet's probes.
+ * Allows ingress only to xDS (with mTLS), metrics and the admission webhook, and between replicas to the dashboard. xDS
+ * is open to all namespaces, since Envoys run in any. NetworkPolicies do not block the kubelet's probes.
  */
 export class OperatorNetworkPolicy extends Chart {
   constructor(scope: Construct, id: string, { namespace }: Pick<OperatorOptions, "namespace">) {
@@ -21,12 +21,14 @@ export class OperatorNetworkPolicy extends Chart {
             from: [{ namespaceSelector: {} }],
             ports: [ports.ads, ports.metrics].map((port) => ({ port, protocol: "TCP" })),
           },
-          // Replicas ask each other for the dashboard. Users come by port forwarding, which no policy prevents.
+          // Replicas fetch the dashboard's data from each other. Users come by port forwarding, which no policy
+          // prevents.
           {
             from: [{ podSelector: { matchLabels: selectorLabels } }],
             ports: [{ port: ports.dashboard, protocol: "TCP" }],
           },
-          // API servers run outside of the pod network, and no policy can name them.
+          // The webhook is open to all sources: API servers run outside of the pod network, so no selector matches
+          // them.
           { ports: [{ port: ports.webhook, protocol: "TCP" }] },
         ],
       },

@@ -19,7 +19,10 @@ export type OperatorOptions = {
   readonly gatewayClass?: string;
   /** With this or `watchNamespaceLabel`, the operator watches only its own namespace and the chosen ones. */
   readonly watchNamespaces?: readonly string[];
-  /** `name=value`. Each of these namespaces needs a RoleBinding, which the installer cannot create. */
+  /**
+   * The label of the namespaces to watch, as `name=value`. Each of them needs a RoleBinding, which the installer cannot
+   * create.
+   */
   readonly watchNamespaceLabel?: string;
   /** Envoy's image, unless a MeshConfig sets one. */
   readonly proxyImage?: string;
@@ -50,7 +53,10 @@ export type OperatorOptions = {
   readonly rateLimitImage?: string;
   /** The image of the Valkey in which that service keeps its counts. */
   readonly rateLimitStoreImage?: string;
-  /** Whether the platform gives each pod a user, as OpenShift does. The pods of `RateLimitService` then name none. */
+  /**
+   * Whether the platform gives each pod a user, as OpenShift does. The pods of `RateLimitService` then set no
+   * `runAsUser`.
+   */
   readonly assignedUsers?: boolean;
   /** Serves the dashboard, which also needs the chart `OperatorDashboard`. */
   readonly dashboard?: boolean;
@@ -75,10 +81,6 @@ export const ports = { ads: 18_000, health: 8_081, metrics: 9_090, webhook: 9_44
 export const selectorLabels = { "app.kubernetes.io/name": name, "app.kubernetes.io/component": "operator" } as const;
 
 /**
- * The labels of the chart's objects. They omit `app.kubernetes.io/managed-by`, by which the operator finds the objects
- * that it has created.
- */
-/**
  * The annotation that lets Cluster Autoscaler discard a pod's `emptyDir`. Without it, the pod's node is never removed:
  * https://github.com/kubernetes/autoscaler/blob/master/cluster-autoscaler/FAQ.md#what-types-of-pods-can-prevent-ca-from-removing-a-node
  */
@@ -86,4 +88,8 @@ export const discardable = (volume: string) => ({
   "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes": volume,
 });
 
+/**
+ * The labels of the chart's objects. They omit `app.kubernetes.io/managed-by`, by which the operator finds the objects
+ * that it has created.
+ */
 export const labels = { ...selectorLabels, "app.kubernetes.io/part-of": name } as const;

@@ -94,7 +94,7 @@ const isNamespaced = (kind: KindName) => kinds[kind].scope !== "Cluster";
 
 const namespacedRole = (options: OperatorOptions) => `${clusterName(options)}-namespaced`;
 
-/** Lets an operator that does not watch all namespaces work in one. */
+/** Gives the operator its rights in one namespace. Only an operator that does not watch all namespaces needs this. */
 function bindIn(scope: Construct, options: OperatorOptions, namespace: string, suffix = ""): void {
   const id = `${namespace} ${suffix}`;
   new RoleBinding(scope, id, {

@@ -4,8 +4,8 @@ import { clusterName, labels, type OperatorOptions } from "./operator-options.ts
 
 /**
  * The webhook configuration for HTTPFilters and MeshConfigs, which the operator fills in. It stays empty until the
- * operator can answer, so that filters can be installed together with it. Uninstalling deletes this object and its
- * webhooks.
+ * operator can answer, so that HTTPFilters can be applied together with the installation. Uninstalling deletes this
+ * object and its webhooks.
  */
 export class OperatorWebhook extends Chart {
   constructor(scope: Construct, id: string, options: Pick<OperatorOptions, "namespace">) {

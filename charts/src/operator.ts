@@ -137,13 +137,15 @@ const operator = (scope: Construct, options: OperatorOptions): ContainerProps =>
     ...(options.monitoring === true ? ["--route-metrics"] : []),
     ...(options.watchNamespaces ?? []).map((each) => `--watch-namespaces=${each}`),
   ],
-  // The pod owns the objects that a replica creates for itself, so they are deleted with it.
+  // A replica needs its pod's name and UID to make the pod the owner of the objects that it creates for itself. They
+  // are then deleted with the pod.
   envVariables: {
     POD_NAME: EnvValue.fromFieldRef(EnvFieldPaths.POD_NAME),
     POD_UID: EnvValue.fromFieldRef(EnvFieldPaths.POD_UID),
   },
   ports: (["ads", "health", "metrics", "webhook"] as const).map((port) => ({ name: port, number: ports[port] })),
-  // The operator answers /healthz early, but may be too busy for that while it translates all routes.
+  // The startup probe waits for /readyz. The operator answers /healthz earlier, but may then be too busy translating
+  // all routes to pass a liveness probe.
   ...probesAt(ports.health, "/readyz"),
   securityContext: { capabilities: noCapabilities },
   volumeMounts: [{ volume: Volume.fromEmptyDir(scope, "work", "work"), path: "/tmp" }],

@@ -26,8 +26,8 @@ const healthPort = 8080;
 const password = { secretKeyRef: { name: `${product}-${store}`, key: "password" } };
 
 /**
- * The service's configuration. Limits come with each call, so it only declares their domain: the service allows all
- * requests of an unknown one.
+ * The configuration of the rate limit service. Envoy sends the limit with each call, so the file only declares our
+ * domain. Without that, the service would allow all requests.
  */
 export const rateLimitFiles = { "gatewright.yaml": "domain: gatewright\n" };
 
@@ -39,10 +39,11 @@ export const rateLimitEnvironment = (root: string, storeAddress: string): Readon
   HEALTHY_WITH_AT_LEAST_ONE_CONFIG_LOADED: "true",
   REDIS_SOCKET_TYPE: "tcp",
   REDIS_URL: storeAddress,
-  // Each connection to a store that is gone fails one call, unless a ping finds it first. Pings choose among the connections at random, so
-  // a larger pool fails calls for a minute. One connection carries any number of calls at once.
+  // The pool has one connection, which carries any number of calls at once. When Valkey is replaced, each stale
+  // connection fails one call unless a ping finds it first. Pings pick connections at random, so a larger pool would
+  // fail calls for a minute.
   REDIS_POOL_SIZE: "1",
-  // The service waits for the store at its start. By default it pauses for up to 30 s.
+  // At its start, the service retries until it reaches Valkey. By default it pauses up to 30 s between attempts.
   REDIS_STARTUP_MAX_INTERVAL: "2s",
   DISABLE_STATS: "true",
   DEBUG_HOST: "127.0.0.1",
@@ -106,7 +107,8 @@ export class RateLimitService extends Chart {
       },
       volume: { mountPath: "/data", source: { emptyDir: {} } },
     });
-    // The service asks for no credentials. Envoys run in any namespace, and in the network of nodes.
+    // Any source may reach the rate limit service, because Envoys run in any namespace and in the network of nodes. The
+    // service itself asks for no credentials.
     this.#admit(service, { ports: [{ port: grpcPort }] });
     this.#admit(store, { from: [{ podSelector: { matchLabels: selectorOf(service) } }], ports: [{ port: storePort }] });
   }

@@ -34,7 +34,10 @@ export function release({ version, image }: ReleaseOptions): ReadonlyMap<string,
   ]);
 }
 
-/** Replaces an earlier release. Throws if something else has the name of the chart, such as a checkout of Gatewright. */
+/**
+ * Replaces an earlier release. Throws if a chart's folder exists but holds no Helm chart, as when `gatewright` is a
+ * checkout of this repository.
+ */
 export function writeRelease(folder: string, files: ReadonlyMap<string, string>): void {
   const charts = chartFolders.map((name) => path.join(folder, name));
   for (const chart of charts)

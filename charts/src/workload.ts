@@ -54,9 +54,9 @@ type Completion = {
 };
 
 /**
- * The spec of a workload of cdk8s-plus, plus the fields that it has no props for, and the values that users write in
- * Kubernetes' own form. The workload is drafted in an app of its own, because cdk8s-plus would drop quantities and
- * newer fields from any patch, whether ours or our users'.
+ * Builds a workload's spec. cdk8s-plus drafts it, and this function adds the fields that cdk8s-plus has no props for,
+ * and the options that users give in Kubernetes' own format. The draft is synthesized in a separate app, because
+ * cdk8s-plus would drop quantities and newer fields from any patch, whether ours or our users'.
  */
 export function specOf(
   draft: (scope: Construct) => Workload,

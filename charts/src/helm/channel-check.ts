@@ -9,9 +9,10 @@ const message = [
 ].join("\n");
 
 /**
- * Helm 4 applies `crds/` over the CRDs of other charts before it renders any template. This template stops the
- * installation afterwards, before the operator serves routes without their guards. Only the experimental channel has XMesh.
- * See docs/adr/0035.
+ * A template that fails the installation if Helm has just replaced the Gateway API's experimental CRDs with the
+ * standard ones, so that the operator does not serve routes that have lost their guards. It cannot prevent the
+ * replacement: Helm 4 applies `crds/` before it renders any template. It recognizes a cluster with the experimental
+ * channel by the CRD of XMesh. See docs/adr/0035.
  */
 export const channelCheck = `{{- if eq (toString .Values.sharedCrds) "false" }}
 {{- fail "This deprecated chart cannot leave out CRDs. For sharedCrds=false, use gatewright-chart." }}

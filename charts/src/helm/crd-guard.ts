@@ -1,5 +1,6 @@
-// Helm 4 applies `crds/` over existing CRDs before it renders any template, so only the API server can stop it.
-// See docs/adr/0035.
+// The CRD guard keeps Helm from overwriting the CRDs that we share with others: the Gateway API's and Istio's. Helm 4
+// applies `crds/` over existing CRDs before it renders any template, so only the API server can stop it. See
+// docs/adr/0035.
 import { stringify } from "yaml";
 import { versionCondition } from "../version-condition.ts";
 
@@ -9,7 +10,10 @@ const name = "gatewright-crd-guard";
 
 const message = "The cluster has another version of this CRD. To keep it, repeat the command with --server-side=false.";
 
-/** Marks this chart's copy of a shared CRD, so that a guard that is left behind stops no other chart. */
+/**
+ * The annotation on this chart's copy of a shared CRD. The guard rejects only such copies, so if it is left behind in a
+ * cluster, it stops no other chart.
+ */
 const marker = "gatewright.dev/install";
 
 export type Manifest = {
@@ -28,7 +32,7 @@ const conditions = {
   // The guard also checks the version of Kubernetes, because Helm checks `kubeVersion` only after it has installed the
   // CRDs.
   [versionCondition.name]: versionCondition.expression,
-  // Helm's client-side patches do not ask for validation.
+  // Matches only Helm's server-side apply: its client-side patches do not set `fieldValidation`.
   "applied-by-helm":
     "request.options.?fieldManager.orValue('') == 'helm' && request.options.?fieldValidation.hasValue()",
   // Helm's field ownership is checked, and not the annotation alone: the annotation can outlast another chart's apply,
@@ -80,8 +84,8 @@ const annotations = {
 };
 
 /**
- * A template that deletes the guard: Helm replaces it with an empty hook, and deletes that.
- * A user who disables all admission objects may lack the right to look it up.
+ * A template that deletes the guard: Helm replaces it with an empty hook, and deletes that. The template is skipped if
+ * `webhook` and `guard` are both off, since such a user may lack the right to look up webhook configurations.
  */
 export const crdGuardRemoval = `{{- if or .Values.webhook .Values.guard }}
 {{- if lookup "${apiVersion}" "${kind}" "" "${name}" }}

@@ -28,7 +28,7 @@ type ChartCrds = { readonly own: readonly Manifest[]; readonly shared: readonly 
 
 export const subcharts = ["shared-crds", "crds"] as const;
 
-/** The files in which the charts differ, by folder: docs/adr/0035. */
+/** We release two Helm charts. These are the files in which they differ, by each chart's folder: docs/adr/0035. */
 const layouts: Readonly<Record<string, (version: string, crds: ChartCrds) => readonly File[]>> = {
   "gatewright-chart": (version, { own, shared }) => [
     // Helm installs the subcharts in this order, so our CRDs are not left behind if it fails at a shared one.
@@ -57,7 +57,7 @@ export const chartFolders: readonly string[] = Object.keys(layouts);
 
 type Synthesized = { readonly kind: string; readonly metadata: Readonly<Record<string, unknown>> };
 
-/** Objects that are rendered only for certain values. */
+/** The template conditions for the kinds of objects that are rendered only for certain values. */
 const conditions: Readonly<Record<string, string>> = {
   PodDisruptionBudget: "gt (int .Values.replicas) 1",
   GatewayClass: ".Values.gatewayClass",
@@ -172,7 +172,7 @@ const valuesSchema = (image: string) => ({
   required: requiredValues,
   properties: {
     ...parentValues,
-    // Helm adds a value for each subchart.
+    // Helm adds a key for each subchart to the values, so the schema must allow those keys.
     ...Object.fromEntries(
       subcharts.map((name) => [
         name,

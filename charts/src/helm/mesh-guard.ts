@@ -13,8 +13,9 @@ const each = (apiVersion: string, kind: string, namespace: string, condition: st
 {{- end }}`;
 
 /**
- * Stops an upgrade that would remove a mesh in use: `helm upgrade --set` forgets all earlier values. The operator's
- * arguments say what the release has now, even if this upgrade also forgets its controller name.
+ * Stops an upgrade that would remove a mesh in use, which happens easily: `helm upgrade --set` forgets all earlier
+ * values. So the template reads from the arguments of the installed operator whether it has a mesh, and what its
+ * controller name is.
  */
 export const meshGuard = `{{- if and .Release.IsUpgrade (not .Values.mesh) }}
 {{- $operator := toJson (lookup "apps/v1" "Deployment" .Release.Namespace "gatewright").spec }}

@@ -3,12 +3,15 @@ import type { OperatorOptions } from "../operator-options.ts";
 import { rateLimitUser } from "../rate-limit.ts";
 
 /**
- * To turn a chart into Helm templates, it is synthesized with marks as its values. A mark is a placeholder string, or a
- * tree that contains one.
+ * To turn a cdk8s chart into Helm templates, we synthesize it with a mark (a placeholder string) for each option, and
+ * then replace each mark with a template expression. An option that is an object or a list has its mark inside.
  */
 const mark = (name: string) => `@{${name}}`;
 
-/** Placeholders for values that cannot be arbitrary strings. A field with this name and value gets the mark. */
+/**
+ * Placeholders for the options whose type allows no mark. After synthesis, a field with this name and value is replaced
+ * with the mark.
+ */
 const typedMarks = { replicas: 98_765, imagePullPolicy: "IfNotPresent" } as const;
 
 export const markedOptions = {
@@ -57,9 +60,9 @@ type Form =
    * The line is repeated for each item of a list. If the mark is an object's namespace, the whole object is repeated.
    */
   | "each"
-  /** A nested value below a field. */
+  /** The value is an object or a list, rendered as YAML below its field. */
   | "tree"
-  /** Entries that are added to the existing ones. */
+  /** The value is a mapping, whose entries are added to the chart's own. */
   | "entries";
 
 const forms: Readonly<Record<string, Form>> = {
@@ -155,7 +158,7 @@ function unlessAnnotated(line: string, index: number, lines: readonly string[]):
   return `{{- if not (hasKey (${valueOf("podAnnotations")} | default dict) ${key}) }}\n${line}\n{{- end }}`;
 }
 
-/** Replaces each tree that wraps a mark with the mark itself. */
+/** Replaces each object or list of the form `tree` with the mark inside it, and each of `typedMarks` with its mark. */
 function withPlainMarks(value: unknown, field = ""): unknown {
   if (typeof value !== "object" || value === null)
     return Object.entries(typedMarks).some(([name, each]) => name === field && each === value) ? mark(field) : value;

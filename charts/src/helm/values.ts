@@ -15,7 +15,7 @@ const domain = `${label}(\\.${label})*`;
 /** Values that a parent chart passes to its dependencies. `enabled` is the usual name in a dependency's `condition`. */
 export const parentValues = { global: { type: "object" }, enabled: flag } as const;
 
-/** Values that null cannot remove. */
+/** The values that a user may not unset. In Helm, setting a value to null removes it. */
 export const requiredValues = ["image", "replicas", "controllerName"] as const;
 
 /** The values of the Helm chart: options of the operator by the names that `OperatorOptions` gives them, and what is installed with it. */

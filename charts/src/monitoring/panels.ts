@@ -47,10 +47,13 @@ function topRules(title: string, unit: Graph["unit"], query: string): Graph {
   const named = `label_replace(${joined}, "name", "$1 rule $2", "name", "(.+/.+)/(.*)")`;
   return panel(title, unit, "{{name}} at {{gateway}}", `label_replace(${named}, "name", "no route", "name", "//")`);
 }
-/** Selects the chosen Gateways in series that have no route. */
+/** The selector for metrics without route labels, where `OF` would not do: it uses only the variable `gateway`. */
 const ofGateways = 'gateway=~"$gateway", gateway!=""';
 
-/** Envoy knows only its heap, a fraction of its memory. The kubelet reports the rest, if Prometheus collects its metrics. */
+/**
+ * Envoy reports only its heap, a fraction of its memory. So the panel shows the kubelet's figure for the container, and
+ * falls back to the heap if Prometheus does not collect the kubelet's metrics.
+ */
 const heap = `max by (namespace, pod) (envoy_server_memory_physical_size{${ofGateways}})`;
 const resident = 'max by (namespace, pod) (container_memory_working_set_bytes{container="envoy"})';
 const memory = [

@@ -5,7 +5,10 @@ import { labels, name } from "../operator-options.ts";
 
 const pod = (field: string) => `__meta_kubernetes_pod_${field}`;
 
-/** Envoy has one label for `NAMESPACE/ROUTE/RULE/MATCH`. Splitting it in Envoy would cost CPU on each request. */
+/**
+ * Has Prometheus split Envoy's label `route`, which is `NAMESPACE/ROUTE/RULE/MATCH`, into separate labels. Splitting it
+ * in Envoy would cost CPU on each request.
+ */
 const metricRelabelings = ["route_namespace", "route_name", "rule"].map((targetLabel, index) => ({
   sourceLabels: ["route"],
   regex: "([^/]+)/([^/]+)/([^/]*)/.*",
@@ -15,7 +18,7 @@ const metricRelabelings = ["route_namespace", "route_name", "rule"].map((targetL
 
 const proxies = {
   port: "management",
-  // With `usedonly`, Envoy would leave out the number of endpoints of a backend that never had one.
+  // The path has no `?usedonly`, with which Envoy would omit the number of endpoints of a backend that never had one.
   path: "/stats/prometheus",
   relabelings: [
     // Drops the Envoys in the host's network, which have this port only on loopback.

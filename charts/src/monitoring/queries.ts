@@ -18,7 +18,8 @@ export function errorShare(window: string): string {
 }
 
 /**
- * The clusters that an Envoy has for itself, such as the operator's, have no namespace in their name. Those for failover
- * and upgrades only try other clusters, and never have endpoints.
+ * Selects the Envoy clusters of backends. It leaves out internal clusters, such as the one for the operator, whose
+ * names have no namespace. It also leaves out the clusters for failover and upgrades, which only delegate to others and
+ * never have endpoints.
  */
 export const ofBackends = 'envoy_cluster_name=~".+/.+", envoy_cluster_name!~".+[|+](failover-|(session-)?upgrades).*"';

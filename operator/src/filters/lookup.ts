@@ -30,8 +30,9 @@ const all: readonly Filter[] = Object.values(list);
 const byName = new Map(all.map((filter) => [filter.name, filter]));
 
 /**
- * The filters of Envoy that an HTTPFilter can name. A mesh may allow any subset, including those that are off by default. It cannot allow
- * others, because nothing would validate their configuration; `xds/extension/unavailable-filters.ts` gives the reason for each.
+ * The filters of Envoy that an HTTPFilter can name. A MeshConfig may allow any of them, including those that are off by
+ * default. It cannot allow other filters, because nothing would validate their configuration;
+ * `xds/extension/unavailable-filters.ts` gives the reason for each.
  */
 export const knownFilters: ReadonlyMap<string, KnownFilter> = new Map(
   all
@@ -89,8 +90,8 @@ export function claimKeysOf(filter: RequestFilter): readonly string[] {
 }
 
 /**
- * The filter without the parts that read these headers after later filters have run. Returns the same object if it has
- * no such parts.
+ * The filter without the parts that would read a hidden header after later filters have run. Returns the same object if
+ * it has no such parts.
  */
 export function withoutLateReads<F extends RequestFilter>(filter: F, isHidden: (header: string) => boolean): F {
   if (!isReadable(filter)) return filter;

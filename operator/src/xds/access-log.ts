@@ -20,8 +20,8 @@ const loginRefusals = Object.entries({
 }).map(([start, name]) => `${details}.startsWith('${start}') ? 'oauth.${name}' : `);
 
 /**
- * `RESPONSE_CODE_DETAILS` without credentials. Only the details of `oauth2` start with a capital: they are sentences,
- * which end in the request's query or the provider's response.
+ * `RESPONSE_CODE_DETAILS` without credentials. The details of `oauth2` are sentences that end in the request's query or
+ * the provider's response, so we replace them with fixed names. We recognize them by their capital first letter.
  */
 export const safeDetails = `%CEL(${details} < 'A' || ${details} >= 'a' ? ${details} : ${loginRefusals.join("")}'oauth.refused')%`;
 

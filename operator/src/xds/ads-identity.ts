@@ -33,7 +33,10 @@ export type AdsIdentity = {
 const identityName = "identity";
 const trustName = "trust";
 
-/** The files that Envoy reads beside its bootstrap, by name. It reloads certificates only if they are SDS secrets. */
+/**
+ * The files that Envoy reads beside its bootstrap, by name. They define the certificates as SDS secrets, because Envoy
+ * reloads no others.
+ */
 export function adsIdentityFiles(options: AdsIdentity): Readonly<Record<string, JsonObject>> {
   const { secretFolder, pairFile, serverName } = options;
   const file = (path: string): Init<typeof DataSourceSchema> => ({

@@ -3,7 +3,7 @@ import { AnySchema } from "@bufbuild/protobuf/wkt";
 import type { ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import { type Init, protoRegistry } from "../core/proto/index.ts";
 
-/** A cluster that uses the first of these that Envoy has, and that is healthy. */
+/** An aggregate cluster. It sends traffic to the first of `clusters` that exists in this Envoy and is healthy. */
 export function aggregate(clusters: readonly string[]): Init<typeof ClusterSchema> {
   const json = {
     "@type": "type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig",

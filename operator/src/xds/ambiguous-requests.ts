@@ -1,4 +1,5 @@
-// Some settings let requests in that a backend may read differently than the guards do. Only Gateways with such a setting pay for these filters.
+// Some settings of a Gateway admit requests that a backend may read differently than the guards do. These filters
+// refuse such requests. Only Gateways with such a setting get them, since they cost CPU.
 import type { ClientSettings, KeptSlashes } from "../core/ir/index.ts";
 import { buildRespond, escapedSlash } from "../filters/index.ts";
 

@@ -38,7 +38,10 @@ export type BootstrapOptions = {
   readonly probePort?: number;
   /** The address on which `probePort` is bound. By default, it is all addresses. */
   readonly probeAddress?: string;
-  /** Set if the pod's first address, at which probes arrive, and that of the operator's Service are IPv6. */
+  /**
+   * Set if IPv6 is the primary family: that of the pod's first address, where probes arrive, and of the operator's
+   * Service.
+   */
   readonly prefersIPv6?: boolean;
   /** A path on the probe port that drains Envoy. If it is absent, the caller must drain Envoy in another way. */
   readonly drain?: DrainHook;
@@ -48,7 +51,10 @@ export type BootstrapOptions = {
   readonly maxConnections?: number;
   /** Envoy's heap limit. At 95 % it disables keepalive, and at 98 % it rejects new requests. Default: 2 GiB. */
   readonly maxHeapBytes?: number;
-  /** A second limit of the heap: a share of the bytes that a runtime key states, if Envoy is started with that key. */
+  /**
+   * A second heap limit: `heapShare` of the container's memory. It applies if Envoy is started with the runtime key
+   * `runtimeKey`, which states that memory in bytes.
+   */
   readonly containerMemory?: { readonly runtimeKey: string; readonly heapShare: number };
 };
 
@@ -72,7 +78,7 @@ const bootstrap = (options: BootstrapOptions): BootstrapInit => ({
   },
   dynamicResources: {
     adsConfig: {
-      // Only what has changed goes over the wire, and virtual hosts can go one by one.
+      // With delta xDS, only changed resources are sent, and virtual hosts can be sent one by one.
       apiType: ApiConfigSource_ApiType.DELTA_GRPC,
       transportApiVersion: ApiVersion.V3,
       setNodeOnFirstMessageOnly: true,
@@ -110,8 +116,8 @@ const bootstrap = (options: BootstrapOptions): BootstrapInit => ({
 });
 
 /**
- * Envoy aborts if a thread makes no progress for this long; by default it only counts that. The main thread may compile a wasm plugin
- * for three minutes. docs/adr/0068-hung-and-stalled-processes.md
+ * Envoy aborts if a thread makes no progress for this long; by default it only counts such stalls. The main thread gets
+ * longer, because compiling a wasm plugin can take it three minutes. docs/adr/0068-hung-and-stalled-processes.md
  */
 const watchdogs = {
   workerWatchdog: { killTimeout: durationFromMs(30_000) },
@@ -137,8 +143,8 @@ const namesAsLabels = [
 /**
  * Process-wide settings, for both static and ADS configuration.
  *
- * Measured with 10,000 clusters: Envoy's defaults take 24.6 s to start and 559 MiB, deferred statistics 6.0 s and 362
- * MiB, and without the statistics that are still created eagerly 2.7 s and 329 MiB.
+ * With 10,000 clusters and its defaults, Envoy takes 24.6 s to start and 559 MiB. Creating statistics on first use cuts
+ * that to 6.0 s and 362 MiB. Excluding those that are still created at once cuts it to 2.7 s and 329 MiB.
  */
 export const processSettings: BootstrapInit = {
   typedDnsResolverConfig: backendResolver,
@@ -183,7 +189,8 @@ function adsUpstream({ ads, identity, prefersIPv6 = false }: BootstrapOptions): 
     ...(isName
       ? {
           typedDnsResolverConfig: systemResolver,
-          // After an empty answer the resolver goes on with the search path, up to servers outside of the cluster.
+          // Ask first for the IP family that the operator's Service has. After an empty answer, the resolver would try
+          // the other search domains, and finally DNS servers outside of the cluster.
           dnsLookupFamily: prefersIPv6 ? Cluster_DnsLookupFamily.AUTO : Cluster_DnsLookupFamily.V4_PREFERRED,
           clusterDiscoveryType: { case: "type", value: Cluster_DiscoveryType.STRICT_DNS },
         }
@@ -233,7 +240,7 @@ function overload({
   });
   const heaps = [
     { name: "envoy.resource_monitors.fixed_heap", share: 1, config: { maxHeapSizeBytes: BigInt(maxHeapBytes) } },
-    // Envoy's monitor of the cgroup would count the page cache too.
+    // The container's limit also uses a heap monitor, because Envoy's cgroup monitor would count the page cache too.
     ...[containerMemory ?? []].flat().map(({ runtimeKey, heapShare }) => ({
       name: "container_memory",
       share: heapShare,

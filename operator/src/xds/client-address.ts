@@ -13,17 +13,21 @@ import { type Init, packAny } from "../core/proto/index.ts";
 const header = "x-forwarded-for";
 
 /**
- * Matches a list of addresses that has an entry with a port, brackets, or the prefix that maps IPv4 to IPv6. Of the
- * last such entry, the groups leave out just that decoration; they keep all the rest of the list.
+ * Matches a list of addresses that has an entry with a port, brackets, or the prefix that maps IPv4 to IPv6. Joined
+ * together, the capture groups give the same list, with the last such entry reduced to its bare address.
  */
 export const decoratedAddress = String.raw`^(.*,|)[ \t]*(?:\[?::[fF]{4}:(\d+\.[\d.]+)\]?(?::\d+)?|(\d+\.[\d.]+):\d+|\[([\w:.]+)\](?::\d+)?)[ \t]*(,.*|)$`;
 
 const list = `request.headers["${header}"]`;
 
-/** Envoy compiles the expression of `re.extract` for each call, so cheaper tests come first. It skips an empty value. */
+/**
+ * A format string for the list with one entry reduced to its bare address. It is empty if no entry needs that, and
+ * Envoy then leaves the header alone. Envoy compiles the pattern of `re.extract` for each call, so cheaper tests come
+ * first.
+ */
 const bareValue = String.raw`%CEL(${list}.contains(":") && ${list}.matches(r"${decoratedAddress}") ? re.extract(${list}, r"${decoratedAddress}", r"\1\2\3\4\5") : "")%`;
 
-/** An early header mutation that leaves only the address of one entry. */
+/** An early header mutation that reduces one entry of `X-Forwarded-For` to its bare address, and keeps the others. */
 export const bareAddress: Init<typeof HeaderMutationSchema> = {
   action: {
     case: "append",
@@ -34,15 +38,16 @@ export const bareAddress: Init<typeof HeaderMutationSchema> = {
 export const unreadableAddress = "gatewright.unreadable-address";
 
 /**
- * A filter for the connections of trusted proxies. It refuses a request if its `X-Forwarded-For` should name the
- * client, but Envoy could not read an address there.
+ * A filter for the connections of trusted proxies. It refuses a request if its `X-Forwarded-For` has enough entries to
+ * name the client, but Envoy could not read an address there.
  */
 export function refuseUnreadable(
   trusted: ClientSettings["trustedProxies"],
   isFromTrusted: boolean,
 ): readonly Init<typeof HttpFilterSchema>[] {
   if (trusted?.kind !== "hops" && !isFromTrusted) return [];
-  // Envoy has appended the proxy's address.
+  // Matches a header with enough entries to name the client. Envoy has appended the proxy's address by now, so there is
+  // one comma for each trusted hop.
   const regex = String.raw`(?:[^,]*,){${trusted?.kind === "hops" ? trusted.count : 1}}\C*`;
   const hasEntries = {
     input: { name: header, typedConfig: packAny(HttpRequestHeaderMatchInputSchema, { headerName: header }) },
@@ -65,7 +70,7 @@ export function refuseUnreadable(
     },
     onNoMatch: allow,
   } satisfies Matcher;
-  // The source port tells where the address is from: one from the header has the port 0.
+  // A client address with the port 0 comes from the header. So Envoy could read the header, and the request passes.
   const input = { name: "port", typedConfig: packAny(SourcePortInputSchema, {}) };
   const matcher = {
     matcherType: {

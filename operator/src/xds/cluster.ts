@@ -26,7 +26,8 @@ export type ClusterContext = { readonly hasSecret: (name: string) => boolean };
 
 export function buildCluster(cluster: Cluster, context: ClusterContext): Build {
   const transportSocket = upstreamSocket(cluster);
-  // Envoy's label for a cluster ends at the first dot. No name in Kubernetes has an underscore.
+  // In statistics, Envoy cuts a cluster's name at the first dot, so dots become `_`. No Kubernetes name has a `_`, so
+  // names stay distinct.
   const statsName = statsNameOf(cluster);
   const own = create(ClusterSchema, {
     name: cluster.name,
@@ -43,7 +44,7 @@ export function buildCluster(cluster: Cluster, context: ClusterContext): Build {
       problems: [{ type: "cluster", resource: name, origin, effect: "left-out", violations }],
     };
   }
-  // Protobuf merges concatenated messages.
+  // Appends the already encoded settings that many clusters share. Protobuf merges concatenated messages.
   const body = Buffer.concat([encode(ClusterSchema, own), sharedPart(cluster)]);
   return { encoded: encodedBody(typeUrl(ClusterSchema), body), problems: [] };
 }
@@ -93,7 +94,10 @@ export function withSettings({ body }: Encoded, cluster: Cluster, settings: Back
 
 const sharedParts = new Map<string, Uint8Array>();
 
-/** The encoded settings that clusters share. With one cluster per Service, there are many. */
+/**
+ * Encodes the settings that do not depend on a cluster's name. They are cached, because there is a cluster for each
+ * Service, and most have the same settings.
+ */
 function sharedPart(cluster: Cluster): Uint8Array {
   const { endpoints, protocol, ruleRetries, keepsSessions, hasSessions, isPerClient = false, keepaliveMs } = cluster;
   const key = `${endpoints.kind} ${protocol} ${ruleRetries !== undefined} ${keepsSessions} ${hasSessions} ${cluster.followsSession} ${cluster.followsPicker} ${cluster.mtls?.carries}`;
@@ -121,7 +125,8 @@ function sharedPart(cluster: Cluster): Uint8Array {
 const keeping = [HealthStatus.UNKNOWN, HealthStatus.HEALTHY, HealthStatus.DEGRADED, HealthStatus.DRAINING];
 
 const lbConfigOf = ({ keepsSessions, hasSessions, label, priorities }: Cluster) => ({
-  // No endpoint is healthy: answer 503 instead of sending requests to those that are known to be down.
+  // Turns off panic mode. If no endpoint is healthy, Envoy answers 503 instead of trying those that are known to be
+  // down.
   healthyPanicThreshold: { value: 0 },
   ...((keepsSessions ?? hasSessions) && { overrideHostStatus: { statuses: [...keeping] } }),
   // Envoy would hold a change of health back for up to a second, and with it the switch to or from a standby.
@@ -170,7 +175,7 @@ function protocolOptions(
         : { case: "explicitHttpConfig", value: { protocolConfig } },
     hashPolicy: hashPolicies(traffic),
     httpFilters: upstreamFilters(cluster),
-    // Set once on the cluster instead of on every route.
+    // The default retry policy is set once on the cluster instead of on every route.
     ...(ruleRetries === undefined && { retryPolicy: ownRetryPolicy(cluster) }),
     ...(endpoints.kind === "attempts" && { retryPolicy: upgradeRetryPolicy(endpoints.clusters.length) }),
   };
@@ -200,8 +205,9 @@ const mtlsIdleTimeoutMs = 60_000;
 const defaultIdleTimeoutMs = 900;
 
 /**
- * The idle timeout of a backend connection that belongs to one client. It holds that client's sign-in, and must outlast
- * the round trips of its handshake. IIS keeps it for two minutes.
+ * The idle timeout of a backend connection that belongs to one client. The backend ties the client's sign-in to the
+ * connection, as with NTLM, so it must outlast the round trips of that sign-in. IIS closes idle connections only after
+ * two minutes.
  */
 const perClientIdleTimeoutMs = 30_000;
 

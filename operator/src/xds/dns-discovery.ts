@@ -8,9 +8,9 @@ import type { ClusterLoadAssignment } from "@gatewright/crd-types/proto/envoy/co
 import { type Init, packAny } from "../core/proto/index.ts";
 
 /**
- * A cluster whose only endpoint is a DNS name. One endpoint with all addresses behaves like a client that resolves an
- * ExternalName for each connection. With one endpoint per address, Envoy would close connections whenever DNS returns a
- * different subset of the addresses.
+ * A cluster whose only endpoint is a DNS name. Envoy treats all addresses of the name as one endpoint, and so behaves
+ * like a client that resolves an ExternalName for each connection. With one endpoint per address, Envoy would close
+ * connections whenever DNS returns a different subset of the addresses.
  */
 export const dnsDiscovery = (loadAssignment: ClusterLoadAssignment): Init<typeof ClusterSchema> => ({
   clusterDiscoveryType: {
@@ -26,16 +26,16 @@ export const dnsDiscovery = (loadAssignment: ClusterLoadAssignment): Init<typeof
       }),
     },
   },
-  // Envoy acknowledges no clusters, and does not start, until all are warm. An unanswered DNS query would block
-  // everything else.
+  // Do not wait for the first DNS answer. Envoy acknowledges no clusters, and does not start, until all are warm, so
+  // one unanswered query would block everything else.
   waitForWarmOnInit: false,
   loadAssignment,
 });
 
 /**
- * The DNS resolver for backends. An ExternalName is a CNAME, so it is fully qualified: with a pod's search domains,
- * `db.other` would resolve to a Service in another namespace. Queries time out after 2 + 4 seconds instead of Envoy's
- * 75.
+ * The DNS resolver for backends. It uses no search domains, since an ExternalName is fully qualified: with a pod's
+ * search domains, `db.other` would resolve to a Service in another namespace. Queries time out after 2 + 4 seconds
+ * instead of Envoy's 75.
  */
 export const backendResolver: Init<typeof TypedExtensionConfigSchema> = resolver({
   dnsResolverOptions: { noDefaultSearchDomain: true },
@@ -43,7 +43,10 @@ export const backendResolver: Init<typeof TypedExtensionConfigSchema> = resolver
   queryTries: 2,
 });
 
-/** Resolves names as other programs of the pod do, since the operator may have a short name. */
+/**
+ * The DNS resolver for the operator's address. It uses the pod's search domains, since that address may be a short
+ * name.
+ */
 export const systemResolver: Init<typeof TypedExtensionConfigSchema> = resolver({});
 
 function resolver(config: Init<typeof CaresDnsResolverConfigSchema>): Init<typeof TypedExtensionConfigSchema> {

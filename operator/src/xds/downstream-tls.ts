@@ -21,7 +21,7 @@ export function downstreamTlsSocket(...terms: Terms) {
 export function downstreamQuicSocket(...[{ certificates, clients }, hasSecret]: Terms) {
   const value = packAny(QuicDownstreamTransportSchema, {
     downstreamTlsContext: contextOf({ certificates, alpnProtocols: ["h3"], ...(clients && { clients }) }, hasSecret),
-    // Whoever records a request that was sent with 0-RTT can replay it.
+    // 0-RTT is off, because whoever records a request that was sent that way can replay it.
     enableEarlyData: false,
     enableResumption: clients === undefined,
   });

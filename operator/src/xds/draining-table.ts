@@ -5,7 +5,10 @@ import { originalDestination } from "../core/ir/index.ts";
 import { encode, type Init, typeUrl } from "../core/proto/index.ts";
 import { type Encoded, encodedBody } from "./resource.ts";
 
-/** Replaces a node's route table that has lost its routes: a copy of `successor`, or else a table that forwards to the cluster IP. */
+/**
+ * Builds the table that a mesh node's open connections use after their route table has lost its routes: a copy of
+ * `successor`, or else a table that forwards to the Service's cluster IP.
+ */
 export function buildDrainingTable(name: string, successor: Encoded | undefined): Encoded {
   // If an encoded message has a field twice, the last value counts. So appending the name replaces it.
   const body = Buffer.concat([successor?.body ?? encodeTable(passThrough), encodeTable({ name })]);

@@ -6,7 +6,10 @@ import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listene
 import type { Resource } from "../core/lib/index.ts";
 import { encodeResource } from "./resource.ts";
 
-/** Changes the listeners for the Envoy with this `node.cluster`. Undefined for those of releases with keepalive. */
+/**
+ * Returns the function that removes keepalive from listeners, if this `node.cluster` is that of an Envoy from a release
+ * without keepalive. Otherwise undefined.
+ */
 export const keepingEarlierSockets = (nodeCluster: string) =>
   /^[^@]*(?:@fixed-chains)?$/.test(nodeCluster) ? withoutKeepalive : undefined;
 

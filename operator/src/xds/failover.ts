@@ -6,8 +6,8 @@ import { packAny } from "../core/proto/index.ts";
 import { defaultRetryPolicy } from "./retry-policy.ts";
 
 /**
- * Attempts for each member before the next gets the request, so that a single endpoint that refuses connections causes
- * no failover.
+ * How many attempts each member (the primary or a standby) gets before the request goes to the next. There are several,
+ * so that a single endpoint that refuses connections causes no failover.
  */
 const triesOfMember = 3;
 
@@ -20,7 +20,8 @@ export function attemptsOf(members: readonly FailoverMember[], hasRuleRetries: b
   const attempts = hasRuleRetries
     ? Array.from({ length: Math.ceil(maxAttemptsOfRule / names.length) }, () => names).flat()
     : names.flatMap((name) => Array.from({ length: triesOfMember }, () => name));
-  // If the later members have no endpoints, the earlier ones get their attempts.
+  // Envoy skips to later entries only. So the earlier members are listed again at the end, and take the attempts of
+  // later members that have no endpoints.
   return [...attempts, ...names.slice(0, -1)];
 }
 

@@ -60,7 +60,10 @@ const serverNamesOf = ({ serverNames }: FilterChain): readonly string[] => [
   ...new Set(serverNames.map((name) => name.toLowerCase())),
 ];
 
-/** The match criteria of a chain. No two chains of a listener may share one. */
+/**
+ * Describes the connections that a chain matches, with a text for each server name. No two chains of a listener may
+ * have the same text.
+ */
 export const matchesOf = (chain: ListenerChain): readonly string[] => {
   const transport = `${isEncrypted(chain) ? "TLS" : "plain text"}${chain.isFromTrusted ? " of trusted proxies" : ""}`;
   const serverNames = serverNamesOf(chain);

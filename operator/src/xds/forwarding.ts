@@ -31,7 +31,9 @@ const removeMatching = (regex: `^x${string}`): Mutation => ({
  */
 const madeUp = removeMatching("^x(?:(?:-forwarded_|_forwarded[-_]).*|-real_ip|_real[-_]ip)");
 
-/** Forwarding headers, in every spelling. Envoy then sets its own `x-forwarded-for` and `x-forwarded-proto`. */
+/**
+ * Removes the forwarding headers, in every spelling. Envoy then sets its own `x-forwarded-for` and `x-forwarded-proto`.
+ */
 const forwardingHeaders: readonly Mutation[] = [
   removeMatching("^x[-_](?:forwarded[-_].*|real[-_]ip)"),
   remove("forwarded"),
@@ -52,9 +54,9 @@ const forgedCertificate = remove("x-forwarded-client_cert");
 export const withoutForgedCertificates: Settings = mutating([madeUp, forgedCertificate]);
 
 /**
- * How Envoy finds the client's address, and which forwarding headers it keeps. Without an `internal_address_config` no
- * address is "internal"; with an empty one, Envoy 1.40 lets loopback clients control it with `x-envoy-…`.
- * https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_conn_man/headers#x-forwarded-for
+ * How Envoy finds the client's address, and which forwarding headers it keeps. We set no `internal_address_config`, so
+ * that no address counts as internal. Even with an empty one, Envoy 1.40 would obey the `x-envoy-…` headers of loopback
+ * clients. https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_conn_man/headers#x-forwarded-for
  */
 export function forwarding(
   trusted: ClientSettings["trustedProxies"],
@@ -62,7 +64,8 @@ export function forwarding(
   forwardsCertificates = false,
 ): Settings {
   const forged = forwardsCertificates ? [forgedCertificate] : [];
-  // No connection comes from this address, so Envoy keeps the headers and never takes the client's address from them.
+  // In the mesh, forwarding headers are kept, but the client is always the calling pod. Trusting only 0.0.0.0, from
+  // which no connection comes, has that effect.
   if (trusted?.kind === "pods") return trusting([{ address: "0.0.0.0", prefixLength: 32 }], []);
   if (trusted?.kind === "hops")
     return {
@@ -93,7 +96,7 @@ function trusting(ranges: readonly AddressRange[], mutations: readonly Mutation[
         }),
       },
     ],
-    // Envoy sets this header only for untrusted peers.
+    // Envoy overwrites `x-envoy-external-address` only for untrusted peers, so here a client's value must be removed.
     ...mutating([madeUp, remove("x-envoy-external-address"), ...mutations]),
   };
 }

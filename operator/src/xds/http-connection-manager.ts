@@ -75,7 +75,8 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
       http.tracing,
     ),
     ...clientCertificateHeader(clients, options.validation),
-    // By default paths get the only form that Gateway API allows in a route: docs/adr/0007-escaped-slashes.md.
+    // By default, paths are normalized to the only form that the Gateway API allows in a route's match:
+    // docs/adr/0007-escaped-slashes.md.
     normalizePath: true,
     mergeSlashes: !http.keepsRepeatedSlashes,
     // "app.example.com." is the same host (RFC 3986, 3.2.2).
@@ -96,7 +97,8 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
     commonHttpProtocolOptions: {
       idleTimeout: durationFromMs(clients.idleTimeoutMs ?? defaultIdleMs),
       maxHeadersCount: maxHeaders.count,
-      // Envoy recommends rejecting such requests, but Gateway API lets routes match these headers.
+      // Envoy recommends rejecting headers with `_` in their names. We allow them by default, since routes may match
+      // them.
       headersWithUnderscoresAction: underscoreActions[clients.underscores ?? "allow"],
     },
     preserveExternalRequestId: clients.keepsRequestId === true,
@@ -111,7 +113,8 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
     },
     http2ProtocolOptions: {
       maxConcurrentStreams: 100,
-      // With mTLS, a caller sends upgrades over HTTP/2 if the pod speaks nothing else.
+      // A receiver of mTLS accepts upgrades over HTTP/2, since callers send them that way if the pod speaks only
+      // HTTP/2.
       ...(isReceiver && { allowConnect: true }),
       // An upload advances by a window in each round trip. The windows also bound what Envoy buffers for a client.
       initialStreamWindowSize: 512 * 1024,

@@ -54,7 +54,10 @@ const isHandedOver = ({ captures, receives }: Listener): boolean => (captures ??
 /** The protobuf field number of `filter_chains` in Listener. */
 const filterChainsField = ListenerSchema.field.filterChains.number;
 
-/** Copies each chain once. A `BinaryWriter` would copy megabytes again each time it grows. */
+/**
+ * Appends the encoded chains to the encoded listener, copying each once. A single `BinaryWriter` for all would copy
+ * megabytes again each time it grows.
+ */
 function withChains(head: Encoded, chains: readonly Encoded[]): Encoded {
   const writer = new BinaryWriter();
   const fields = chains.flatMap(({ body }) => [
@@ -96,7 +99,7 @@ function fittingChains(
   const taken = new Set<string>();
   for (const chain of chainsOf(listener)) {
     const { encoded, violations = [] } = chainOf(chain.name) ?? {};
-    // Where connections are captured, chains are told apart by their names.
+    // The mesh's listeners select a chain by its name, with a matcher, so only the names must differ.
     const matches = isHandedOver(listener) ? [chain.name] : matchesOf(chain);
     const twice = matches.filter((match) => taken.has(match)).slice(0, 1);
     const wrong = [...twice.map(takenAlready), ...violations];

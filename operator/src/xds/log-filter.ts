@@ -15,7 +15,10 @@ const grpcContent = {
   value: { matchPattern: { case: "prefix", value: "application/grpc" } },
 } as const;
 
-/** Envoy infers a gRPC status for other requests too: UNKNOWN for 200. */
+/**
+ * Matches failed gRPC calls. It tests the content type, because Envoy infers a gRPC status for other requests too, such
+ * as UNKNOWN for 200.
+ */
 const failedCall: Filter[] = [
   {
     filterSpecifier: {
@@ -33,7 +36,7 @@ const failures: readonly Filter[] = [
 ];
 
 export function buildLogFilter({ errors, slowerThanMs }: NonNullable<AccessLog["only"]>): Filter {
-  // Envoy's field has 32 bits.
+  // The threshold is capped, because Envoy's field has 32 bits.
   const slow: Filter = {
     filterSpecifier: { case: "durationFilter", value: atLeast(Math.min(slowerThanMs ?? 0, 2 ** 32 - 1)) },
   };

@@ -21,11 +21,11 @@ const name = "gatewright-probes";
 const openPaths = ["/ready", "/stats/prometheus"];
 
 /**
- * Listeners stay open until the end: load balancers may not know yet. Each response asks its client to reconnect, and
- * `health_check` filters answer 503.
+ * The admin path that starts draining. From then on, each response asks its client to reconnect, and `health_check`
+ * filters answer 503. Listeners stay open, because load balancers may still send new connections.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/operations/admin#post--healthcheck-fail
  *
- * Envoy ignores unknown query parameters. Including the hook's path makes this path equally hard to guess.
+ * Envoy ignores the query. It holds the hook's path, which makes this path as hard to guess as that one.
  */
 const drainPath = ({ path }: DrainHook): string => `/healthcheck/fail?${encodeURIComponent(path)}`;
 
@@ -57,7 +57,8 @@ end
 `;
 
 /**
- * A script that keeps a draining Envoy ready, because kube-proxy falls back to terminating pods only while they are.
+ * A script that keeps a draining Envoy ready, because kube-proxy falls back to terminating pods only while they are
+ * ready.
  */
 const stayReady = `
 function envoy_on_response(handle)
@@ -143,13 +144,14 @@ export function probeListener(
   });
   return {
     name,
-    // Not always "::", which cannot be bound if IPv6 is disabled.
+    // Binds "::" only in a pod with IPv6, because that address cannot be bound if IPv6 is disabled.
     address: boundAddress(
       isIPv6 && address === undefined
         ? { address: "::", port, ipv4Compat: true }
         : { address: address ?? "0.0.0.0", port },
     ),
-    // Otherwise overload would make all proxies unready at once, and hide their metrics.
+    // Probes are exempt from overload limits. Otherwise overload would make all proxies unready at once, and hide their
+    // metrics.
     bypassOverloadManager: true,
     ignoreGlobalConnLimit: true,
     filterChains: [

@@ -1,5 +1,6 @@
 // The internal listener that makes the token calls of all logins, and gets unknown keys:
-// docs/adr/0081-token-calls-pass-an-internal-listener.md. It is written as JSON, because only these few lines use most of its messages.
+// docs/adr/0081-token-calls-pass-an-internal-listener.md. It is written as JSON, because no other code needs the
+// TypeScript types of most of its messages.
 import { create, fromJson, type JsonObject } from "@bufbuild/protobuf";
 import { type Bootstrap, BootstrapSchema } from "@gatewright/crd-types/proto/envoy/config/bootstrap/v3/bootstrap_pb";
 import { Cluster_LbPolicy, ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
@@ -23,8 +24,8 @@ const filter = (name: string, type: string, fields?: JsonObject): JsonObject => 
 const isStep = (exact: string) => ({ name: "x-step", string_match: { exact } });
 
 /**
- * A route of the listener. If the script fails, the route answers 500, since a forwarded call would come back here
- * without end.
+ * A route of the listener. The script handles each call, so the route's own action applies only if the script fails. It
+ * answers 500, since a forwarded call would loop back to this listener.
  */
 const route = (headers: JsonObject[], configs: JsonObject = {}) => ({
   match: { prefix: "/", headers },
@@ -38,8 +39,8 @@ const routes = [
   route([{ name: "x-missed", present_match: true }], {
     cache: typed("config.route.v3.FilterConfig", { disabled: true }),
   }),
-  // Any made-up cookie causes a refresh, so this limit bounds the cache's memory. Calls over the limit still go out,
-  // but share no answer.
+  // A client can cause a token refresh with any made-up cookie, and each takes an entry in the cache. This limit bounds
+  // that memory. Calls over the limit still go to the provider, but their answers are not shared.
   route([isStep("redeem")], {
     limit: typed("extensions.filters.http.local_ratelimit.v3.LocalRateLimit", {
       stat_prefix: providerCalls,
@@ -71,7 +72,7 @@ const filters = () => [
     delay: { fixed_delay: "30s", percentage: { numerator: 100 } },
   }),
   filter("script", "lua.v3.Lua", { default_source_code: { inline_string: script() } }),
-  // Equal requests of all workers wait for one answer.
+  // The cache merges equal calls, even from different workers: one goes out, and the others wait for its answer.
   filter("cache", "cache_v2.v3.CacheV2Config", {
     typed_config: typed("extensions.http.cache_v2.simple_http_cache.v3.SimpleHttpCacheV2Config"),
     override_upstream_cluster: providerCalls,
@@ -170,8 +171,9 @@ const optionsWith = (own: readonly NamedFilter[]) => ({
 });
 
 /**
- * Envoy uses the first member of the aggregate cluster that it has. The bootstrap of an earlier release lacks the
- * internal listener, so those Envoys call the provider directly.
+ * Builds the cluster through which a filter gets tokens: an aggregate of the internal listener's cluster and the
+ * provider's. Envoy uses the first of the two that it has. The bootstrap of an earlier release lacks the internal
+ * listener, so those Envoys call the provider directly.
  */
 export function buildTokenCluster({ name, provider, filters: own }: TokenCluster): Encoded {
   return encodeResource(
@@ -186,6 +188,7 @@ export function buildTokenCluster({ name, provider, filters: own }: TokenCluster
 }
 
 /**
- * The prefixes of the statistics of these calls. They would otherwise count as requests of clients, and delay a drain.
+ * The prefixes of the statistics of these calls. The bootstrap excludes them, or the calls would count as requests of
+ * clients, and delay a drain.
  */
 export const providerCallStatistics = ["http", "listener", "cluster"].map((kind) => `${kind}.${providerCalls}`);

@@ -9,7 +9,7 @@ import { adsCluster } from "./bootstrap.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 
 /**
- * Envoy keeps the series of deleted routes until it ends, so their number needs a limit. One histogram has 22 series.
+ * Envoy keeps the series of deleted routes until it exits, so their number needs a limit. One histogram has 22 series.
  */
 const limits = { maxCounters: 100_000, maxHistograms: 10_000 };
 
@@ -27,8 +27,8 @@ export function buildRequestLogs({ observation, routeTable }: HttpConnectionMana
 }
 
 /**
- * The log that Envoys send to the operator. Healthy traffic causes it no work, and a flood of failures only a few
- * calls.
+ * The log that Envoys send to the operator. It has only failed and slow requests, in large batches. So healthy traffic
+ * costs the operator nothing, and a flood of failures only a few calls.
  */
 const toOperator = {
   path: "",

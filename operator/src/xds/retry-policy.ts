@@ -9,12 +9,15 @@ type PolicyInit = Init<typeof RetryPolicySchema>;
 /** The failures after which no endpoint has seen the request, so that a retry is safe for any method. */
 const unseen = ["connect-failure", "refused-stream", "reset-before-request"];
 
-/** The API treats gRPC's UNAVAILABLE as a rejection before the backend has started processing. */
+/**
+ * The failures that a rule's own `retry` covers. gRPC's UNAVAILABLE counts as a rejection before the backend has
+ * started processing.
+ */
 const stated = [...unseen, "retriable-status-codes", "unavailable"];
 
 /**
  * Retries on an endpoint that has not failed, if there is one. Envoy picks the less busy of two random endpoints, which
- * favors one that refuses connections. So it takes many picks to reach another.
+ * favors one that refuses connections. So Envoy may need many picks to find another endpoint, and gets up to 1,000.
  */
 const otherEndpoint: PolicyInit = {
   retryHostPredicate: [
@@ -48,7 +51,8 @@ export const statedRetryPolicy = ({ attempts, statusCodes, backoffMs }: RetryPol
 });
 
 /**
- * The retries of an upgrade. A server that speaks only HTTP/2 closes a connection with HTTP/1.1, or answers 400 or 505.
+ * The retries of an upgrade, which tries a backend's clusters in turn. They cover what a server that speaks only HTTP/2
+ * does with an attempt over HTTP/1.1: it closes the connection, or answers 400 or 505.
  */
 export const upgradeRetryPolicy = (attempts: number): PolicyInit => ({
   retryOn: [...unseen, "reset", "retriable-status-codes"].join(","),

@@ -84,7 +84,7 @@ export function decideForParents({ rate, parentRate }: Tracing) {
   const share = parentRate ?? rate;
   const isTraced = parentRate === undefined ? forShare(share) : `${isSampled} && ${forShare(share)}`;
   const needsChance = share > 0 && share < 1;
-  // Even the shortest expression costs 4 % of a request, so there is only one.
+  // Even the shortest CEL expression adds 4 % to the cost of a request, so these mutations use only one.
   const mutations = [
     ...(needsChance ? [set(chance, "%UNIQUE_ID%")] : []),
     remove(spare),

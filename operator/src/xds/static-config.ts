@@ -121,7 +121,7 @@ function inlineRoutes(manager: HttpConnectionManager, routeTables: RouteTables):
   if (table !== undefined) manager.routeSpecifier = { case: "routeConfig", value: table };
 }
 
-/** A secret that is named without a source is one of the static ones. */
+/** Removes every `sds_config`. Envoy then looks for each named secret among the bootstrap's static ones. */
 function inlineSecrets(json: JsonObject): JsonObject {
   const inline = (value: JsonValue): JsonValue =>
     Array.isArray(value) ? value.map(inline) : typeof value === "object" && value ? inlineSecrets(value) : value;

@@ -148,7 +148,7 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
     (left, right) => left.table.name === right.table.name && equalBuilds(left, right),
   );
   const extensionGroups = createExtensionGroups(graph, ir.listeners);
-  // Only hosts that have limits get a cell.
+  // Lists the hosts that have limits, so that the tables below need no entry for the other hosts.
   const limitedHosts = graph.index("xds limited hosts", ir.virtualHosts, (host, key) => (hasLimits(host) ? [key] : []));
   const limitsIn = createTableLimits(graph, ir, limitedHosts);
   const entries = createSharedEntries(graph, ir, limitedHosts);

@@ -48,13 +48,14 @@ export function buildTcpProxy(
   tcp: TcpProxy = closesAll,
   { statPrefix, accessLog, clients, isReceiver }: TcpOptions,
 ): Any {
-  // Routes come and go, and a client that kept its connection would bypass the routes that come later.
+  // A connection that is passed on to its original destination bypasses all routes, even those created later. So its
+  // idle time and its duration are limited below.
   const bypassesRoutes = tcp.backends.some(({ cluster }) => cluster === originalDestination);
   return packAny(TcpProxySchema, {
     statPrefix,
     clusterSpecifier: destination(tcp),
-    // If an endpoint refuses, Envoy tries another. Concurrent clients share the round robin, so a client may get the
-    // same endpoint again.
+    // If an endpoint refuses, Envoy tries another. It gets many attempts, because concurrent clients share the round
+    // robin, so a client may get the same endpoint again.
     maxConnectAttempts: 20,
     // With standbys, attempts are spaced out, because Envoy's main thread must eject the failed endpoint before one can
     // go to a standby.

@@ -103,8 +103,8 @@ function balancing({
     return { lbPolicy: Cluster_LbPolicy.CLUSTER_PROVIDED };
   if (followsSession) return byMetadata(sessionEndpoint);
   if (followsPicker) return byMetadata(pickedEndpoint);
-  // Counting requests would distort the weights of endpoints, which stand for those of backends. It would also prefer an endpoint that
-  // refuses connections.
+  // These clusters always use round robin. With sessions, the weights of endpoints stand for those of backends, and
+  // `least-request` would distort them. For connections, it would prefer an endpoint that refuses them.
   const takesTurns = protocol === "tcp" || protocol === "udp" || keepsSessions;
   const algorithm = takesTurns ? "round-robin" : (traffic.algorithm ?? "least-request");
   const lbPolicy = policies[algorithm];
@@ -167,7 +167,7 @@ function checker({ http, grpc }: HealthCheck, cluster: Cluster): NonNullable<Che
       host: http.host ?? checkedHost(cluster),
       codecClientType: protocol === "http2" ? CodecClientType.HTTP2 : CodecClientType.HTTP1,
       expectedStatuses: http.statuses?.map((status) => range(status, status)) ?? [range(200, 399)],
-      // Otherwise the first wrong status would count, whatever the threshold.
+      // Without this, one unexpected status would mark the endpoint unhealthy, whatever `unhealthyThreshold` says.
       retriableStatuses: [range(100, 599)],
     },
   };

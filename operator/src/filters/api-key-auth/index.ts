@@ -19,7 +19,7 @@ const helpersOf = ({ forwarding, keySources }: ApiKeyAuth): Partial<Prepared> =>
   hiddenParameters: forwarding?.hideCredentials ? keySources.flatMap(({ query }) => query || []) : [],
 });
 
-// Credentials are never verified here: `explain` must not tell anyone whether a password is right.
+// What `explain` says of the filter. It never verifies credentials, since it must not reveal whether a key is right.
 const replay: FilterReplay = (config, request) => {
   const { keySources, forwarding } = unpack(ApiKeyAuthSchema, config);
   const names = keySources.map(({ header }) => header.toLowerCase());

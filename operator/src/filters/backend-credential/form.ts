@@ -35,7 +35,7 @@ function tokenProblems({ tokenEndpoint, parameters = [] }: ClientCredentials): r
 function problemOf({ header, oauth2 }: BackendCredential): FormProblem | undefined {
   if (oauth2 !== undefined) return tokenProblems(oauth2)[0];
   const { name = "authorization" } = header ?? {};
-  // In a failover cluster, a header with this prefix decides whose credential a request gets.
+  // This prefix is reserved: in a failover cluster, `x-gatewright-backend` decides whose credential a request gets.
   if (/^x-gatewright-/i.test(name)) return { field: "header.name", message: `the header ${name} cannot be set` };
   return nameProblems(name, "header.name")[0];
 }
@@ -45,7 +45,7 @@ function problemOf({ header, oauth2 }: BackendCredential): FormProblem | undefin
  * headers.
  */
 function entryOf(values: ValueReader, ref: Parameters<ValueReader["text"]>[0], field: string): string {
-  // `echo … | base64` ends a secret with a newline.
+  // The text is trimmed, because `echo … | base64` ends a secret with a newline.
   const text = values.text(ref, field).trim();
   if (!/^[ -~]{1,16384}$/.test(text))
     values.reject?.(field, `the entry ${JSON.stringify(ref.key)} must be one line of 1 to 16384 ASCII characters`);

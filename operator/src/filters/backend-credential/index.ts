@@ -1,5 +1,5 @@
-// The credential is added in the backend's cluster, after all filters of the route: docs/adr/0098. A token lives in a cluster of its own,
-// which outlasts those of the backend: docs/adr/0101.
+// The credential is added in the backend's cluster, after all filters of the route: docs/adr/0098. An OAuth token is
+// kept in a separate Envoy cluster, so that it survives changes of the backend's clusters: docs/adr/0101.
 import { hash } from "node:crypto";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { CredentialInjectorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/credential_injector/v3/credential_injector_pb";
@@ -48,7 +48,7 @@ function sourceOf(filter: RequestFilter<Credential>): NamedFilter {
     },
     scopes: [...tokens.scopes],
     endpointParams: [...tokens.parameters],
-    // This is the shortest interval that Envoy takes. Envoy's first attempt often comes before it has the secret.
+    // Retry as soon as Envoy allows, because its first attempt to get a token often comes before it has the secret.
     tokenFetchRetryInterval: durationFromMs(1_000),
     flowType: {
       case: "clientCredentials",
@@ -82,8 +82,8 @@ export const backendCredential: Filter<Credential> = {
   name: "backendCredential",
   traits: { isInstant: true, changesMessages: true, runsInCluster: true },
   form,
-  // Removes what the client sent in the credential's header. Not so for a standby's credential: the primary may need
-  // the client's value.
+  // Removes what the client sent in the credential's header. If the credential is for a standby, the header stays,
+  // since the primary may need the client's value.
   build: ({ config, isOfStandby }) => ({ filters: isOfStandby ? [] : [removal(config.header)] }),
   buildInCluster: (filter) =>
     filter.config.tokens === undefined

@@ -12,7 +12,8 @@ const prepare = ({ forwardUsernameHeader, authenticationHeader }: BasicAuth): Pa
   schemes: [{ header: authenticationHeader.toLowerCase() || "authorization", scheme: "Basic" }],
 });
 
-// Credentials are never verified here: `explain` must not tell anyone whether a password is right.
+// What `explain` says of the filter. It never verifies credentials, since it must not reveal whether a password is
+// right.
 const replay: FilterReplay = (config, request) => {
   const { authenticationHeader, allowMissing, forwardUsernameHeader } = unpack(BasicAuthSchema, config);
   const name = authenticationHeader.toLowerCase() || "authorization";

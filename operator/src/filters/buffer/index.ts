@@ -21,7 +21,8 @@ export const buffer = envoyFilter({
   },
   perRoute: BufferPerRouteSchema,
   prepare: ({ override }) => {
-    // Envoy's buffer filter has no configuration that does nothing, so an empty `header_to_metadata` takes its place.
+    // The HTTPFilter disables buffering. Envoy's buffer filter cannot be configured to do nothing, so an empty
+    // `header_to_metadata` takes its place.
     if (override.case !== "buffer") return { typedConfig: packAny(HeaderToMetadataSchema, {}) };
     return {
       typedConfig: packAny(BufferSchema, override.value),

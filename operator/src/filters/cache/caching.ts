@@ -56,8 +56,8 @@ export function cachingOf(others: OtherFilters, filters: readonly RequestFilter[
 }
 
 /**
- * Says why a `cache` stores nothing for the requests to one backend. A listener's cache gets no such warning for a
- * route whose kind has no responses to store.
+ * Says why a `cache` stores nothing for the requests to one backend. A cache on a listener gets no warning about
+ * GRPCRoutes or rules without a backend, which never have responses to store.
  */
 export function whyIdle(
   cache: RequestFilter,

@@ -46,7 +46,7 @@ export function cacheContextOf(
   if (route.origin.kind === "GRPCRoute") return undefined;
   const filters = filtersOnWay(host, route, backend);
   const caching = cachingOf(others, filters);
-  // A stored response would skip the guards of the receiver.
+  // A backend whose node may run guards (with mTLS) gets no cache, since a stored response would skip those guards.
   if (caching === undefined || isGuardedLater(backend)) return undefined;
   const { namespace } = route.origin;
   const {

@@ -11,8 +11,8 @@ export const form: TypedForm<"compression"> = {
         name,
         typedConfig: { "@type": `type.googleapis.com/envoy.extensions.compression.${name}.compressor.v3.${algorithm}` },
       },
-      // Browsers list gzip first and give all encodings the same weight, so Brotli would never be chosen. Zstd gets no
-      // such preference, since it cannot compress streams.
+      // Brotli is preferred if the client accepts it. Otherwise it would never be chosen, since browsers list gzip
+      // first and give all encodings the same weight. Zstd gets no such preference, since it cannot compress streams.
       chooseFirst: algorithm === "Brotli",
       responseDirectionConfig: {
         commonConfig: { minContentLength: minSize, contentType: contentTypes },

@@ -17,7 +17,8 @@ const maxZstdLevel = 9;
 function prepareCompressor(config: Compressor): Partial<Prepared> {
   const isZstd = config.compressorLibrary?.typedConfig?.typeUrl.endsWith(`/${ZstdCompressorSchema.typeName}`) === true;
   const common = config.responseDirectionConfig?.commonConfig;
-  // The compressor skips a response only if its length is below this minimum.
+  // A response of unknown length is made to claim the length 0 (`kit/unknown-length.ts`). The compressor skips it only
+  // if the minimum is above that.
   if (isZstd && common?.minContentLength === 0) common.minContentLength = 1;
   return isZstd ? { needsLength: true } : {};
 }

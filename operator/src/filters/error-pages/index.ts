@@ -1,5 +1,5 @@
-// One script fetches the page, and a second one replaces the body. A script that has waited can only replace a body by buffering it,
-// which fails for large ones.
+// One script fetches the error page, and a second one replaces the response's body with it. One script cannot do both:
+// after waiting for the page, it could replace the body only by buffering it, which fails for large bodies.
 import { fieldsOf } from "../../core/lib/index.ts";
 import { type FilterReplay, passes } from "../../core/replay/index.ts";
 import {

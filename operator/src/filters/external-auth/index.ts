@@ -51,8 +51,8 @@ export const externalAuth: Filter<ExternalAuth> = {
 };
 
 /**
- * `ext_authz`, behind a limit on the body if it sends one. On its own it does not refuse a larger body that has arrived
- * while an earlier filter waited, but sends the server only its start.
+ * Builds `ext_authz`, preceded by a limit on the body's size if the server gets the body. Without that limit, a larger
+ * body that has arrived while an earlier filter waited would not be refused: the server would get only its start.
  */
 const askServer = (auth: ExternalAuth & Server): readonly NamedFilter[] => [
   ...(auth.maxBodyBytes === undefined ? [] : [limitBody(auth.maxBodyBytes)]),
@@ -71,8 +71,8 @@ function buildExtAuthz(auth: ExternalAuth & Server): NamedFilter {
     decoderHeaderMutationRules: mutationRules,
     ...(requestHeaders.length > 0 && { allowedHeaders: namesOf(requestHeaders) }),
     ...(maxBodyBytes !== undefined && {
-      // If an earlier filter has filled the buffer, Envoy reads on only while the buffer is at most half full. So the
-      // limit is enforced by `limitBody`, and not here.
+      // The buffer is twice the limit, because after an earlier filter has paused the request, Envoy resumes reading
+      // only while the buffer is at most half full. `limitBody` enforces the limit itself.
       withRequestBody: { maxRequestBytes: 2 * maxBodyBytes },
     }),
     // The server may base its decision on the client certificate.

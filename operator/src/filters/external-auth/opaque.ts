@@ -81,7 +81,8 @@ function build(config: ExtAuthz, { guardedHeaders = [] }: RequestFilter): Built 
   const copied = copiedHeadersOf(config);
   const ofOthers = guardedHeaders.filter((header) => !copied.map(spellingsOf).includes(spellingsOf(header)));
   const fixed = fixedHeadersOf({ guardedHeaders: ofOthers });
-  // A prefix is not fixed if the server is meant to set a header with it, such as `x-forwarded-user`.
+  // The server may normally change no header with a protected prefix, such as `x-forwarded-`. A prefix loses that
+  // protection if the server is meant to set such a header, for example `x-forwarded-user`.
   const prefixes = fixed.prefixes.filter((prefix) => !copied.some((header) => header.startsWith(prefix)));
   config.decoderHeaderMutationRules = rulesKeeping({ ...fixed, prefixes }, config.decoderHeaderMutationRules);
   config.validateMutations = true;
@@ -93,7 +94,7 @@ function build(config: ExtAuthz, { guardedHeaders = [] }: RequestFilter): Built 
   }
   const { withRequestBody: body, ...withoutBody } = config;
   const ask = (stated: ExtAuthz) => ({ name, typedConfig: packAny(ExtAuthzSchema, stated) });
-  // As in the typed form, `limitBody` enforces the limit on the body.
+  // As in `index.ts`, `limitBody` enforces the limit on the body, and `ext_authz` gets a buffer of twice that size.
   const limits = body && !body.allowPartialMessage ? [limitBody(body.maxRequestBytes)] : [];
   if (body && limits.length > 0) body.maxRequestBytes = Math.min(2 * body.maxRequestBytes, 2 ** 32 - 1);
   return {

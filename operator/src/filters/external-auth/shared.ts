@@ -8,8 +8,8 @@ export const timeout = durationFromMs(5_000);
 const hopSource = luaFiles("external-auth/hop-headers.lua");
 
 /**
- * Removes the copied headers that the server's `Connection` header names, since `ext_authz` copies those too. It runs
- * when the server has answered.
+ * `ext_authz` copies the headers `copied` from the server's response to the request, even those that the response's
+ * `Connection` header marks as hop-by-hop. This script runs afterwards and removes the marked ones.
  */
 export const removeHopHeaders = (copied: readonly string[]): readonly NamedFilter[] =>
   copied.length === 0 ? [] : [buildScript("hop_headers", hopSource, { copied: [...copied] })];

@@ -56,8 +56,8 @@ export function buildProcessor(config: ExternalProcessor, fixed: FixedHeaders, b
       formatFilterState({ "gatewright.processor.method": "%REQ(:method)%" }),
       ...(buffers(config) ? [buildScript("before_processor", beforeSource, context)] : []),
     ],
-    // The limit answers 413 to a body that is too large. If an earlier filter has overfilled the buffer, Envoy reads no
-    // more, and `ext_proc` alone would keep waiting.
+    // `limitBody` answers 413 to a body that is too large. `ext_proc` alone would wait forever if the buffer has
+    // overflowed during an earlier filter, because Envoy then reads no more of the body.
     filters: [...(buffersRequest ? [limitBody(bufferBytes)] : []), confined(config)],
     ...(buffersRequest && { withoutBackend: [limitBody(connectionBufferBytes), confined(config)] }),
     ...(buffers(config) && { forUpgrades: [confined(unbuffered(config))] }),

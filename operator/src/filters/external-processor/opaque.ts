@@ -87,8 +87,8 @@ function checkModes({ processingMode: mode, failureModeAllow, observabilityMode 
 }
 
 /**
- * Matches the attributes of the request. The other attributes describe the proxy.
- * https://www.envoyproxy.io/docs/envoy/v1.40.2/intro/arch_overview/advanced/attributes
+ * Matches the attributes that a server may get: those of the request, its response and its connection. The others
+ * describe the proxy. https://www.envoyproxy.io/docs/envoy/v1.40.2/intro/arch_overview/advanced/attributes
  */
 const attribute =
   /^(?:(?:request|response|source|destination|connection)\.[a-z][a-z0-9]+(?:_[a-z0-9]+)*|xds\.route_name)$/;

@@ -13,8 +13,8 @@ import { type Filter, fixedHeadersOf, grpcServiceAt, removeSpellings, serverOf }
 import { buildProcessor } from "./build.ts";
 
 /**
- * The metadata keys in which the picker names its endpoints (`key`), and in which Envoy tells it which endpoint has
- * answered (`servedKey`).
+ * The metadata that the picker and Envoy exchange. Under `key`, the picker names the endpoints that it has chosen.
+ * Under `servedKey`, Envoy tells the picker which endpoint has answered.
  */
 export const pickedEndpoint = {
   namespace: "envoy.lb",

@@ -10,7 +10,10 @@ import {
   typedForm,
 } from "../kit/index.ts";
 
-/** Tells the backend where the client is. It counts as a guard, because a client could forge the headers without it. */
+/**
+ * Tells the backend the client's country or network in headers. It counts as a guard, because if it were left out, a
+ * client could send these headers itself.
+ */
 export const geoIP: Filter<Lookup["headers"]> = {
   name: "geoIP",
   traits: { keepsPath: true, isGuard: true, vouches: true },

@@ -10,8 +10,8 @@ export const traits = {
 } as const;
 
 /**
- * The first entry of each descriptor, which names the HTTPFilter. It is unambiguous, because the service joins entries
- * with `_`, which no name of an object contains.
+ * The first entry of each descriptor, which names the HTTPFilter. Two HTTPFilters never share a count: the service
+ * joins the entries with `_`, which no name of an object contains.
  */
 export const ownerEntry = ({ origin }: RequestFilter) => ({
   genericKey: { descriptorKey: "filter", descriptorValue: `${origin?.namespace}/${origin?.name}` },

@@ -17,8 +17,8 @@ function headersReadBy({ action }: HeaderMutation): readonly string[] {
 }
 
 /**
- * Removes the changes of a response that read hidden request headers. Envoy formats these values from the request as
- * the backend got it, after all later filters.
+ * Drops each mutation of the response whose value reads a request header that this filter must not see (`isHidden`).
+ * Envoy would take that header from the request as the backend got it, after all later filters have changed it.
  */
 export function withoutLateReads(config: ExtensionConfig, isHidden: (header: string) => boolean): ExtensionConfig {
   const message = fromBinary(HeaderMutationPerRouteSchema, config.value);

@@ -1,4 +1,4 @@
-// Credentials are never verified here: `explain` must not tell anyone whether a password is right.
+// What `explain` says of the filter. It never verifies credentials, since it must not reveal whether a token is valid.
 import { fromBinary } from "@bufbuild/protobuf";
 import { JwtAuthenticationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
 import { type FilterReplay, headerOf, unpack } from "../../core/replay/index.ts";

@@ -10,8 +10,8 @@ import { packAny } from "../../core/proto/index.ts";
 import { asksForKeys, type Built, type KnownFilter, newKeysOf } from "../kit/index.ts";
 
 /**
- * Adds a twin of each provider that asks for new keys. Only the typed form has fetched keys, and its one rule accepts
- * any of its providers.
+ * For each provider whose keys the operator fetches, adds a copy that asks for new keys, and lets the rule accept the
+ * copy too. That is safe, because only the typed form has such providers, and its one rule accepts any provider.
  */
 function withNewKeys({ config, keySources = [] }: RequestFilter<ExtensionConfig>): ExtensionConfig {
   const message = fromBinary(JwtAuthenticationSchema, config.value);

@@ -33,8 +33,8 @@ export function prepareJwt(config: JwtAuthentication): Prepared {
 }
 
 /**
- * One copy of a claim to a header for each way to read its name, in which a dot may or may not mean nesting. Envoy
- * itself splits `claimName` at each dot.
+ * Expands an entry of `claimToHeaders` into one for each reading of the claim's name: a dot may mean nesting, or be
+ * part of a key. Envoy itself would split `claimName` at each dot.
  */
 function inEachReading(copy: JwtClaimToHeader): readonly JwtClaimToHeader[] {
   const { headerName, claimName } = copy;

@@ -13,7 +13,7 @@ export type Answer = { readonly status: number; readonly body: string; readonly 
 export function headersOfAnswer({ status, headers }: Answer, modifier?: HeaderChange): HeaderChange {
   const { set = [], add = [], remove = [] } = modifier ?? {};
   const replaced = new Set([...set.map(({ name }) => name), ...remove]);
-  // With these statuses, Envoy would add a `Location` header with the request's own URL.
+  // With these statuses, Envoy adds a `Location` header with the request's own URL, which we remove.
   const hasLocation = status === 201 || (status >= 300 && status < 400);
   return {
     set: [...headers.filter(({ name }) => !replaced.has(name)), ...set],

@@ -79,7 +79,8 @@ export function grpcServiceAt({ cluster, authority }: Server, stated?: GrpcServi
 
 /**
  * Envoy's rules for header mutations that protect the `fixed` headers. They are combined with the user's `stated`
- * rules, which can only forbid more. The user's expression comes last, so that its flags apply to nothing else.
+ * rules, which can only forbid more. The user's regular expression comes last, so that a flag in it, such as `(?i)`,
+ * does not affect ours.
  */
 export function rulesKeeping(fixed: FixedHeaders, stated?: HeaderMutationRules): HeaderMutationRules {
   const regex = [patternOf(fixed), stated?.disallowExpression?.regex ?? []].flat().join("|");

@@ -21,7 +21,10 @@ export type KnownFilter = Filter<ExtensionConfig> & {
   readonly perRoute: DescMessage;
   /** Converts the per-route `config` to the filter's own configuration. The filter must not change the request's host. */
   readonly prepare: (config: Uint8Array) => Prepared;
-  /** Older releases had a chain entry for this filter, which reads its per-route configuration too. */
+  /**
+   * Whether the filter chain of release 0.1 had an entry for this filter. Routes for earlier chains configure that
+   * entry too.
+   */
   readonly isInOldChains: boolean;
   /** What the filter does, for its page in the documentation. */
   readonly does: string;
@@ -99,7 +102,7 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
     },
     headersOf: ({ value }) => {
       const { identityHeaders, changedHeaders = [], queryMutations = [], removesUnnamed } = prepared(value);
-      // If a filter depends on a header, the header's name appears somewhere in its configuration.
+      // To tell whether the filter may read a header, we search the encoded configuration for the header's name.
       const text = Buffer.from(value).toString("latin1").toLowerCase();
       return {
         writes: [...(identityHeaders?.sets ?? []), ...changedHeaders].map((header) => header.toLowerCase()),

@@ -16,7 +16,9 @@ export type NamedFilter = Init<typeof TypedExtensionConfigSchema>;
 export type Built = {
   /** The main filters. Only the last of them may make a request wait. */
   readonly filters: readonly NamedFilter[];
-  /** Filters that never make a request wait. They run before `filters`, and `after` after them. */
+  /**
+   * `before` runs before `filters`, and `after` runs after them. Neither makes a request wait, except as stated below.
+   */
   readonly before?: readonly NamedFilter[];
   readonly after?: readonly NamedFilter[];
   /**
@@ -59,8 +61,8 @@ export type OwnPath = { readonly field: string; readonly path: string; readonly 
 export type ServerUrl = { readonly field: string; readonly url: string; readonly authorities?: string | undefined };
 
 /**
- * The cluster from which a filter gets tokens. It leads to Envoy's internal listener, or in an Envoy without one to the
- * cluster `provider`.
+ * The cluster from which a filter gets tokens. It leads to Envoy's internal listener for calls to providers. In an
+ * Envoy of an earlier release, which lacks that listener, it leads to the cluster `provider`.
  */
 export type TokenCluster = {
   /** The cluster's name, as `viaProviderCalls` returns it. */
@@ -101,7 +103,10 @@ export type Remark = readonly [kind: string, message: string];
 export type Filter<Config = unknown, Settings = unknown> = {
   /** The name that `RequestFilter.filter` has in the IR. */
   readonly name: string;
-  /** The traits that hold for every configuration. They also say what an invalid HTTPFilter was meant to do. */
+  /**
+   * The traits that hold for every configuration. They also apply to an invalid HTTPFilter, for example to tell that it
+   * was meant as a guard.
+   */
   readonly traits: Traits;
   /** The traits of one configuration, if they depend on the configuration. */
   traitsFor?(config: Config): Traits;
@@ -128,7 +133,10 @@ export type Filter<Config = unknown, Settings = unknown> = {
   secretsOf?(filter: RequestFilter<Config>): readonly FilterSecret[];
   /** The paths that the filter answers itself. Requests for them reach it even if its rule does not match them. */
   pathsOf?(filter: RequestFilter<Config>): readonly OwnPath[];
-  /** A server that the filter calls by URL. It comes after the servers that its form refers to. */
+  /**
+   * A server that the filter calls by URL. In `RequestFilter.servers`, it comes after the servers that the form refers
+   * to.
+   */
   urlOf?(config: Config): ServerUrl | undefined;
   tokenClusterOf?(filter: RequestFilter<Config>): TokenCluster | undefined;
   /**
@@ -151,8 +159,8 @@ export type Filter<Config = unknown, Settings = unknown> = {
    */
   readonly refusals?: RegExp;
   /**
-   * Returns the configuration without the parts that read these headers after later filters have run, or the same
-   * object if it has none. Only a filter that can do without those parts has this method.
+   * Returns the configuration without the parts that would read a hidden header after later filters have run, or the
+   * same object if there are no such parts. Only a filter that can do without them has this method.
    */
   withoutLateReads?(config: Config, isHidden: (header: string) => boolean): Config;
   /**

@@ -26,7 +26,10 @@ export const patternOf = (fixed: FixedHeaders): string =>
 
 const source = luaFiles("kit/is-fixed.lua", "kit/restore-headers.lua");
 
-/** Notes the fixed headers before a filter that has no rules to limit its changes, and restores them after it. */
+/**
+ * Two scripts that enclose a filter whose header changes Envoy cannot restrict: the first saves the fixed headers, and
+ * the second restores them.
+ */
 export function restoring(fixed: FixedHeaders): Required<Pick<Built, "before" | "after">> {
   const context = { names: Object.fromEntries(fixed.names.map((name) => [name, true])), prefixes: [...fixed.prefixes] };
   return {

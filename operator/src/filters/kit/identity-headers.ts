@@ -7,8 +7,8 @@ import type { IdentityHeaders } from "./prepared.ts";
 import { removeSpellings, spellingsOf } from "./spellings.ts";
 
 /**
- * Removes the client's values of the headers that a guard sets, except of those that are needed to handle the request.
- * It runs before the guard.
+ * Builds a filter that runs before a guard, and removes what the client has sent in the headers that the guard sets. It
+ * spares the headers that the guard reads, `Authorization`, `Host`, and those that frame the request.
  */
 export function removeForgedHeaders({ sets, reads }: IdentityHeaders): readonly NamedFilter[] {
   const kept = new Set(["", "authorization", "host", ...framingHeaders, ...reads].map(spellingsOf));

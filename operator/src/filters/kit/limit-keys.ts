@@ -70,8 +70,8 @@ export function buildDigest(digestName: string): NamedFilter {
 }
 
 /**
- * The entries of a rate limit descriptor for these keys, with their actions as JSON. The digest has a default, or Envoy
- * would not count a request that lacks it.
+ * The entries of a rate limit descriptor for these keys, with their actions as JSON. The digest's entry has a default
+ * value, or Envoy would not count a request without a digest.
  */
 export function keyEntries(keys: RateLimitKeys = {}) {
   const name = digestNameOf(keys);

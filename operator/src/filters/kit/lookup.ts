@@ -1,5 +1,5 @@
-// Envoy rejects a whole route table that names a missing GeoIP database. So routes have a script in place of the
-// lookup, which is replaced only for an Envoy that has the file:
+// Envoy rejects a whole route table that names a missing GeoIP database. So routes have a placeholder script, which is
+// replaced with the real lookup only for an Envoy that has the database:
 // docs/adr/0102-databases-are-named-only-where-they-are.md
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import { databaseKinds, type DatabaseKind, fieldsOf, type Lookup, lookupScript, textOf } from "../../core/lib/index.ts";

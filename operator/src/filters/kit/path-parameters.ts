@@ -1,6 +1,8 @@
-// Servlet containers remove `;…` from each segment of a path, and then merge slashes: they serve `/;a/admin;b/users` as `/admin/users`.
-// Many backends read `//` and `%2F`, which a Gateway can keep, as one slash. All of these count as parameters here. The patterns are the same
-// for each Gateway, because connections keep their settings when those change, but get the new routes.
+// Patterns for paths that a backend may read differently than Envoy. Servlet containers remove path parameters (`;…`)
+// from each segment, and then merge slashes: they serve `/;a/admin;b/users` as `/admin/users`. Many backends also read
+// `//` and `%2F` as one slash; a Gateway can be set to keep these, so we call them kept slashes. In this file,
+// "parameters" includes kept slashes. The patterns do not depend on that setting, because after a change of it, open
+// connections keep the old setting but get the new routes.
 import type { RouteMatchSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { maxRegexProgramSize } from "../../core/ir/index.ts";
 import { escapeRegex, parseRegex, regexProblem, regexTokens } from "../../core/lib/index.ts";
@@ -15,9 +17,9 @@ const end = String.raw`${parameters}(?:\?.*)?`;
 export const anyParameters = `[^?]*(?:;|//|${escapedSlash}).*`;
 
 /**
- * Returns an expression for the paths with kept slashes, which a backend may read as other paths. Returns undefined if
- * that makes no difference, because every such path that matches `pattern` also matches it in the backend's reading.
- * `ignoringParameters` cannot handle kept slashes: RE2 has no way to say that `[^/]+` does not match `%2F`.
+ * Returns a pattern for all paths with kept slashes (`//`, `%2F`), if such a path might match `pattern` as sent but not
+ * as a backend reads it. Otherwise returns undefined. `ignoringParameters` cannot cover this case: RE2 has no way to
+ * say that `[^/]+` does not match `%2F`.
  */
 export function disguisingSlashes(pattern: string): string | undefined {
   const tokens = regexTokens(pattern.replace(/(?<!\\)(?:\.\*|\(\.\*\)|\.\*\)\?)+\$?$/, ""));
@@ -42,12 +44,14 @@ function matchesAny(token: string, characters: readonly string[]): boolean {
 export function ignoringParameters(pattern: string): string | undefined {
   const result = `(?:${skippingParameters(pattern)})${end}`;
   if (result.length < 1_000 && !result.includes("{")) return result;
-  // The margin is there because sizes are estimates, and Envoy would reject the whole host for one pattern that is too
-  // large.
+  // We stay 25 % below the limit, because our sizes are estimates, and Envoy would reject the whole host for one
+  // pattern that is too large.
   return regexProblem(result, maxRegexProgramSize * 0.75) === undefined ? result : undefined;
 }
 
-/** Like `ignoringParameters`, but for the start of a path. It does not take the parameters of the last segment. */
+/**
+ * Like `ignoringParameters`, but for the start of a path. The result does not match the parameters of the last segment.
+ */
 export const skippingParameters = (pattern: string): string => regexTokens(pattern).map(convert).join("");
 
 function convert(token: string): string {

@@ -36,8 +36,8 @@ function formatFallback({ cluster, url }: NonNullable<KeySource["fallback"]>): s
 }
 
 /**
- * Whether a token with an unknown key waits for new keys. It cannot in a filter that runs before extensions of phase
- * AUTHZ, where no filter may wait.
+ * Whether the filter makes a request wait for new keys if its token has an unknown key. A filter that runs before
+ * extensions of phase AUTHZ does not, because no filter may wait there.
  */
 export const asksForKeys = ({ keySources, isEarly }: RequestFilter): boolean =>
   keySources !== undefined && isEarly !== true;

@@ -15,7 +15,7 @@ export type ProviderRef = Pick<JWTProvider, "issuer" | (typeof sourceFields)[num
   readonly among?: number;
 };
 
-/** The name of the first field that is set among those that say how to fetch keys. */
+/** The first of `sourceFields`, which say how to fetch keys, that the reference sets. */
 export const fetchFieldOf = (ref: ProviderRef): string | undefined =>
   sourceFields.find((field) => ref[field] !== undefined);
 

@@ -23,8 +23,8 @@ export const preservingQuery = (
 const stateKey = (index: number): string => `gatewright.query.${index}`;
 
 /**
- * Wraps a filter that removes these query parameters. If the filter has changed the path, a script takes the original
- * path and removes only these.
+ * Wraps a filter that removes these query parameters. Envoy's removal garbles the other parameters. So if the filter
+ * has changed the path, a script restores the original path and removes just these parameters.
  */
 function hiding(filter: NamedFilter, names: readonly string[]): readonly NamedFilter[] {
   if (names.length === 0) return [filter];

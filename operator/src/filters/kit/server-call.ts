@@ -31,8 +31,8 @@ export const timeoutProblems = (timeoutMs: number): readonly FormProblem[] =>
 export function callProblems(call: Call, ownVariables: readonly string[]): readonly FormProblem[] {
   const { path, timeoutMs } = callOf(call);
   const variables = [...requestVariables, ...ownVariables];
-  // Clients must not choose the path that the server is asked for: any public page of the server would answer 2xx, and
-  // so allow the request.
+  // Variables from the request are allowed only in the query. Otherwise a client could steer the call to a public page
+  // of the server, whose 2xx would allow the request.
   const early = requestVariables.filter((variable) => path.split("?")[0]?.includes(variable));
   return [
     ...templateProblems(path, "path", variables),

@@ -1,4 +1,7 @@
-/** The properties of a filter by which translation and the filter chain treat it. They never decide by its name. */
+/**
+ * The properties of a filter that decide how translation and the filter chain treat it. Neither looks at a filter's
+ * name.
+ */
 export type Traits = {
   /** The filter never holds back a request or a response, but passes it on or answers it at once. */
   readonly isInstant?: true;
@@ -15,7 +18,10 @@ export type Traits = {
   readonly restricts?: true;
   /** The filter verifies credentials. */
   readonly authenticates?: true;
-  /** The filter verifies no credentials, but other filters are kept away from its headers, as from those of a login. */
+  /**
+   * The filter verifies no credentials, but backends trust the headers that it sets, such as the client's country. They
+   * are protected from other filters like the headers of a login.
+   */
   readonly vouches?: true;
   /** The filter leaves the claims of a verified token for later filters. */
   readonly verifiesClaims?: true;
@@ -25,7 +31,7 @@ export type Traits = {
   readonly writesMetadata?: true;
   /** The filter decides by the claims of a token. */
   readonly needsClaims?: true;
-  /** Without claims, the filter lets requests through that it would refuse with them. */
+  /** If no earlier filter provides claims, the filter fails open, as a policy does that denies by a claim. */
   readonly opensWithoutClaims?: true;
   /**
    * The filter counts across requests, so all routes of a rule must share one instance. That takes a slot of its own,
@@ -33,8 +39,8 @@ export type Traits = {
    */
   readonly isLimit?: true;
   /**
-   * Each edit of the route table refills this limit, because no backstop (a second limit that outlasts edits) can count
-   * as it does.
+   * Each edit of the route table refills this limit's buckets. Other limits have a backstop against that (a second
+   * limit that outlasts edits), but no backstop can reproduce how this one counts.
    */
   readonly isRefilledByEdits?: true;
   /**
@@ -63,7 +69,7 @@ export type Traits = {
   readonly readsLate?: true;
   /**
    * The filter changes the path after guards have seen it, and keeps the route. So it is allowed only on rules and
-   * backendRefs whose Service has no guard.
+   * backendRefs, and only if their Service has no guard.
    */
   readonly rewritesPath?: true;
   /**
@@ -94,8 +100,8 @@ export type Traits = {
   /** The filter makes responses depend on the header `Origin`, without telling caches. */
   readonly variesByOrigin?: true;
   /**
-   * The filter replaces the bodies of responses, also those of all other filters. So it runs first, and cannot be
-   * attached to a single backend.
+   * The filter replaces the bodies of responses, even of responses that other filters send. To see those, it comes
+   * first in the list, and so cannot be attached to a single backend.
    */
   readonly replacesResponses?: true;
   /**

@@ -12,7 +12,10 @@ export type ValueReader = {
   readonly entries: (ref: SecretReference, field: string) => Readonly<Record<string, string>>;
   /** The keys and endpoints of an identity provider, or a stand-in. `field` is the path of the object with `issuer`. */
   readonly provider: (ref: ProviderRef, field: string) => Provider;
-  /** Records that an entry which was read cannot be used. Absent where entries are not really read. */
+  /**
+   * Records that an entry which was read cannot be used. Readers that return placeholders instead of real entries lack
+   * this method.
+   */
   readonly reject?: (field: string, message: string) => void;
   /** The operator's `sessionKey` setting, from which logins derive the keys of their sessions. */
   readonly sessionKey?: Sensitive | undefined;
@@ -54,7 +57,10 @@ export type TypedForm<
    * the whole form.
    */
   readonly places?: Readonly<Record<string, string>>;
-  /** Names of list entries that are keys in Envoy's configuration, in the author's order. */
+  /**
+   * For a list of the form that becomes a map in Envoy's configuration: the names of its entries, in the author's
+   * order. They turn a key of the map back into an index.
+   */
   readonly names?: (spec: Spec) => readonly string[];
 };
 

@@ -1,4 +1,5 @@
-// Envoy's compressor takes every response of unknown length. To make it skip one, the response claims to be empty while it passes.
+// Envoy's compressor compresses every response of unknown length. To make it skip such a response, we give the response
+// a `Content-Length` of zero before the compressor, and remove that afterwards.
 import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import { packAny } from "../../core/proto/index.ts";
@@ -6,8 +7,8 @@ import type { NamedFilter } from "./filter.ts";
 import { buildScript, luaFiles } from "./script.ts";
 
 /**
- * The length that such a response claims: a spelling of 0 that tells it from a backend's own header. The Lua script has
- * the same constant.
+ * The length that such a response claims: zero, spelled so that it differs from a backend's own `Content-Length: 0`.
+ * The Lua script has the same constant.
  */
 const claimed = "000";
 

@@ -17,8 +17,8 @@ export type Counting = {
   readonly burst: number;
   readonly perSecond: number;
   /**
-   * Whether a client can choose the keys. It cannot choose its address or a verified identity, but it can choose a
-   * header.
+   * What the limit counts by: `none` if it has no keys, `given` for keys that a client cannot choose (its address or a
+   * verified identity), and `chosen` if a key is a header, which a client can choose.
    */
   readonly keys: "none" | "given" | "chosen";
   /** Envoy's format string for the values of its keys. */

@@ -43,7 +43,9 @@ export const form: TypedForm<"localRateLimit"> = {
   },
 };
 
-/** How many clients a limit keeps a bucket for. Beyond that, Envoy forgets the one that it has seen least recently. */
+/**
+ * How many clients a limit keeps a bucket for. Beyond that, Envoy forgets the client that it has seen least recently.
+ */
 const maxClients = 10_000;
 
 /** A bucket that never runs out, for exempt clients. They match no descriptor, and so use the default bucket. */

@@ -6,10 +6,11 @@ import { type FixedHeaders, luaFiles } from "../kit/index.ts";
 const each = (names: readonly string[]): string => `("${names.join(" ")}"):gmatch("%S+")`;
 
 /**
- * Runs `source` with globals of its own, which lead to no file, process or native code.
+ * Lua that runs the user's `source` with globals of its own, which lead to no file, process or native code.
  *
- * Envoy registers its classes and constants after it has loaded the script, so the first request seals them. That limits calls to
- * `clusters`, protects the filter state that selects routes and addresses, and hides `__gc`, which runs a C++ destructor.
+ * On the first request, `seal` also restricts the methods of Envoy's Lua classes; Envoy registers those only after it
+ * has loaded the script. `seal` limits calls to `clusters`, protects the filter state that selects routes and
+ * addresses, and hides `__gc`, which runs a C++ destructor.
  */
 const sandbox = `
 local env, modules = {os = {}}, {}
@@ -116,8 +117,8 @@ end or nil
 `;
 
 /**
- * Lua that keeps a script from moving the request to another route, and from changing what guards have seen. It
- * recognizes the headers of a request by their method.
+ * Lua that keeps a script from moving the request to another route, and from changing what guards have seen. It tells a
+ * request's headers from a response's by the presence of `:method`.
  */
 const keepingRoute = `
 local function checkHeader(headers, key)

@@ -14,8 +14,8 @@ export type Login = Pick<OIDC, "issuer" | "callbackPath" | "logoutPath" | "cooki
   readonly rootKey: Sensitive;
   readonly usesBasicAuth: boolean;
   /**
-   * Set if it is not known how the provider takes the client's secret. If it refuses the secret in the body, that is
-   * sent again by Basic authentication.
+   * Set if it is not known how the provider takes the client's secret. If the provider refuses the secret in the body,
+   * the call is repeated with Basic authentication.
    */
   readonly triesBasicAuth?: true;
   readonly scopes: readonly string[];
@@ -101,7 +101,7 @@ export const form = typedForm({
   config: (oidc, values): Login => {
     const { issuer, callbackPath, logoutPath, cookieDomain, caFrom, scopes = ["email", "profile"] } = oidc;
     const { clientSecretFrom: from } = oidc;
-    // `echo … | base64` ends a secret with a newline.
+    // The secret is trimmed, because `echo … | base64` ends it with a newline.
     const secret = from ? values.text({ key: "client-secret", ...from }, "spec.oidc.clientSecretFrom").trim() : "";
     const provider = { ...values.provider(providerOf(oidc), "spec.oidc"), ...oidc };
     const endSession = oidc.logoutAtProvider === false ? undefined : provider.endSessionEndpoint;

@@ -99,7 +99,7 @@ function buildLogin(filter: RequestFilter<Login>): NamedFilter {
       authType: authTypeOf(config),
       useRefreshToken: config.usesRefreshToken,
       disableAccessTokenSetCookie: !config.forwardsAccessToken,
-      // Providers need not say how long an access token lasts.
+      // The lifetime of an access token whose provider states none.
       defaultExpiresIn: durationFromMs(300_000),
       forwardIdToken: { header: idTokenHeader },
       forwardBearerToken: config.forwardsAccessToken,

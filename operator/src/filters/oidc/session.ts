@@ -1,4 +1,4 @@
-// What tells the sessions of one HTTPFilter from those of all others.
+// The cookie names, keys and paths that keep the sessions of one HTTPFilter apart from those of all others.
 import { createHmac, hash } from "node:crypto";
 import type { RequestFilter } from "../../core/ir/index.ts";
 import { Sensitive } from "../../core/lib/index.ts";

@@ -30,7 +30,8 @@ export function buildVerifier(filter: RequestFilter<Login>): NamedFilter {
       forward: forwardsAccessToken,
     });
   const providers = Object.fromEntries([...ofSessions, ...(ofClients ?? [])]);
-  // Envoy tries the last provider only if all others have failed, so only that one's failure ends the session.
+  // Only the last provider records its failure in metadata, which ends the session. Envoy tries that provider only
+  // after all others have failed.
   for (const [name, last] of ofSessions.slice(-1))
     providers[name] = { ...last, failedStatusInMetadata: cookiePrefixOf(filter) };
   const hasSession = { name: idTokenHeader, headerMatchSpecifier: { case: "presentMatch", value: true } } as const;

@@ -1,5 +1,5 @@
-// Translation puts these filters around those of other teams, so that only a login or a Service controls the headers
-// that it sets: docs/adr/0075.
+// A login or a Service owns the request headers that it sets. Translation puts the filters of this file around the
+// filters of other teams, so that those cannot change such headers: docs/adr/0075.
 import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import type { Header, HeaderChange, RequestFilter } from "../../core/ir/index.ts";
@@ -12,7 +12,7 @@ import { buildScript, contextOf, type Filter, luaFiles, normalName, removeSpelli
 export const notesKey = "gatewright.route.fixed";
 
 export type Kept = {
-  /** Tells apart pairs of filters that enclose each other. */
+  /** Names this pair of a noting and a restoring filter, so that nested pairs keep separate notes. */
   readonly place: "listener" | "early" | "route" | "authorization";
   /** The names of the headers, each as `normalName` spells it. */
   readonly names: readonly string[];

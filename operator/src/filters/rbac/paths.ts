@@ -14,8 +14,8 @@ import { anyParameters, disguisingSlashes, ignoringParameters } from "../kit/ind
 import { coverMappedAddresses } from "./addresses.ts";
 
 /**
- * Changes `config` so that a path in a rule that denies matches in either reading, while a path in a rule that allows
- * must match in both.
+ * Changes `config` so that a rule that denies matches a path if it does so with or without the parameters (`;…`), while
+ * a rule that allows matches only if it does so both ways.
  */
 export function coverRbacPaths(config: RBAC): void {
   for (const rules of [config.rules, config.shadowRules]) {

@@ -11,8 +11,8 @@ export const locatedIn = (kind: DatabaseKind, values: readonly (string | number)
 });
 
 /**
- * The ISO 3166-1 codes, which the databases use, of countries that the EU writes differently. A DENY with the EU's code
- * would let their clients pass.
+ * Maps the EU's own codes for two countries to the ISO 3166-1 codes that the databases use. We reject the EU's codes: a
+ * DENY policy with one would match nobody, and so let that country's clients pass.
  */
 const isoCodes: ReadonlyMap<string, string> = new Map([
   ["UK", "GB"],

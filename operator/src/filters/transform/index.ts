@@ -24,8 +24,8 @@ const namesIn = (mutations: readonly HeaderMutation[]): readonly string[] =>
   );
 
 /**
- * The headers that these mutations overwrite. Envoy transforms only requests with a JSON body, so with any other the
- * client could choose their values.
+ * The headers that these mutations overwrite. Envoy transforms only requests with a JSON body, so the client's values
+ * are removed first. Otherwise they would reach the backend in a request without JSON.
  */
 const overwrittenIn = (mutations: readonly HeaderMutation[]): readonly string[] =>
   namesIn(

@@ -21,7 +21,7 @@ import { visitMessages } from "./visit.ts";
  * do not depend on the order of keys. Reports all problems of the first stage that fails: parsing, field rules, or the
  * checks in Envoy's code.
  *
- * @param allowed the filters that the mesh allows. Default: those that are safe everywhere.
+ * @param allowed the filters that the MeshConfig allows. Default: those that are safe everywhere.
  */
 export function checkExtension(
   { filter, typedConfig }: ExtensionSpec,

@@ -36,8 +36,8 @@ export const hasOwnForm = (message: DescMessage): boolean => ownForm.has(message
 export const isLeaf = ({ message }: DescField): boolean => message === undefined || hasOwnForm(message);
 
 /**
- * Describes the expected value if this one is invalid for the field. The protobuf library decides, so that it can parse
- * whatever passes here.
+ * Describes the expected value if this one is invalid for the field. We ask the protobuf library, so that every value
+ * that passes here can be parsed later.
  */
 export function leafProblem(field: DescField, value: JsonValue): string | undefined {
   if (typeof value === "string" && !value.isWellFormed()) return "must be valid Unicode";

@@ -13,7 +13,7 @@ export const keyAt = (place: Place, key: string): Place => [...place, { kind: "k
 export const placeWithin = (place: Place, way: readonly (string | number)[]): Place =>
   way.reduce((at, step) => (typeof step === "number" ? indexAt(at, step) : fieldAt(at, step)), place);
 
-/** The key by which `json` spells a field: proto-JSON knows both its camelCase and its snake_case name. */
+/** The keys that a field can have in proto-JSON: its camelCase and its snake_case name. */
 export const spellings = ({ jsonName, name }: Pick<DescField, "jsonName" | "name">): readonly string[] =>
   jsonName === name ? [name] : [jsonName, name];
 

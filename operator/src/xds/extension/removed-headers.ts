@@ -40,7 +40,7 @@ function matchesText({ matchPattern, ignoreCase }: StringMatcher, text: string, 
   const value = ignoreCase ? matchPattern.value.toLowerCase() : matchPattern.value;
   switch (matchPattern.case) {
     case "exact":
-      // Envoy stores `Host` under the name `:authority`.
+      // An exact name is compared in lower case, even without `ignoreCase`, so that `Host` is caught too.
       return text === value.toLowerCase();
     case "prefix":
       return text.startsWith(value);

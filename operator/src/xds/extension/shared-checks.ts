@@ -47,7 +47,8 @@ const dataSourceCheck: MessageCheck = checkEach(DataSourceSchema, ({ specifier, 
 
 /** What Envoy's code refuses, beyond the rules of its API, in messages that many filters share. Each was seen on Envoy 1.40. */
 export const sharedChecks = (place: FormatPlace): readonly MessageCheck[] => [
-  // With these namespaces, a filter could use up the rate limits of others.
+  // Our rate limits read their keys from metadata in these namespaces. A filter that wrote there could use up the
+  // limits of others.
   ...[SetMetadataSchema, MetadataSchema, FromHeaderSchema, FromJsonSchema].map((schema) =>
     checkEach(schema, ({ metadataNamespace }, report) => {
       if (/^gatewright\.(?:listener|route)\b/.test(metadataNamespace))

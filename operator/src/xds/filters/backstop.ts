@@ -1,5 +1,7 @@
-// Envoy rebuilds a route table with each change of a route, which refills the buckets of its limits. So the filter chain, which stays, counts
-// the same requests again, and refuses those that only a refill has let through. docs/adr/0019-limits-stand-in-the-route-table.md
+// A backstop is a second rate limiter behind the local limits of routes. Envoy rebuilds a route table with each change
+// of a route, which refills the buckets of its limits. The backstop is in the filter chain, which stays. It counts the
+// same requests again, and catches those that only a refill has let through.
+// docs/adr/0019-limits-stand-in-the-route-table.md
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { HeaderValueOption_HeaderAppendAction } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
@@ -15,8 +17,8 @@ import type { Step } from "./steps.ts";
 export const backstopFilter = "gatewright.backstop";
 
 /**
- * The fill times, in seconds, that the buckets of a backstop can have. A request costs as large a share of a bucket as
- * it uses up of its limit's burst.
+ * The fill times, in seconds, that the buckets of a backstop can have. All buckets have the same size, so a request's
+ * cost is scaled: with a limit whose burst is 10, it costs about a tenth of the bucket.
  */
 const fillTimes = [0.1, 1, 2, 5, 10, 30, 60, 120, 300, 600, 900, 1800, 3600, 21_600, 86_400, 604_800];
 
@@ -54,8 +56,8 @@ export const backstopNames = sides.flatMap((side) => modes.map((mode) => backsto
 
 /**
  * The name of the descriptor, or pool of buckets, in which a limit counts. Envoy evicts buckets only within one
- * descriptor, so each kind of key has its own. Keys that clients invent then displace no address, and no key displaces
- * a limit that is for all clients.
+ * descriptor, so each kind of key has its own. A client that invents header values then cannot evict the buckets of
+ * addresses, and no limit with keys can evict the bucket of a limit without keys.
  */
 const poolOf = (mode: Counting["mode"], keys: Counting["keys"], seconds: number): string =>
   mode === "audit" ? String(seconds) : `${keys}/${seconds}`;
@@ -129,7 +131,9 @@ type Split = {
   readonly fits: boolean;
 };
 
-/** Divides the steps after the last limit of each side. */
+/**
+ * Splits the steps where backstops must run: after the last limit before the login, and after the last limit behind it.
+ */
 export function splitAtBackstops(section: string, steps: readonly Step[]): Split {
   const counted = steps.map(countedOf);
   const own = steps.map((step, index) => onlyMarking(step, counted[index]));
@@ -144,7 +148,7 @@ export function splitAtBackstops(section: string, steps: readonly Step[]): Split
     const part = [...answers, ...own.slice(start, end)];
     [start, answers] = [end, []];
     for (const mode of modes) {
-      // A listener can have one limit twice.
+      // Removes duplicates, since a listener can have the same limit twice.
       const limits = [...new Map(ofSide.flatMap((each) => (each?.mode === mode ? [[each.id, each]] : []))).values()];
       const last = limits.at(-1);
       if (last === undefined) continue;

@@ -11,8 +11,8 @@ import type { Limit } from "./limits.ts";
 export type HttpFilterInit = Init<typeof HttpFilterSchema>;
 
 /**
- * Gives the chain entries of one row of the order table. They must not depend on routes, HTTPFilters or filters of
- * listeners: open connections keep their original chain but still get new routes.
+ * Builds the chain entries for one row of `chainOrder` in `order.ts`. They must not depend on routes, HTTPFilters or
+ * filters of listeners: open connections keep their original chain but still get new routes.
  */
 export type ChainBuilder = (http: HttpConnectionManager, listener: string) => readonly HttpFilterInit[];
 
@@ -35,7 +35,10 @@ export const discoveredEntry = (name: string): HttpFilterInit => ({
 /** Configuration of chain entries, by their names, for a route or a virtual host. */
 export type FilterConfigs = Readonly<Record<string, Any>>;
 
-/** Filters as Envoy gets them. The route table must have the limits. */
+/**
+ * Filters placed in the chain: the `configs` for a route or virtual host, and the `limits` that these refer to, which
+ * must be added to the route table.
+ */
 export type Placed = { readonly configs: FilterConfigs; readonly limits: readonly Limit[] };
 
 export const merged = (...parts: readonly Placed[]): Placed => ({

@@ -70,8 +70,8 @@ export function currentLayout(host: VirtualHost): Layout {
 }
 
 /**
- * Adds a step that selects the route again, before the steps that need a backend: a request's first route may have none
- * although its final one has.
+ * Adds a step that selects the route again, and moves the steps that need a backend behind it. A request's first route
+ * may have no backend although its final route has one.
  */
 const choosingRoute = (steps: readonly Step[]): readonly Step[] => [
   ...steps.filter(({ needsBackend }) => !needsBackend),
@@ -96,8 +96,8 @@ const mayReroute = ({ rerouting, filters, routes }: VirtualHost): boolean =>
 const isByShare = (route: Route): boolean => backendFiltersOf(route).some((filters) => filters !== undefined);
 
 /**
- * Orders the filters so that a Service's guards see the request before any route has changed it, and no route can undo
- * what the Service's filters change.
+ * Returns a function that gives the steps for one backend of a route. It orders them so that a Service's guards see the
+ * request before any route has changed it, and no route can undo what the Service's filters change.
  */
 function sharesOf(host: VirtualHost) {
   const removalOf = foreignCookies(host);
@@ -119,7 +119,10 @@ function sharesOf(host: VirtualHost) {
 
 const asWithoutBackend = (step: Step): Step => ({ ...step, filters: step.withoutBackend ?? step.filters });
 
-/** A step as it runs for upgrades. A route's list replaces the filters of its host's list by name. */
+/**
+ * A step as it runs for upgrades. A route cannot remove a filter from its host's list, only replace it by one of the
+ * same name. So each filter that upgrades skip is replaced by one that does nothing.
+ */
 function asForUpgrades(step: Step): Step {
   const { filters, forUpgrades = filters } = step;
   const skipped = filters.filter(({ name }) => !forUpgrades.some((filter) => filter.name === name));

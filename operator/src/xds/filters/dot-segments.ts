@@ -10,9 +10,9 @@ const patterns = [
 ] as const;
 
 /**
- * Servlet containers read `/a/..;x/b` as `/b`. Envoy 1.40 resolves such a segment too, but before it decodes dots and
- * backslashes, so `/a/%2e%2e;x/b` would pass the guards of `/b`. These matchers find a request that still has such a
- * segment.
+ * Matchers for a path that still has a dot segment with parameters. Servlet containers read `/a/..;x/b` as `/b`. Envoy
+ * 1.40 resolves such a segment too, but before it decodes dots and backslashes, so `/a/%2e%2e;x/b` would bypass the
+ * guards of `/b`.
  */
 export const dotSegments = patterns.map(
   (matchPattern) =>

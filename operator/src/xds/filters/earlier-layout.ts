@@ -31,8 +31,8 @@ export const earlierSlots = {
 } as const;
 
 /**
- * The only slot that runs before extensions of phase AUTHZ. It is for authentication, unless a Service needs all its
- * slots.
+ * The only slot of an earlier chain that runs before extensions of phase AUTHZ. It holds the filters that authenticate,
+ * unless a Service has so many filters that they need this slot too.
  */
 export const earlyPlace = "gatewright.backend-first.0";
 

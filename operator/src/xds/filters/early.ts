@@ -1,5 +1,6 @@
-// Filters that authenticate run before extensions of phase AUTHZ, and record that. Their usual slots skip them only with that record, so a
-// request that an extension moves to another rule is still authenticated.
+// Filters that authenticate run early, before extensions of phase AUTHZ, and leave a record of their names in filter
+// state. They are also in their usual slots, which skip them only if the request has that record. So a request that an
+// extension moves to another rule still passes that rule's authentication.
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { FilterStateInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
 import { packAny } from "../../core/proto/index.ts";

@@ -19,8 +19,8 @@ export type Layout = {
   /** Places the filters of the listener, in the virtual host. */
   readonly listener: (filters: readonly RequestFilter[]) => Placed;
   /**
-   * Set if upgrades need other filters of the listener. It configures the temporary route that an upgrade has until
-   * those filters have run.
+   * Set if upgrades, such as WebSockets, need a variant of the listener's filters. It is the configuration of the
+   * temporary route that an upgrade has until those filters have run.
    */
   readonly forUpgrades?: FilterConfigs;
   /** Set if requests need a temporary route to this cluster while a limit of the listener counts them. */
@@ -42,7 +42,10 @@ export const hasLimits = ({ filters = [], routes }: VirtualHost): boolean =>
 
 export const isLimit = (filter: RequestFilter): boolean => filter.counter !== undefined;
 
-/** The limits that a virtual host selects, which its route table must have. What runs first does not move them. */
+/**
+ * The limits that a virtual host selects, which its route table must have. The argument `first` is left empty, since it
+ * does not affect where limits are placed.
+ */
 export const limitsOf = ({ filters = [], routes }: VirtualHost, layout: Layout): readonly Limit[] =>
   [
     layout.listener(filters),
@@ -50,7 +53,7 @@ export const limitsOf = ({ filters = [], routes }: VirtualHost, layout: Layout):
       .filter((route) => filtersOfRoute(route).some(isLimit))
       .flatMap((route) => [
         layout.route(route, []),
-        // `undefined` stands for the share of requests that fails.
+        // `undefined` stands for the share of requests whose backend is invalid.
         ...[...backendFiltersOf(route), undefined].map((backend) => layout.share(route, [], backend)),
       ]),
   ].flatMap(({ limits }) => limits);

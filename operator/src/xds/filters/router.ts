@@ -3,7 +3,7 @@ import { packAny } from "../../core/proto/index.ts";
 import type { ChainBuilder } from "./chain.ts";
 import { routerFilter } from "./names.ts";
 
-/** Keep the headers that the router adds: access logs read the original path from one of them. */
+/** The router. It keeps adding its `x-envoy-` headers, because access logs read the original path from one of them. */
 export const routerEntry: ChainBuilder = () => [
   { name: routerFilter, configType: { case: "typedConfig", value: packAny(RouterSchema, {}) } },
 ];

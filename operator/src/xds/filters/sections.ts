@@ -1,5 +1,7 @@
-// The filters of listeners and of routes each have a section of the chain, with backstops for limits in it. A route gives an entry a
-// list of any length, or fills the slots that the entry contains. docs/adr/0016-filter-chains-never-change.md
+// The HTTP filter chain has one section for the filters of listeners, and one for those of routes. Each includes
+// backstops for rate limits (`backstop.ts`). A route puts its filters into an entry of the chain in one of two ways: as
+// a list of any length, or by filling the fixed slots that the entry contains.
+// docs/adr/0016-filter-chains-never-change.md
 import { create } from "@bufbuild/protobuf";
 import { type Any, AnySchema } from "@bufbuild/protobuf/wkt";
 import { ExtensionWithMatcherSchema } from "@gatewright/crd-types/proto/envoy/extensions/common/matching/v3/extension_matcher_pb";
@@ -71,7 +73,10 @@ const earlySlot = "gatewright.early";
 
 export const earlyEntry: ChainBuilder = () => [disabledEntry(earlySlot, emptySlot)];
 
-/** The entries that all chains have in common, by name. Without backstops, they run the same filters of routes. */
+/**
+ * The entries that all chains have in common, by name. Each can be built with or without backstops, and runs the
+ * filters of routes either way.
+ */
 export const sharedEntries = new Map<string, (hasBackstops: boolean) => Any>([
   [
     listenerSection.last.name,
@@ -138,7 +143,7 @@ const list = (filters: readonly NamedFilter[]) =>
 export function withoutUnusedSlots(used: ReadonlySet<string>): FilterConfigs {
   const { first, middle, last } = routeSection;
   const tiersOf = ({ slots }: Part) => tierStarts.filter((start) => slots.slice(start).some((slot) => used.has(slot)));
-  // An entry without used slots is disabled, or has a list.
+  // An entry none of whose slots are used needs no cut: it is disabled, or a list replaces its slots.
   const parts = [first, last].filter((part) => used.has(part.slots[0] ?? ""));
   return Object.fromEntries(
     [...parts, ...(parts.includes(last) ? [middle] : [])].flatMap((part) => {

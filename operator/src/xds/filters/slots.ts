@@ -32,15 +32,16 @@ export function groupsOf(steps: readonly Step[]): readonly Group[] {
 }
 
 /**
- * Puts groups of steps into slots. `slots` has a name for each group. The first group must not wait if there are
- * limits, because it selects them.
+ * Puts groups of steps into slots. `slots` has a name for each group. If there are limits, the first group must not
+ * wait, because the filters that select the route's limits are added to it.
  */
 export function fillSlots(slots: readonly string[], groups: readonly Group[], earlySlot: string): Placed {
   const limits = slots.flatMap((place, index) =>
     (groups[index] ?? []).flatMap(({ limit, filters }) => (limit ? { ...limit, place, action: execute(filters) } : [])),
   );
   const selection = { filters: limits.map(({ place, counter }) => setFilterState(place, counter)) };
-  // A limit among them has an instance of its own there, for failed logins. Its slot is not skipped.
+  // The steps that also run early, before extensions of phase AUTHZ. A limit among them gets a separate instance there,
+  // which counts failed logins, and still runs in its usual slot.
   const early = groups.flat().filter((step) => step.early);
   const record = recordOf(early);
   const configs: Record<string, Any> = {};
@@ -64,8 +65,8 @@ function exceptionsOf(group: Group, record: string) {
 }
 
 /**
- * The action that runs these filters in a slot. An empty slot runs a filter that does nothing. With the action
- * `SkipFilter`, Envoy would log an error with each request.
+ * The action that runs these filters in a slot. Without filters, it runs one that does nothing, because with the action
+ * `SkipFilter` Envoy would log an error with each request.
  */
 const execute = (filters: readonly NamedFilter[]): Any =>
   packAny(ExecuteFilterActionSchema, {

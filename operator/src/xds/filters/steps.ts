@@ -3,7 +3,7 @@ import { corsStep } from "./cors.ts";
 import { withoutRepeatedLogins } from "./logins.ts";
 import { asksForKeys, buildFilter, type NamedFilter, traitsOf } from "../../filters/index.ts";
 
-/** Envoy's filters that run together, with what a list or a slot must know of them. */
+/** A step is a group of Envoy's filters that run together, with the facts needed to place it in a list or a slot. */
 export type Step = {
   readonly filters: readonly NamedFilter[];
   /** Set if the step may hold back a request or a response. */
@@ -26,7 +26,10 @@ export type Step = {
 export const stepsOf = (filters: readonly RequestFilter[]): readonly Step[] =>
   inRunningOrder(filters.filter((filter) => !hasOwnEntry(filter))).flatMap(stepsOfFilter);
 
-/** The steps for the filters of a listener. They include CORS, which there runs where it is written. */
+/**
+ * The steps for the filters of a listener. Unlike on a rule, CORS is one of the steps, and runs at its position among
+ * the filters.
+ */
 export const stepsOfListener = (
   filters: readonly RequestFilter[],
   adapt: (steps: readonly Step[], filter: RequestFilter) => readonly Step[] = (steps) => steps,
@@ -114,6 +117,6 @@ export const filtersOfRule = ({ filters = [], extensions }: Route): readonly Req
 export const backendFiltersOf = ({ action }: Route): readonly (BackendFilters | undefined)[] =>
   (action.kind === "forward" ? action.backends : []).map(({ filters }) => filters);
 
-/** A list for each backend. */
+/** The filters of each backend of the route, with `first` and `last` joined into one list. */
 export const filtersOfBackends = (route: Route): readonly (readonly RequestFilter[])[] =>
   backendFiltersOf(route).map((filters) => (filters ? [...filters.first, ...filters.last] : []));

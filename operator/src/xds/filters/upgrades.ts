@@ -16,7 +16,7 @@ export const upgradeTypes = ["websocket", "spdy/3.1"];
 export function forUpgrades(action: Any): NonNullable<Init<typeof MatcherSchema>["matcherType"]> {
   const input = { name: "upgrade", typedConfig: packAny(HttpRequestHeaderMatchInputSchema, { headerName: "upgrade" }) };
   const match = { onMatch: { case: "action", value: { name: "upgrade", typedConfig: action } } } as const;
-  // Any value: an upgrade that is not allowed never reaches a filter.
+  // The empty prefix matches any value. That is safe, since an upgrade that is not allowed never reaches a filter.
   const map = { "": match };
   return {
     case: "matcherTree",

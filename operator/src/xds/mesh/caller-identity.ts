@@ -1,4 +1,4 @@
-// The caller's side of mTLS: which pod calls, and for which client.
+// The caller's side of mTLS: it selects the key of the calling pod, and tells the receiver the client's address.
 import type { Any } from "@bufbuild/protobuf/wkt";
 import type { ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import type { FilterSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_components_pb";
@@ -29,7 +29,7 @@ export const callerEntry: Init<typeof FilterSchema> = {
 /** A name that no secret has, for pods without an identity. */
 const noKey = "-";
 
-/** How the filter's configuration spells a pod. */
+/** A pod as an entry of the CEL map from addresses to the names of keys. */
 export const callerText = ({ address, account = noKey }: NodePod): string => `'${address}':'${account}'`;
 
 const source = "gatewright.source";
@@ -46,10 +46,16 @@ const formatted = (
   },
 });
 
-/** Envoy rejects an expression of over 100,000 characters, and a pod takes up to 650. It also builds a map anew for each connection. */
+/**
+ * The number of pods in one CEL map. It is small, because Envoy rejects an expression of over 100,000 characters, and a
+ * pod takes up to 650. Envoy also builds the map anew for each connection.
+ */
 const podsPerMap = 64;
 
-/** Expressions that each have the pods of a range of addresses, and give no text outside of it. `pods` are sorted by address. */
+/**
+ * A format string that looks up the key of the pod with the connection's source address. It has one CEL expression for
+ * each range of addresses, which is empty for addresses outside of that range. `pods` must be sorted by address.
+ */
 function lookUpAmong(pods: readonly NodePod[]): string {
   const address = `string(filter_state['${source}'])`;
   const expressions = Array.from({ length: Math.ceil(pods.length / podsPerMap) }, (_, index) => {

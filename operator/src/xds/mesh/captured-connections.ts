@@ -18,8 +18,8 @@ import { encode, type Init, packAny } from "../../core/proto/index.ts";
 import { encodedBody } from "../resource.ts";
 
 /**
- * The fields of a listener that takes captured connections, as all nodes share them. A matcher selects the filter chain: pods come and go,
- * and Envoy would drain each chain whose own match changes.
+ * The fields of a listener that takes captured connections, as all nodes share them. A matcher selects the filter
+ * chain. With a `filter_chain_match` instead, Envoy would drain a chain whenever a pod comes or goes.
  */
 export function capturing({ captures, bind, extensions }: Listener): Init<typeof ListenerSchema> {
   if (captures === undefined) return {};
@@ -36,8 +36,9 @@ export function capturing({ captures, bind, extensions }: Listener): Init<typeof
 }
 
 /**
- * Adds a node's pods to the matcher of a listener with consumer routes, and returns other listeners unchanged. It lists the pods of all
- * namespaces, because the node holds connections from addresses that it does not know.
+ * Adds a node's pods to the matcher of a listener with consumer routes (routes that apply only to the clients of one
+ * namespace), and returns other listeners unchanged. It lists the pods of all namespaces, because the node holds back
+ * connections from addresses that are not listed.
  */
 export function withPods(listener: Resource, pods: readonly PodAddress[]): Resource {
   const chains = chainNamesOf(listener);

@@ -44,7 +44,8 @@ const keyOfCaller = (trustDomain: string, further: readonly string[] = []) =>
 export const stringMatcherOf = ({ kind, value }: CallerMatch) => ({ matchPattern: { case: kind, value } });
 
 /**
- * A matcher that no SPIFFE ID matches. It stands for an empty list, with which Envoy would accept every certificate.
+ * A matcher that no SPIFFE ID matches. It replaces an empty list of matchers, with which Envoy would accept every
+ * certificate.
  */
 const nobody: CallerMatch = { kind: "exact", value: "nobody" };
 

@@ -1,4 +1,6 @@
-// Three resources differ from node to node. All nodes share a blank form of each, and each node gets an amendment, which Envoy merges with it.
+// Three resources differ from node to node: the cluster that prefetches keys, the filter that identifies callers, and
+// the receiver's listener. All nodes share a blank form of each, and each node gets an amendment, which Envoy merges
+// with it.
 import { create, type DescMessage, type MessageInitShape } from "@bufbuild/protobuf";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";

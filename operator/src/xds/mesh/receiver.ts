@@ -106,8 +106,9 @@ export function admitting({ trustDomain, matches }: AdmittedCallers) {
       },
     },
   };
-  // Matches a node's identity on a request that has a client. A connection that is older than its chain's `callerEntry`
-  // has no identity of its own, and must not pass with its node's.
+  // Matches a pod's request that arrives with the identity of the pod's node, which must not pass. That happens if the
+  // pod's connection is older than the `callerEntry` of its chain. A node's own requests differ in that they lack the
+  // header with the client's address.
   const isBorrowed = all(provenAs({ kind: "prefix", value: nodeId(trustDomain, "") }), hasClient);
   const isListed: Principal = { identifier: { case: "orIds", value: { ids: matches.map(provenAs) } } };
   const callers = {
@@ -118,7 +119,8 @@ export function admitting({ trustDomain, matches }: AdmittedCallers) {
   return {
     configs: { [callersFilter]: packAny(RBACPerRouteSchema, { rbac: { rules } }) },
     requestHeadersToRemove: [clientHeader],
-    // A pod could pass this header on from a call of its own. The receiver's own responses get it after this removal.
+    // Only the receiver may say that it could not reach the pod, but a pod could pass this header on from a call of its
+    // own. The receiver adds its own header after this removal.
     responseHeadersToRemove: [unreachedHeader],
   };
 }

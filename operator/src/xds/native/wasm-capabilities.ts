@@ -17,7 +17,7 @@ const basic = [
     remove_header_map_value replace_header_map_value send_local_response set_buffer_bytes set_effective_context
     set_header_map_pairs set_property set_shared_data set_tick_period_milliseconds validate_configuration`,
   ),
-  // Envoy's WASI has no file system; runtimes of languages call these when they start.
+  // Language runtimes call these when they start. They are harmless, since Envoy's WASI has no file system.
   ...words(
     "fd_",
     "close fdstat_get fdstat_set_flags filestat_get prestat_dir_name prestat_get read readdir seek write",

@@ -1,5 +1,6 @@
-// The chain's check for dot segments is a filter, which costs a request 2 %. A host switches it off if it needs none, or has a route for
-// it. docs/adr/0066-hosts-choose-their-check-for-dot-segments.md
+// Paths with dot segments such as `/..;x/` are refused by a filter of the chain, which costs a request 2 %. A virtual
+// host switches that filter off if it needs no check, or if it refuses such paths with a route instead.
+// docs/adr/0066-hosts-choose-their-check-for-dot-segments.md
 import { filtersOfRoute, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { dotSegments, dotSegmentsFilter, type FilterConfigs, type Layout, switchedOff } from "../filters/index.ts";
 import { ambiguousPathRoute } from "./parameter-routes.ts";
@@ -24,8 +25,7 @@ const byRoute: Check = {
 export function dotSegmentsCheck({ filters, rerouting, routes }: VirtualHost, { isEarlier }: Layout): Check {
   // Filters and extensions of the listener run before the route is final, and must not see such a path either.
   if (isEarlier || filters !== undefined || rerouting !== undefined) return byFilter;
-  // A route makes the table larger, but that counts little beside the filters that the table already has for such a
-  // host.
+  // A host with filters gets the route: beside those filters, it adds little to the size of the route table.
   if (routes.some((route) => filtersOfRoute(route).length > 0)) return byRoute;
   return routes.every(forwardsEveryPath) ? none : byFilter;
 }

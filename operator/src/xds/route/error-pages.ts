@@ -4,8 +4,8 @@ import { maxPageBytes } from "../filters/index.ts";
 import type { RouteInit } from "./route-init.ts";
 
 /**
- * Makes room for error pages. Envoy buffers a page that replaces an empty body, so routes that forward get a buffer.
- * Those that answer by themselves cannot have one, and get a body instead.
+ * Makes room for error pages. Envoy buffers a page that replaces an empty body, so routes that forward get a buffer. A
+ * direct response cannot have a buffer, so it gets a newline as its body, which is then not empty.
  */
 export function withRoomForPages(host: VirtualHost, routes: readonly RouteInit[]): RouteInit[] {
   const hasPages = [host, ...host.routes].some(({ filters }) =>

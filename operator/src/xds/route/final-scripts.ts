@@ -1,5 +1,6 @@
-// Adds the final scripts of filters to routes. A route's list of filters runs after what an entry of the chain contains.
-// So a list for the entry of the last stage of extensions runs after every guard, without a change of the chain.
+// Adds final scripts to routes: scripts, such as the cache's, that must run after all filters and extensions. Envoy
+// runs the list of filters that a route gives a chain entry after that entry's own filters. So we give the scripts to
+// the entry of the last stage of extensions, and the chain need not change.
 // docs/adr/0099-the-cache-is-a-script-before-the-router.md
 import { FilterChainConfigPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
 import { LuaPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
@@ -55,7 +56,8 @@ export function withFinalScripts(
     });
     return { ...(!layout.reroutes && listOf(host, used)), ...Object.fromEntries(used.map(({ setting }) => setting)) };
   });
-  // Routes for upgrades and preflights have other clusters.
+  // Adds the scripts only where the cluster is the backend's own. That leaves out the routes for upgrades and
+  // preflights.
   const adding = <T extends Pick<RouteInit, "typedPerFilterConfig">>(to: T, cluster: unknown, index: number): T =>
     action.backends[index]?.cluster === cluster
       ? { ...to, typedPerFilterConfig: { ...to.typedPerFilterConfig, ...configs[index] } }

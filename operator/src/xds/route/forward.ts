@@ -85,8 +85,9 @@ function destination(action: ForwardAction, headers: HeaderChange | undefined, o
     ...weighted(backend),
     typedPerFilterConfig: ofShare(backend.filters),
   }));
-  // Envoy uses one random number per request for all random decisions. If an earlier route took the failing share, the
-  // backends would see only part of the range, and some would get no requests.
+  // The share of invalid backends is a weighted cluster too, not an earlier route that matches at random. Envoy uses
+  // one random number for all decisions about a request, so after such a route, the backends would see only part of the
+  // range, and some would get no requests.
   if (failing !== undefined) clusters.push({ name: nowhere, weight: failing.weight, typedPerFilterConfig: ofShare() });
   return { clusterSpecifier: { case: "weightedClusters", value: { clusters } }, ...rewrite };
 }
@@ -147,7 +148,8 @@ function timeouts({ requestTimeoutMs, idleTimeoutMs }: ForwardAction): ActionIni
   // Envoy's default timeout is 15 seconds; Gateway API has none.
   const timeout = durationFromMs(requestTimeoutMs ?? 0);
   if (idleTimeoutMs !== undefined) return { timeout, idleTimeout: durationFromMs(idleTimeoutMs) };
-  // A timeout that is disabled or longer than the stream idle timeout must override that too.
+  // If the request timeout is disabled or longer than the stream idle timeout, the idle timeout must follow it, or it
+  // would end the request first.
   if (requestTimeoutMs === 0) return { timeout, idleTimeout: durationFromMs(0) };
   if (requestTimeoutMs !== undefined && requestTimeoutMs > defaultIdleMs) return { timeout, idleTimeout: timeout };
   return { timeout };

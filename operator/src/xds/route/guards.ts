@@ -15,8 +15,8 @@ export type Guards = {
 };
 
 /**
- * Whether a route with the guards `given` has all that `wanted` has, so that a request for the second misses no guard
- * in the first.
+ * Whether every request of the first route passes all guards of the second. If so, a request that is meant for the
+ * second route misses no guard by taking the first.
  */
 export const satisfies = ({ all: given }: Guards, { some: wanted }: Guards): boolean =>
   given === undefined || wanted.every((guard) => enforces(given, guard));

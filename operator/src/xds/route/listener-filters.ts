@@ -19,8 +19,9 @@ export type FilteredHost = { readonly typedPerFilterConfig: FilterConfigs; reado
 const upgradeRoute = "upgrade";
 
 /**
- * Settings for a virtual host whose listener has filters or early extensions. Envoy enables chain entries by a request's initial route. So
- * every request matches some route, and if it may move to another, an entry that any route uses is enabled for all.
+ * Settings for a virtual host whose listener has filters or early extensions. Envoy enables chain entries by a
+ * request's initial route. So we add a catch-all route, which gives every request an initial route. And if requests may
+ * move to another route, the host enables every entry that any of its routes uses.
  */
 export function filterHost(host: VirtualHost, routes: readonly RouteInit[], layout: Layout): FilteredHost {
   const { filters } = host;
@@ -29,7 +30,8 @@ export function filterHost(host: VirtualHost, routes: readonly RouteInit[], layo
   const used = layout.reroutes ? [...entriesOf(routes)] : [];
   const all: readonly RouteInit[] = [
     ...routes,
-    // The CORS filter ignores requests that are not to be forwarded.
+    // The catch-all answers 404. With CORS on the listener, it does so by forwarding to a missing cluster, because the
+    // CORS filter ignores requests that are not to be forwarded.
     { name: "none", match: everyPath, action: corsFilter in own ? { case: "route", value: toNowhere } : notFound },
   ];
   return {

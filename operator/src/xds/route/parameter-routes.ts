@@ -1,4 +1,5 @@
-// Path parameters and kept slashes must not lead a request past the guards of a rule: docs/adr/0033-gaps-in-envoys-guards.md.
+// Path parameters (`;…`) and slashes that a Gateway keeps (`//`, `%2F`) must not lead a request past the guards of a
+// rule: docs/adr/0033-gaps-in-envoys-guards.md.
 import type { PathChange, PathMatch, Route, RouteAction, RouteMatch } from "../../core/ir/index.ts";
 import { literalPrefix } from "../../core/lib/index.ts";
 import {
@@ -25,8 +26,8 @@ type Build = (route: Route) => readonly RouteInit[];
 type Candidate = { readonly route: Route; readonly guards: Guards; readonly start: string };
 
 /**
- * Returns a function that adds the routes for path parameters to what was built for one route of a host; `build` builds
- * a variant in the same way.
+ * Returns a function that takes the Envoy routes `built` for the route at `index`, and adds those that handle its paths
+ * with parameters. `build` must build a variant of that route as `built` was built.
  */
 export function createParameterRoutes(
   routes: readonly Route[],
@@ -77,7 +78,8 @@ function rejectDisguised(match: RouteMatch): readonly RouteInit[] {
   const built = buildMatch(match);
   const genuine = ignoringParameters(match.path.value);
   if (genuine === undefined) return [reject(whosePath(built, anyParameters))];
-  // `genuine` can also read a segment that has only parameters as an empty one.
+  // Also rejects what `genuine` would wrongly accept: a segment that has only parameters, and slashes that a backend
+  // reads differently.
   const others = ["[^?]*/;[^/?]*/.*", disguisingSlashes(match.path.value) ?? []].flat().join("|");
   return [whosePath(built, genuine, { invertMatch: true }), whosePath(built, others)].map(reject);
 }
@@ -99,8 +101,8 @@ function companions(own: Candidate, stricter: readonly Candidate[], build: Build
 }
 
 /**
- * Whether the rival route may match a path with parameters as it is sent, which is how a backend reads it that keeps
- * the parameters.
+ * Whether the rival route may match a path with its parameters left in. A backend that does not remove parameters reads
+ * the path that way.
  */
 function mayMatchAsSent(rival: Candidate, own: Candidate): boolean {
   const { kind } = rival.route.match.path;

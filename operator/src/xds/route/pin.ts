@@ -1,6 +1,6 @@
 // Some filters make Envoy select the route again. The request may then match another rule, whose guards, and those of
 // its Service, would not run. So a route with such a filter stores its name with the request. A copy of the route comes
-// before all routes, and matches that name.
+// before all routes and matches that name, which pins the request to its route.
 import type { Route } from "../../core/ir/index.ts";
 import { reselectsRoute, traitsOf } from "../../filters/index.ts";
 import { filtersOfRule, type NamedFilter, setFilterState } from "../filters/index.ts";
@@ -26,7 +26,10 @@ const pinned = (how: "exact" | "prefix", value: string) => [
 export const pinFilters = (route: Route): readonly NamedFilter[] =>
   needsPin(route) ? [setFilterState(key, pinOf(route))] : [];
 
-/** The copy of a route that needs a pin, if it does. It keeps the match of the path, on which rewrites depend. */
+/**
+ * The copy of a route that takes its pinned requests; none if the route needs no pin. The copy keeps the match of the
+ * path, on which rewrites depend.
+ */
 export function pinnedRoutes(built: RouteInit, route: Route): readonly RouteInit[] {
   if (!needsPin(route)) return [];
   const { pathSpecifier } = buildMatch(route.match);

@@ -7,7 +7,7 @@ import { escapeRegex } from "../../core/lib/index.ts";
  */
 export const hasLetteredCode = (path: string): boolean => /%(?:[A-F]|[0-9][A-F])/.test(path);
 
-/** A pattern of a path in normal form, whichever case a client writes encoded characters in. */
+/** Turns a normalized path into a pattern that accepts the hex digits of its `%XX` escapes in either case. */
 export const pathPattern = (path: string): string =>
   path
     .split(/(%[0-9A-F]{2})/)

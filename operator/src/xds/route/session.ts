@@ -5,8 +5,8 @@ import { buildMatch, ofSession } from "./match.ts";
 import type { RouteInit } from "./route-init.ts";
 
 /**
- * Adds an earlier route for requests with a session, if a share of the rule's requests fails because a backend is
- * missing. Their own backend exists, so they must not fall into that share.
+ * If a backend of the rule is missing, its share of the requests fails. This builds a route, placed before the rule's
+ * own, that keeps requests with a session out of that share, since their backend exists.
  */
 export function sessionRoutes(built: RouteInit, route: Route, ofShare: ShareConfigs): readonly RouteInit[] {
   const { action, filters = [] } = route;

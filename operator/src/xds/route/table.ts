@@ -30,7 +30,8 @@ export function buildRouteTable(
     name,
     // Clients name the port in `Host` where it is not the default one; Gateway API's hostnames have none.
     ignorePortInHostMatching: true,
-    // Clusters are sent before their routes, and a route to a missing cluster fails only its own requests.
+    // Envoy need not check that clusters exist: they are sent before their routes, and a route to a missing cluster
+    // fails only its own requests.
     validateClusters: false,
     // Clients need not know how fast backends are.
     responseHeadersToRemove: ["x-envoy-upstream-service-time"],

@@ -31,9 +31,9 @@ export function retries({
 }
 
 /**
- * Retry and timeout settings outside the route's action. The router reads some from headers, which it removes, and
- * which clients cannot send: the timeout for one attempt up to the end of its response (`per_try_timeout` ends with the
- * first byte), and retries by method.
+ * The retry and timeout settings that are not part of the route's action. Two of them are request headers, which the
+ * router reads and removes, and which clients cannot send: the timeout for one attempt up to the end of its response
+ * (`per_try_timeout` ends with the first byte), and which methods are retried after a reset.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/router_filter
  */
 export function routerSettings(
@@ -47,7 +47,7 @@ export function routerSettings(
   ];
   return {
     requestHeadersToAdd: headers.map(([key, value]) => ({ header: { key, value } })),
-    // Envoy would add it for `per_try_timeout`.
+    // With a `per_try_timeout`, Envoy would send this header to the backend, even if the request has no timeout.
     requestHeadersToRemove: backendTimeoutMs && !requestTimeoutMs ? ["x-envoy-expected-rq-timeout-ms"] : [],
     requestBodyBufferLimit: BigInt(routeBufferBytes),
   };

@@ -6,8 +6,8 @@ import { buildMatch } from "./match.ts";
 import type { RouteInit } from "./route-init.ts";
 
 /**
- * Adds an earlier route for upgrades, if a backend has a cluster of its own for them. `first` runs before the filters
- * of the rule.
+ * Builds a route for upgrades such as WebSockets, placed before the rule's own, if a backend has a separate cluster for
+ * them. `first` runs before the filters of the rule.
  */
 export function upgradeRoutes(
   built: RouteInit,

@@ -44,7 +44,9 @@ function buildChecked(host: VirtualHost, name: string, route: Route, layout: Lay
   return filterMetadata ? built.map((each) => ({ ...each, metadata: { filterMetadata } })) : built;
 }
 
-/** Gives the spans of a route's requests these attributes, with the path that it matches. */
+/**
+ * Adds an attribute for each of `names` to the spans of a route's requests. Its value is the path of the route's match.
+ */
 function withAttributes(built: readonly RouteInit[], { match }: Route, names: readonly string[]): readonly RouteInit[] {
   if (names.length === 0) return built;
   const type = { case: "literal", value: { value: match.path.value } } as const;

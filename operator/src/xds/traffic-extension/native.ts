@@ -6,7 +6,7 @@ import { packAny } from "../../core/proto/index.ts";
 
 /**
  * The name of a dynamic module's filter, by which it finds a route's configuration. It contains the file's hash, so
- * that no build gets a pointer that another one made.
+ * that one build of a module never gets a route's configuration that another build has parsed.
  */
 export const nativeName = (extension: string, { file }: NativeCode): string => extension + buildSuffix(file);
 

@@ -31,8 +31,8 @@ type NetworkEntries = {
 };
 
 /**
- * Builds the network filters of a chain. A connection keeps these, so the chain's metadata changes with each guard,
- * which makes Envoy drain the old chain.
+ * Builds the network filters of a chain. An open connection keeps its filters, and would miss a changed guard. So the
+ * chain's metadata has each guard's version, and a change makes Envoy drain the old chain.
  */
 export function buildNetworkEntries(uses: readonly NetworkUse[]): NetworkEntries {
   const guards = uses.flatMap(({ name, guardVersion }) =>

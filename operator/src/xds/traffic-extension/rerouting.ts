@@ -57,7 +57,8 @@ export function checkRerouting(): readonly NamedFilter[] {
     principals: [{ identifier: { case: "filterState", value: { key, matcher } } } as const],
   };
   return [
-    // Envoy selects the new route only when a filter looks for its configuration, which this one does last.
+    // This filter records nothing, but makes Envoy select the new route before the next filter reads its metadata.
+    // Envoy does that only when a filter looks up its per-route configuration, which this kind of filter does last.
     record({}),
     record({
       ...Object.fromEntries(fields.map((field) => [`gatewright.last-${field}`, ofRoute(field)])),

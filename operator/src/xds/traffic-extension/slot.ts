@@ -1,5 +1,6 @@
-// A filter finds a route's configuration by its own name, which Envoy frees when it updates the filter's stage. But a
-// request keeps its routes until it ends, so the name of a filter that the routes own stays valid.
+// A module's filter looks up a route's configuration by the filter's name. If the filter is part of a stage, Envoy
+// frees that name when it updates the stage, even during a request. So a module that routes configure gets its filter
+// from the route table, which a request keeps until it ends.
 // docs/adr/0028-routes-own-the-filters-that-they-configure.md
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { ExtensionWithMatcherSchema } from "@gatewright/crd-types/proto/envoy/extensions/common/matching/v3/extension_matcher_pb";

@@ -23,7 +23,8 @@ export function buildPlugin({ origin, callouts }: TrafficExtension, code: WasmCo
     vm: {
       case: "vmConfig",
       value: {
-        // Plugins with one id share their data, and a VM keeps the capabilities with which it started.
+        // The ID names the extension, because plugins with the same ID share their data. It also names the
+        // capabilities, because a running VM keeps those with which it started.
         vmId: `${name}${callouts.length > 0 ? "+calls" : ""}${code.isPrivileged ? "+root" : ""}`,
         runtime: "envoy.wasm.runtime.v8",
         code: buildModuleFile(code.file),

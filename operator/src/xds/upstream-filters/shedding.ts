@@ -23,7 +23,7 @@ const admission = (shedding: Shedding, percent: number, value: Criteria): NamedF
   }),
 });
 
-/** Counts every status as a success, except the one that the script gives to slow responses. */
+/** Counts every status as a success, except 599, which `time-response.lua` gives to slow responses. */
 const isFast: Criteria = {
   httpCriteria: { httpSuccessStatus: [{ start: 100, end: 599 }] },
   grpcCriteria: { grpcSuccessStatus: Array.from({ length: 17 }, (_, status) => status) },

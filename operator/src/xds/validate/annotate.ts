@@ -1,5 +1,5 @@
-// Envoy's fields carry the rules of protoc-gen-validate. Its successor protovalidate reads them from other options.
-// https://github.com/bufbuild/protoc-gen-validate#constraint-rules
+// Envoy's fields carry the rules of protoc-gen-validate. Its successor protovalidate, which we use, expects its rules
+// in other options, so this file converts them. https://github.com/bufbuild/protoc-gen-validate#constraint-rules
 import {
   create,
   type DescField,
@@ -49,7 +49,7 @@ export function annotate(desc: DescMessage): void {
 
 function annotateField(field: DescField): void {
   const rules = convertRules(getOption(field, envoy.rules));
-  // Choosing a member of a oneof sets it.
+  // A member of a oneof is never required: if it is chosen, it is set, and otherwise its rules do not apply.
   if (field.oneof !== undefined) rules.required = false;
   // With a rule for Any on another type, protoc-gen-validate does not look into the message.
   if (rules.type.case === "any" && field.message?.typeName !== AnySchema.typeName) {

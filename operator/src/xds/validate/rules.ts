@@ -1,4 +1,5 @@
-// Loaded on first use by validate.ts. It imports no module with state, since a bundle may hold a second copy of that.
+// Loaded on first use by validate.ts. It imports no module with state, since in a bundle this file may get its own copy
+// of such a module.
 import type { DescMessage, Message } from "@bufbuild/protobuf";
 import { createValidator, type Violation as LibraryViolation } from "@bufbuild/protovalidate";
 import { annotate, headerNames } from "./annotate.ts";
