@@ -131,7 +131,7 @@ export function createFleet(options: FleetOptions): Fleet {
       if (before === undefined || !problemsOf(before).includes(problem)) logger.debug({ gateway: key }, problem);
     }
     place(key, placementOf(spot, host));
-    if (spot.kind === "unplaced") leaveProcess(key);
+    if (spot.kind === "unplaced") leaveProcess(key, "Gateway has no address");
     else if (!envoys.has(key)) start(key);
   }
 
@@ -164,16 +164,16 @@ export function createFleet(options: FleetOptions): Fleet {
 
   function leave(key: GatewayKey): void {
     place(key, undefined);
-    leaveProcess(key);
+    leaveProcess(key, "Gateway deleted");
   }
 
-  function leaveProcess(key: GatewayKey): void {
+  function leaveProcess(key: GatewayKey, why: string): void {
     const envoy = envoys.get(key);
     envoys.delete(key);
     states.delete(key);
     report(key, undefined);
     if (envoy === undefined) return;
-    logger.info({ gateway: key }, "Gateway deleted; draining its Envoy");
+    logger.info({ gateway: key }, `${why}; draining its Envoy`);
     const left = envoy
       .stop(options.drainMs)
       .catch((error: unknown) => logger.error({ gateway: key, err: error }, "Envoy could not be stopped"))
