@@ -84,6 +84,7 @@ export function makeRevocationList(
     thisUpdate = new Date(Date.now() - dayMs),
     nextUpdate = new Date(Date.now() + 365 * dayMs),
     extensions: ofList = [] as readonly Buffer[],
+    zone = "Z",
   } = {},
 ): string {
   const { privateKey } = issuer.keys;
@@ -94,7 +95,7 @@ export function makeRevocationList(
     algorithm,
     distinguishedName(issuer.commonName),
     time(thisUpdate),
-    time(nextUpdate),
+    time(nextUpdate, zone),
     ...(entries.length > 0 ? [sequence(...entries)] : []),
     ...(ofList.length > 0 ? [tagged(0xa0, sequence(...ofList))] : []),
   );
@@ -169,8 +170,8 @@ const subjectAlternativeNames = ({ dnsNames, uris = [], addresses = [] }: Certif
   );
 
 /** GeneralizedTime from 2050 on, UTCTime before, as RFC 5280 requires. */
-function time(at: Date): Buffer {
-  const digits = at.toISOString().replaceAll(/[-:T]|\.\d+/g, "");
+function time(at: Date, zone = "Z"): Buffer {
+  const digits = at.toISOString().replaceAll(/[-:TZ]|\.\d+/g, "") + zone;
   return at.getUTCFullYear() < 2050 ? tagged(0x17, Buffer.from(digits.slice(2))) : tagged(0x18, Buffer.from(digits));
 }
 

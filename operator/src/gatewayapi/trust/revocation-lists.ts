@@ -109,12 +109,15 @@ const digests = new Map([
   ["2a8648ce3d040304", "sha512"],
 ]);
 
+/** Envoy loads a list whose dates have an offset from UTC, but then rejects every client of its CA. */
+const isInUtc = (time: DerElement | undefined): boolean => time?.content.toString("latin1").endsWith("Z") === true;
+
 type Fields = Omit<RevocationList, "pem" | "scope"> & { readonly scope: ListScope | string };
 
 function fieldsOf(toBeSigned: DerElement | undefined): Fields | undefined {
   const rest = [...partsOf(toBeSigned)];
   const take = (tag: number) => (rest[0]?.tag === tag ? rest.shift() : undefined);
-  const takeTime = () => (timeOf(rest[0]) === undefined ? undefined : timeOf(rest.shift()));
+  const takeTime = () => (timeOf(rest[0]) !== undefined && isInUtc(rest[0]) ? timeOf(rest.shift()) : undefined);
   const [version, algorithm, issuer] = [take(tags.integer), take(tags.sequence), take(tags.sequence)];
   const [thisUpdateMs, nextUpdateMs] = [takeTime(), takeTime()];
   const [revoked, extensions] = [take(tags.sequence), take(tags.extensions)];
