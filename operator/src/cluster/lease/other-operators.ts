@@ -26,7 +26,7 @@ export type OtherOperatorsOptions = {
 
 /** The other operators of the cluster, known by their Leases. */
 export type OtherOperators = {
-  /** Whether the Leases have been listed, or cannot be. */
+  /** Whether the Leases have been listed, or listing them failed although the API server is reachable. */
   readonly isKnown: () => boolean;
   /**
    * The Lease of an operator in another namespace that leads for the same controller name. Both would write for the
