@@ -48,3 +48,21 @@ describe("a filter is one folder", () => {
       assert.deepEqual(naming.map(([file]) => file).toSorted(), ["filters/list.ts", ...Object.keys(others)].toSorted());
     });
 });
+
+// docs/adr/0095-a-kind-of-backend-is-one-folder.md
+describe("a kind of backend is one folder", () => {
+  it("so only the lists of kinds and the constructs name InferencePool", () => {
+    const naming = [base, "charts/src/", "constructs/src/"]
+      .flatMap((folder) => filesOf(`${folder}*.ts`))
+      .filter(
+        (file) => !leftOut.test(file) && !file.includes("/inference-pool/") && read(file).includes("InferencePool"),
+      );
+    assert.deepEqual(naming.toSorted(), [
+      "charts/src/operator-roles.ts",
+      "constructs/src/backend.ts",
+      "constructs/src/http-filter.ts",
+      `${base}core/store/kinds.ts`,
+      `${base}gatewayapi/backends/kinds/list.ts`,
+    ]);
+  });
+});

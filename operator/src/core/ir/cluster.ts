@@ -39,7 +39,7 @@ export type Cluster = {
    * endpoint from the request's metadata.
    */
   readonly followsSession?: true;
-  /** Set if an InferencePool's endpoint picker chooses the endpoints, and names them in each request's metadata. */
+  /** Set if an external server, the endpoint picker, chooses the endpoints and names them in each request's metadata. */
   readonly followsPicker?: true;
   /** Connections use TLS, and Envoy verifies the backend's certificate. */
   readonly tls?: UpstreamTls;

@@ -32,7 +32,7 @@ export type RequestFilter<Config = unknown> = {
   readonly hasSecrets?: true;
   /** Set if the filter runs before TrafficExtensions of phase AUTHZ. */
   readonly isEarly?: true;
-  /** The HTTPFilter that this filter comes from, if any. For a picker, it is the InferencePool. */
+  /** The HTTPFilter that this filter comes from, if any. For an endpoint picker, it is the backend object. */
   readonly origin?: Origin;
 };
 

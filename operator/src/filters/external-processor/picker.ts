@@ -1,4 +1,4 @@
-// Asks the endpoint picker of an InferencePool, by this protocol:
+// Asks an endpoint picker, the server that chooses a backend's pod for each request, by this protocol:
 // https://github.com/kubernetes-sigs/gateway-api-inference-extension/tree/v1.6.2/docs/proposals/004-endpoint-picker-protocol
 import { create } from "@bufbuild/protobuf";
 import { ExternalProcessorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/ext_proc_pb";

@@ -153,7 +153,7 @@ export type PickerVariant = {
   readonly watched?: boolean;
 };
 
-/** Names the cluster by which Envoy calls an InferencePool's endpoint picker. Apply it before `presenting`. */
+/** Names the cluster by which Envoy calls a backend's endpoint picker. Apply it before `presenting`. */
 export function pickerCluster(cluster: string, { anyTls, watched }: PickerVariant): string {
   const secured = anyTls ? withMark(cluster, pickerMarks.anyTls) : cluster;
   return watched ? withMark(secured, pickerMarks.watched) : secured;

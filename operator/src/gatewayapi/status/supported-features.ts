@@ -104,7 +104,7 @@ export const featuresWhere = (isAbsent: (what: StoredKind | OptionalField) => bo
     return what === undefined || !isAbsent(what);
   });
 
-/** The features that other APIs define for kinds of backends, such as InferencePool, if the cluster has that kind. */
+/** The features that other APIs define for their kinds of backends, if the cluster has that kind. */
 export const backendFeaturesWhere = (isAbsent: (kind: StoredKind) => boolean): readonly string[] =>
   backendKinds.flatMap((kind) => (isAbsent(kind) ? [] : definitionOf(kind).features));
 

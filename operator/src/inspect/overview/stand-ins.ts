@@ -67,7 +67,7 @@ export function grantFor(from: Ref, to: Ref): readonly Change[] {
 function backendFor(kind: BackendKind, key: string, uses: readonly Reference[]): readonly Change[] {
   const stated = uses.map(({ fields }) => fields["port"]).find((port) => typeof port === "number");
   const own = changeOf({ kind, key }, { spec: definitionOf(kind).standIn({ all: portsFor(uses), stated }) });
-  // A stand-in may itself refer to a backend, as an InferencePool does to its picker. That needs a stand-in too.
+  // A stand-in may itself refer to a backend, such as the Service of an endpoint picker. That needs a stand-in too.
   const needed = own.flatMap(({ object }) => referencesOf({ kind, key }, object));
   return [
     ...own,
