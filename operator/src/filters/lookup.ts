@@ -148,13 +148,14 @@ export const knownReplays: ReadonlyMap<string, FilterReplay> = new Map(
 export const isLoginServer = (filter: RequestFilter): boolean =>
   filter.servers !== undefined && traitsOf(filter).authenticates === true;
 
-const withSettings = all.filter((filter) => filter.settingsIn !== undefined);
-
 /** Reads the settings of all filters from a MeshConfig, by the name of the filter. */
-export const filterSettingsIn = (spec: MeshConfigSpec = {}): ClassSettings<Readonly<Record<string, unknown>>> => ({
-  settings: Object.fromEntries(withSettings.map((filter) => [filter.name, filter.settingsIn?.(spec).settings])),
-  problems: withSettings.flatMap((filter) => filter.settingsIn?.(spec).problems ?? []),
-});
+export function filterSettingsIn(spec: MeshConfigSpec = {}): ClassSettings<Readonly<Record<string, unknown>>> {
+  const read = all.flatMap((filter) => (filter.settingsIn ? [{ name: filter.name, ...filter.settingsIn(spec) }] : []));
+  return {
+    settings: Object.fromEntries(read.map(({ name, settings }) => [name, settings])),
+    problems: read.flatMap(({ problems }) => problems),
+  };
+}
 
 export const hasSettings = ({ filter }: RequestFilter): boolean => byName.get(filter)?.settingsIn !== undefined;
 

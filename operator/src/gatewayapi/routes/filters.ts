@@ -23,7 +23,7 @@ import { translateRedirect } from "./redirect.ts";
 import type { FoundSetting, References } from "./references.ts";
 import type { RuleReport } from "./report.ts";
 
-type Answer = FoundSetting & { readonly form: "answer" };
+type FoundAnswer = FoundSetting & { readonly form: "answer" };
 
 /** The translated filters of a rule or backend. They run in Envoy's order, not as they are written. */
 export type Filters = {
@@ -31,7 +31,7 @@ export type Filters = {
   readonly responseHeaders?: HeaderChange;
   readonly cors?: CorsPolicy;
   readonly redirect?: RedirectAction;
-  readonly answer?: Answer;
+  readonly answer?: FoundAnswer;
   /** The new host, from URLRewrite or from setting the `Host` request header. */
   readonly host?: string;
   readonly path?: PathChange;
@@ -235,7 +235,7 @@ function applySetting(target: FoundSetting, at: string, draft: Draft, { report, 
   else report.refuse(at, "idleTimeout cannot be repeated", "IncompatibleFilters");
 }
 
-function setAnswer(draft: Draft, answer: Answer, at: string, report: RuleReport): void {
+function setAnswer(draft: Draft, answer: FoundAnswer, at: string, report: RuleReport): void {
   if (draft.answer !== undefined) report.refuse(at, `${answer.filter} cannot be repeated`, "IncompatibleFilters");
   draft.answer = answer;
 }
