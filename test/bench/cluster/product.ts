@@ -14,8 +14,6 @@ export type Product = {
 const root = path.resolve(import.meta.dirname, "../../..");
 /** In the order in which they are built: each needs those before it. */
 const packages = ["crd-types", "check", "constructs", "charts", "operator"] as const;
-/** Files needed for the build and for the null control plane. */
-const beside = ["codegen", "test", "tsconfig.json", "package.json"] as const;
 
 /** Builds the given commit. */
 export async function buildProduct(report: (line: string) => void, commit = "HEAD"): Promise<Product> {
@@ -32,7 +30,7 @@ export async function buildProduct(report: (line: string) => void, commit = "HEA
   const modules = path.join(unfinished, "node_modules/@gatewright");
   await mkdir(modules, { recursive: true });
   try {
-    await git("archive", "--output", archive, version, "--", ...packages, ...beside);
+    await git("archive", "--output", archive, version);
     await mustRun(["tar", "--extract", `--file=${archive}`, `--directory=${unfinished}`]);
     for (const name of packages) await symlink(`../../${name}`, path.join(modules, name));
     await mustRun([process.execPath, path.join(unfinished, "codegen/src/main.ts")]);
