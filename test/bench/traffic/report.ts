@@ -96,22 +96,22 @@ function targetsOf(cells: readonly Cell[]): readonly Target[] {
   // An error in any round counts.
   const worst = (scenario: ChurnName, figure: Figure) => spreadIn(cells, ours, scenario, figure)?.high;
   return [
-    ["CPU ÷ bare Envoy, one route", ratio, 1.07, cpuOf("http1")],
+    ["CPU of a request ÷ bare Envoy, with one route", ratio, 1.07, cpuOf("http1")],
     [
-      "… 10,000 routes: Envoy Gateway with the same protections",
+      "… with 10,000 routes; the limit is what Envoy Gateway needs with the same protections",
       ratio,
       cpuOf("manyRoutes", protectedPeer),
       cpuOf("manyRoutes"),
     ],
-    ["… logged in", ratio, 1.55, cpuOf("oidc")],
-    ["… 1 % tracing: Envoy Gateway", ratio, cpuOf("tracing", peer), cpuOf("tracing")],
+    ["… for a user who is logged in with `oidc`", ratio, 1.55, cpuOf("oidc")],
+    ["… with 1 % tracing; the limit is what Envoy Gateway needs", ratio, cpuOf("tracing", peer), cpuOf("tracing")],
     [
-      "errors while things change, or a pod crashes with `retry`",
+      "failed requests while things change, and when a pod crashes behind a rule with `retry`",
       String,
       0,
       sumOf(faultless.map((name) => worst(name, errors))),
     ],
-    ["errors beyond the requests that were on a crashed pod", String, 0, worst("crash", avoidable)],
+    ["failed requests when a pod crashes, other than those that it was serving", String, 0, worst("crash", avoidable)],
   ];
 }
 
