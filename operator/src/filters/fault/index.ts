@@ -28,7 +28,7 @@ export const fault = envoyFilter({
   name: "envoy.filters.http.fault",
   refusals: /^fault_filter_abort$/,
   does: "delays or aborts a share of requests, to test how clients take it",
-  reason: "a delay, which clients may get to choose, can make the proxy hold many requests",
+  reason: "can make the proxy hold many requests, and can let clients choose for how long",
   traits: { keepsPath: true, restricts: true },
   perRoute: HTTPFaultSchema,
   isInOldChains: true,

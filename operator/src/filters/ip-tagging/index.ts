@@ -12,7 +12,7 @@ const replay: FilterReplay = (config, request) => {
 
 export const ipTagging = envoyFilter({
   name: "envoy.filters.http.ip_tagging",
-  does: "tells the backend in a header to which of the named networks the client belongs",
+  does: "sets a header that tells the backend which of the configured networks the client is in",
   reason: "changes one header of its own requests",
   byDefault: true,
   traits: { isInstant: true, choosesRouteAnew: true },

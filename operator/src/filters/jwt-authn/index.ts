@@ -30,7 +30,7 @@ const replay: FilterReplay = (config, request) => {
 const jwt = envoyFilter({
   name: "envoy.filters.http.jwt_authn",
   refusals: /^jwt_authn_/,
-  does: "requires a valid JSON Web Token, and can tell the backend what it claims",
+  does: "requires a valid JSON Web Token, and can pass the token's claims to the backend",
   reason: "can only refuse requests",
   byDefault: true,
   traits: { isInstant: true, isGuard: true, authenticates: true, verifiesClaims: true },

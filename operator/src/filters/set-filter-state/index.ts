@@ -19,7 +19,7 @@ const replay: FilterReplay = (config, request) => {
 
 export const setFilterState = envoyFilter({
   name: "envoy.filters.http.set_filter_state",
-  does: "keeps a text with the request, for access logs and other filters",
+  does: "stores a string with the request, for access logs and other filters",
   reason: "stores only strings, and cannot write the keys that Envoy or Gatewright act on",
   byDefault: true,
   traits: { isInstant: true },

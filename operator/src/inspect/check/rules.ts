@@ -28,7 +28,7 @@ export const rules = {
   "filter-order": "Two filters of a rule run in another order than they are written, and that changes what they do.",
   refilled: "A rate limit in Envoy's own format starts to count anew whenever another route is edited.",
   "ipv6-prefix": "A limit by client address does not say which IPv6 addresses are one client.",
-  "open-default": "The class of a default Gateway lets every namespace have one.",
+  "open-default": "The GatewayClass of a default Gateway lets every namespace create a default Gateway.",
   "no-copied-headers": "An ExternalAuth has no allowedResponseHeaders, so it copies no header to the request.",
   "plain-http": "A module or a key set seems to come over plain HTTP from a server that insecureHosts lacks.",
   login: "A login cannot work: browsers would drop its cookies, its route also demands a JWT, or its issuer is wrong.",
