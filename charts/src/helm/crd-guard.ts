@@ -49,7 +49,8 @@ const conditions = {
 };
 
 /**
- * Makes the API server reject a guarded CRD that would replace a different one. It takes effect at once, unlike a ValidatingAdmissionPolicy.
+ * Makes the API server reject this chart's copy of a shared CRD, if that copy would change the CRD that the cluster
+ * already has. It takes effect at once, unlike a ValidatingAdmissionPolicy.
  * The conditions decide alone: the API server never calls the Service, which does not exist.
  */
 export const crdGuard = {

@@ -122,7 +122,7 @@ export type MeshNode = {
   readonly trustDomain: string;
   /** The node's pods that have an address of their own. There is one entry for each address, sorted by address. */
   readonly pods: readonly NodePod[];
-  /** The step of each enrolled port of the mesh, by `enrolledPortKey`. */
+  /** For each Service port that uses mTLS, how far its rollout has got. The key is `enrolledPortKey`. */
   readonly steps: Readonly<Record<string, EnrolmentStep>>;
   /**
    * The port numbers on which any pod of the cluster refuses plain text. A new pod that the node does not know yet
