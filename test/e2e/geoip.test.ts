@@ -46,6 +46,14 @@ const routes = [
   // With a limit for bodies, the filters of a rule are in slots instead of a list.
   httpRoute("slots", "a.example", rules(rule("/slots", "headers", "deny", "small"))),
   httpRoute("order", "a.example", rules(rule("/order", "by-header", "headers"))),
+  httpRoute(
+    "login",
+    "a.example",
+    rules(rule("/login", "login", "headers"), rule("/after", "headers", "login", "small")),
+  ),
+  typedFilter("login", {
+    forwardAuth: { backendRef: { name: "app", port: 80 }, path: "/germans-only" },
+  }),
   typedFilter("by-header", {
     rbac: { policies: [{ name: "p", permissions: [{ header: { name: "x-country", value: "DE" } }] }] },
   }),
@@ -53,12 +61,16 @@ const routes = [
   ...Object.entries(filters).map(([name, spec]) => typedFilter(name, spec)),
 ];
 
-/** The backend answers with the headers about the client's place. The source needs a password, and serves archives as MaxMind does. */
+/**
+ * The backend answers with the headers about the client's place, and is also the server of a `forwardAuth`. The source
+ * needs a password, and serves archives as MaxMind does.
+ */
 async function startServers() {
   const files = new Map<string, Buffer>();
   const backend = await startHttpServer((request, response) => {
     const told = Object.entries(request.headers).filter(([name]) => /country|asn/.test(name));
     const lines = told.map(([name, value]) => `${name}=${String(value)}`);
+    if (request.url?.startsWith("/germans-only") && request.headers["x-country"] !== "DE") response.statusCode = 403;
     request.resume().on("end", () => response.end(lines.toSorted().join(" ")));
   });
   const source = await startHttpServer(({ url = "", headers }, response) => {
@@ -164,6 +176,14 @@ describe("countries and networks", function () {
     assert.equal(await ask("/order", german), "x-asn=64496 x-country=DE");
     assert.equal(await ask("/allow", unknown, { headers: { "x-gatewright-country": "DE" } }), 403);
     assert.equal(await ask("/deny", french, { headers: { "x-gatewright-country": "DE" } }), 403);
+  });
+
+  it("tells a rule's login server the country that it has found, and never the one that the client claims", async () => {
+    const headers = { "x-country": "DE" };
+    for (const path of ["/login", "/after"]) {
+      for (const client of [french, unknown]) assert.equal(await ask(path, client, { headers }), 403, path);
+      assert.equal(await ask(path, german), "x-asn=64496 x-country=DE", path);
+    }
   });
 
   it("believes X-Forwarded-For only as far as trusted proxies have written it", async () => {

@@ -115,6 +115,7 @@ export function translateFilters(filters: readonly HTTPRouteFilter[], field: str
       if (isForwarding(type))
         report.remark(`${field}[${index}]`, `${type} has no effect beside RequestRedirect: no request is forwarded`);
   checkBesideAnswer(filters, field, draft, report);
+  if (draft.requests.some(isLoginServer)) vouchBeforeServers(draft);
   return withRedirectPath(draft, field, report);
 }
 
@@ -223,6 +224,16 @@ function extend(
 function askServer(draft: Draft, login: RequestFilter): void {
   draft.requests.push(...draft.extensions.filter((each) => isRateLimit(traitsOf(each))), login);
   draft.extensions = draft.extensions.filter((each) => !isRateLimit(traitsOf(each)));
+}
+
+/**
+ * Moves the filters whose headers others trust, such as `geoIP`, ahead of the logins that ask a server, and of their
+ * rate limits. Otherwise these would see the client's own copy of such a header.
+ */
+function vouchBeforeServers(draft: Draft): void {
+  const first = draft.requests.findIndex((each) => !traitsOf(each).replacesResponses);
+  draft.requests.splice(first, 0, ...draft.extensions.filter((each) => traitsOf(each).vouches));
+  draft.extensions = draft.extensions.filter((each) => !traitsOf(each).vouches);
 }
 
 function applySetting(target: FoundSetting, at: string, draft: Draft, { report, level }: FilterContext): void {
