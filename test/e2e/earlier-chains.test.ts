@@ -32,7 +32,7 @@ import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "./
 const proxy = "team-a/gw";
 const host = "app.test";
 
-/** What the release with 46 slots sent for the same objects. */
+/** What the release with 42 slots sent for the same objects. */
 function earlierResources({ xds, ir }: Reconciler, port: number) {
   const key = `${proxy}|${port}`;
   const name = `${key}+vhds`;

@@ -16,7 +16,7 @@ export const releases = [
     hasMarkedTables: false,
   },
   {
-    title: "46 slots",
+    title: "42 slots",
     commit: "eefb9af0738bc6acd6dfe1f2d0615498db674aab",
     hasWebhook: true,
     hasLogins: false,
