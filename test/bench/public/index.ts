@@ -50,7 +50,7 @@ export const publicBenchmark: Comparison = {
   sides: publicSides,
   labels,
   routes: 5_000,
-  seconds: (side) => (side === "ours" ? 300 : 600),
+  seconds: (side) => (side === "traefik" ? 1_400 : 450),
   prepare: async (isSmoke) => {
     const sizes = isSmoke ? { lengthMs: 6_000, changes: 2 } : { lengthMs: 60_000, changes: 10 };
     const load = { generator: await buildGenerator(console.error), ...sizes };

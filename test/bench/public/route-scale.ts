@@ -48,7 +48,8 @@ async function createApps({ writer, side }: Session, apps: readonly number[]): P
     for (const object of [ofApp(app, service(appName(app))), sliceOf(app, backendPorts[0]), routeOf(app)])
       await writer.create(object);
   });
-  return (await askUntil(appName(apps.length - 1), isOk, () => true, { withinMs: 600_000, everyMs: 50 })).ms;
+  // Traefik first writes the statuses, five a second, which takes a quarter of an hour.
+  return (await askUntil(appName(apps.length - 1), isOk, () => true, { withinMs: 1_800_000, everyMs: 50 })).ms;
 }
 
 /** Changes a route each second, and an endpoint every other second, until the work is done. */
