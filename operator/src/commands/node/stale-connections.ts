@@ -46,9 +46,10 @@ const pathOf = (paths: Paths, { source, destination, port }: TrackedConnection) 
   paths.get(`${destination} ${port} ${source}`) ?? paths.get(`${destination} ${port} `);
 
 /**
- * The filter chain that a connection took under the earlier `paths`. Undefined if its mark shows a consumer route that
- * those paths lack: the connection is then newer than they are. That happens when a held pod connects as soon as its
- * route is captured, before the next sweep.
+ * The filter chain that `paths`, from the last sweep, give this connection. Undefined if the connection was opened
+ * after that sweep: its conntrack mark says that it uses a consumer route, but `paths` give it none. This happens with
+ * a new pod. The kernel drops the pod's SYNs until its namespace is known (hold-rules.ts), and a retry can succeed
+ * before the next sweep.
  */
 function earlierPathOf(paths: Paths, connection: TrackedConnection): Chain | undefined {
   const path = pathOf(paths, connection);

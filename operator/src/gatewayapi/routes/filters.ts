@@ -56,7 +56,7 @@ type TypeRow = {
   readonly isRepeatable?: true;
   /** Set if Envoy can apply this type of filter to a single backend too. */
   readonly isForBackends?: true;
-  /** Set if this type of filter applies only to requests that are forwarded to a backend. */
+  /** Set if this type of filter is allowed beside a redirect but has no effect there, since nothing is forwarded. */
   readonly isForwarding?: true;
 };
 

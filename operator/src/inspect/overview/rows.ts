@@ -217,8 +217,8 @@ function gatewayRow(
     state: isLeftOut ? "not accepted" : stateOf(member, isServing),
     isServing,
     listeners,
-    // The Gateway's own conditions repeat the problems of its address and listeners, so they are shown only without
-    // those.
+    // Show the Gateway's own conditions only if neither its address nor a listener has a problem, because the
+    // conditions would repeat that problem.
     problems: unique([...(placing.length > 0 ? placing : ofListeners.length > 0 ? ofListeners : own), ...remarks]),
   };
 }
