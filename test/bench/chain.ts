@@ -144,7 +144,7 @@ export async function benchChain(args: readonly string[]): Promise<number> {
   const config = { ...configs[0], static_resources: { listeners: all("listeners"), clusters: all("clusters") } };
   const folder = await mkdtemp(join(tmpdir(), "gatewright-chain-"));
   started.defer(() => rm(folder, { recursive: true }));
-  const { program, stop } = await startStaticEnvoy(folder, config, method.wrapper(folder));
+  const { program, stop } = await startStaticEnvoy(folder, config, { wrapper: method.wrapper(folder) });
   started.defer(stop);
   const targets = ports.map((port, at) => ({ port, pid: program.pid, hosts: hostsOf(variants[at]?.hosts ?? 1) }));
   const job = { protocol: "http1", hosts: [], path: "/app", cores: cores.others } as const;

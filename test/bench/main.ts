@@ -19,6 +19,7 @@ import { benchMesh } from "./mesh.ts";
 import { benchMtls } from "./mtls.ts";
 import { runProperty } from "./property.ts";
 import { publicBenchmark } from "./public/index.ts";
+import { throughput } from "./public/throughput.ts";
 import { scale } from "./scale.ts";
 import { benchStandalone, type StandaloneResult } from "./standalone.ts";
 import { traffic } from "./traffic/index.ts";
@@ -35,6 +36,7 @@ beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,
 \`npm run bench -- traffic --help\`: requests, also while things change. \`npm run bench -- listener-sets --help\`: 2,500 ListenerSets.
 \`npm run bench -- scale --help\`: 100,000 routes and 50,000 endpoints. \`npm run bench -- failover --help\`: a primary dies and returns.
 \`npm run bench -- public --help\`: the tests of gateway-api-bench, beside Envoy Gateway and Traefik.
+\`npm run bench -- throughput --help\`: the most requests that two workers answer, beside the same peers.
 \`npm run bench -- dashboard [routes]\`: how soon the dashboard opens, searches, explains and shows an edit.
 \`npm run bench -- modules [proxies [MiB]]\`: how soon a changed dynamic module serves, and what that costs.
 \`npm run bench -- mesh\`: latency, CPU and memory of the mesh on one node (needs root).
@@ -51,7 +53,9 @@ CPU times are those of the scheduler and steady on a busy machine; wall times ar
 
 const [verb, ...verbArgs] = process.argv.slice(2);
 if (verb === "cluster") process.exit(await benchCluster(verbArgs));
-const comparison = [traffic, listenerSets, scale, failover, publicBenchmark].find(({ name }) => name === verb);
+const comparison = [traffic, listenerSets, scale, failover, publicBenchmark, throughput].find(
+  ({ name }) => name === verb,
+);
 if (comparison !== undefined) process.exit(await runComparison(comparison, verbArgs));
 if (process.argv.includes("--help")) {
   console.log(usage);

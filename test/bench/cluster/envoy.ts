@@ -77,16 +77,16 @@ function ask(socketPath: string, where: string): Promise<string> {
   });
 }
 
-/** An Envoy with one worker and no control plane, once it serves. */
+/** An Envoy without a control plane, once it serves. */
 export async function startStaticEnvoy(
   folder: string,
   config: object,
-  wrapper: readonly string[] = [],
+  { wrapper = [], workers = 1 }: { readonly wrapper?: readonly string[]; readonly workers?: number } = {},
 ): Promise<Envoy> {
   await mkdir(folder, { recursive: true });
   const adminPath = path.join(folder, "admin.sock");
   const bootstrap = JSON.stringify({ ...config, admin: { address: { pipe: { path: adminPath } } } });
-  const envoy = await startEnvoy({ folder, bootstrap, adminPath, nodeId: "static", adsCluster: "", wrapper }, 1);
+  const envoy = await startEnvoy({ folder, bootstrap, adminPath, nodeId: "static", adsCluster: "", wrapper }, workers);
   await until("Envoy serves", async () => (await envoy.stat("listener_manager.workers_started")) === 1, {
     of: envoy.program,
   });

@@ -10,7 +10,6 @@ import { measureFlapping } from "./flapping.ts";
 import { probeRoutes } from "./propagation.ts";
 import { formatPublic, publicSides } from "./report.ts";
 import { measureRouteScale } from "./route-scale.ts";
-import { measureTraffic } from "./traffic.ts";
 import type { Turn } from "./turn.ts";
 
 type Load = Pick<Turn, "generator" | "lengthMs"> & { readonly changes: number };
@@ -31,11 +30,10 @@ async function measureTurn(
   await session.startSide();
   await session.startEnvoy(2);
   await loadRoutes(session, 1);
-  await measureTraffic(turn);
   await measureFlapping(turn);
   record("change", await changeUnderLoad(session, load.changes));
   record("probe", await probeRoutes(turn, "idle"));
-  // Peak memory must not include the buffers of 512 connections.
+  // Peak memory must not include that of the tests above.
   await session.stopEnvoy();
   await session.stopSide();
   await session.startSide();
@@ -46,7 +44,7 @@ async function measureTurn(
 export const publicBenchmark: Comparison = {
   name: "public",
   summary:
-    "Runs the tests of gateway-api-bench: traffic, a flapping pod, changes, and 5,000 routes with churn. Traefik needs micromamba.",
+    "Runs the tests of gateway-api-bench: a flapping pod, changes, and 5,000 routes with churn. Traefik needs micromamba.",
   sides: publicSides,
   labels,
   routes: 5_000,

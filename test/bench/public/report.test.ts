@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type { Cell } from "../cluster/cell.ts";
-import { formatPublic } from "./report.ts";
+import { formatPublic, formatThroughput } from "./report.ts";
 
-const cell = (side: Cell["side"], p50Ms: number, perSecond: number): Cell => ({
+const cell = (side: Cell["side"], p50Ms: number, rateRatio: number): Cell => ({
   side,
   version: "1",
   round: 1,
@@ -14,18 +14,17 @@ const cell = (side: Cell["side"], p50Ms: number, perSecond: number): Cell => ({
   left: {},
   outcomes: [
     { workload: "probe", figures: { p50Ms } },
-    { workload: "traffic 16", figures: { perSecond } },
+    { workload: "traffic 16", figures: { rateRatio } },
   ],
 });
 
 describe("the report of the public benchmark", () => {
   it("marks a peer that takes less time or answers more requests, and leaves out what was not measured", () => {
-    const lines = formatPublic([cell("ours", 20, 500), cell("envoy-gateway", 19, 600), cell("traefik", 10, 400)]).split(
-      "\n",
-    );
+    const cells = [cell("ours", 20, 0.8), cell("envoy-gateway", 19, 0.95), cell("traefik", 10, 0.6)];
+    const lines = `${formatPublic(cells)}\n${formatThroughput(cells)}`.split("\n");
     for (const line of [
       "| a new route answers after | 20 ms | 19 ms | **10 ms** |",
-      "| requests per second, 16 at a time | 500 | **600** | 400 |",
+      "| requests per second, 16 at a time | 0.80 | **0.95** | 0.60 |",
       "| errors while a route changes |  |  |  |",
     ])
       assert.ok(lines.includes(line), `${line}\nis not in\n${lines.join("\n")}`);

@@ -2,11 +2,12 @@ import type { Cell } from "../cluster/cell.ts";
 import { formatSpread, spreadOf } from "../cluster/report-figures.ts";
 import { count, labels, mebibytes, ms, type Row } from "../cluster/report-rows.ts";
 import { table } from "../cluster/report-tables.ts";
-import { connectionCounts } from "./traffic.ts";
 
 export const publicSides = ["ours", "envoy-gateway", "traefik"] as const;
+export const connectionCounts = [1, 16, 512] as const;
 
 const percent = (value: number): string => `${value.toFixed(1)} %`;
+const ratio = (value: number): string => value.toFixed(2);
 const whole = (value: number): string => Math.round(value).toLocaleString("en");
 
 const row = (title: string, workload: string, figure: string, format: Row["format"]): Row => ({
@@ -16,7 +17,7 @@ const row = (title: string, workload: string, figure: string, format: Row["forma
   format,
 });
 
-const rows: readonly Row[] = [
+const publicRows: readonly Row[] = [
   row("a new route answers after", "probe", "p50Ms", ms),
   row("… errors before it does", "probe", "wrong", count),
   row("errors while a route changes", "change", "wrong", count),
@@ -32,21 +33,27 @@ const rows: readonly Row[] = [
   row("… and after them", "scale series", "used", whole),
   row("a flapping pod: failed requests", "flapping default", "failedPercent", percent),
   row("… if the rule has `retry`", "flapping retry", "failedPercent", percent),
-  ...connectionCounts.map((connections) =>
-    row(`requests per second, ${connections} at a time`, `traffic ${connections}`, "perSecond", whole),
-  ),
-  row("p99 at 2,000 requests per second", "traffic paced", "p99Ms", ms),
 ];
 
+const throughputRows: readonly Row[] = [
+  ...connectionCounts.map((connections) =>
+    row(`requests per second, ${connections} at a time`, `traffic ${connections}`, "rateRatio", ratio),
+  ),
+  row("p99 at 2,000 requests per second", "traffic paced", "p99Ratio", ratio),
+];
+
+export const formatPublic = (cells: readonly Cell[]): string => formatRows(publicRows, cells);
+export const formatThroughput = (cells: readonly Cell[]): string => formatRows(throughputRows, cells);
+
 /** A peer's figure is bold if it is more than 10 % better than ours. */
-export function formatPublic(cells: readonly Cell[]): string {
+function formatRows(rows: readonly Row[], cells: readonly Cell[]): string {
   const lines = rows.map(({ title, workload, figure, format }) => {
     const spreads = publicSides.map((side) => {
       const outcomes = cells.flatMap((cell) => (cell.side === side ? cell.outcomes : []));
       return spreadOf(outcomes.flatMap((one) => (one.workload === workload ? (one.figures[figure] ?? []) : [])));
     });
     const ours = spreads[0]?.median ?? Number.NaN;
-    const isBetter = (median: number) => (figure === "perSecond" ? median > 1.1 * ours : median < 0.9 * ours);
+    const isBetter = (median: number) => (figure === "rateRatio" ? median > 1.1 * ours : median < 0.9 * ours);
     return [
       title,
       ...spreads.map((one) =>

@@ -5,7 +5,7 @@ import { startStaticEnvoy } from "../cluster/envoy.ts";
 import { secureHost, versionHeader } from "../cluster/objects.ts";
 import { hostAddress } from "../cluster/own-network.ts";
 import { pinEnvoy } from "./cores.ts";
-import type { Protocol } from "./generator.ts";
+import type { Protocol, Target } from "./generator.ts";
 import { podPort } from "./objects.ts";
 
 export type Proxy = { readonly pid: number; readonly ports: Readonly<Record<Protocol, number>> };
@@ -33,6 +33,20 @@ export async function startBareEnvoy(
   });
   await pinEnvoy(program.pid);
   return { pid: program.pid, ports, [Symbol.asyncDispose]: stop };
+}
+
+/** One with only the first listener, whose workers may use all cores. */
+export async function startUnpinnedEnvoy(
+  workFolder: string,
+  port: number,
+  workers: number,
+): Promise<Target & AsyncDisposable> {
+  const config = {
+    node: { cluster: "bare" },
+    static_resources: { listeners: [listener(port, allTo("http"))], clusters: [cluster("http")] },
+  };
+  const { program, stop } = await startStaticEnvoy(path.join(workFolder, String(port)), config, { workers });
+  return { pid: program.pid, port, [Symbol.asyncDispose]: stop };
 }
 
 /** A listener like its first, for an Envoy that also serves a Gateway. */
