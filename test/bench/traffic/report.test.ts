@@ -32,14 +32,26 @@ describe("the report of the traffic benchmark", () => {
   });
 
   it("excuses only the requests that were on a crashed pod", () => {
-    assert.match(targets(cell("ours", { crash: { errors: 3, interrupted: 3 } })), /crashed pod \| 0 \| 0 \| yes/);
-    assert.match(targets(cell("ours", { crash: { errors: 5, interrupted: 3 } })), /crashed pod \| 0 \| 2 \| \*\*no/);
+    assert.match(
+      targets(cell("ours", { crash: { errors: 3, interrupted: 3 } })),
+      /that it was serving \| 0 \| 0 \| yes/,
+    );
+    assert.match(
+      targets(cell("ours", { crash: { errors: 5, interrupted: 3 } })),
+      /that it was serving \| 0 \| 2 \| \*\*no/,
+    );
   });
 
   it("compares tracing with the peer's default configuration", () => {
     const peer = cell("envoy-gateway", { tracing: { cpuRatio: 1.18 }, [protectedName("tracing")]: { cpuRatio: 1.3 } });
-    assert.match(targets(peer, cell("ours", { tracing: { cpuRatio: 1.18 } })), /Gateway \| 1.18 \| 1.18 \| yes/);
-    assert.match(targets(peer, cell("ours", { tracing: { cpuRatio: 1.19 } })), /Gateway \| 1.18 \| 1.19 \| \*\*no/);
+    assert.match(
+      targets(peer, cell("ours", { tracing: { cpuRatio: 1.18 } })),
+      /Envoy Gateway needs \| 1.18 \| 1.18 \| yes/,
+    );
+    assert.match(
+      targets(peer, cell("ours", { tracing: { cpuRatio: 1.19 } })),
+      /Envoy Gateway needs \| 1.18 \| 1.19 \| \*\*no/,
+    );
   });
 
   it("compares 10,000 routes with the peer that has the same protections", () => {
