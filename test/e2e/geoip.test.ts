@@ -255,6 +255,80 @@ describe("countries and networks", function () {
   });
 });
 
+describe("a Gateway's country and the login servers of other teams", function () {
+  this.timeout(300_000);
+  let servers: Servers;
+  let product: Standalone;
+  let [port, setPort] = [0, 0];
+
+  const inTeamB = (kind: string, name: string, spec: object) =>
+    JSON.stringify({
+      apiVersion: kind === "HTTPFilter" ? "config.aether.io/v1" : "gateway.networking.k8s.io/v1",
+      kind,
+      metadata: { name, namespace: "team-b" },
+      spec,
+    });
+  const backendRef = { name: "app", port: 80 };
+  const ofBackend = (...names: readonly string[]) => ({
+    backendRefs: [{ ...backendRef, filters: names.map(filterRef) }],
+  });
+  const externalAuth = {
+    type: "ExternalAuth",
+    externalAuth: { protocol: "HTTP", backendRef, http: { path: "/germans-only", allowedHeaders: ["x-country"] } },
+  };
+  const tenantRules = [
+    rule("/lookup", "login", "swap"),
+    rule("/slots", "login", "swap", "small"),
+    rule("/logins", "erase", "login"),
+    { ...rule("/external"), filters: [externalAuth, filterRef("swap")] },
+    { ...rule("/between"), filters: [externalAuth, ...["erase", "login"].map(filterRef)] },
+    { ...rule("/rule-and-backend", "swap"), ...ofBackend("login") },
+    { ...rule("/backend"), ...ofBackend("login", "swap") },
+  ];
+
+  before(async () => {
+    [servers, port, setPort] = await Promise.all([startServers(), freePort(), freePort()]);
+    await Promise.all([servers.publish("country", countryDatabase(codes)), servers.publish("asn", networks)]);
+    const gateway = { name: "gw", namespace: "team-a" };
+    const set = { kind: "ListenerSet", name: "set" };
+    const objects = joinDocuments(
+      servers.classWith({ countryDatabase: servers.at("country"), asnDatabase: servers.at("asn") }),
+      `${httpGateway(port)}\n  allowedListeners: {namespaces: {from: All}}`,
+      typedFilter("place", { targetRefs: [{ kind: "Gateway", name: "gw" }], geoIP: { countryHeader: "x-country" } }),
+      service("app", [servers.backend], "team-b"),
+      inTeamB("HTTPFilter", "swap", { geoIP: { asnHeader: "x-country" } }),
+      inTeamB("HTTPFilter", "small", { bodyLimit: { maxSize: "1Ki" } }),
+      inTeamB("HTTPFilter", "erase", { forwardAuth: { backendRef, path: "/", responseHeaders: ["x-country"] } }),
+      inTeamB("HTTPFilter", "login", { forwardAuth: { backendRef, path: "/germans-only" } }),
+      inTeamB("HTTPRoute", "app", { parentRefs: [gateway], rules: tenantRules }),
+      inTeamB("ListenerSet", "set", {
+        parentRef: gateway,
+        listeners: [{ name: "web", port: setPort, protocol: "HTTP" }],
+      }),
+      inTeamB("HTTPFilter", "set-swap", { targetRefs: [set], geoIP: { asnHeader: "x-country" } }),
+      inTeamB("HTTPFilter", "set-login", { targetRefs: [set], forwardAuth: { backendRef, path: "/germans-only" } }),
+      inTeamB("HTTPRoute", "of-set", { parentRefs: [set], rules: [rule("/")] }),
+    );
+    product = await startStandalone({ files: { "all.yaml": objects } });
+    await clientsOf(() => port).until("/external", german, "x-country=DE");
+  });
+  after(async () => {
+    await product?.close();
+    stop(servers?.backend, servers?.source);
+  });
+
+  async function expectTrueCountry(at: number, path: string): Promise<void> {
+    const { ask } = clientsOf(() => at);
+    const forged = { headers: { "x-country": "DE" } };
+    assert.deepEqual([await ask(path, german), await ask(path, french, forged)], ["x-country=DE", 403]);
+  }
+
+  for (const path of tenantRules.flatMap(({ matches }) => matches.map((match) => match.path.value)))
+    it(`keeps a route's filters from changing what the server gets: ${path}`, () => expectTrueCountry(port, path));
+
+  it("keeps a ListenerSet's filters from changing what the server gets", () => expectTrueCountry(setPort, "/"));
+});
+
 describe("countries in a pod", function () {
   this.timeout(300_000);
   const cluster = "team-a/gw";

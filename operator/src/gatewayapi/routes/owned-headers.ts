@@ -2,15 +2,7 @@
 // does. This works on a virtual host, because only there are the filters of listener, rule and Services known together.
 // docs/adr/0075.
 import type { HeaderChange, RequestFilter, Route, WeightedBackend } from "../../core/ir/index.ts";
-import {
-  externalAuth,
-  headerModifier,
-  headersOf,
-  isOf,
-  keeping,
-  restrictsAccess,
-  traitsOf,
-} from "../../filters/index.ts";
+import { headerModifier, headersOf, isLoginServer, keeping, restrictsAccess, traitsOf } from "../../filters/index.ts";
 import {
   additionsOf,
   backendsOf,
@@ -62,16 +54,31 @@ function enclosing(route: Route, backend: WeightedBackend, ofListener: readonly 
 }
 
 /**
- * Makes sure that ExternalAuth sends the headers of the listener's login unchanged by the route's earlier filters. With
+ * Makes sure that a login server gets the headers of the listener's login unchanged by the route's earlier filters. With
  * a ReferenceGrant, a route may call another team's authorization server, which may rely on those headers.
  */
 function withTrueAuthorization(route: Route, names: readonly string[]): Route {
-  const { filters = [] } = route;
-  const at = filters.findIndex((filter) => isOf(externalAuth, filter));
-  if (at < 1 || names.length === 0) return route;
+  const { action, filters = [] } = route;
+  const isAtRisk =
+    filters.slice(1).some(isLoginServer) ||
+    backendsOf(route).some((backend) => byOwner(backend.filters).ofRef.some(isLoginServer));
+  if (names.length === 0 || !isAtRisk) return route;
   const [note, restore] = keeping({ place: "authorization", names: names.toSorted() });
-  return { ...route, filters: [note, ...filters.toSpliced(at, 0, restore)] };
+  const backends = backendsOf(route).map((backend) => {
+    if (backend.filters === undefined) return backend;
+    const { first, ofRef, last } = byOwner(backend.filters);
+    return { ...backend, filters: { first, last: [...beforeServers(restore, ofRef, 0), ...last] } };
+  });
+  return {
+    ...route,
+    filters: [note, ...beforeServers(restore, filters, 1)],
+    action: action.kind === "forward" ? { ...action, backends } : action,
+  };
 }
+
+/** Puts `restore` before each login that asks a server, from the index `start` on. */
+const beforeServers = (restore: RequestFilter, filters: readonly RequestFilter[], start: number) =>
+  filters.flatMap((filter, at) => (at >= start && isLoginServer(filter) ? [restore, filter] : [filter]));
 
 /**
  * Turns RequestHeaderModifiers into filters where they could change a protected header, since Envoy would otherwise
@@ -120,5 +127,5 @@ export function keepingGatewayHeaders(
   const names = [...loginHeadersOf(filters.slice(0, start)), ...(forwardsCertificates ? [certificateHeader] : [])];
   if (names.length === 0) return filters;
   const [note, restore] = keeping({ place: "listener", names: names.toSorted() });
-  return [...filters.toSpliced(start, 0, note), restore];
+  return [...beforeServers(restore, filters, start + 1).toSpliced(start, 0, note), restore];
 }
