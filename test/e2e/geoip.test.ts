@@ -90,8 +90,9 @@ async function startServers() {
     metadata: { name: "maxmind", namespace: "gatewright-system" },
     stringData: { username: "1234", password: "licence\n" },
   });
-  const classWith = (geoIP: object | undefined) =>
-    joinDocuments(secret, allowingClass([], { geoIP, clients: { trustedProxies: { addresses: ["127.0.0.1/32"] } } }));
+  const clients = { trustedProxies: { addresses: ["127.0.0.1/32"] } };
+  const classWith = (geoIP: object | undefined, more = {}) =>
+    joinDocuments(secret, allowingClass([], { geoIP, clients, ...more }));
   return { backend, source, publish, at, classWith };
 }
 
@@ -327,6 +328,78 @@ describe("a Gateway's country and the login servers of other teams", function ()
     it(`keeps a route's filters from changing what the server gets: ${path}`, () => expectTrueCountry(port, path));
 
   it("keeps a ListenerSet's filters from changing what the server gets", () => expectTrueCountry(setPort, "/"));
+});
+
+describe("countries beside a TrafficExtension that makes logins run early", function () {
+  this.timeout(300_000);
+  const key = "0123456789abcdef";
+  let servers: Servers;
+  let product: Standalone;
+  let port: number;
+  const { ask } = clientsOf(() => port);
+
+  before(async () => {
+    [servers, port] = await Promise.all([startServers(), freePort()]);
+    await servers.publish("country", countryDatabase(codes));
+    const settings = {
+      place: { geoIP: { countryHeader: "x-country" } },
+      germans: { rbac: { policies: [{ name: "p", permissions: [{ header: { name: "x-country", value: "DE" } }] }] } },
+      key: { apiKeyAuth: { keysFrom: { name: "keys" }, header: "x-key", forwardClientHeader: "x-client" } },
+    };
+    const targetRefs = [{ kind: "Service", name: "guarded" }];
+    const script = `function envoy_on_request(handle)
+      if not handle:headers():get("x-client") then handle:respond({ [":status"] = "418" }, "") end
+    end`;
+    const objects = joinDocuments(
+      servers.classWith(
+        { countryDatabase: servers.at("country") },
+        { extensionFilters: { order: ["envoy.filters.http.rbac"] } },
+      ),
+      JSON.stringify({
+        apiVersion: "extensions.istio.io/v1alpha1",
+        kind: "TrafficExtension",
+        metadata: { name: "needs-login", namespace: "gatewright-system" },
+        spec: { phase: "AUTHZ", lua: { inlineCode: script } },
+      }),
+      JSON.stringify({
+        apiVersion: "v1",
+        kind: "Secret",
+        metadata: { name: "keys", namespace: "team-a" },
+        stringData: { shop: key },
+      }),
+      httpGateway(port),
+      ...["app", "guarded"].map((name) => service(name, [servers.backend])),
+      ...Object.entries(settings).flatMap(([name, spec]) => [
+        typedFilter(name, spec),
+        typedFilter(`${name}-of-service`, { ...spec, targetRefs }),
+      ]),
+      httpRoute(
+        "app",
+        "a.example",
+        rules(rule("/rule", ...Object.keys(settings)), {
+          ...atPath("/service"),
+          backendRefs: [{ name: "guarded", port: 80 }],
+        }),
+      ),
+    );
+    product = await startStandalone({ files: { "all.yaml": objects } });
+    const headers = { "x-key": key, "x-forwarded-for": german, "x-country": "DE" };
+    await eventually({ port, host: "a.example" }, "/rule", ({ body }) => body === "x-country=DE", {
+      ...patience,
+      headers,
+    });
+  });
+  after(async () => {
+    await product?.close();
+    stop(servers?.backend, servers?.source);
+  });
+
+  for (const path of ["/rule", "/service"])
+    it(`keeps a filter that reads the country behind the lookup: ${path}`, async () => {
+      const headers = { "x-key": key };
+      assert.equal(await ask(path, french, { headers: { ...headers, "x-country": "DE" } }), 403);
+      assert.equal(await ask(path, german, { headers }), "x-country=DE");
+    });
 });
 
 describe("countries in a pod", function () {

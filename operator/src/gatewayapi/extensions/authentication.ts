@@ -1,5 +1,5 @@
 import type { RequestFilter, Route, RouteExtension } from "../../core/ir/index.ts";
-import { isLoginServer, isOf, keeping, keptHeaders, reselectsRoute, traitsOf } from "../../filters/index.ts";
+import { headersOf, isLoginServer, isOf, keeping, keptHeaders, reselectsRoute, traitsOf } from "../../filters/index.ts";
 
 /**
  * Marks the filters that authenticate a route's requests, so that they run before the extensions of phase AUTHZ. A
@@ -42,16 +42,28 @@ const authenticates = (filter: RequestFilter): boolean => traitsOf(filter).authe
 /**
  * Sets `isEarly` on the filters that run before the extensions of phase AUTHZ: those up to the last one that
  * authenticates, since they may prepare its credentials. Of these, it marks only the filters that can share one slot
- * (they neither wait nor choose the route again), and a local limit that must precede the authentication.
+ * (they neither wait nor choose the route again), and a local limit that must precede the authentication. From the
+ * first filter that needs a lookup on, it marks only such limits and the filters that authenticate.
  */
 function mark<F extends RequestFilter>(filters: readonly F[]): readonly F[] {
   if (filters.some(isLoginServer)) return filters;
   const last = filters.findLastIndex(authenticates);
+  const reader = firstReaderOfLookup(filters);
   return filters.map((filter, at) =>
     at <= last &&
     (("precedes" in filter && traitsOf(filter).isLimit) ||
-      (traitsOf(filter).isInstant && !reselectsRoute(traitsOf(filter))))
+      (traitsOf(filter).isInstant && !reselectsRoute(traitsOf(filter)) && (at < reader || authenticates(filter))))
       ? { ...filter, isEarly: true }
       : filter,
   );
+}
+
+/**
+ * The index of the first filter that reads a header of a lookup such as `geoIP`, or `Infinity`. A lookup may wait, so
+ * it cannot run early. If that filter did, it would get the client's own copy of the header.
+ */
+function firstReaderOfLookup(filters: readonly RequestFilter[]): number {
+  const names = filters.flatMap((filter) => (traitsOf(filter).vouches ? (headersOf(filter)?.writes ?? []) : []));
+  const at = filters.findIndex((filter) => names.some((name) => headersOf(filter)?.reads(name)));
+  return at === -1 ? Infinity : at;
 }
