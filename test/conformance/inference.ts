@@ -8,7 +8,7 @@ const module = path.join(import.meta.dirname, "inference");
 /** Its go.mod has the versions of the other suite, so that Go compiles their libraries once. */
 export const inferenceSuiteProgram = { ...suiteProgram, name: "inference-suite", module } as const;
 
-const pickerProgram = {
+export const pickerProgram = {
   name: "lwepp",
   module,
   package: "sigs.k8s.io/gateway-api-inference-extension/cmd/lwepp",

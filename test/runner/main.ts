@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
+import { buildSlowPrograms } from "../cluster/support/slow-programs.ts";
 import { canRun } from "../lab/can-run.ts";
 import { labMode } from "../lab/testing/lab-mode.ts";
 import { allTests, planTests } from "./plan.ts";
@@ -55,6 +56,10 @@ if (whyNoLab !== undefined) {
   delete process.env["GATEWRIGHT_LAB"];
   if (process.env["CI"]) results.push({ file: "test/lab", title: whyNoLab, outcome: "failed", durationMs: 0 });
 }
+
+// A chosen test builds only what it needs.
+const runsAll = labMode === "all" && positionals.length === 0 && values.grep === undefined;
+if (runsAll) await buildSlowPrograms((line) => console.log(`- ${line}`));
 
 let ended = 0;
 function onEnd({ files, results: found, output }: EndedBatch): void {

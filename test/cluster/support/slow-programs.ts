@@ -1,0 +1,13 @@
+// The programs that only slow tests need. The gate does not build them.
+import { envoyGateway } from "../../bench/cluster/sides/envoy-gateway.ts";
+import { pickerProgram } from "../../conformance/inference.ts";
+import { addonPrograms, buildPrograms, flaggerProgram } from "../../lab/index.ts";
+
+/**
+ * Builds them before any lab starts. Otherwise a test builds its program within its own time limit, which is too short
+ * while other labs take the cores.
+ */
+export async function buildSlowPrograms(report: (line: string) => void): Promise<void> {
+  await buildPrograms([...addonPrograms, flaggerProgram, pickerProgram], { report });
+  await envoyGateway(report);
+}
