@@ -57,7 +57,7 @@ if (whyNoLab !== undefined) {
   if (process.env["CI"]) results.push({ file: "test/lab", title: whyNoLab, outcome: "failed", durationMs: 0 });
 }
 
-// A chosen test builds only what it needs.
+// If the user has chosen some tests, each of them builds its own programs, so that the others are not built.
 const runsAll = labMode === "all" && positionals.length === 0 && values.grep === undefined;
 if (runsAll) await buildSlowPrograms((line) => console.log(`- ${line}`));
 

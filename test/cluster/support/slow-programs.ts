@@ -4,8 +4,8 @@ import { pickerProgram } from "../../conformance/inference.ts";
 import { addonPrograms, buildPrograms, flaggerProgram } from "../../lab/index.ts";
 
 /**
- * Builds them before any lab starts. Otherwise a test builds its program within its own time limit, which is too short
- * while other labs take the cores.
+ * Builds the programs of the slow tests before any lab starts. Otherwise a test builds its program within its own time
+ * limit, which is too short while other labs take the cores.
  */
 export async function buildSlowPrograms(report: (line: string) => void): Promise<void> {
   await buildPrograms([...addonPrograms, flaggerProgram, pickerProgram], { report });

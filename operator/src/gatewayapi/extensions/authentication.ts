@@ -42,8 +42,8 @@ const authenticates = (filter: RequestFilter): boolean => traitsOf(filter).authe
 /**
  * Sets `isEarly` on the filters that run before the extensions of phase AUTHZ: those up to the last one that
  * authenticates, since they may prepare its credentials. Of these, it marks only the filters that can share one slot
- * (they neither wait nor choose the route again), and a local limit that must precede the authentication. From the
- * first filter that needs a lookup on, it marks only such limits and the filters that authenticate.
+ * (they neither wait nor choose the route again), and a local limit that must precede the authentication. If a filter
+ * reads a header of `geoIP`, that filter and those after it stay unmarked, unless they authenticate or are such a limit.
  */
 function mark<F extends RequestFilter>(filters: readonly F[]): readonly F[] {
   if (filters.some(isLoginServer)) return filters;
