@@ -4,24 +4,31 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { Agent } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { asnDatabase, countryDatabase } from "../../operator/src/modules/databases/testing/index.ts";
+import { countryDatabase } from "../../operator/src/modules/databases/testing/index.ts";
 import { getFromMirror } from "../../operator/src/serve/delivery/index.ts";
 import { ask as explain, tablesOf } from "../explain/support/tables.ts";
 import { freePort } from "../support/free-port.ts";
-import { type Answer, eventually, send, type SendOptions } from "../support/http-client.ts";
-import { type HttpServer, startHttpServer } from "../support/http-server.ts";
+import { send } from "../support/http-client.ts";
 import { type ModuleProxy, serverName, startModuleProxy } from "../support/module-proxy.ts";
-import { packLayer } from "../support/push-image.ts";
-import { allowingClass, atPath, filterRef, rules, typedFilter } from "./support/filters.ts";
+import { rules, typedFilter } from "./support/filters.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "./support/manifests.ts";
 import { type ModuleOperator, startModuleOperator } from "./support/module-operator.ts";
+import {
+  clientsOf,
+  codes,
+  french,
+  german,
+  germanV6,
+  networks,
+  patience,
+  rule,
+  seen,
+  type Servers,
+  startServers,
+  stop,
+  unknown,
+} from "./support/countries.ts";
 import { type Standalone, startStandalone, type StatusFile } from "./support/standalone.ts";
-
-const [german, french, unknown, germanV6] = ["192.0.2.1", "198.51.100.1", "203.0.113.1", "2001:db8::1"];
-const codes = { "192.0.2.0/24": "DE", "198.51.100.0/24": "FR", "2001:db8::/32": "DE", "127.0.0.2/32": "FR" };
-const networks = asnDatabase({ "192.0.2.0/25": 64_496, "2001:db8::/32": 4_200_000_000 });
-const credentials = `Basic ${btoa("1234:licence")}`;
-const patience = { withinMs: 120_000, timeoutMs: 120_000 };
 
 const policy = (action: string, principal: object, more = {}) => ({
   rbac: { action, policies: [{ name: "p", principals: [principal] }], ...more },
@@ -34,12 +41,6 @@ const filters = {
   both: policy("ALLOW", { countries: ["DE"], asns: [64_496, 4_200_000_000] }),
   audit: policy("ALLOW", { countries: ["AT"] }, { mode: "AUDIT" }),
 };
-
-const rule = (path: string, ...names: readonly string[]) => ({
-  ...atPath(path),
-  filters: names.map(filterRef),
-  backendRefs: [{ name: "app", port: 80 }],
-});
 
 const routes = [
   httpRoute("app", "a.example", rules(rule("/"), ...Object.keys(filters).map((name) => rule(`/${name}`, name)))),
@@ -61,64 +62,8 @@ const routes = [
   ...Object.entries(filters).map(([name, spec]) => typedFilter(name, spec)),
 ];
 
-/**
- * The backend answers with the headers about the client's place, and is also the server of a `forwardAuth`. The source
- * needs a password, and serves archives as MaxMind does.
- */
-async function startServers() {
-  const files = new Map<string, Buffer>();
-  const backend = await startHttpServer((request, response) => {
-    const told = Object.entries(request.headers).filter(([name]) => /country|asn/.test(name));
-    const lines = told.map(([name, value]) => `${name}=${String(value)}`);
-    if (request.url?.startsWith("/germans-only") && request.headers["x-country"] !== "DE") response.statusCode = 403;
-    request.resume().on("end", () => response.end(lines.toSorted().join(" ")));
-  });
-  const source = await startHttpServer(({ url = "", headers }, response) => {
-    const file = files.get(url);
-    response.writeHead(headers.authorization === credentials ? (file ? 200 : 404) : 401).end(file);
-  });
-  const publish = async (name: string, database: Buffer) =>
-    void files.set(`/${name}?suffix=tar.gz`, await packLayer({ "v1/LICENSE.txt": "", [`v1/${name}.mmdb`]: database }));
-  const at = (name: string) => ({
-    url: `http://127.0.0.1:${source.port}/${name}?suffix=tar.gz`,
-    credentialsSecret: "maxmind",
-    refreshInterval: "1s",
-  });
-  const secret = JSON.stringify({
-    apiVersion: "v1",
-    kind: "Secret",
-    metadata: { name: "maxmind", namespace: "gatewright-system" },
-    stringData: { username: "1234", password: "licence\n" },
-  });
-  const clients = { trustedProxies: { addresses: ["127.0.0.1/32"] } };
-  const classWith = (geoIP: object | undefined, more = {}) =>
-    joinDocuments(secret, allowingClass([], { geoIP, clients, ...more }));
-  return { backend, source, publish, at, classWith };
-}
-
-type Servers = Awaited<ReturnType<typeof startServers>>;
-
-const stop = (...servers: readonly (HttpServer | undefined)[]) => servers.map((server) => server?.close());
-const seen = ({ status, body }: Answer) => (status === 200 ? body : status);
 const conditionOf = ({ status }: StatusFile, type: string) =>
   (status.conditions ?? []).flatMap((each) => (each.type === type ? `${each.reason}: ${each.message}` : [])).join();
-
-/** Requests come from a trusted proxy, which names the client. */
-function clientsOf(port: () => number) {
-  const target = () => ({ port: port(), host: "a.example" });
-  const from = (client: string, options: SendOptions = {}) => ({
-    ...patience,
-    ...options,
-    headers: { "x-forwarded-for": client, ...options.headers },
-  });
-  return {
-    target,
-    ask: async (path: string, client: string, options?: SendOptions) =>
-      seen(await send(target(), path, from(client, options))),
-    until: (path: string, client: string, expected: string | number) =>
-      eventually(target(), path, (answer) => seen(answer) === expected, from(client)),
-  };
-}
 
 describe("countries and networks", function () {
   this.timeout(300_000);
@@ -254,152 +199,6 @@ describe("countries and networks", function () {
       JSON.stringify(status).includes("has no asn database; set spec.geoIP.asnDatabase in its MeshConfig"),
     );
   });
-});
-
-describe("a Gateway's country and the login servers of other teams", function () {
-  this.timeout(300_000);
-  let servers: Servers;
-  let product: Standalone;
-  let [port, setPort] = [0, 0];
-
-  const inTeamB = (kind: string, name: string, spec: object) =>
-    JSON.stringify({
-      apiVersion: kind === "HTTPFilter" ? "config.aether.io/v1" : "gateway.networking.k8s.io/v1",
-      kind,
-      metadata: { name, namespace: "team-b" },
-      spec,
-    });
-  const backendRef = { name: "app", port: 80 };
-  const ofBackend = (...names: readonly string[]) => ({
-    backendRefs: [{ ...backendRef, filters: names.map(filterRef) }],
-  });
-  const externalAuth = {
-    type: "ExternalAuth",
-    externalAuth: { protocol: "HTTP", backendRef, http: { path: "/germans-only", allowedHeaders: ["x-country"] } },
-  };
-  const tenantRules = [
-    rule("/lookup", "login", "swap"),
-    rule("/slots", "login", "swap", "small"),
-    rule("/logins", "erase", "login"),
-    { ...rule("/external"), filters: [externalAuth, filterRef("swap")] },
-    { ...rule("/between"), filters: [externalAuth, ...["erase", "login"].map(filterRef)] },
-    { ...rule("/rule-and-backend", "swap"), ...ofBackend("login") },
-    { ...rule("/backend"), ...ofBackend("login", "swap") },
-  ];
-
-  before(async () => {
-    [servers, port, setPort] = await Promise.all([startServers(), freePort(), freePort()]);
-    await Promise.all([servers.publish("country", countryDatabase(codes)), servers.publish("asn", networks)]);
-    const gateway = { name: "gw", namespace: "team-a" };
-    const set = { kind: "ListenerSet", name: "set" };
-    const objects = joinDocuments(
-      servers.classWith({ countryDatabase: servers.at("country"), asnDatabase: servers.at("asn") }),
-      `${httpGateway(port)}\n  allowedListeners: {namespaces: {from: All}}`,
-      typedFilter("place", { targetRefs: [{ kind: "Gateway", name: "gw" }], geoIP: { countryHeader: "x-country" } }),
-      service("app", [servers.backend], "team-b"),
-      inTeamB("HTTPFilter", "swap", { geoIP: { asnHeader: "x-country" } }),
-      inTeamB("HTTPFilter", "small", { bodyLimit: { maxSize: "1Ki" } }),
-      inTeamB("HTTPFilter", "erase", { forwardAuth: { backendRef, path: "/", responseHeaders: ["x-country"] } }),
-      inTeamB("HTTPFilter", "login", { forwardAuth: { backendRef, path: "/germans-only" } }),
-      inTeamB("HTTPRoute", "app", { parentRefs: [gateway], rules: tenantRules }),
-      inTeamB("ListenerSet", "set", {
-        parentRef: gateway,
-        listeners: [{ name: "web", port: setPort, protocol: "HTTP" }],
-      }),
-      inTeamB("HTTPFilter", "set-swap", { targetRefs: [set], geoIP: { asnHeader: "x-country" } }),
-      inTeamB("HTTPFilter", "set-login", { targetRefs: [set], forwardAuth: { backendRef, path: "/germans-only" } }),
-      inTeamB("HTTPRoute", "of-set", { parentRefs: [set], rules: [rule("/")] }),
-    );
-    product = await startStandalone({ files: { "all.yaml": objects } });
-    await clientsOf(() => port).until("/external", german, "x-country=DE");
-  });
-  after(async () => {
-    await product?.close();
-    stop(servers?.backend, servers?.source);
-  });
-
-  async function expectTrueCountry(at: number, path: string): Promise<void> {
-    const { ask } = clientsOf(() => at);
-    const forged = { headers: { "x-country": "DE" } };
-    assert.deepEqual([await ask(path, german), await ask(path, french, forged)], ["x-country=DE", 403]);
-  }
-
-  for (const path of tenantRules.flatMap(({ matches }) => matches.map((match) => match.path.value)))
-    it(`keeps a route's filters from changing what the server gets: ${path}`, () => expectTrueCountry(port, path));
-
-  it("keeps a ListenerSet's filters from changing what the server gets", () => expectTrueCountry(setPort, "/"));
-});
-
-describe("countries beside a TrafficExtension that makes logins run early", function () {
-  this.timeout(300_000);
-  const key = "0123456789abcdef";
-  let servers: Servers;
-  let product: Standalone;
-  let port: number;
-  const { ask } = clientsOf(() => port);
-
-  before(async () => {
-    [servers, port] = await Promise.all([startServers(), freePort()]);
-    await servers.publish("country", countryDatabase(codes));
-    const settings = {
-      place: { geoIP: { countryHeader: "x-country" } },
-      germans: { rbac: { policies: [{ name: "p", permissions: [{ header: { name: "x-country", value: "DE" } }] }] } },
-      key: { apiKeyAuth: { keysFrom: { name: "keys" }, header: "x-key", forwardClientHeader: "x-client" } },
-    };
-    const targetRefs = [{ kind: "Service", name: "guarded" }];
-    const script = `function envoy_on_request(handle)
-      if not handle:headers():get("x-client") then handle:respond({ [":status"] = "418" }, "") end
-    end`;
-    const objects = joinDocuments(
-      servers.classWith(
-        { countryDatabase: servers.at("country") },
-        { extensionFilters: { order: ["envoy.filters.http.rbac"] } },
-      ),
-      JSON.stringify({
-        apiVersion: "extensions.istio.io/v1alpha1",
-        kind: "TrafficExtension",
-        metadata: { name: "needs-login", namespace: "gatewright-system" },
-        spec: { phase: "AUTHZ", lua: { inlineCode: script } },
-      }),
-      JSON.stringify({
-        apiVersion: "v1",
-        kind: "Secret",
-        metadata: { name: "keys", namespace: "team-a" },
-        stringData: { shop: key },
-      }),
-      httpGateway(port),
-      ...["app", "guarded"].map((name) => service(name, [servers.backend])),
-      ...Object.entries(settings).flatMap(([name, spec]) => [
-        typedFilter(name, spec),
-        typedFilter(`${name}-of-service`, { ...spec, targetRefs }),
-      ]),
-      httpRoute(
-        "app",
-        "a.example",
-        rules(rule("/rule", ...Object.keys(settings)), {
-          ...atPath("/service"),
-          backendRefs: [{ name: "guarded", port: 80 }],
-        }),
-      ),
-    );
-    product = await startStandalone({ files: { "all.yaml": objects } });
-    const headers = { "x-key": key, "x-forwarded-for": german, "x-country": "DE" };
-    await eventually({ port, host: "a.example" }, "/rule", ({ body }) => body === "x-country=DE", {
-      ...patience,
-      headers,
-    });
-  });
-  after(async () => {
-    await product?.close();
-    stop(servers?.backend, servers?.source);
-  });
-
-  for (const path of ["/rule", "/service"])
-    it(`keeps a filter that reads the country behind the lookup: ${path}`, async () => {
-      const headers = { "x-key": key };
-      assert.equal(await ask(path, french, { headers: { ...headers, "x-country": "DE" } }), 403);
-      assert.equal(await ask(path, german, { headers }), "x-country=DE");
-    });
 });
 
 describe("countries in a pod", function () {
