@@ -49,13 +49,14 @@ function mark<F extends RequestFilter>(filters: readonly F[]): readonly F[] {
   if (filters.some(isLoginServer)) return filters;
   const last = filters.findLastIndex(authenticates);
   const reader = firstReaderOfLookup(filters);
-  return filters.map((filter, at) =>
-    at <= last &&
-    (("precedes" in filter && traitsOf(filter).isLimit) ||
-      (traitsOf(filter).isInstant && !reselectsRoute(traitsOf(filter)) && (at < reader || authenticates(filter))))
-      ? { ...filter, isEarly: true }
-      : filter,
-  );
+  return filters.map((filter, at) => {
+    const traits = traitsOf(filter);
+    const isPrecedingLimit = "precedes" in filter && traits.isLimit;
+    const canShareSlot = traits.isInstant && !reselectsRoute(traits);
+    const followsLookup = at >= reader && !authenticates(filter);
+    const isEarly = at <= last && (isPrecedingLimit || (canShareSlot && !followsLookup));
+    return isEarly ? { ...filter, isEarly } : filter;
+  });
 }
 
 /**

@@ -46,8 +46,7 @@ function enclosing(route: Route, backend: WeightedBackend, ofListener: readonly 
   const hasLateGuard = foreignTo(route.origin.namespace, last).some((filter) => restrictsAccess(traitsOf(filter)));
   const ofGuards = [...additionsOf(first).named.keys(), ...(hasLateGuard ? clientHeaders : [])];
   const names = [...new Set([...ofListener, ...ofGuards])].toSorted();
-  if (names.length === 0 || filtersOfAuthor(route, backend).length === 0)
-    return backend.filters ? { ...backend, filters: { first, last: [...ofRef, ...last] } } : backend;
+  if (names.length === 0 || filtersOfAuthor(route, backend).length === 0) return withFiltersOfRef(backend, ofRef);
   const hidden = [...additionsOf(foreignTo(route.origin.namespace, first)).named.keys()].toSorted();
   const [note, restore] = keeping({ place: "route", names, ...(hidden.length > 0 && { hidden }) });
   return { ...backend, filters: { first: [...first, note], last: [...ofRef, restore, ...last] } };
@@ -58,17 +57,16 @@ function enclosing(route: Route, backend: WeightedBackend, ofListener: readonly 
  * a ReferenceGrant, a route may call another team's authorization server, which may rely on those headers.
  */
 function withTrueAuthorization(route: Route, names: readonly string[]): Route {
+  if (names.length === 0) return route;
   const { action, filters = [] } = route;
   const isAtRisk =
     filters.slice(1).some(isLoginServer) ||
     backendsOf(route).some((backend) => byOwner(backend.filters).ofRef.some(isLoginServer));
-  if (names.length === 0 || !isAtRisk) return route;
+  if (!isAtRisk) return route;
   const [note, restore] = keeping({ place: "authorization", names: names.toSorted() });
-  const backends = backendsOf(route).map((backend) => {
-    if (backend.filters === undefined) return backend;
-    const { first, ofRef, last } = byOwner(backend.filters);
-    return { ...backend, filters: { first, last: [...beforeServers(restore, ofRef, 0), ...last] } };
-  });
+  const backends = backendsOf(route).map((backend) =>
+    withFiltersOfRef(backend, beforeServers(restore, byOwner(backend.filters).ofRef, 0)),
+  );
   return {
     ...route,
     filters: [note, ...beforeServers(restore, filters, 1)],
@@ -99,12 +97,17 @@ function withEarlyModifiers(route: Route, ofListener: readonly string[]): Route 
   };
   const { action } = route;
   if (action.kind !== "forward" || !action.backends.some(interferes)) return route;
-  const backends = action.backends.map(({ requestHeaders, ...backend }) => {
-    const { first, ofRef, last } = byOwner(backend.filters);
-    const all = [...ofRef, ...asFilter(ofRule), ...asFilter(requestHeaders), ...last];
-    return first.length + all.length === 0 ? backend : { ...backend, filters: { first, last: all } };
-  });
+  const backends = action.backends.map(({ requestHeaders, ...backend }) =>
+    withFiltersOfRef(backend, [...byOwner(backend.filters).ofRef, ...asFilter(ofRule), ...asFilter(requestHeaders)]),
+  );
   return { ...rest, action: { ...action, backends } };
+}
+
+/** Replaces the filters of a backendRef with `ofRef`, which run between the Service's first and last filters. */
+function withFiltersOfRef(backend: WeightedBackend, ofRef: readonly RequestFilter[]): WeightedBackend {
+  if (backend.filters === undefined && ofRef.length === 0) return backend;
+  const { first, last } = byOwner(backend.filters);
+  return { ...backend, filters: { first, last: [...ofRef, ...last] } };
 }
 
 const asFilter = (config: HeaderChange | undefined): readonly RequestFilter[] =>
