@@ -155,6 +155,7 @@ type ExtensionFilters struct {
 	Allowed *[]FilterName `json:"allowed,omitempty"`
 
 	// Order is the order in which filters run, by name. Filters that are not listed run last, in alphabetical order.
+	// Some filters run before all listed ones: errorPages, logins that ask a server, ip_tagging, json_to_metadata and geoIP.
 	//
 	// +optional
 	// +listType=set
