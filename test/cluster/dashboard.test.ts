@@ -13,6 +13,7 @@ import { pkiFiles } from "../lab/pki.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
+import { envoysOf, untilEachEnvoy } from "./support/each-envoy.ts";
 import { backend, gateway, httpListener, meshConfig, route, systemNamespace } from "./support/manifests.ts";
 import path from "node:path";
 import { ownLab } from "../lab/testing/own-lab.ts";
@@ -28,9 +29,11 @@ const gatewright = [
   path.join(import.meta.dirname, "../../operator/src/main.ts"),
 ];
 
+const shared = { namespace: "infra", name: "shared" };
+
 function routeOf(name: string, host = name, filters: readonly object[] = []) {
   const { spec, ...rest } = route(host, { gateway: "", backend: `${name}-app`, filters });
-  return { ...rest, metadata: { name }, spec: { ...spec, parentRefs: [{ name: "shared", namespace: "infra" }] } };
+  return { ...rest, metadata: { name }, spec: { ...spec, parentRefs: [shared] } };
 }
 
 function describeDashboard(): void {
@@ -219,7 +222,7 @@ function describeDashboard(): void {
       if (new Set(await admin.getByText("connected to").allInnerTexts()).size === 2) break;
     }
     await rollout("infra");
-    const envoys = (await kubectl("get pods -n infra -o jsonpath={.items[*].status.podIP}")).split(" ");
+    const envoys = await envoysOf(lab, shared);
     const address = await kubectl("get gateway/shared -n infra -o jsonpath={.status.addresses[0].value}");
     const requests = 20 * envoys.length;
     await lab.run([
@@ -245,19 +248,21 @@ function describeDashboard(): void {
       spec: closed,
     };
     await apply("team-a", filter, routeOf("acorns", "acorns", [filterRef("closed")]));
-    const address = await kubectl("get gateway/shared -n infra -o jsonpath={.status.addresses[0].value}");
-    const curl = (host: string, url: string) =>
-      lab.run(["curl", "--silent", "-H", `host: ${host}`, "-H", "connection: close", `http://${address}${url}`]);
+    const curl = async (envoy: string, host: string, url: string) =>
+      (await lab.run(["curl", "--silent", "-H", `host: ${host}`, `http://${envoy}${url}`])).stdout;
     await alice.getByRole("button", { name: /team-a\/acorns.*rbac/ }).waitFor();
-    await admin.getByText("behind").first().waitFor({ state: "detached" });
-    await until("it refuses", async () => (await curl("acorns.example", "/")).stdout.includes("denied") || undefined);
-    await curl("apples.example", "/healthy");
-    await curl("acorns.example", "/each-[1-12]?token=MARKED");
-    await curl("nobody.example", "/unrouted");
+    const denied = "RBAC: access denied";
+    await untilEachEnvoy(lab, shared, denied, (envoy) => curl(envoy, "acorns.example", "/"));
+    const envoys = await envoysOf(lab, shared);
+    for (const envoy of envoys) {
+      await curl(envoy, "apples.example", "/healthy");
+      assert.equal(await curl(envoy, "acorns.example", "/each-[1-2]?token=MARKED"), denied.repeat(2));
+      await curl(envoy, "nobody.example", "/unrouted");
+    }
     await openTab(alice, "Requests");
     await alice
       .getByRole("row", { name: /403 .*each-.*refused by guard rbac team-a\/closed \d+\./ })
-      .nth(11)
+      .nth(2 * envoys.length - 1)
       .waitFor();
     await until(
       "the Gateway's viewer has it",

@@ -197,7 +197,7 @@ function describeFaults(): void {
     it("expired resource versions (410) while objects are created and deleted", () =>
       faults.steadily(async () => {
         await makeRoutes(1, () => "leaves");
-        await faults.answers("leaves.example", "200");
+        await faults.allAnswer("leaves.example", "200");
         const before = await lists("HTTPRoute");
         const { expired } = await faults.order({ holdWatches: true });
         await faults.remove("httproute", "leaves");

@@ -1,5 +1,6 @@
 // The chart's rate limit service with two Envoys.
 import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
 import { chmod, mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -12,6 +13,7 @@ import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { assignUser } from "./support/assigned-user.ts";
 import { makePlace, patienceMs, type Place, says } from "./support/case-places.ts";
+import { envoysOf, untilEachEnvoy } from "./support/each-envoy.ts";
 import { useHelmLab } from "./support/helm-lab.ts";
 import { gateway, httpListener, meshConfig, route, systemNamespace } from "./support/manifests.ts";
 
@@ -93,14 +95,15 @@ function describeRateLimit(): void {
     address = await shop.serves("web");
     await shop.when("httpfilter/quota", says("Accepted", "True"));
     await answers(address, "web.example", "200");
-    const endpoints = ["--selector=kubernetes.io/service-name=web-gatewright", "--output=jsonpath={..addresses[0]}"];
-    const envoys = (await shop.kubectl("get", "endpointslices", ...endpoints)).split(" ");
-    const port = await shop.kubectl("get", "endpointslices", endpoints[0] ?? "", "--output=jsonpath={..ports[0].port}");
+    const web = { namespace: "shop", name: "web" };
+    // Each poll names a new tenant, since the limit would otherwise end the polls.
+    await untilEachEnvoy(lab, web, "200", async (envoy) => (await statuses(envoy, randomUUID(), 1)).join());
+    const envoys = await envoysOf(lab, web);
     assert.equal(envoys.length, 2);
     const seen: string[] = [];
     for (let round = 0; round < 20; round++) {
       await shop.apply(route(`other-${round}`, { gateway: "web" }));
-      for (const envoy of envoys) seen.push(...(await statuses(`${envoy}:${port}`, "a", 5)));
+      for (const envoy of envoys) seen.push(...(await statuses(envoy, "a", 5)));
     }
     assert.deepEqual(seen, [...Array(20).fill("200"), ...Array(180).fill("429")]);
     assert.deepEqual(await statuses(address, "b", 1), ["200"]);

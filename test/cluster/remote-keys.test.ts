@@ -5,7 +5,8 @@ import { addresses } from "../lab/index.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeSigningKey } from "../support/key-provider.ts";
-import { type FaultLab, openFaultLab } from "./support/fault-lab.ts";
+import { untilEachEnvoy } from "./support/each-envoy.ts";
+import { type FaultLab, openFaultLab, steadyGateway } from "./support/fault-lab.ts";
 import { route, systemNamespace } from "./support/manifests.ts";
 
 describeInLab("JWT keys from a URL in a cluster", function () {
@@ -52,10 +53,10 @@ function describeKeys(): void {
   const freshness = (reason: RegExp) =>
     faults.becomes("httpfilter/tokens", '.status.conditions[?(@.type=="KeysFresh")].reason', reason);
 
-  async function statusOfToken(): Promise<string> {
+  async function statusOfToken(address = faults.address): Promise<string> {
     const headers = ["-H", "host: guarded.example", "-H", `authorization: Bearer ${key.tokenOf({ iss: "id" })}`];
     const curl = ["curl", "-s", "-m", "10", "-o", "/dev/null", "-w", "%{http_code}", ...headers];
-    return (await faults.lab.run([...curl, `http://${faults.address}/`])).stdout;
+    return (await faults.lab.run([...curl, `http://${address}/`])).stdout;
   }
 
   /** The keys fill more than one value of a ConfigMap. The server ends with its input. */
@@ -73,7 +74,7 @@ function describeKeys(): void {
     await faults.answers("guarded.example", "500");
     server = serveKeys();
     await freshness(/Fetched/);
-    await until("a valid token", async () => (await statusOfToken()) === "200" || undefined, 60_000);
+    await untilEachEnvoy(faults.lab, steadyGateway, "200", statusOfToken);
     await until("saved keys", async () => /gatewright-keys-/.exec(await system("get", "configmaps"))?.[0], 60_000);
     server.stdin?.end();
     await system("delete", "pods", "--all");

@@ -7,6 +7,7 @@ import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { makePlace, patienceMs, type Place, says } from "./support/case-places.ts";
+import { untilEachEnvoyServes } from "./support/each-envoy.ts";
 import {
   gateway,
   gatewayClass,
@@ -81,6 +82,7 @@ function describeOperators(): void {
     );
     const address = await place.serves("web");
     await place.kubectl("rollout", "status", "deployment/echo", "--timeout=240s");
+    await untilEachEnvoyServes(lab, { namespace: side.namespace, name: "web" }, host);
     loads.push(await startSteadyLoad(lab, { address, host, certificate, folder }));
   }
 

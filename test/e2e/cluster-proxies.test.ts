@@ -4,6 +4,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import path from "node:path";
 import { text } from "node:stream/consumers";
+import { untilEachEnvoyServes } from "../cluster/support/each-envoy.ts";
 import { installGatewright } from "../conformance/installation.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
@@ -115,6 +116,7 @@ function describeProxies(): void {
     await apply(namespace, ...backend, meshConfig(proxy), gateway(parameters("proxies")));
     await waitFor(namespace, "gateway/web", "condition=Programmed");
     await waitFor(namespace, "deployment/echo", "condition=Available");
+    await untilEachEnvoyServes(lab, { namespace, name: "web" }, "web.example");
     return await show(namespace, "gateway/web", "{.status.addresses[0].value}");
   }
 

@@ -8,6 +8,7 @@ import { pkiFiles } from "../../lab/pki.ts";
 import { until } from "../../lab/testing/until.ts";
 import { type Certificate, makeCertificate } from "../../support/certificates.ts";
 import { type AskedProgram, startAskedProgram } from "./asked-program.ts";
+import { untilEachEnvoy } from "./each-envoy.ts";
 import type { FaultOrder, FaultReport } from "./fault-proxy.ts";
 import {
   backend,
@@ -25,6 +26,7 @@ import type { RivalOptions, RivalReport } from "./rival.ts";
 import { startSteadyLoad } from "./steady-load.ts";
 
 const namespace = "faults";
+export const steadyGateway = { namespace, name: "steady" };
 const proxyPort = 7443;
 /** The host under constant load. */
 const steadyHost = "steady.example";
@@ -63,7 +65,10 @@ export type FaultLab = {
   readonly remove: (...what: readonly string[]) => Promise<string>;
   /** The status that a host of the Gateway answers with; 000: none. */
   readonly ask: (host: string, options?: AskOptions) => Promise<string>;
+  /** Waits until one request through the Gateway's Service gets this status. */
   readonly answers: (host: string, status: string, options?: AskOptions) => Promise<true>;
+  /** Waits until each Envoy of the Gateway answers with this status. */
+  readonly allAnswer: (host: string, status: string, options?: Pick<AskOptions, "tls">) => Promise<true>;
   /** Waits until an object's conditions say what is expected of its latest generation. */
   readonly says: (what: string, conditions: Readonly<Record<string, string>>) => Promise<true>;
   /** A new route is served and reported, and is gone when it is deleted. */
@@ -184,6 +189,8 @@ async function openIn({ lab, folder, startLab, removeLab }: OwnLab): Promise<Fau
       },
       patienceMs,
     );
+  const allAnswer: FaultLab["allAnswer"] = (host, status, options) =>
+    untilEachEnvoy(lab, steadyGateway, status, (envoy) => ask(host, { ...options, address: envoy }));
   const says = (what: string, expected: Readonly<Record<string, string>>) =>
     until(
       `${what} says ${JSON.stringify(expected)}`,
@@ -201,6 +208,8 @@ async function openIn({ lab, folder, startLab, removeLab }: OwnLab): Promise<Fau
     );
 
   const load = await startSteadyLoad(lab, { address, host: steadyHost, certificate, folder });
+  await allAnswer(steadyHost, "200");
+  await allAnswer(steadyHost, "200", { tls: true });
   await answers(steadyHost, "200");
   await answers(steadyHost, "200", { tls: true });
 
@@ -246,6 +255,7 @@ async function openIn({ lab, folder, startLab, removeLab }: OwnLab): Promise<Fau
     field,
     ask,
     answers,
+    allAnswer,
     says,
     operators,
     rollout,

@@ -35,5 +35,5 @@ async function restore(faults: FaultLab): Promise<void> {
   await faults.rollout("deployment/steady-gatewright");
   const isCalm = async () => (await faults.field("pods", ".items[*].metadata.deletionTimestamp")).trim() === "";
   await until("no pod terminates", async () => (await isCalm()) || undefined, patienceMs);
-  for (const host of hosts.split(" ")) await faults.answers(host, /^(steady|spare)\./.test(host) ? "200" : "404");
+  for (const host of hosts.split(" ")) await faults.allAnswer(host, /^(steady|spare)\./.test(host) ? "200" : "404");
 }

@@ -1,0 +1,41 @@
+// The Envoys of a Gateway get a change at different times, so one answer through its Service says nothing of the next.
+import assert from "node:assert/strict";
+import type { Lab } from "../../lab/index.ts";
+import { until } from "../../lab/testing/until.ts";
+
+type GatewayName = { readonly namespace: string; readonly name: string };
+
+type Pod = { readonly metadata: { readonly deletionTimestamp?: string }; readonly status: { readonly podIP?: string } };
+
+/** The addresses of a Gateway's pods that are not terminating. It fails if there are none, or if one has no address yet. */
+export async function envoysOf(lab: Lab, { namespace, name }: GatewayName): Promise<readonly string[]> {
+  const selector = `--selector=gateway.networking.k8s.io/gateway-name=${name}`;
+  const list = await lab.kubectl(["get", "pods", `--namespace=${namespace}`, selector, "--output=json"]);
+  const pods = (JSON.parse(list) as { readonly items: readonly Pod[] }).items;
+  const staying = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  assert.ok(staying.length > 0, `Gateway ${namespace}/${name} has no pods`);
+  return staying.map(({ status }) => status.podIP ?? assert.fail(`a pod of ${namespace}/${name} has no address`));
+}
+
+/** Waits until `ask`, which gets the address of one Envoy, returns `expected` for every Envoy of the Gateway. */
+export const untilEachEnvoy = (
+  lab: Lab,
+  gateway: GatewayName,
+  expected: string,
+  ask: (envoy: string) => Promise<string>,
+): Promise<true> =>
+  until(
+    `${expected} from each Envoy of ${gateway.namespace}/${gateway.name}`,
+    async () => {
+      for (const envoy of await envoysOf(lab, gateway)) assert.equal(await ask(envoy), expected);
+      return true as const;
+    },
+    120_000,
+  );
+
+/** Waits until every Envoy of the Gateway answers a plain request for `host` on port 80 with 200. */
+export const untilEachEnvoyServes = (lab: Lab, gateway: GatewayName, host: string): Promise<true> =>
+  untilEachEnvoy(lab, gateway, "200", async (envoy) => {
+    const flags = ["--silent", "--max-time", "10", "--output", "/dev/null", "--write-out", "%{http_code}"];
+    return (await lab.run(["curl", ...flags, "--header", `host: ${host}`, `http://${envoy}/`])).stdout;
+  });
