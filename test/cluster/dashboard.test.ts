@@ -254,15 +254,16 @@ function describeDashboard(): void {
     const denied = "RBAC: access denied";
     await untilEachEnvoy(lab, shared, denied, (envoy) => curl(envoy, "acorns.example", "/"));
     const envoys = await envoysOf(lab, shared);
+    const perEnvoy = Math.ceil(12 / envoys.length);
     for (const envoy of envoys) {
       await curl(envoy, "apples.example", "/healthy");
-      assert.equal(await curl(envoy, "acorns.example", "/each-[1-2]?token=MARKED"), denied.repeat(2));
+      assert.equal(await curl(envoy, "acorns.example", `/each-[1-${perEnvoy}]?token=MARKED`), denied.repeat(perEnvoy));
       await curl(envoy, "nobody.example", "/unrouted");
     }
     await openTab(alice, "Requests");
     await alice
       .getByRole("row", { name: /403 .*each-.*refused by guard rbac team-a\/closed \d+\./ })
-      .nth(2 * envoys.length - 1)
+      .nth(perEnvoy * envoys.length - 1)
       .waitFor();
     await until(
       "the Gateway's viewer has it",

@@ -96,7 +96,7 @@ function describeRateLimit(): void {
     await shop.when("httpfilter/quota", says("Accepted", "True"));
     await answers(address, "web.example", "200");
     const web = { namespace: "shop", name: "web" };
-    // Each poll names a new tenant, since the limit would otherwise end the polls.
+    // Each poll names a new tenant, so that polling uses up no quota that a later request needs.
     await untilEachEnvoy(lab, web, "200", async (envoy) => (await statuses(envoy, randomUUID(), 1)).join());
     const envoys = await envoysOf(lab, web);
     assert.equal(envoys.length, 2);

@@ -74,7 +74,7 @@ function describeKeys(): void {
     await faults.answers("guarded.example", "500");
     server = serveKeys();
     await freshness(/Fetched/);
-    await untilEachEnvoy(faults.lab, steadyGateway, "200", statusOfToken);
+    await untilEachEnvoy(faults.lab, steadyGateway, "200", statusOfToken, 60_000);
     await until("saved keys", async () => /gatewright-keys-/.exec(await system("get", "configmaps"))?.[0], 60_000);
     server.stdin?.end();
     await system("delete", "pods", "--all");

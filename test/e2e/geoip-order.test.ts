@@ -1,4 +1,4 @@
-// Where the lookup of a country runs among other filters, and what these get to see of it, with a real Envoy.
+// The order of `geoIP` among other filters, and the country header that those filters get, with a real Envoy.
 import assert from "node:assert/strict";
 import { countryDatabase } from "../../operator/src/modules/databases/testing/index.ts";
 import { freePort } from "../support/free-port.ts";

@@ -1,4 +1,5 @@
-// The Envoys of a Gateway get a change at different times, so one answer through its Service says nothing of the next.
+// Polls every Envoy of a Gateway. Envoys get a change at different times, so one response through the Service does not
+// show that all of them have it.
 import assert from "node:assert/strict";
 import type { Lab } from "../../lab/index.ts";
 import { until } from "../../lab/testing/until.ts";
@@ -23,6 +24,7 @@ export const untilEachEnvoy = (
   gateway: GatewayName,
   expected: string,
   ask: (envoy: string) => Promise<string>,
+  timeoutMs = 120_000,
 ): Promise<true> =>
   until(
     `${expected} from each Envoy of ${gateway.namespace}/${gateway.name}`,
@@ -30,7 +32,7 @@ export const untilEachEnvoy = (
       for (const envoy of await envoysOf(lab, gateway)) assert.equal(await ask(envoy), expected);
       return true as const;
     },
-    120_000,
+    timeoutMs,
   );
 
 /** Waits until every Envoy of the Gateway answers a plain request for `host` on port 80 with 200. */
