@@ -29,6 +29,13 @@ export const releases = [
     hasLogins: true,
     hasMarkedTables: true,
   },
+  {
+    title: "mTLS in the mesh",
+    commit: "5a5d26bd8f47bb2004ea0b1349848e8dd47b960c",
+    hasWebhook: true,
+    hasLogins: true,
+    hasMarkedTables: true,
+  },
 ] as const;
 
 const projectRoot = path.resolve(import.meta.dirname, "../../..");
