@@ -3,6 +3,9 @@ import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
+import { releases } from "../cluster/support/released-version.ts";
+import { newestChanges } from "./released/changelog.ts";
+import { readRecord } from "./released/records.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
 const read = (...parts: readonly string[]) => readFileSync(path.join(root, ...parts), "utf8");
@@ -18,8 +21,13 @@ describe("the version", () => {
     }
   });
 
-  it("is the heading of the changelog's top section", () =>
-    assert.equal(/^## (.*)/m.exec(read("CHANGELOG.md"))?.[1], version));
+  it("is the heading of the changelog's top section", () => assert.equal(newestChanges(root).version, version));
+
+  it("is not that of a release", () =>
+    assert.ok(
+      releases.every(({ commit }) => readRecord(commit).version !== version),
+      `${version} is released. Set the next version in .projenrc.ts, and give it a section in CHANGELOG.md`,
+    ));
 
   it("is in the name and in the content of each conformance report", () => {
     const reports = globSync("docs/conformance/*.yaml", { cwd: root });

@@ -1,5 +1,6 @@
 // Records the names, types and flags of released commits: of all, or of those that the arguments name.
 import { releasedSources, releases } from "../../cluster/support/released-version.ts";
+import { newestChanges } from "./changelog.ts";
 import { readCommands } from "./commands.ts";
 import { readExports } from "./exports.ts";
 import { writeRecord } from "./records.ts";
@@ -14,7 +15,8 @@ const wanted = process.argv.slice(2).map((start) => {
 
 for (const commit of wanted.length > 0 ? wanted : commits) {
   const checkout = await releasedSources(commit);
-  const record = { commit, commands: await readCommands(checkout), ...readExports(checkout) };
+  const { version } = newestChanges(checkout);
+  const record = { commit, version, commands: await readCommands(checkout), ...readExports(checkout) };
   writeRecord(record);
   const paths = Object.values(record.paths);
   const names = paths.flatMap((path) => Object.keys(path));

@@ -5,7 +5,12 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import type { Commands } from "./commands.ts";
 import type { Exports } from "./exports.ts";
 
-export type ReleaseRecord = Exports & { readonly commit: string; readonly commands: Commands };
+export type ReleaseRecord = Exports & {
+  readonly commit: string;
+  /** As the changelog names it. The first three records lack it. */
+  readonly version?: string;
+  readonly commands: Commands;
+};
 
 const fileOf = (commit: string) => path.join(import.meta.dirname, "records", `${commit.slice(0, 8)}.json.gz`);
 
