@@ -39,6 +39,7 @@ export function operatorCommand(io: Io, finish: Finish): Command {
     .option("--context <name>", "the kubeconfig's context (default: its current one)")
     .option("--namespace <name>", "the namespace of the operator's own objects (default: that of the pod or context)")
     .addOption(controllerOption())
+    .option("--gateway-class <name>", "a GatewayClass to create at the start, unless it exists (default: none)")
     .option(
       "--watch-namespaces <names>",
       "watch only these namespaces, separated by commas, and the operator's (default: all)",

@@ -9,6 +9,8 @@ export type OperatorOptions = {
   /** The namespace if neither flag, pod nor context names one. */
   readonly defaultNamespace: string;
   readonly controllerName: string;
+  /** A GatewayClass to create at the start, unless it exists. */
+  readonly gatewayClass?: string;
   /** With this or `watchNamespaceLabel`, only the chosen namespaces, the operator's and the mesh's are watched. */
   readonly watchNamespaces?: readonly string[];
   readonly watchNamespaceLabel?: { readonly name: string; readonly value: string };

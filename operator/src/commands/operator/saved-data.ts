@@ -33,7 +33,7 @@ const retryMs = 5_000;
  * read them.
  */
 export function createSavedData(
-  what: "keys" | "modules",
+  what: "keys" | "modules" | "settings",
   options: SavedDataOptions,
   onWritten?: () => void,
 ): SavedData {

@@ -7,6 +7,7 @@ import { prepareGround } from "./ground.ts";
 import type { OperatorOptions } from "./options.ts";
 import type { Assembly } from "./parts/assembly.ts";
 import { distributeChanges } from "./parts/changes.ts";
+import { createClassParts } from "./parts/classes.ts";
 import { createInput } from "./parts/input.ts";
 import { createKeepers } from "./parts/keepers.ts";
 import { createPipeline, type Later } from "./parts/pipeline.ts";
@@ -50,8 +51,18 @@ export async function startOperator(
   const workloads = createWorkloads(options, replica, writers);
   const sharedState = createSharedState(options, replica, later);
   const keepers = createKeepers(options, replica, writers, workloads);
+  const classes = createClassParts(options, replica, writers);
   const admission = createWebhook(options, replica, writers, metrics);
-  const observers = { ...replica, ...writers, ...workloads, ...sharedState, ...keepers, dashboard, admission };
+  const observers = {
+    ...replica,
+    ...writers,
+    ...workloads,
+    ...sharedState,
+    ...keepers,
+    ...classes,
+    dashboard,
+    admission,
+  };
   const input = createInput(options, replica, distributeChanges(options, observers));
   const endpointEvents = createEndpointEvents({
     reconciler: replica.reconciler,

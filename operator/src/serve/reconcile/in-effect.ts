@@ -1,8 +1,14 @@
+import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { InEffect, Translation } from "../../gatewayapi/index.ts";
 import { deepEqual, type Graph } from "../../core/lib/index.ts";
 
+/** An object whose `parametersRef` names the settings of Gateways or of the mesh. */
+export type SettingsOwner = { readonly kind: "GatewayClass" | "XMesh"; readonly name: string };
+
 /** Remembers the last valid parameters of GatewayClasses and Gateways, and the extensions of listeners. */
 export type InEffectMemory = InEffect & {
+  /** Sets the last valid parameters of a class or an XMesh, from before the start. */
+  readonly recall: (owner: SettingsOwner, config: MeshConfig) => void;
   /**
    * Returns a function that records the valid parameters; call it after each update of the graph. The graph need not
    * settle again after it.
@@ -25,6 +31,10 @@ export function createInEffect(graph: Graph): InEffectMemory {
     meshes,
     deployments,
     clients,
+    recall: ({ kind, name }, mesh) => {
+      if (kind === "XMesh") meshes.set(name, mesh);
+      else classes.set(name, { mesh });
+    },
     follow: (translation) => {
       const changed = {
         classes: translation.classes.watch(),

@@ -1,3 +1,4 @@
+import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type {
   DesiredStatus,
   ExtensionCheck,
@@ -15,6 +16,7 @@ import type { DatabaseStore, ModuleStore } from "../../modules/index.ts";
 import type { ProviderStore } from "../../providers/index.ts";
 import type { Change, OptionalField, Store, StoredKind } from "../../core/store/index.ts";
 import type { XdsTables } from "../../xds/index.ts";
+import type { SettingsOwner } from "./in-effect.ts";
 import type { Publisher } from "./publisher.ts";
 import type { SharedRejection } from "./rejections.ts";
 import type { Round } from "./round.ts";
@@ -95,6 +97,11 @@ export type Reconciler = {
   readonly adopt: (replica: string, rejections: readonly SharedRejection[] | undefined) => void;
   /** Takes over the quarantined objects of a replica that has ended; they stay left out until they change. */
   readonly inherit: (replica: string) => void;
+  /**
+   * Sets the parameters that a class or an XMesh had before the start. They apply while its own are missing or invalid.
+   * Call it before `synced`.
+   */
+  readonly recall: (owner: SettingsOwner, config: MeshConfig) => void;
   /** Resolves when everything so far is translated and published. */
   readonly settled: () => Promise<void>;
   /** Calls `listener` after each round. Returns a function that unsubscribes. */

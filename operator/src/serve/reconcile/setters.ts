@@ -17,11 +17,13 @@ type Setters = Pick<
   | "report"
   | "adopt"
   | "inherit"
+  | "recall"
 >;
 
 /** The methods of a reconciler that write a source. Each write waits for the next round, so that a round sees one state. */
 export function createSetters(
   {
+    inEffect,
     invalidObjects,
     placements,
     unavailable,
@@ -69,5 +71,6 @@ export function createSetters(
     report: (gateway, state) => enqueue(() => proxyStates.set(gateway, state)),
     adopt: (replica, theirs) => enqueue(() => rejections.adopt(replica, theirs)),
     inherit: (replica) => enqueue(() => rejections.inherit(replica)),
+    recall: (owner, config) => enqueue(() => inEffect.recall(owner, config)),
   };
 }

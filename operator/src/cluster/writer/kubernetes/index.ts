@@ -6,6 +6,8 @@ export {
   type StatusWriterStats,
 } from "./status/status-writer.ts";
 export { type ClassFinalizers, createClassFinalizers } from "./apply/class-finalizers.ts";
+export { createApplyQueue } from "./apply/queue.ts";
+export { outcomeOf } from "./status/outcome.ts";
 export {
   type Applier,
   type ApplierOptions,

@@ -1,6 +1,7 @@
 import type { DashboardServer } from "../../../inspect/dashboard/kubernetes/index.ts";
 import type { Admission } from "../admission.ts";
 import type { EndpointEvents } from "../endpoint-events.ts";
+import type { Classes } from "./classes.ts";
 import type { Input } from "./input.ts";
 import type { Keepers } from "./keepers.ts";
 import type { Replica } from "./replica.ts";
@@ -14,6 +15,7 @@ export type Assembly = Replica &
   Workloads &
   SharedState &
   Keepers &
+  Classes &
   Input & {
     readonly dashboard: DashboardServer | undefined;
     readonly admission: Admission;

@@ -16,7 +16,8 @@ export function distributeChanges(
     records.observe(changes);
     savedKeys.observe(changes);
     finalizers.observe(changes);
-    reconciler.apply(keepClasses(changes));
+    parts.savedSettings.observe(changes);
+    reconciler.apply(parts.references.keep(keepClasses(changes)));
     authority.observe(changes);
     parts.meshAuthority?.observe(changes);
     for (const each of secrets) each.observe(changes);

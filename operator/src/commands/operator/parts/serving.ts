@@ -13,10 +13,11 @@ export type Serving = {
 /** Opens the ports once the configuration is complete, and then joins the election. */
 export function startServing(
   options: OperatorOptions,
-  { ads, identity, admission, dashboard, applier, nodes, meshAuthority, reconciler, modules, election }: Assembly,
+  parts: Assembly,
   { translated, onServing }: { readonly translated: Promise<void>; readonly onServing: () => void },
   signal: AbortSignal,
 ): Serving {
+  const { ads, identity, admission, dashboard, applier, nodes, meshAuthority, reconciler, modules, election } = parts;
   let listening: Promise<void> | undefined;
   async function listen(): Promise<void> {
     const port = await listenForProxies(ads, options.adsPort, identity.credentials);
@@ -28,6 +29,7 @@ export function startServing(
   /** Starts to serve only after everything was read: Envoys must not get a partial configuration, and no status may describe one. */
   async function serve(): Promise<void> {
     await abortable(Promise.all([translated, applier.synced, nodes?.synced(), meshAuthority?.synced()]), signal);
+    await abortable(parts.firstClass.create(), signal);
     // The addresses and ports of the Gateways are known now. Wait until the reconciler has taken them in.
     await reconciler.settled();
     // Wait until the modules are downloaded, or Envoys that already run one would be switched to its `failStrategy`. Do

@@ -13,6 +13,7 @@ export async function shutDown(parts: Assembly): Promise<void> {
   parts.meshAuthority?.close();
   savedKeys.close();
   records.close();
+  parts.savedSettings.close();
   endpointEvents.close();
   nodes?.close();
   availability.close();
@@ -22,7 +23,8 @@ export async function shutDown(parts: Assembly): Promise<void> {
   // The webhook keeps serving while the rest shuts down.
   const admissionClosed = admission.close();
   // Stop writers first, so that the next leader can start; then move proxies to other replicas; then stop the rest.
-  await Promise.all([statuses.close(), applier.close(), finalizers.close(), ...secrets.map((each) => each.close())]);
+  const writers = [statuses, applier, finalizers, parts.references, parts.firstClass, ...secrets];
+  await Promise.all(writers.map((each) => each.close()));
   await events.close();
   others?.close();
   await election.stop();

@@ -28,6 +28,8 @@ export function subscribe(options: OperatorOptions, parts: Assembly, metrics: Me
     }
     records.update();
     savedKeys.update();
+    parts.savedSettings.update();
+    parts.references.update();
     authority.update();
     admission.update();
   });

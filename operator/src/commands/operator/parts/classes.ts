@@ -1,0 +1,26 @@
+import { systemClock } from "../../../core/lib/index.ts";
+import { createFirstClass, type FirstClass } from "../first-class.ts";
+import { createKeptReferences, type KeptReferences } from "../kept-references.ts";
+import type { OperatorOptions } from "../options.ts";
+import { createSavedSettings, type SavedSettings } from "../saved-settings.ts";
+import type { Replica } from "./replica.ts";
+import type { Writers } from "./writers.ts";
+
+/** The parts that create the installation's class, and keep the settings of all classes. */
+export type Classes = {
+  readonly firstClass: FirstClass;
+  readonly savedSettings: SavedSettings;
+  readonly references: KeptReferences;
+};
+
+export function createClassParts(options: OperatorOptions, replica: Replica, { events }: Writers): Classes {
+  const { api, namespace, reconciler, election } = replica;
+  const common = { ...options, api, namespace, reconciler, isLeader: election.isLeader, clock: systemClock };
+  // The saved settings come first, so that they have followed a round when the references do.
+  const savedSettings = createSavedSettings(common);
+  return {
+    savedSettings,
+    references: createKeptReferences({ ...common, settings: savedSettings, events }),
+    firstClass: createFirstClass({ ...common, classes: reconciler.store.objects.GatewayClass }),
+  };
+}
