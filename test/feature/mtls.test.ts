@@ -197,6 +197,16 @@ describe("a ServicePolicy with mtls", () => {
         assert.match(conditionsOf("HTTPRoute shop/app"), new RegExp(`ResolvedRefs=False.*${pattern.source}`));
       });
 
+    for (const [what, objects, isOpen] of [
+      ["the mesh is disabled", [mesh("{ enabled: false }")], true],
+      ["the Service has no selector", [service("cart", "clusterIP: 10.96.0.4")], true],
+      ["the Service is headless", [service("cart", "clusterIP: None, selector: { app: cart }")], false],
+    ] as const)
+      it(`says that the pods are open only if no node closes them: ${what}`, async () => {
+        await apply(enrol("cart"), ...objects);
+        assert.equal(/Programmed=False.*its pods are open/.test(conditionsOf("ServicePolicy shop/cart")), isOpen);
+      });
+
     it("serves a second Service for the same pods only with the same policy and guards", async () => {
       const served = () => portsOn("one")?.filter((each) => each.startsWith("8080"));
       const twin = service("twin", "clusterIP: 10.96.0.9, selector: { app: cart }");

@@ -24,7 +24,7 @@ type PortPods = {
 export function createMtlsCondition(
   graph: Graph,
   inputs: Inputs,
-  { wanted, ports }: Enrolments,
+  { wanted, ports, trust }: Enrolments,
   enrolledPods: EnrolledPods,
 ): (policy: string) => DesiredCondition | undefined {
   const portsOf = graph.index("enrolledPortsOfPolicy", wanted, ({ policy }) => [policy]);
@@ -78,17 +78,35 @@ export function createMtlsCondition(
     return port.refusesPlaintext && numbers.some((each) => each === adsPort) ? [problem("NotEnforced", message)] : [];
   }
 
+  /** Adds to a message that the pods of these ports are open, if no node can close them. */
+  function withOpenPods(message: string, all: readonly EnrolledPort[]): string {
+    const own = all.filter(({ isImported }) => !isImported);
+    if (own.length === 0) return message;
+    if (trust.get(nodesConfiguration) === undefined || own.some(({ labels }) => Object.keys(labels).length === 0))
+      return `${message}, and ${openPods}`;
+    // A node whose pod has ended keeps its rules for some minutes.
+    return inputs.meshNodes?.get(nodesConfiguration)?.kind === "none"
+      ? `${message}; unless their nodes still have earlier rules, ${openPods}`
+      : message;
+  }
+
+  const failureOf = (port: EnrolledPort): readonly Problem[] =>
+    port.problem
+      ? [{ ...port.problem, message: withOpenPods(`${port.problem.message}; routes to it fail`, [port]) }]
+      : [];
+
   return (policy) => {
     const own = [...(portsOf.get(policy) ?? [])].toSorted().flatMap((key) => ports.get(key) ?? []);
     if (own.length === 0) return undefined;
     const fault = joinProblems([
-      ...own.flatMap(({ problem: of }) => (of ? { ...of, message: `${of.message}; routes to it fail` } : [])),
+      ...own.flatMap(failureOf),
       ...own.flatMap((port) => portPods.get(enrolledPortKey(port))?.problems ?? []),
     ]);
     if (fault !== undefined) return isFalse(programmed, fault);
     const nodes = inputs.meshNodes?.get(nodesConfiguration);
     if (nodes === undefined) return undefined;
-    if (nodes.kind === "none") return programmedOnNodes(inputs);
+    const nowhere = nodes.kind === "none" ? programmedOnNodes(inputs) : undefined;
+    if (nowhere !== undefined) return repeats(programmed, nowhere.reason, withOpenPods(nowhere.message, own));
     const enrolling = own.filter(({ step }) => step !== "enforced");
     if (enrolling.length > 0)
       return repeats(
@@ -109,6 +127,8 @@ export function createMtlsCondition(
 
 const problem = (reason: string, message: string): Problem => ({ reason, field: "spec.mtls", message });
 
+const openPods = "its pods are open: any client reaches them without mTLS, and passes neither callers nor filters";
+
 const notHeld = problem(
   "NotEnforced",
   "the operator watches only some namespaces, so a new pod takes plaintext until the kubelet has reported it",
@@ -118,7 +138,7 @@ const describePort = ({ service, port }: Pick<EnrolledPort, "service" | "port">)
   `port ${port} of ${describeBackend(service)}`;
 
 function gapIn(report: NodeReport | undefined, port: EnrolledPort): string | undefined {
-  if (report === undefined) return "no pod of the mesh has reported";
+  if (report === undefined) return "no pod of the mesh has reported, so the pods there may be open";
   if (report.problem !== undefined) return report.problem;
   const key = enrolledPortKey(port);
   const target = report.targets.find((each) => each.port === key);

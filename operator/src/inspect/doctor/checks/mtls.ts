@@ -14,7 +14,8 @@ export const checkMtls: Check = async ({ reader, installation }) => {
 };
 
 const advice: Readonly<Record<string, string>> = {
-  MeshNotRunning: "install with the value mesh=true, and enable the mesh in the MeshConfig",
+  MeshNotRunning:
+    "install with the value mesh=true, enable the mesh in the MeshConfig, and let the class's spec.parametersRef name that MeshConfig",
   NotEnforced:
     "on that node, set net.bridge.bridge-nf-call-iptables=1 if pods share a bridge, and see the checks network-plugin and mesh-nodes; " +
     "NetworkPolicies must let the operator reach port 15020 of the testing pod, and that pod its node",
