@@ -28,7 +28,7 @@ export const usage = `Usage: npm run --silent charts -- [COMMAND] [OPTIONS]
 
 Commands:
   crds (default)   print the CustomResourceDefinitions of the Gateway API and of Gatewright, and the roles for Gatewright's kinds
-  install          print these, and the operator with its namespace, roles, Deployment, Service and GatewayClass
+  install          print these, and the operator with its namespace, roles, Deployment and Service
   release          write the files of a release to a folder: YAML for kubectl, and the Helm chart (docs/guides/install.md)
   schemas          write JSON schemas of all kinds to a folder, for editors and kubeconform (docs/guides/editors.md)
 
@@ -47,7 +47,7 @@ Options of install:
   --namespace NAME         the operator's namespace (default ${defaults.namespace})
   --replicas N             replicas of the operator: one writes, all serve Envoys (default 2)
   --controller-name NAME   the controllerName of its GatewayClasses (default gatewright.dev/gateway-controller)
-  --gateway-class NAME     the GatewayClass to create; "" for none (default gatewright)
+  --gateway-class NAME     the GatewayClass that the operator creates unless it exists; "" for none (default gatewright)
   --proxy-image IMAGE      Envoy's image, unless a MeshConfig sets one
   --mesh                   add the DaemonSet that applies routes of Services on each node (docs/reference/mesh.md)
   --values FILE            the Helm chart's values as YAML, which include these and more (docs/guides/install.md). Options override them

@@ -55,3 +55,10 @@ export function installation({ channel, overlay, extensionCrds, operator, extras
       : []),
   ];
 }
+
+/**
+ * An installation for kubectl and other tools that apply plain manifests. It has no GatewayClass, since applying one
+ * would remove the fields that the administrator has applied to it: docs/adr/0116-a-class-keeps-its-settings.md
+ */
+export const plainInstallation = (options: Installation): readonly Chart[] =>
+  installation({ ...options, operator: { ...options.operator, operatorCreatesClass: true } });

@@ -17,6 +17,11 @@ export type OperatorOptions = {
   readonly controllerName: string;
   /** The GatewayClass to create, if any. */
   readonly gatewayClass?: string;
+  /**
+   * Leaves the GatewayClass out of the chart `Operator`, and has the operator create it unless it exists. Set it for
+   * `OperatorRoles` too. Applying the charts then never changes a class that somebody else has edited.
+   */
+  readonly operatorCreatesClass?: boolean;
   /** With this or `watchNamespaceLabel`, the operator watches only its own namespace and the chosen ones. */
   readonly watchNamespaces?: readonly string[];
   /**
@@ -72,6 +77,10 @@ export const clusterName = ({ namespace }: Pick<OperatorOptions, "namespace">): 
 
 export const watchesSomeNamespaces = ({ watchNamespaces = [], watchNamespaceLabel }: OperatorOptions): boolean =>
   watchNamespaces.length > 0 || watchNamespaceLabel !== undefined;
+
+/** The GatewayClass that the operator creates, if any. */
+export const classToCreate = ({ gatewayClass, operatorCreatesClass }: OperatorOptions): string | undefined =>
+  operatorCreatesClass === true ? gatewayClass : undefined;
 
 export const meshNamespace = ({ namespace }: Pick<OperatorOptions, "namespace">): string => `${namespace}-mesh`;
 

@@ -4,6 +4,7 @@ import { Chart } from "cdk8s";
 import { ApiResource, ClusterRole, RoleBinding, ServiceAccount } from "cdk8s-plus-28";
 import type { Construct } from "constructs";
 import {
+  classToCreate,
   clusterName,
   labels,
   meshNamespace,
@@ -126,8 +127,11 @@ export class OperatorRoles extends Chart {
     const isLimited = watchesSomeNamespaces(options);
     grant(this, "cluster-role", { metadata: { name: clusterName(options), labels }, subject }, [
       ...rulesFor((kind) => !(isLimited && isNamespaced(kind))),
-      // The operator puts a finalizer on each GatewayClass that Gateways use.
-      { verbs: ["patch"], resources: resourcesOf(["GatewayClass"]) },
+      // The operator puts a finalizer on each GatewayClass that Gateways use, and restores a lost `parametersRef`.
+      {
+        verbs: classToCreate(options) === undefined ? ["patch"] : ["create", "patch"],
+        resources: resourcesOf(["GatewayClass"]),
+      },
       // Detects an operator with the same controller name in another namespace: they would undo each other's writes.
       { verbs: ["list", "watch"], resources: [ApiResource.LEASES] },
       // Node addresses, for Gateways with a NodePort Service.

@@ -12,6 +12,7 @@ import {
 } from "cdk8s-plus-28";
 import type { Construct } from "constructs";
 import {
+  classToCreate,
   discardable,
   labels,
   meshNamespace,
@@ -66,7 +67,7 @@ export class Operator extends Chart {
           unhealthyPodEvictionPolicy: "AlwaysAllow",
         },
       });
-    if (gatewayClass !== undefined)
+    if (gatewayClass !== undefined && classToCreate(options) === undefined)
       new GatewayClass(this, "gateway-class", {
         metadata: { name: gatewayClass, labels },
         spec: { controllerName, description: "Envoy, deployed and configured by Gatewright" },
@@ -134,6 +135,7 @@ const operator = (scope: Construct, options: OperatorOptions): ContainerProps =>
   args: [
     "operator",
     ...argumentsOf(options),
+    ...[classToCreate(options) ?? []].flat().map((each) => `--gateway-class=${each}`),
     ...(options.monitoring === true ? ["--route-metrics"] : []),
     ...(options.watchNamespaces ?? []).map((each) => `--watch-namespaces=${each}`),
   ],

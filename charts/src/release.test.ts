@@ -2,13 +2,25 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { writeRelease } from "./release.ts";
+import { release, writeRelease } from "./release.ts";
 
 const chartWith = (template: string) =>
   new Map([
     ["gatewright/Chart.yaml", ""],
     [`gatewright/templates/${template}`, ""],
   ]);
+
+describe("release()", () => {
+  it("leaves the GatewayClass to the operator, except in Helm's charts", () => {
+    const files = release({ version: "1.0.0", image: "operator" });
+    const having = (pattern: RegExp) => [...files].flatMap(([name, text]) => (pattern.test(text) ? name : []));
+    assert.deepEqual(having(/^kind: GatewayClass$/m), [
+      "gatewright-chart/templates/operator.yaml",
+      "gatewright/templates/operator.yaml",
+    ]);
+    assert.deepEqual(having(/--gateway-class=gatewright/), ["install.yaml"]);
+  }).timeout(60_000);
+});
 
 describe("writeRelease()", () => {
   let folder: string;

@@ -4,12 +4,12 @@ import { App, type Chart, Yaml } from "cdk8s";
 import { ExtensionCrds, GatewayApiCrds } from "./crds.ts";
 import { chartFolders, helmCharts, subcharts } from "./helm/helm-chart.ts";
 import { readValues } from "./install-options.ts";
-import { installation } from "./installation.ts";
+import { plainInstallation } from "./installation.ts";
 
 export type ReleaseOptions = { readonly version: string; readonly image: string };
 
-/** Kinds that remain after an uninstall: deleting them would delete users' objects, or wait for a finalizer forever. */
-const lasting: ReadonlySet<string> = new Set(["Namespace", "CustomResourceDefinition", "GatewayClass"]);
+/** Kinds that remain after an uninstall: deleting them would delete users' objects. */
+const lasting: ReadonlySet<string> = new Set(["Namespace", "CustomResourceDefinition"]);
 
 const objectsOf = (charts: readonly Chart[]): readonly { readonly kind: string }[] =>
   charts.flatMap((chart) => chart.toJson());
@@ -22,7 +22,7 @@ export function release({ version, image }: ReleaseOptions): ReadonlyMap<string,
   if (typeof options === "string") throw new TypeError(options);
   const { operator, extras } = options;
   const objects = objectsOf(
-    installation({ channel: "none", operator: { ...operator, namespace: "gatewright-system" }, extras }),
+    plainInstallation({ channel: "none", operator: { ...operator, namespace: "gatewright-system" }, extras }),
   );
   return new Map([
     ["gateway-api-crds.yaml", toYaml([new GatewayApiCrds(new App(), "crds", "standard")])],

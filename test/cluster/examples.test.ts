@@ -35,6 +35,7 @@ async function install(): Promise<void> {
   const tag = await loadImage(lab, { version: "test" });
   const manifests = await charts("install", `--image=${imageName}:${tag}`, "--replicas=1");
   await until("the installation", () => lab.kubectl(["apply", "--server-side", "--filename=-"], manifests));
+  await lab.kubectl(["rollout", "status", "deployment/gatewright", "--namespace=gatewright-system", "--timeout=240s"]);
   await waitUntilAccepted(lab, "gatewright");
   await symlink((await lab.kubectlCommand([])).find((word) => word.endsWith("/kubectl")) ?? "", `${folder}/kubectl`);
 }

@@ -64,6 +64,13 @@ function describeInstallation(): void {
     });
   };
   const makeGateway = async () => {
+    await lab.kubectl([
+      "rollout",
+      "status",
+      "deployment/gatewright",
+      `--namespace=${systemNamespace}`,
+      "--timeout=240s",
+    ]);
     await lab.kubectl(["wait", "--for=condition=Accepted", "gatewayclass/gatewright", "--timeout=120s"]);
     const items = [...backend("echo"), meshConfig(), gateway("web"), route("web", { gateway: "web" })];
     const list = JSON.stringify({ apiVersion: "v1", kind: "List", items });

@@ -7,8 +7,13 @@ import { report } from "../progress.ts";
 import { projectRoot } from "../project.ts";
 import { mustRun } from "../run-command.ts";
 import type { Installation } from "./arguments.ts";
+import { classOf, lostOptions, type OperatorDeployment } from "./operator-options.ts";
 
-type Manifest = { readonly apiVersion: string; readonly kind: string; readonly metadata: { readonly name: string } };
+type Manifest = {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: { readonly name: string; readonly annotations?: Readonly<Record<string, string>> };
+};
 
 export type Cluster = {
   /** The processor architectures of its nodes. */
@@ -18,7 +23,19 @@ export type Cluster = {
 
 const gatewayCrd = "gateways.gateway.networking.k8s.io";
 const isCrd = ({ kind }: Manifest) => kind === "CustomResourceDefinition";
+const isOperator = (object: Manifest): object is Manifest & OperatorDeployment =>
+  object.kind === "Deployment" && object.metadata.name === "gatewright";
 const listOf = (items: readonly Manifest[]) => JSON.stringify({ apiVersion: "v1", kind: "List", items });
+const parseManifests = (text: string) => parseAllDocuments(text).map((document): Manifest => document.toJS());
+
+/** An upgrade without `--values` would reset the options of the installation, and so could remove the mesh. */
+function requireDefaults(installed: OperatorDeployment, next: OperatorDeployment): void {
+  const lost = lostOptions(installed, next);
+  if (lost.length === 0) return;
+  throw new ImageError(
+    `this upgrade would reset options of the installed operator: ${lost.join(", ")}\nRepeat the --values of the installation. To use the defaults, give --values an empty file.`,
+  );
+}
 
 /**
  * Checks the options and the cluster, and changes nothing. It throws if they are wrong, so that the user learns of that
@@ -38,7 +55,7 @@ export async function openCluster({ context, channel, namespace, values }: Insta
       // it.
       throw new ImageError(messageOf(error).replace(/^.*\n/, "").split("\n\nUsage:")[0]);
     });
-    return parseAllDocuments(text).map((document): Manifest => document.toJS());
+    return parseManifests(text);
   }
 
   report(`reading the cluster of context ${context ?? (await kubectl(["config", "current-context"])).trim()}`);
@@ -46,15 +63,10 @@ export async function openCluster({ context, channel, namespace, values }: Insta
     " ",
   );
   const needed = architectures.filter((name) => nodes.includes(name));
-  const owner = "--output=jsonpath={.metadata.annotations.meta\\.helm\\.sh/release-name}";
-  const release = await kubectl([
-    "get",
-    "deployment/gatewright",
-    `--namespace=${namespace}`,
-    "--ignore-not-found",
-    owner,
-  ]);
-  if (release !== "")
+  const read = ["get", "deployment/gatewright", `--namespace=${namespace}`, "--ignore-not-found", "--output=yaml"];
+  const installed = parseManifests(await kubectl(read)).find(isOperator);
+  const release = installed?.metadata.annotations?.["meta.helm.sh/release-name"];
+  if (release !== undefined)
     throw new ImageError(`Helm's release ${release} owns this installation: use --push-only, then helm upgrade`);
 
   // Other implementations, Istio or the platform may own the shared CRDs. They are never replaced.
@@ -65,7 +77,8 @@ export async function openCluster({ context, channel, namespace, values }: Insta
     (await render(`--image=${image}`, `--channel=${wanted}`, "--extension-crds")).filter(
       ({ metadata: { name } }) => !(name.endsWith(".istio.io") && present.has(name)),
     );
-  await render("--image=unbuilt", "--no-crds");
+  const next = (await render("--image=unbuilt", "--no-crds")).find(isOperator);
+  if (installed && next && values === undefined) requireDefaults(installed, next);
 
   return {
     architectures: needed.length > 0 ? needed : architectures,
@@ -86,10 +99,10 @@ export async function openCluster({ context, channel, namespace, values }: Insta
           );
         },
       );
-      for (const { metadata } of objects.filter(({ kind }) => kind === "GatewayClass")) {
-        await kubectl(["wait", "--for=condition=Accepted", `gatewayclass/${metadata.name}`, "--timeout=2m"]);
-        report(`GatewayClass ${metadata.name} is accepted`);
-      }
+      const name = next && classOf(next);
+      if (name === undefined) return;
+      await kubectl(["wait", "--for=condition=Accepted", `gatewayclass/${name}`, "--timeout=2m"]);
+      report(`GatewayClass ${name} is accepted`);
     },
   };
 }

@@ -1,0 +1,33 @@
+import assert from "node:assert/strict";
+import { readValues } from "../../../charts/src/install-options.ts";
+import { installation, plainInstallation } from "../../../charts/src/installation.ts";
+import { classOf, lostOptions, type OperatorDeployment } from "./operator-options.ts";
+
+function deploymentOf(values: string, image: string, chartsOf = plainInstallation): OperatorDeployment {
+  const options = readValues(values, { image });
+  if (typeof options === "string") assert.fail(options);
+  return chartsOf({ ...options, operator: { ...options.operator, namespace: "system" } })
+    .flatMap((chart) => chart.toJson())
+    .find(({ kind }) => kind === "Deployment");
+}
+
+describe("the options of an installed operator", () => {
+  const next = deploymentOf("", "new");
+
+  it("are not lost by a new image, or by leaving the class to the operator", () =>
+    assert.deepEqual(lostOptions(deploymentOf("", "old", installation), next), []));
+
+  for (const [values, lost] of Object.entries({
+    "mesh: true": "--mesh-namespace=system-mesh",
+    "watchNamespaces: [shop]": "--watch-namespaces=shop",
+    "controllerName: example.com/edge": "--controller-name=example.com/edge",
+    "replicas: 3": "replicas",
+    "imagePullSecrets: [{name: registry}]": "imagePullSecrets",
+    "resources: {limits: {memory: 2Gi}}": "resources",
+  }))
+    it(`name what the defaults would change of ${values}`, () =>
+      assert.deepEqual(lostOptions(deploymentOf(values, "old"), next), [lost]));
+
+  it("name the class that it creates", () =>
+    assert.deepEqual([classOf(next), classOf(deploymentOf("gatewayClass: ''", "new"))], ["gatewright", undefined]));
+});

@@ -1,0 +1,34 @@
+// What the operator's Deployment tells about the options of an installation.
+import { isDeepStrictEqual } from "node:util";
+
+type Pod = {
+  readonly containers: readonly { readonly args?: readonly string[]; readonly resources?: unknown }[];
+  readonly [field: string]: unknown;
+};
+
+export type OperatorDeployment = {
+  readonly spec: { readonly replicas?: number; readonly template: { readonly spec: Pod } };
+};
+
+const argumentsOf = ({ spec }: OperatorDeployment) => spec.template.spec.containers[0]?.args ?? [];
+
+/** The GatewayClass that the operator creates, if any. */
+export const classOf = (deployment: OperatorDeployment): string | undefined =>
+  argumentsOf(deployment).flatMap((each) => /^--gateway-class=(.+)$/.exec(each)?.[1] ?? [])[0];
+
+const fieldsOf = ({ spec: { replicas, template } }: OperatorDeployment): Readonly<Record<string, unknown>> => {
+  const { containers, imagePullSecrets, nodeSelector, tolerations, affinity, priorityClassName } = template.spec;
+  const resources = containers[0]?.resources;
+  return { replicas, resources, imagePullSecrets, nodeSelector, tolerations, affinity, priorityClassName };
+};
+
+/** The flags and fields of the installed operator that `next` would remove or change, apart from its image. */
+export function lostOptions(installed: OperatorDeployment, next: OperatorDeployment): readonly string[] {
+  const [flags, fields] = [argumentsOf(next), fieldsOf(next)];
+  return [
+    ...argumentsOf(installed).filter((each) => !each.startsWith("--agent-image=") && !flags.includes(each)),
+    ...Object.entries(fieldsOf(installed)).flatMap(([name, value]) =>
+      value === undefined || isDeepStrictEqual(value, fields[name]) ? [] : name,
+    ),
+  ];
+}
