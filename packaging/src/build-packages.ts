@@ -1,6 +1,7 @@
 // Compiles packages into their `dist` folders, unless their sources are unchanged. So the image build, `npm run pack`
 // and tests can run side by side, and none of them removes files that another reads.
 import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { hashFiles } from "../../codegen/src/run/hash.ts";
@@ -9,34 +10,58 @@ import { withLock } from "../../codegen/src/run/lock.ts";
 const root = path.resolve(import.meta.dirname, "../..");
 const stateFolder = path.join(root, ".cache/build");
 
-/** The packages in the order in which they are built. Each is compiled against those before it. */
+/** The packages in the order in which they are built. */
 const packages = ["crd-types", "codegen", "check", "constructs", "charts", "operator"] as const;
 
 export type PackageName = (typeof packages)[number];
 
-/** Generates code and compiles the packages whose sources have changed. Returns a hash of the sources. */
+/** The bundles of these two contain the operator's code. */
+const bundled = ["crd-types", "check", "constructs", "operator", "packaging/src/notices.ts", "LICENSE"];
+
+/** What each build reads, besides the lock file and the compiler's settings. */
+const inputs: Readonly<Record<PackageName, readonly string[]>> = {
+  "crd-types": ["crd-types"],
+  codegen: ["crd-types", "codegen"],
+  check: bundled,
+  constructs: ["crd-types", "check", "constructs"],
+  charts: ["crd-types", "check", "constructs", "charts"],
+  operator: bundled,
+};
+
+const inputsOf = (names: readonly PackageName[]) => [
+  ...new Set(["package-lock.json", "tsconfig.json", ...names.flatMap((name) => inputs[name])]),
+];
+
+/** Generates code and compiles the packages whose sources have changed. Returns a hash of their sources. */
 export function buildPackages(names: readonly PackageName[] = packages): Promise<string> {
-  return withLock(
-    path.join(stateFolder, "lock"),
-    () => undefined,
-    async () => {
-      npm("generate");
-      // One hash covers the sources of all packages, because a package's bundle contains code of others.
-      const sources = await hashFiles(root, [...packages, "packaging", "package-lock.json", "tsconfig.json"], (file) =>
-        /^[^/]+\/(dist|node_modules)\/|\.test\.ts$/.test(file),
-      );
-      for (const name of packages) if (names.includes(name)) await build(name, sources);
-      return sources;
-    },
-  );
+  return withBuildLock(async () => {
+    npm("generate");
+    const hashes = new Map<string, string>();
+    for (const input of inputsOf(names)) hashes.set(input, await hashSources([input]));
+    const sourcesOf = (...some: readonly PackageName[]) =>
+      createHash("sha256")
+        .update(String(inputsOf(some).map((input) => hashes.get(input))))
+        .digest("hex");
+    for (const name of packages.filter((each) => names.includes(each)))
+      await unlessCurrent(name, sourcesOf(name), `${name}/dist`, () => npm("build", `--workspace=${name}`));
+    return sourcesOf(...names);
+  });
 }
 
-async function build(name: PackageName, sources: string): Promise<void> {
-  const stateFile = path.join(stateFolder, `${name}.state`);
-  const state = async () => `sources ${sources}\noutputs ${await hashFiles(root, [`${name}/dist`])}\n`;
+/** A hash of files and folders of the repository, without tests and without what a build has written. */
+export const hashSources = (paths: readonly string[]): Promise<string> =>
+  hashFiles(root, paths, (file) => /^[^/]+\/(dist|node_modules)\/|\.test\.ts$/.test(file));
+
+export const withBuildLock = <T>(work: () => Promise<T>): Promise<T> =>
+  withLock(path.join(stateFolder, "lock"), () => undefined, work);
+
+/** Calls `write`, unless `output`, a path of the repository, still is what it wrote from the same sources. */
+export async function unlessCurrent(step: string, sources: string, output: string, write: () => unknown) {
+  const stateFile = path.join(stateFolder, `${step}.state`);
+  const state = async () => `sources ${sources}\noutputs ${await hashFiles(root, [output])}\n`;
   if ((await readFile(stateFile, "utf8").catch(() => "")) === (await state())) return;
-  npm("build", `--workspace=${name}`);
   await mkdir(stateFolder, { recursive: true });
+  await write();
   await writeFile(stateFile, await state());
 }
 

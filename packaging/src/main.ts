@@ -1,14 +1,16 @@
 // Builds the packages for publication: `npm run pack` writes tarballs, and installing the git URL builds them within
 // npm's copy of the repository.
 import { execFileSync, spawnSync } from "node:child_process";
-import { copyFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { buildPackages } from "./build-packages.ts";
+import { hashFiles } from "../../codegen/src/run/hash.ts";
+import { buildPackages, unlessCurrent, withBuildLock } from "./build-packages.ts";
 import { fetchGo } from "./fetch-go.ts";
 import { type Manifest, publishedManifest } from "./published-manifest.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
+const licences = ["LICENSE", "NOTICE"];
 
 const readManifest = (folder: string): Manifest => JSON.parse(readFileSync(path.join(folder, "package.json"), "utf8"));
 // npm's output goes to standard error, because npm parses standard output while it installs a git URL.
@@ -24,15 +26,16 @@ if (command === "installed" && !hasGo()) {
 }
 await buildPackages();
 if (command === "installed") for (const name of packages) writePublished(name, path.join(root, name));
-if (command === "tarballs") pack(path.resolve(destination));
+if (command === "tarballs")
+  for (const name of packages) await withBuildLock(() => pack(name, path.resolve(destination)));
 
 /** Whether Go is installed. The types come from Go sources, but users who install the git URL may not have it. */
 function hasGo(): boolean {
   return spawnSync("go", ["version"]).status === 0;
 }
 
-/** Prepares a package's folder, or a copy of it, for publication. */
-function writePublished(name: string, folder: string): void {
+/** The manifest of a package as it is published. */
+function manifestOf(name: string): string {
   const { GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: repository } = process.env;
   const manifest = {
     ...publishedManifest(readManifest(path.join(root, name))),
@@ -42,24 +45,33 @@ function writePublished(name: string, folder: string): void {
         repository: { type: "git", url: `git+${server}/${repository}.git`, directory: name },
       }),
   };
-  writeFileSync(path.join(folder, "package.json"), `${JSON.stringify(manifest, undefined, 2)}\n`);
-  for (const file of ["LICENSE", "NOTICE"]) copyFileSync(path.join(root, file), path.join(folder, file));
+  return `${JSON.stringify(manifest, undefined, 2)}\n`;
 }
 
-function pack(folder: string): void {
-  mkdirSync(folder, { recursive: true });
-  const work = mkdtempSync(path.join(tmpdir(), "gatewright-pack-"));
-  try {
-    for (const name of packages) {
-      const copy = path.join(work, name);
-      cpSync(path.join(root, name), copy, {
-        recursive: true,
-        filter: (file) => path.basename(file) !== "node_modules",
-      });
-      writePublished(name, copy);
-      npm(["pack", "--silent", `--pack-destination=${folder}`], copy);
+/** Prepares a package's folder, or a copy of it, for publication. */
+function writePublished(name: string, folder: string): void {
+  writeFileSync(path.join(folder, "package.json"), manifestOf(name));
+  for (const file of licences) copyFileSync(path.join(root, file), path.join(folder, file));
+}
+
+/** Copies the tarball of a package into `folder`. The package is packed anew only if its content has changed. */
+async function pack(name: string, folder: string): Promise<void> {
+  const parts = ["README.md", ...(readManifest(path.join(root, name)).files ?? [])]
+    .map((part) => path.join(name, part))
+    .filter((part) => existsSync(path.join(root, part)));
+  const content = (await hashFiles(root, [...parts, ...licences, "packaging/src/main.ts"])) + manifestOf(name);
+  const kept = `.cache/build/tarballs/${name}`;
+  await unlessCurrent(`${name}.tarball`, content, kept, () => {
+    rmSync(path.join(root, kept), { recursive: true, force: true });
+    mkdirSync(path.join(root, kept), { recursive: true });
+    const work = mkdtempSync(path.join(tmpdir(), "gatewright-pack-"));
+    try {
+      for (const part of parts) cpSync(path.join(root, part), path.join(work, part), { recursive: true });
+      writePublished(name, path.join(work, name));
+      npm(["pack", "--silent", `--pack-destination=${path.join(root, kept)}`], path.join(work, name));
+    } finally {
+      rmSync(work, { recursive: true, force: true });
     }
-  } finally {
-    rmSync(work, { recursive: true, force: true });
-  }
+  });
+  cpSync(path.join(root, kept), folder, { recursive: true });
 }

@@ -1,6 +1,7 @@
 export type Manifest = {
   readonly private?: boolean;
   readonly workspaces?: readonly string[];
+  readonly files?: readonly string[];
   readonly [field: string]: unknown;
 };
 
