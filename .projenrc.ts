@@ -2,7 +2,7 @@
 // `npm run projen` writes the files; a test fails when what it would write differs from what is committed.
 import { IgnoreFile, JsonFile, Project, TextFile } from "projen";
 import { lintSettings } from "./projenrc/lint.ts";
-import { releasedPaths } from "./projenrc/released-paths.ts";
+import { deprecatedPaths, listOf, pathsForUsers } from "./projenrc/released-paths.ts";
 import { pick } from "./projenrc/versions.ts";
 
 const nodeVersion = "24.22.3";
@@ -259,9 +259,9 @@ const packages: readonly Package[] = [
       exports: {
         "./package.json": "./package.json",
         ...Object.fromEntries(
-          Object.entries(releasedPaths).map(([path, module]) => [
+          [...pathsForUsers, ...deprecatedPaths].map((path) => [
             `./${path}`,
-            entry(`./src/${module}.ts`, `./dist/${module}.js`),
+            entry(`./src/${listOf(path)}.ts`, `./dist/${listOf(path)}.js`),
           ]),
         ),
       },

@@ -3,9 +3,8 @@ import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
-import { releases } from "../cluster/support/released-version.ts";
 import { newestChanges } from "./released/changelog.ts";
-import { readRecord } from "./released/records.ts";
+import { readRecords } from "./released/records.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
 const read = (...parts: readonly string[]) => readFileSync(path.join(root, ...parts), "utf8");
@@ -25,7 +24,7 @@ describe("the version", () => {
 
   it("is not that of a release", () =>
     assert.ok(
-      releases.every(({ commit }) => readRecord(commit).version !== version),
+      readRecords().every((record) => record.version !== version),
       `${version} is released. Set the next version in .projenrc.ts, and give it a section in CHANGELOG.md`,
     ));
 

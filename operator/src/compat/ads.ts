@@ -1,5 +1,49 @@
-export * from "../serve/ads/index.ts";
-export { awaitedFiles, type Verdict } from "./lib.ts";
+export {
+  /** @deprecated */ type AdsClient,
+  /** @deprecated */ type AdsCounters,
+  /** @deprecated */ type AdsServer,
+  /** @deprecated */ type AdsServerOptions,
+  /** @deprecated */ type Answer,
+  /** @deprecated */ type Authorization,
+  /** @deprecated */ type AuthorizeRequest,
+  /** @deprecated */ type Call,
+  /** @deprecated */ type CallHandlers,
+  /** @deprecated */ type ConnectionEvent,
+  /** @deprecated */ createAdsServer,
+  /** @deprecated */ createGrpcServer,
+  /** @deprecated */ createLogService,
+  /** @deprecated */ fieldsAt,
+  /** @deprecated */ frameMessage,
+  /** @deprecated */ keyMethods,
+  /** @deprecated */ keysMethod,
+  /** @deprecated */ type LogService,
+  /** @deprecated */ methodPaths,
+  /** @deprecated */ type Node,
+  /** @deprecated */ type OwnSecrets,
+  /** @deprecated */ type Peer,
+  /** @deprecated */ type Policy,
+  /** @deprecated */ type PolicyStream,
+  /** @deprecated */ type Protocol,
+  /** @deprecated */ type Relay,
+  /** @deprecated */ type RelayClient,
+  /** @deprecated */ type Relayed,
+  /** @deprecated */ removeStaleSocket,
+  /** @deprecated */ type Resource,
+  /** @deprecated */ type ResourceChange,
+  /** @deprecated */ type ResourceType,
+  /** @deprecated */ resourceTypes,
+  /** @deprecated */ type SecretsClient,
+  /** @deprecated */ status,
+  /** @deprecated */ substitutedSuffix,
+  /** @deprecated */ textAt,
+  /** @deprecated */ type TlsCredentials,
+  /** @deprecated */ type TypeCounters,
+  /** @deprecated */ unframeMessage,
+} from "../serve/ads/index.ts";
+export {
+  /** @deprecated */ awaitedFiles,
+  /** @deprecated */ type Verdict,
+} from "./lib.ts";
 
 type Encoded = { readonly body: Uint8Array };
 

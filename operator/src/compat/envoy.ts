@@ -1,2 +1,28 @@
-export * from "../serve/envoy/index.ts";
-export { createWatchdog as createGuard, type Watchdog as Guard } from "../serve/envoy/index.ts";
+export {
+  /** @deprecated */ type AdminAddress,
+  /** @deprecated */ askAdmin,
+  /** @deprecated */ crashOf,
+  /** @deprecated */ createWatchdog,
+  /** @deprecated */ type EnvoyProcess,
+  /** @deprecated */ type EnvoyProcessOptions,
+  /** @deprecated */ type EnvoyResolution,
+  /** @deprecated */ type EnvoyState,
+  /** @deprecated */ envoyVersion,
+  /** @deprecated */ resolveEnvoy,
+  /** @deprecated */ type ResolveEnvoyOptions,
+  /** @deprecated */ startEnvoyProcess,
+  /** @deprecated */ timedOut,
+  /** @deprecated */ timeoutOf,
+  /** @deprecated */ trialArguments,
+  /** @deprecated */ trialBootstrap,
+  /** @deprecated */ trialFailure,
+  /** @deprecated */ type TrialFailure,
+  /** @deprecated */ type TriedModule,
+  /** @deprecated */ tryModule,
+  /** @deprecated */ validateConfig,
+  /** @deprecated */ type Watchdog,
+} from "../serve/envoy/index.ts";
+export {
+  /** @deprecated */ createWatchdog as createGuard,
+  /** @deprecated */ type Watchdog as Guard,
+} from "../serve/envoy/index.ts";

@@ -1,7 +1,35 @@
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import type { Graph, Table } from "../core/lib/index.ts";
 
-export * from "../gatewayapi/attach/index.ts";
+export {
+  /** @deprecated */ type AllowedNamespaces,
+  /** @deprecated */ allowedNamespacesOf,
+  /** @deprecated */ allowsNamespace,
+  /** @deprecated */ anyHost,
+  /** @deprecated */ compareSpecificity,
+  /** @deprecated */ covers,
+  /** @deprecated */ createAttachments,
+  /** @deprecated */ createAttachPoints,
+  /** @deprecated */ createListenerHosts,
+  /** @deprecated */ createNamespaceLabels,
+  /** @deprecated */ createServedHosts,
+  /** @deprecated */ type GatewayListener,
+  /** @deprecated */ type GroupKind,
+  /** @deprecated */ hostsOwnedByOthers,
+  /** @deprecated */ intersectHostnames,
+  /** @deprecated */ isHttp,
+  /** @deprecated */ isServiceParent,
+  /** @deprecated */ kindsOfProtocol,
+  /** @deprecated */ type Labels,
+  /** @deprecated */ listenersOfGateway,
+  /** @deprecated */ matchesSelector,
+  /** @deprecated */ normalizeHostname,
+  /** @deprecated */ ownerOfHost,
+  /** @deprecated */ type RouteName,
+  /** @deprecated */ type ServedHosts,
+  /** @deprecated */ type ServiceParents,
+  /** @deprecated */ widerHostnames,
+} from "../gatewayapi/attach/index.ts";
 
 /** @deprecated It indexes every Gateway with a `defaultScope`, also those whose class does not allow it. */
 export const indexDefaultGateways = (graph: Graph, gateways: Table<Gateway>): Table<ReadonlySet<string>> =>

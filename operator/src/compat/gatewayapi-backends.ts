@@ -17,11 +17,77 @@ import { formatBackendName } from "../gatewayapi/backend-objects.ts";
 import { xbackendAuthorityRefs, type XBackendView } from "../gatewayapi/backends/kinds/xbackend/view.ts";
 import { authorityKey } from "../gatewayapi/trust/index.ts";
 
-export * from "../gatewayapi/backends/index.ts";
 export {
-  createXBackends,
-  xbackendAuthorityRefs,
-  type XBackendView,
+  /** @deprecated */ asService,
+  /** @deprecated */ type BackendGuard,
+  /** @deprecated */ type BackendId,
+  /** @deprecated */ backendKeyOf,
+  /** @deprecated */ backendOfCallout,
+  /** @deprecated */ backendOfCluster,
+  /** @deprecated */ type BackendReader,
+  /** @deprecated */ type BackendReport,
+  /** @deprecated */ type BackendReports,
+  /** @deprecated */ backendsOfSlice,
+  /** @deprecated */ type BackendTransport,
+  /** @deprecated */ type BackendView,
+  /** @deprecated */ type Bypasses,
+  /** @deprecated */ calloutCluster,
+  /** @deprecated */ clusterNamesIn,
+  /** @deprecated */ clusterVariant,
+  /** @deprecated */ createBackends,
+  /** @deprecated */ createBypasses,
+  /** @deprecated */ createClusters,
+  /** @deprecated */ createMatcher,
+  /** @deprecated */ createPodSelection,
+  /** @deprecated */ credentialHeadersOf,
+  /** @deprecated */ definitionOf,
+  /** @deprecated */ describeKind,
+  /** @deprecated */ failoverCluster,
+  /** @deprecated */ filterOfUrlBackend,
+  /** @deprecated */ formatBackendKey,
+  /** @deprecated */ forTokens,
+  /** @deprecated */ type Forwarded,
+  /** @deprecated */ hasPortOf,
+  /** @deprecated */ hostnameProblem,
+  /** @deprecated */ indexTlsRefs,
+  /** @deprecated */ isSameDestination,
+  /** @deprecated */ isUnverified,
+  /** @deprecated */ type NamedClusters,
+  /** @deprecated */ onlyPort,
+  /** @deprecated */ overMtls,
+  /** @deprecated */ parseAppProtocol,
+  /** @deprecated */ parseVariant,
+  /** @deprecated */ type Picker,
+  /** @deprecated */ type PodsOf,
+  /** @deprecated */ policyTargetsIn,
+  /** @deprecated */ presenting,
+  /** @deprecated */ type Purpose,
+  /** @deprecated */ reportedBackendKinds,
+  /** @deprecated */ type Resolve,
+  /** @deprecated */ resolverFor,
+  /** @deprecated */ type Selector,
+  /** @deprecated */ selectorKey,
+  /** @deprecated */ serverKeysOfBackend,
+  /** @deprecated */ sessionCluster,
+  /** @deprecated */ sliceOwners,
+  /** @deprecated */ tlsUseOf,
+  /** @deprecated */ toPod,
+  /** @deprecated */ translateBackendKinds,
+  /** @deprecated */ type Unresolved,
+  /** @deprecated */ unverified,
+  /** @deprecated */ upgradeClustersOf,
+  /** @deprecated */ urlBackend,
+  /** @deprecated */ urlBackendKey,
+  /** @deprecated */ weightedClusterName,
+  /** @deprecated */ withCredentials,
+  /** @deprecated */ withGuards,
+  /** @deprecated */ withoutCertificate,
+  /** @deprecated */ withRuleRetries,
+} from "../gatewayapi/backends/index.ts";
+export {
+  /** @deprecated */ createXBackends,
+  /** @deprecated */ xbackendAuthorityRefs,
+  /** @deprecated */ type XBackendView,
 } from "../gatewayapi/backends/kinds/xbackend/view.ts";
 
 /** @deprecated The CA objects that XBackends refer to, by `authorityKey`. */
@@ -32,7 +98,10 @@ export const indexXBackendAuthorities = (graph: Graph, { objects }: Store): Tabl
 export const backendKey = (namespace: string, service: string, port: number, transport?: BackendTransport): string =>
   formatBackendKey({ kind: "Service", key: `${namespace}/${service}`, port }, transport);
 
-/** Parses the key of a backend. The result's `service` is deprecated: use its `kind` and `key`. */
+/**
+ * Parses the key of a backend. The result's `service` is deprecated: use its `kind` and `key`.
+ * @deprecated
+ */
 export function parseBackendKey(key: string): ReturnType<typeof parse> & { readonly service: string } {
   const backend = parse(key);
   return { ...backend, service: backend.key };
@@ -55,6 +124,7 @@ type ReaderSources = Parameters<typeof createReader>[2] & { readonly xbackends?:
 /**
  * Keeps the signature of earlier releases. The option `xbackends` is deprecated, since the reader now translates
  * XBackends itself.
+ * @deprecated
  */
 export function createBackendReader(
   graph: Graph,

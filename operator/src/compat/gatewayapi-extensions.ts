@@ -1,4 +1,17 @@
-export * from "../gatewayapi/extensions/index.ts";
+export {
+  /** @deprecated */ createExtensions,
+  /** @deprecated */ createExtensionStatuses,
+  /** @deprecated */ type DeclaredModule,
+  /** @deprecated */ declaredModules,
+  /** @deprecated */ extensionContent,
+  /** @deprecated */ type ExtensionPlans,
+  /** @deprecated */ type Extensions,
+  /** @deprecated */ siteOf,
+  /** @deprecated */ unmetNeeds,
+  /** @deprecated */ unsupportedPatches,
+  /** @deprecated */ validateExtension,
+  /** @deprecated */ wantedModule,
+} from "../gatewayapi/extensions/index.ts";
 export {
   /** @deprecated Use `validateExtension`. */
   validateExtension as judgeExtension,

@@ -1,1 +1,5 @@
-export { type StatedForm, typedFormFields, typedForms } from "../filters/index.ts";
+export {
+  /** @deprecated */ type StatedForm,
+  /** @deprecated */ typedFormFields,
+  /** @deprecated */ typedForms,
+} from "../filters/index.ts";

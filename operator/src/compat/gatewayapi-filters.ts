@@ -3,7 +3,50 @@ import type { Graph, Table } from "../core/lib/index.ts";
 import { namesMeantBy } from "../gatewayapi/filters/guard.ts";
 import { isMeantToGuard as isAnyGuard, serverKeysOf } from "../gatewayapi/filters/index.ts";
 
-export * from "../gatewayapi/filters/index.ts";
+export {
+  /** @deprecated */ type ClassFilters,
+  /** @deprecated */ classFiltersOf,
+  /** @deprecated */ conflictProblem,
+  /** @deprecated */ countedFor,
+  /** @deprecated */ createBackendGuards,
+  /** @deprecated */ createClassFilters,
+  /** @deprecated */ createFilters,
+  /** @deprecated */ createProviderOrders,
+  /** @deprecated */ createRateLimitService,
+  /** @deprecated */ createServiceFilters,
+  /** @deprecated */ dataRefsOf,
+  /** @deprecated */ defaultRateLimitService,
+  /** @deprecated */ describeKeys,
+  /** @deprecated */ disallowance,
+  /** @deprecated */ filterNameOf,
+  /** @deprecated */ type FilterNeed,
+  /** @deprecated */ filtersAt,
+  /** @deprecated */ type FilterTarget,
+  /** @deprecated */ formWarnings,
+  /** @deprecated */ hasChainScope,
+  /** @deprecated */ indexUrlBackends,
+  /** @deprecated */ isMeantAsCredential,
+  /** @deprecated */ isMeantToRestrict,
+  /** @deprecated */ misplacement,
+  /** @deprecated */ missingTarget,
+  /** @deprecated */ needOf,
+  /** @deprecated */ type ParentTarget,
+  /** @deprecated */ parentTargetsOf,
+  /** @deprecated */ providersOf,
+  /** @deprecated */ type RateLimitService,
+  /** @deprecated */ requestFilterOf,
+  /** @deprecated */ type RuleSetting,
+  /** @deprecated */ serverAt,
+  /** @deprecated */ serverKeysOf,
+  /** @deprecated */ type ServiceFilter,
+  /** @deprecated */ type ServiceFilters,
+  /** @deprecated */ strangeTargets,
+  /** @deprecated */ targetsOf,
+  /** @deprecated */ unusedServiceProblem,
+  /** @deprecated */ validateFilter,
+  /** @deprecated */ withKeyServers,
+  /** @deprecated */ withUrlBackends,
+} from "../gatewayapi/filters/index.ts";
 
 /** @deprecated A filter may have several servers: use `serverKeysOf`. */
 export const serverKeyOf = (filter: HTTPFilter): string | undefined => serverKeysOf(filter)[0];
@@ -21,6 +64,7 @@ export const createFilterServers = (graph: Graph, filters: Table<HTTPFilter>): T
 /**
  * Whether an HTTPFilter is meant as a guard. `guards` is the argument of earlier releases: if it is given, only
  * `forwardAuth` and the Envoy filters that it names count.
+ * @deprecated
  */
 export const isMeantToGuard = (spec: HTTPFilterSpec, guards?: readonly string[]): boolean =>
   guards

@@ -4,21 +4,44 @@ import { policyTargetsIn } from "../gatewayapi/backends/index.ts";
 import * as current from "../gatewayapi/policies/index.ts";
 import type { Authorities } from "../gatewayapi/trust/index.ts";
 
-export * from "../gatewayapi/policies/index.ts";
+export {
+  /** @deprecated */ authorityRefsIn,
+  /** @deprecated */ authorityRefsOf,
+  /** @deprecated */ type BackendPolicyKind,
+  /** @deprecated */ type BackendTls,
+  /** @deprecated */ type BackendTlsView,
+  /** @deprecated */ type BackendTraffic,
+  /** @deprecated */ type BackendTrafficPolicies,
+  /** @deprecated */ type BackendTrafficView,
+  /** @deprecated */ callersOf,
+  /** @deprecated */ clusterSettings,
+  /** @deprecated */ createMtlsPolicies,
+  /** @deprecated */ everybodyIn,
+  /** @deprecated */ indexPolicyAuthorities,
+  /** @deprecated */ parseSession,
+  /** @deprecated */ type PolicyTargets,
+  /** @deprecated */ resolvedRefs,
+  /** @deprecated */ type ServicePolicies,
+  /** @deprecated */ type ServicePolicyView,
+  /** @deprecated */ translateValidation,
+} from "../gatewayapi/policies/index.ts";
 
 // Keeps the released signatures, which lack the argument that tells policies about backends.
 
+/** @deprecated */
 export const createBackendTls = (
   graph: Graph,
   store: Store,
   authorities: Pick<Authorities, "resolve">,
 ): current.BackendTls => current.createBackendTls(graph, store, authorities, policyTargetsIn(store));
 
+/** @deprecated */
 export const createServicePolicies = (
   graph: Graph,
   store: Store,
   backendTls: current.BackendTls,
 ): current.ServicePolicies => current.createServicePolicies(graph, store, backendTls, policyTargetsIn(store));
 
+/** @deprecated */
 export const createBackendTraffic = (graph: Graph, store: Store): current.BackendTrafficPolicies =>
   current.createBackendTraffic(graph, store, policyTargetsIn(store));

@@ -1,4 +1,17 @@
-export * from "../gatewayapi/refs/index.ts";
+export {
+  /** @deprecated */ createGrants,
+  /** @deprecated */ type GrantFrom,
+  /** @deprecated */ grantProblem,
+  /** @deprecated */ type Grants,
+  /** @deprecated */ type GrantTo,
+  /** @deprecated */ isSameOverride,
+  /** @deprecated */ isSupportedTarget,
+  /** @deprecated */ overrideFailure,
+  /** @deprecated */ overrideGrantProblem,
+  /** @deprecated */ overrideProblem,
+  /** @deprecated */ rejectionOf,
+  /** @deprecated */ targetedServices,
+} from "../gatewayapi/refs/index.ts";
 export {
   /** @deprecated Use `rejectionOf`. */
   rejectionOf as refusalOf,

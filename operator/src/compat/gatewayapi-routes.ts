@@ -2,11 +2,55 @@ import type { BackendObjectReference, HTTPExternalAuthFilter } from "@gatewright
 import type { BackendTransport } from "../gatewayapi/backends/index.ts";
 import * as routes from "../gatewayapi/routes/index.ts";
 
-export * from "../gatewayapi/routes/index.ts";
-export { createRouteSide, type RouteSide, type RouteSources } from "../gatewayapi/translate-routes.ts";
-export type { TableFeatures } from "./gatewayapi-gateway.ts";
+export {
+  /** @deprecated */ afterTheirLogin,
+  /** @deprecated */ backendKeysOf,
+  /** @deprecated */ backendsCalledBy,
+  /** @deprecated */ carrying,
+  /** @deprecated */ clusterNamesOf,
+  /** @deprecated */ comparePrecedence,
+  /** @deprecated */ createFailover,
+  /** @deprecated */ createLiveTables,
+  /** @deprecated */ createRemarkableFilters,
+  /** @deprecated */ createRouteClusters,
+  /** @deprecated */ createRouteTables,
+  /** @deprecated */ createRules,
+  /** @deprecated */ createVirtualHosts,
+  /** @deprecated */ decidingCriterion,
+  /** @deprecated */ disallowancesOf,
+  /** @deprecated */ type Failover,
+  /** @deprecated */ type FoundFilter,
+  /** @deprecated */ indexStandbys,
+  /** @deprecated */ inUnwrittenOrder,
+  /** @deprecated */ lacksClaims,
+  /** @deprecated */ lostPathsOf,
+  /** @deprecated */ misdirected,
+  /** @deprecated */ receivedRule,
+  /** @deprecated */ type ReceivedRule,
+  /** @deprecated */ remarkableFiltersOf,
+  /** @deprecated */ remarksAt,
+  /** @deprecated */ type RouteTables,
+  /** @deprecated */ routeWhere,
+  /** @deprecated */ rulesWhere,
+  /** @deprecated */ serversAskedBy,
+  /** @deprecated */ settlesClaims,
+  /** @deprecated */ type Standing,
+  /** @deprecated */ type Unresolved,
+  /** @deprecated */ withForwarded,
+} from "../gatewayapi/routes/index.ts";
+export {
+  /** @deprecated */ createRouteSide,
+  /** @deprecated */ type RouteSide,
+  /** @deprecated */ type RouteSources,
+} from "../gatewayapi/translate-routes.ts";
+export {
+  /** @deprecated */ type TableFeatures,
+} from "./gatewayapi-gateway.ts";
 
-/** In this earlier form of `References`, a reference has no purpose: it is resolved for requests that pass the backend's guards. */
+/**
+ * In this earlier form of `References`, a reference has no purpose: it is resolved for requests that pass the backend's guards.
+ * @deprecated
+ */
 export type References = Omit<routes.References, "backend"> & {
   readonly backend: (
     ref: BackendObjectReference,
@@ -14,11 +58,13 @@ export type References = Omit<routes.References, "backend"> & {
   ) => ReturnType<routes.References["backend"]>;
 };
 
+/** @deprecated */
 export function createReferences(...sources: Parameters<typeof routes.createReferences>): References {
   const references = routes.createReferences(...sources);
   return { ...references, backend: (ref, transport) => references.backend(ref, "requests", transport) };
 }
 
+/** @deprecated */
 export const translateExternalAuth = (auth: HTTPExternalAuthFilter, references: References) =>
   routes.translateExternalAuth(
     auth,

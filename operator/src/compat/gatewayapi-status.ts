@@ -4,11 +4,19 @@ import type { XBackendView } from "../gatewayapi/backends/kinds/xbackend/view.ts
 import type { Inputs } from "../gatewayapi/inputs.ts";
 import { createStatuses as create } from "../gatewayapi/status/index.ts";
 
-export * from "../gatewayapi/status/index.ts";
+export {
+  /** @deprecated */ allowedAnywhere,
+  /** @deprecated */ notAllowedWords,
+  /** @deprecated */ statusKey,
+  /** @deprecated */ withInvalidObjects,
+} from "../gatewayapi/status/index.ts";
 
 type Sources = Parameters<typeof create>[2] & { readonly xbackends?: Table<XBackendView> };
 
-/** Keeps the signature of earlier releases. The option `xbackends` is deprecated: use `backendReports`. */
+/**
+ * Keeps the signature of earlier releases. The option `xbackends` is deprecated: use `backendReports`.
+ * @deprecated
+ */
 export const createStatuses = (
   graph: Graph,
   inputs: Inputs,

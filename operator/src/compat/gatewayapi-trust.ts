@@ -1,7 +1,21 @@
 import type { Secret } from "@gatewright/crd-types/core/v1";
 
-export { formProblem } from "../gatewayapi/trust/form.ts";
-export * from "../gatewayapi/trust/index.ts";
+export {
+  /** @deprecated */ formProblem,
+} from "../gatewayapi/trust/form.ts";
+export {
+  /** @deprecated */ type Authorities,
+  /** @deprecated */ authorityKey,
+  /** @deprecated */ type AuthorityProblem,
+  /** @deprecated */ type AuthorityRef,
+  /** @deprecated */ bundleRefOf,
+  /** @deprecated */ createAuthorities,
+  /** @deprecated */ describeMissingPem,
+  /** @deprecated */ readCertificates,
+  /** @deprecated */ readClusterTrustBundle,
+  /** @deprecated */ strictPem,
+  /** @deprecated */ type Trust,
+} from "../gatewayapi/trust/index.ts";
 
 /** @deprecated Reads the entry of a Secret as Latin-1, whatever its encoding. */
 export function secretText({ data, stringData }: Secret, field: string): string | undefined {

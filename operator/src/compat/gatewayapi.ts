@@ -2,8 +2,111 @@ import type { Graph } from "../core/lib/index.ts";
 import { createTranslation as translate, type Inputs } from "../gatewayapi/index.ts";
 import { convertIr, withKind } from "./filter-shapes.ts";
 
-export * from "../gatewayapi/index.ts";
-export { parseBackendKey } from "./gatewayapi-backends.ts";
+export {
+  /** @deprecated */ addressRequest,
+  /** @deprecated */ allowedAnywhere,
+  /** @deprecated */ anyHost,
+  /** @deprecated */ asService,
+  /** @deprecated */ assumedAddresses,
+  /** @deprecated */ type AttachmentView,
+  /** @deprecated */ authorityDataOf,
+  /** @deprecated */ backendOfCluster,
+  /** @deprecated */ backendsOfSlice,
+  /** @deprecated */ comparePrecedence,
+  /** @deprecated */ compareSpecificity,
+  /** @deprecated */ contentOf,
+  /** @deprecated */ covers,
+  /** @deprecated */ databaseField,
+  /** @deprecated */ databaseSecretProblems,
+  /** @deprecated */ databasesNamedBy,
+  /** @deprecated */ dataRefsOf,
+  /** @deprecated */ decidingCriterion,
+  /** @deprecated */ type DeclaredModule,
+  /** @deprecated */ declaredModules,
+  /** @deprecated */ defaultRateLimitService,
+  /** @deprecated */ definitionOf,
+  /** @deprecated */ describeBackend,
+  /** @deprecated */ describeProblem,
+  /** @deprecated */ type DesiredCondition,
+  /** @deprecated */ type DesiredStatus,
+  /** @deprecated */ disallowancesOf,
+  /** @deprecated */ type EnrolledPort,
+  /** @deprecated */ type Enrolment,
+  /** @deprecated */ entryText,
+  /** @deprecated */ type ExtensionCheck,
+  /** @deprecated */ extensionContent,
+  /** @deprecated */ type ExtensionPlans,
+  /** @deprecated */ type ExtensionProblem,
+  /** @deprecated */ type ExtensionSpec,
+  /** @deprecated */ type FilterView,
+  /** @deprecated */ formatBackendName,
+  /** @deprecated */ type GatewayListener,
+  /** @deprecated */ type GatewayView,
+  /** @deprecated */ hasChainScope,
+  /** @deprecated */ hasPortOf,
+  /** @deprecated */ hostsOwnedByOthers,
+  /** @deprecated */ type InEffect,
+  /** @deprecated */ type Inputs,
+  /** @deprecated */ type Inspected,
+  /** @deprecated */ isBackendKind,
+  /** @deprecated */ isSameDestination,
+  /** @deprecated */ listed,
+  /** @deprecated */ listenersOfGateway,
+  /** @deprecated */ type ListenerView,
+  /** @deprecated */ matchesSelector,
+  /** @deprecated */ type MeshNodes,
+  /** @deprecated */ meshSettingsOf,
+  /** @deprecated */ misdirected,
+  /** @deprecated */ notAllowedWords,
+  /** @deprecated */ ownerOf,
+  /** @deprecated */ ownerOfHost,
+  /** @deprecated */ parentKey,
+  /** @deprecated */ type ParentView,
+  /** @deprecated */ parseBackendName,
+  /** @deprecated */ parseParentKey,
+  /** @deprecated */ parseQuarantineKey,
+  /** @deprecated */ parseRouteKey,
+  /** @deprecated */ type PlacedAddress,
+  /** @deprecated */ type Placement,
+  /** @deprecated */ type Problem,
+  /** @deprecated */ problemsIn,
+  /** @deprecated */ providersOf,
+  /** @deprecated */ proxyKeyOf,
+  /** @deprecated */ type ProxyState,
+  /** @deprecated */ type PublicUdp,
+  /** @deprecated */ quarantineKey,
+  /** @deprecated */ quarantineKeyIn,
+  /** @deprecated */ type RankedRoute,
+  /** @deprecated */ type Rejection,
+  /** @deprecated */ remarkableFiltersOf,
+  /** @deprecated */ remarksAt,
+  /** @deprecated */ reportedBackendKinds,
+  /** @deprecated */ routeKey,
+  /** @deprecated */ type RouteKindName,
+  /** @deprecated */ routeWhere,
+  /** @deprecated */ type RulesView,
+  /** @deprecated */ type Settings,
+  /** @deprecated */ siteOf,
+  /** @deprecated */ sliceOwners,
+  /** @deprecated */ type Standing,
+  /** @deprecated */ statusKey,
+  /** @deprecated */ type Subject,
+  /** @deprecated */ targetedBackend,
+  /** @deprecated */ tlsUseOf,
+  /** @deprecated */ type Unavailability,
+  /** @deprecated */ unmetNeeds,
+  /** @deprecated */ type UnservedRule,
+  /** @deprecated */ unsupportedPatches,
+  /** @deprecated */ validateExtension,
+  /** @deprecated */ validateFilter,
+  /** @deprecated */ validateMeshConfig,
+  /** @deprecated */ widerHostnames,
+  /** @deprecated */ withInvalidObjects,
+  /** @deprecated */ withoutCertificate,
+} from "../gatewayapi/index.ts";
+export {
+  /** @deprecated */ parseBackendKey,
+} from "./gatewayapi-backends.ts";
 export {
   /** @deprecated Use `Rejection`. */
   type Rejection as Refusal,
@@ -15,11 +118,17 @@ export {
   validateMeshConfig as judgeMeshConfig,
 } from "../gatewayapi/index.ts";
 
-/** Creates a translation as earlier releases did, with the filters of its virtual hosts in their earlier shape. */
+/**
+ * Creates a translation as earlier releases did, with the filters of its virtual hosts in their earlier shape.
+ * @deprecated
+ */
 export function createTranslation(graph: Graph, inputs: Inputs) {
   const translation = translate(graph, inputs);
   return { ...translation, ir: convertIr(graph, translation.ir, withKind) };
 }
 
+/** @deprecated */
 export type Translation = ReturnType<typeof createTranslation>;
-export { ownerLabels } from "./gatewayapi-backends.ts";
+export {
+  /** @deprecated */ ownerLabels,
+} from "./gatewayapi-backends.ts";

@@ -1,2 +1,28 @@
-export * from "../cluster/infra/index.ts";
-export { desiredInfra } from "../cluster/infra/desired-infra.ts";
+export {
+  /** @deprecated */ addressServices,
+  /** @deprecated */ agentSocket,
+  /** @deprecated */ bootstrapNeeds,
+  /** @deprecated */ type BootstrapNeeds,
+  /** @deprecated */ containerMemory,
+  /** @deprecated */ defaultImage,
+  /** @deprecated */ type DesiredObject,
+  /** @deprecated */ imageUser,
+  /** @deprecated */ infraKinds,
+  /** @deprecated */ infraName,
+  /** @deprecated */ type InfraSettings,
+  /** @deprecated */ isAsDeployed,
+  /** @deprecated */ keepInternal,
+  /** @deprecated */ labelValue,
+  /** @deprecated */ loadDesiredInfra,
+  /** @deprecated */ managementPort,
+  /** @deprecated */ proxyFolders,
+  /** @deprecated */ reservedPorts,
+  /** @deprecated */ type ServiceSurroundings,
+  /** @deprecated */ trialFiles,
+  /** @deprecated */ type TrialPod,
+  /** @deprecated */ trialPodSpec,
+  /** @deprecated */ withSafeHttp3,
+} from "../cluster/infra/index.ts";
+export {
+  /** @deprecated */ desiredInfra,
+} from "../cluster/infra/desired-infra.ts";

@@ -1,4 +1,18 @@
-export * from "../cluster/source/checks/index.ts";
+export {
+  /** @deprecated */ completeBuiltin,
+  /** @deprecated */ labelValueViolations,
+  /** @deprecated */ labelViolations,
+  /** @deprecated */ metadataViolations,
+  /** @deprecated */ metadataViolationsOf,
+  /** @deprecated */ objectViolations,
+  /** @deprecated */ overlaySchemaOf,
+  /** @deprecated */ qualifiedNameViolations,
+  /** @deprecated */ readPod,
+  /** @deprecated */ schemaOf,
+  /** @deprecated */ subdomainViolations,
+  /** @deprecated */ type Violation,
+  /** @deprecated */ violationAt,
+} from "../cluster/source/checks/index.ts";
 export {
   /** @deprecated Use `Violation`. */
   type Violation as Fault,

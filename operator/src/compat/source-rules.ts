@@ -1,4 +1,6 @@
-export * from "../cluster/source/rules/index.ts";
+export {
+  /** @deprecated */ ruleProblems,
+} from "../cluster/source/rules/index.ts";
 export {
   /** @deprecated Use `ruleProblems`. */
   ruleProblems as ruleFaults,

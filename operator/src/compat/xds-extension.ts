@@ -12,14 +12,29 @@ import type { ExtensionConfig } from "../core/ir/index.ts";
 import { knownFilters } from "../xds/extension/index.ts";
 import { packAny } from "../core/proto/index.ts";
 
-export type {
-  ExtensionResult as ExtensionCheck,
-  ExtensionProblem,
-  ExtensionProblemReason,
-  ExtensionSpec,
+export {
+  /** @deprecated */ type ExtensionResult as ExtensionCheck,
+  /** @deprecated */ type ExtensionProblem,
+  /** @deprecated */ type ExtensionProblemReason,
+  /** @deprecated */ type ExtensionSpec,
 } from "../core/ir/index.ts";
-export type { Traits as Placement } from "../filters/index.ts";
-export * from "../xds/extension/index.ts";
+export {
+  /** @deprecated */ type Traits as Placement,
+} from "../filters/index.ts";
+export {
+  /** @deprecated */ type AuthScheme,
+  /** @deprecated */ checkExtension,
+  /** @deprecated */ defaultFilters,
+  /** @deprecated */ deprecatedFields,
+  /** @deprecated */ type IdentityHeaders,
+  /** @deprecated */ type KnownFilter,
+  /** @deprecated */ knownFilters,
+  /** @deprecated */ type Prepared,
+  /** @deprecated */ removeSpellings,
+  /** @deprecated */ spellingsOf,
+  /** @deprecated */ unavailableFilters,
+  /** @deprecated */ withoutCredentials,
+} from "../xds/extension/index.ts";
 
 const neutral = new Map([
   ["envoy.filters.http.header_to_metadata", packAny(ConfigSchema, {})],

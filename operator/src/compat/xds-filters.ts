@@ -24,7 +24,45 @@ import {
 
 type Filters = readonly EitherFilter[];
 
-export * from "../xds/filters/index.ts";
+export {
+  /** @deprecated */ backendFiltersOf,
+  /** @deprecated */ backstopFilter,
+  /** @deprecated */ buildHttpFilters,
+  /** @deprecated */ buildRespond,
+  /** @deprecated */ corsFilter,
+  /** @deprecated */ countingMark,
+  /** @deprecated */ currentLayout,
+  /** @deprecated */ dotSegments,
+  /** @deprecated */ dotSegmentsFilter,
+  /** @deprecated */ earlierBackend,
+  /** @deprecated */ earlierLayout,
+  /** @deprecated */ earlierListener,
+  /** @deprecated */ earlierRule,
+  /** @deprecated */ earlierSlots,
+  /** @deprecated */ earlyPlace,
+  /** @deprecated */ entriesWithLimits,
+  /** @deprecated */ type FilterConfigs,
+  /** @deprecated */ filteredMark,
+  /** @deprecated */ filtersOfBackends,
+  /** @deprecated */ filtersOfRoute,
+  /** @deprecated */ filtersOfRule,
+  /** @deprecated */ formatFilterState,
+  /** @deprecated */ hasLimits,
+  /** @deprecated */ type Layout,
+  /** @deprecated */ type Limit,
+  /** @deprecated */ maxPageBytes,
+  /** @deprecated */ type NamedFilter,
+  /** @deprecated */ needsEarlyPlace,
+  /** @deprecated */ routerFilter,
+  /** @deprecated */ setFilterState,
+  /** @deprecated */ sharedEntries,
+  /** @deprecated */ stageName,
+  /** @deprecated */ switchedOff,
+  /** @deprecated */ switchedOn,
+  /** @deprecated */ tableLimits,
+  /** @deprecated */ upgradeTypes,
+  /** @deprecated */ withoutUnusedSlots,
+} from "../xds/filters/index.ts";
 
 /** @deprecated No longer needed, because the filter chain no longer has an entry for each filter. */
 export type NeutralConfig = (filter: string) => ExtensionConfig | undefined;
@@ -52,10 +90,14 @@ export const openRulePlaces = open(earlierSlots.rule);
 /** @deprecated */
 export const openBackendPlaces = open([...earlierSlots.first, ...earlierSlots.last]);
 
+/** @deprecated */
 export const limitsOf = (host: HostWith<EitherFilter>, layout: Layout = earlierLayout): readonly Limit[] =>
   limitsInLayout(convertHost(host, currentFilterOf), layout);
 
-/** Builds a filter, and also accepts one in the shape of earlier releases. */
+/**
+ * Builds a filter, and also accepts one in the shape of earlier releases.
+ * @deprecated
+ */
 export const buildRequestFilter = (
   filter: Parameters<typeof currentFilterOf>[0] & { readonly kind?: string },
 ): ReturnType<typeof build> => build(currentFilterOf(filter));

@@ -10,10 +10,57 @@ import {
 } from "./filter-shapes.ts";
 import type { NeutralConfig } from "./xds-filters.ts";
 
-export * from "../xds/index.ts";
-export { buildRequestFilter } from "./xds-filters.ts";
-export { upgradeRoute } from "./xds-route.ts";
-export type { NeutralConfig };
+export {
+  /** @deprecated */ type AdsIdentity,
+  /** @deprecated */ adsIdentityFiles,
+  /** @deprecated */ ambiguousPathRoute,
+  /** @deprecated */ backstopFilter,
+  /** @deprecated */ type BootstrapOptions,
+  /** @deprecated */ buildAmendments,
+  /** @deprecated */ buildBootstrap,
+  /** @deprecated */ buildDrainingTable,
+  /** @deprecated */ buildMatch,
+  /** @deprecated */ buildRouteTable,
+  /** @deprecated */ buildSecret,
+  /** @deprecated */ callersFilter,
+  /** @deprecated */ callerText,
+  /** @deprecated */ type CapturePoint,
+  /** @deprecated */ checkExtension,
+  /** @deprecated */ decoratedAddress,
+  /** @deprecated */ defaultFilters,
+  /** @deprecated */ deprecatedFields,
+  /** @deprecated */ dotSegmentsFilter,
+  /** @deprecated */ dumpByType,
+  /** @deprecated */ escapedDotsFilter,
+  /** @deprecated */ type ExtensionCheck,
+  /** @deprecated */ type ExtensionProblem,
+  /** @deprecated */ type ExtensionSpec,
+  /** @deprecated */ filtersOfRoute,
+  /** @deprecated */ filtersOfRule,
+  /** @deprecated */ keepingEarlierSockets,
+  /** @deprecated */ knownFilters,
+  /** @deprecated */ methodCaseFilter,
+  /** @deprecated */ parentDecision,
+  /** @deprecated */ type ProblemDetail,
+  /** @deprecated */ type ProxyResource,
+  /** @deprecated */ receivedMark,
+  /** @deprecated */ type ResourceType,
+  /** @deprecated */ resourceTypes,
+  /** @deprecated */ type SocketLocation,
+  /** @deprecated */ staticConfig,
+  /** @deprecated */ unreadableAddress,
+  /** @deprecated */ withoutCredentials,
+  /** @deprecated */ withPods,
+  /** @deprecated */ type XdsProblem,
+  /** @deprecated */ type XdsTables,
+} from "../xds/index.ts";
+export {
+  /** @deprecated */ buildRequestFilter,
+} from "./xds-filters.ts";
+export {
+  /** @deprecated */ upgradeRoute,
+} from "./xds-route.ts";
+export { /** @deprecated */ type NeutralConfig };
 
 /** @deprecated Has no effect, because the filter chain no longer has an entry for each filter. */
 export type XdsOptions = { readonly neutralConfig?: NeutralConfig };
@@ -21,6 +68,7 @@ export type XdsOptions = { readonly neutralConfig?: NeutralConfig };
 /**
  * Creates the xDS tables. It also accepts `XdsOptions` as its third argument, and filters in the shape of earlier
  * releases.
+ * @deprecated
  */
 export function createXdsTables(
   graph: Graph,
@@ -36,6 +84,9 @@ export function createXdsTables(
 
 type AfterHost = Parameters<typeof buildHost> extends [unknown, ...infer Rest] ? Rest : never;
 
-/** Builds a virtual host, and also accepts filters in the shape of earlier releases. */
+/**
+ * Builds a virtual host, and also accepts filters in the shape of earlier releases.
+ * @deprecated
+ */
 export const buildVirtualHost = (host: HostWith<EitherFilter>, ...rest: AfterHost): ReturnType<typeof buildHost> =>
   buildHost(convertHost(host, currentFilterOf), ...rest);

@@ -24,8 +24,8 @@ export const lostFlags = (released: Commands, later: Commands): readonly string[
 
 /** Where two releases disagree about a type of the operator, the newer one holds. */
 export function changedTypes(released: Exports, newest: Exports, later: Exports): readonly string[] {
-  const settled = typeBreaks(released, newest, isOfOperator);
-  return [...typeBreaks(released, later, isOfOperator)]
-    .filter(([key, message]) => !settled.has(key) || !isOfOperator(message))
-    .map(([, message]) => message);
+  const breaks = [...typeBreaks(released, later, isOfOperator)];
+  const mayBeSettled = breaks.some(([, message]) => isOfOperator(message));
+  const settled = mayBeSettled ? typeBreaks(released, newest, isOfOperator) : undefined;
+  return breaks.filter(([key, message]) => !settled?.has(key) || !isOfOperator(message)).map(([, message]) => message);
 }

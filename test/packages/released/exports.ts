@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import path from "node:path";
 import { Project, ts } from "ts-morph";
+import { deprecatedPaths } from "../../../projenrc/released-paths.ts";
 import { createShapeReader, isHidden, type Shape, type ShapeId } from "./shape.ts";
 
 /** A class is both. */
@@ -82,3 +83,12 @@ export function readExports(checkout: string): Exports {
   });
   return { paths: Object.fromEntries(paths), shapes };
 }
+
+export const isDeprecated = (importPath: string): boolean =>
+  deprecatedPaths.some((each) => importPath === `@gatewright/operator/${each}`);
+
+/** For the record of a new release. The types of these paths gain fields with the operator, which must not become promises. */
+export const withoutDeprecatedPaths = ({ paths, shapes }: Exports): Exports => ({
+  paths: Object.fromEntries(Object.entries(paths).filter(([importPath]) => !isDeprecated(importPath))),
+  shapes,
+});

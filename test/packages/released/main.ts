@@ -2,8 +2,8 @@
 import { releasedSources, releases } from "../../cluster/support/released-version.ts";
 import { newestChanges } from "./changelog.ts";
 import { readCommands } from "./commands.ts";
-import { readExports } from "./exports.ts";
-import { writeRecord } from "./records.ts";
+import { readExports, withoutDeprecatedPaths } from "./exports.ts";
+import { fixedAt, writeRecord } from "./records.ts";
 
 const commits = releases.map(({ commit }) => commit);
 const wanted = process.argv.slice(2).map((start) => {
@@ -16,7 +16,10 @@ const wanted = process.argv.slice(2).map((start) => {
 for (const commit of wanted.length > 0 ? wanted : commits) {
   const checkout = await releasedSources(commit);
   const { version } = newestChanges(checkout);
-  const record = { commit, version, commands: await readCommands(checkout), ...readExports(checkout) };
+  const exports = readExports(checkout);
+  const isAfterFixing = commits.indexOf(commit) > commits.findIndex((each) => each.startsWith(fixedAt));
+  const promised = isAfterFixing ? withoutDeprecatedPaths(exports) : exports;
+  const record = { commit, version, commands: await readCommands(checkout), ...promised };
   writeRecord(record);
   const paths = Object.values(record.paths);
   const names = paths.flatMap((path) => Object.keys(path));

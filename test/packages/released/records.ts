@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
+import { releases } from "../../cluster/support/released-version.ts";
 import type { Commands } from "./commands.ts";
 import type { Exports } from "./exports.ts";
 
@@ -12,10 +13,16 @@ export type ReleaseRecord = Exports & {
   readonly commands: Commands;
 };
 
+/** The release whose names the operator's import paths list: docs/adr/0117. */
+export const fixedAt = "5a5d26bd";
+
 const fileOf = (commit: string) => path.join(import.meta.dirname, "records", `${commit.slice(0, 8)}.json.gz`);
 
 export const readRecord = (commit: string): ReleaseRecord =>
   JSON.parse(gunzipSync(readFileSync(fileOf(commit))).toString());
+
+/** Oldest first. */
+export const readRecords = (): readonly ReleaseRecord[] => releases.map(({ commit }) => readRecord(commit));
 
 export const writeRecord = (record: ReleaseRecord): void =>
   writeFileSync(fileOf(record.commit), gzipSync(JSON.stringify(record), { level: 9 }));

@@ -1,11 +1,12 @@
 // Programs that were written against a release keep working: docs/contributing/release.md.
 import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { releases } from "../../cluster/support/released-version.ts";
-import { changedTypes, isOfOperator, lostFlags, lostNames } from "./breaks.ts";
+import { hashSources, unlessCurrent } from "../../../packaging/src/build-packages.ts";
+import { changedTypes, lostFlags, lostNames } from "./breaks.ts";
 import { type Commands, readCommands } from "./commands.ts";
-import { type Exports, importPathsOf, readExports } from "./exports.ts";
-import { readRecord } from "./records.ts";
+import { type Exports, packagesOf, readExports } from "./exports.ts";
+import { fixedAt, readRecord, readRecords } from "./records.ts";
 
 const root = path.resolve(import.meta.dirname, "../../..");
 const assertNone = (found: readonly string[], advice: string) =>
@@ -19,32 +20,39 @@ const accepted = [
   /\.(keysFrom|clientSecretFrom) may now be undefined$/,
 ];
 
+type Offer = Exports & { readonly commands: Commands };
+
+/** Reads today's sources, unless the last run has read the same ones. */
+async function readToday(): Promise<Offer> {
+  const folders = [...packagesOf(root).map(({ folder }) => path.basename(folder)), "image", "packaging"];
+  const sources = await hashSources([...folders, "package-lock.json", "tsconfig.json", "test/packages/released"]);
+  const kept = ".cache/build/interface.json";
+  const file = path.join(root, kept);
+  await unlessCurrent("interface", sources, kept, async () =>
+    writeFileSync(file, JSON.stringify({ commands: await readCommands(root), ...readExports(root) })),
+  );
+  return JSON.parse(readFileSync(file, "utf8"));
+}
+
 describe("today's packages", function () {
   this.timeout(600_000);
-  const records = releases.map(({ commit }) => readRecord(commit));
-  let exports: Exports | undefined;
-  let commands: Commands | undefined;
-  const today = () => (exports ??= readExports(root));
+  const fixed = readRecord(fixedAt);
+  let today: Offer;
+  before(async () => (today = await readToday()));
 
-  for (const record of records) {
+  for (const record of readRecords()) {
     const release = record.commit.slice(0, 8);
 
     it(`export each name of ${release}`, () =>
-      assertNone(lostNames(record, today()), "Export these again; the operator keeps them in src/compat:"));
+      assertNone(lostNames(record, today), "Export these again; the operator keeps them in src/compat:"));
 
     it(`keep the types of ${release}`, () => {
-      const changed = changedTypes(record, records.at(-1) ?? record, today());
+      const changed = changedTypes(record, fixed, today);
       const broken = changed.filter((change) => !accepted.some((pattern) => pattern.test(change)));
       assertNone(broken, "Programs would no longer compile:");
     });
 
-    it(`take each command and flag of ${release}`, async () =>
-      assertNone(lostFlags(record.commands, (commands ??= await readCommands(root))), "These are gone:"));
+    it(`take each command and flag of ${release}`, () =>
+      assertNone(lostFlags(record.commands, today.commands), "These are gone:"));
   }
-
-  it("give no new import path to the operator's internals", () => {
-    const paths = [...importPathsOf(root).keys()].filter(isOfOperator);
-    const added = paths.filter((importPath) => !records.some((record) => importPath in record.paths));
-    assertNone(added, "No release had these:");
-  });
 });

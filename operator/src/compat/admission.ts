@@ -1,0 +1,15 @@
+export {
+  /** @deprecated */ type AdmissionServer,
+  /** @deprecated */ configurationName,
+  /** @deprecated */ createAdmissionServer,
+  /** @deprecated */ createChainFilters,
+  /** @deprecated */ createExtensionRoots,
+  /** @deprecated */ createRegistration,
+  /** @deprecated */ createReviewer,
+  /** @deprecated */ createTrustedCredentials,
+  /** @deprecated */ type Registration,
+  /** @deprecated */ type Reviewer,
+  /** @deprecated */ type ReviewOutcome,
+  /** @deprecated */ serverNameIn,
+  /** @deprecated */ service,
+} from "../serve/admission/index.ts";

@@ -1,0 +1,7 @@
+export {
+  formatFindings,
+  type FormatOptions,
+  type OutputFormat,
+  outputFormats,
+  summarize,
+} from "../inspect/check/formats/index.ts";

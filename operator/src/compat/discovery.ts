@@ -1,0 +1,13 @@
+export {
+  /** @deprecated */ certificateOf,
+  /** @deprecated */ createDiscovery,
+  /** @deprecated */ type Discovery,
+  /** @deprecated */ type DiscoveryOptions,
+  /** @deprecated */ type DiscoveryState,
+  /** @deprecated */ isMeshProxy,
+  /** @deprecated */ type MeshPod,
+  /** @deprecated */ meshPodOf,
+  /** @deprecated */ meshPodSelector,
+  /** @deprecated */ type NodeState,
+  /** @deprecated */ nodeStates,
+} from "../cluster/discovery/index.ts";

@@ -1,0 +1,5 @@
+export {
+  /** @deprecated */ readSnapshot,
+  /** @deprecated */ type Snapshot,
+  /** @deprecated */ standInsFor,
+} from "../inspect/explain/kubernetes/index.ts";

@@ -1,0 +1,16 @@
+export {
+  /** @deprecated */ carriesRequests,
+  /** @deprecated */ createCapturedListeners,
+  /** @deprecated */ createMesh,
+  /** @deprecated */ createMeshRoutes,
+  /** @deprecated */ createNodesGrants,
+  /** @deprecated */ createXMeshes,
+  /** @deprecated */ type FilteredPorts,
+  /** @deprecated */ indexCapturedTables,
+  /** @deprecated */ isHeadless,
+  /** @deprecated */ meshSettingsOf,
+  /** @deprecated */ type MeshView,
+  /** @deprecated */ tcpPortsOf,
+  /** @deprecated */ withNodes,
+  /** @deprecated */ type XMeshView,
+} from "../gatewayapi/mesh/index.ts";

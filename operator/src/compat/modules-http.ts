@@ -1,0 +1,18 @@
+export {
+  /** @deprecated */ type AddressRules,
+  /** @deprecated */ brokenOff,
+  /** @deprecated */ createAddressGuard,
+  /** @deprecated */ createHttpClient,
+  /** @deprecated */ expectOk,
+  /** @deprecated */ type Get,
+  /** @deprecated */ type HttpClient,
+  /** @deprecated */ type HttpClientOptions,
+  /** @deprecated */ type HttpRequest,
+  /** @deprecated */ type HttpResponse,
+  /** @deprecated */ readBody,
+  /** @deprecated */ retried,
+  /** @deprecated */ type Retrying,
+  /** @deprecated */ type Transport,
+  /** @deprecated */ UnreachableFault,
+  /** @deprecated */ type Via,
+} from "../modules/http/index.ts";

@@ -1,0 +1,9 @@
+export {
+  /** @deprecated */ type ClusterReading,
+  /** @deprecated */ createKubernetesSource,
+  /** @deprecated */ type KindState,
+  /** @deprecated */ type KubernetesSource,
+  /** @deprecated */ type KubernetesSourceOptions,
+  /** @deprecated */ readClusterObject,
+  /** @deprecated */ withTypesOf,
+} from "../cluster/source/kubernetes/index.ts";
