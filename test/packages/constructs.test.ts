@@ -195,11 +195,11 @@ describe("the documented use", () => {
     };
   }
 
+  let unchanged: string;
+  before(() => (unchanged = synth(() => undefined)));
+
   for (const name of names)
-    it(`of ${name} synthesizes`, () => {
-      const unchanged = synth(() => undefined);
-      assert.notEqual(synth(uses[name] ?? typedForm(name)), unchanged);
-    });
+    it(`of ${name} synthesizes`, () => assert.notEqual(synth(uses[name] ?? typedForm(name)), unchanged));
 });
 
 describe("a reference to an XBackend", () => {

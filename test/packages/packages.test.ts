@@ -1,31 +1,39 @@
 // Our packages as somebody installs them: from tarballs, in the project that `cdk8s init typescript-app` makes, as it is.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { Project, ts } from "ts-morph";
+import { hashFiles } from "../../codegen/src/run/hash.ts";
 import { envoyBinary } from "../support/envoy.ts";
+import { installOnce } from "../support/install-once.ts";
+import { isOfOperator } from "./released/breaks.ts";
+import { isDeprecated } from "./released/exports.ts";
+import { fixedAt, readRecord } from "./released/records.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
 const app = path.join(import.meta.dirname, "apps/main.ts");
 const crds = "node_modules/@gatewright/crd-types/src/generated/crds/gatewright";
-const cdk8sCli = "2.207.60";
-const templateVersions = {
-  $base: "shop",
-  cdk8s_core_version: "2.70.106",
-  cdk8s_plus_version: "2.5.57",
-  constructs_version: "10.8.1",
-  cdk8s_cli_spec: cdk8sCli,
-};
+const templateScript = "test/packages/install-template.ts";
 
 describe("packages that are installed from tarballs", function () {
   this.timeout(300_000);
   let folder: string;
   let project: string;
 
-  const run = (command: string, args: readonly string[], cwd = project) => {
+  const run = (command: string, args: readonly string[], cwd = project, env = process.env) => {
     try {
-      return execFileSync(command, args, { cwd, encoding: "utf8", stdio: "pipe" });
+      return execFileSync(command, args, { cwd, env, encoding: "utf8", stdio: "pipe" });
     } catch (error) {
       const { stdout, stderr } = error as { stdout: string; stderr: string };
       throw new Error(`${command} ${args.join(" ")}:\n${stdout}${stderr}`, { cause: error });
@@ -34,22 +42,19 @@ describe("packages that are installed from tarballs", function () {
   const install = (...args: readonly string[]) =>
     run("npm", ["install", "--prefer-offline", "--no-audit", "--no-fund", "--ignore-scripts", ...args]);
 
-  before(() => {
+  /** Runs a program that the template has installed. */
+  const tool = (name: string, ...args: readonly string[]) => run(path.join(project, "node_modules/.bin", name), args);
+  const cdk8s = (...args: readonly string[]) => tool("cdk8s", ...args, "--no-check-upgrade");
+
+  before(async () => {
     folder = mkdtempSync(path.join(tmpdir(), "gatewright-packages-"));
     project = path.join(folder, "shop");
-    mkdirSync(project);
     run("npm", ["run", "--silent", "pack", "--", folder], root);
-    run("npm", ["pack", "--silent", `cdk8s-cli@${cdk8sCli}`], folder);
-    run("tar", ["xzf", `cdk8s-cli-${cdk8sCli}.tgz`], folder);
-    const template = path.join(folder, "package/templates/typescript-app");
-    for (const name of ["cdk8s.yaml", "jest.config.js", "main.test.ts", "package.json", "tsconfig.json"]) {
-      const text = readFileSync(path.join(template, name), "utf8");
-      const filled = Object.entries(templateVersions).reduce(
-        (all, [key, value]) => all.replaceAll(`{{ ${key} }}`, value),
-        text,
-      );
-      writeFileSync(path.join(project, name), filled);
-    }
+    const template = await installOnce(
+      `cdk8s-template-${(await hashFiles(root, [templateScript])).slice(0, 8)}`,
+      (place) => [process.execPath, path.join(root, templateScript), place],
+    );
+    cpSync(path.join(template, "shop"), project, { recursive: true, verbatimSymlinks: true });
     const tarballs = readdirSync(folder).filter((name) => /^gatewright-(crd-types|check|constructs)-/.test(name));
     install(...tarballs.map((name) => path.join(folder, name)));
   });
@@ -188,6 +193,64 @@ describe("packages that are installed from tarballs", function () {
       run(process.execPath, ["--input-type=module", "--eval", script], operator);
     });
 
+    describe("the operator's import paths", () => {
+      const released = () =>
+        Object.entries(readRecord(fixedAt).paths).filter(([name]) => isOfOperator(name) && !name.endsWith(".json"));
+      /** In a project, npm puts the operator's libraries where crd-types finds them too. In a global prefix it does not. */
+      const runProgram = (args: readonly string[], cwd: string) =>
+        run(process.execPath, args, cwd, {
+          ...env,
+          NODE_PATH: path.join(prefix, "lib/node_modules/@gatewright/operator/node_modules"),
+        });
+
+      it("have the released values, and no others", () => {
+        const script = `const names = {};
+          for (const name of process.argv.slice(1)) names[name] = Object.keys(await import(name));
+          console.log(JSON.stringify(names));`;
+        const args = ["--input-type=module", "--eval", script, ...released().map(([name]) => name)];
+        const values = released().map(([importPath, names]) => [
+          importPath,
+          Object.keys(names)
+            .filter((name) => names[name]?.value !== undefined)
+            .toSorted(),
+        ]);
+        assert.deepEqual(JSON.parse(runProgram(args, path.join(prefix, "lib"))), Object.fromEntries(values));
+      });
+
+      it("are deprecated in an editor, name by name, except those for users", () => {
+        const imports = released().flatMap(([from, names]) => Object.keys(names).map((name) => ({ from, name })));
+        const lines = imports.map(({ from, name }, at) => `import type { ${name} as n${at} } from "${from}";`);
+        const editor = new Project({ compilerOptions: { module: ts.ModuleKind.NodeNext, types: [] } });
+        const file = editor.createSourceFile(path.join(prefix, "lib/program.mts"), lines.join("\n")).compilerNode;
+        const service = editor.getLanguageService().compilerObject;
+        assert.deepEqual(
+          service.getSemanticDiagnostics(file.fileName).map(({ messageText }) => messageText),
+          [],
+        );
+        const struck = new Set(
+          service
+            .getSuggestionDiagnostics(file.fileName)
+            .flatMap(({ reportsDeprecated, start }) =>
+              reportsDeprecated ? file.getLineAndCharacterOfPosition(start).line : [],
+            ),
+        );
+        // `Verdict` is an old name in a path for users.
+        const wrong = imports.filter(
+          ({ from, name }, at) => struck.has(at) !== (isDeprecated(from) || name === "Verdict"),
+        );
+        assert.deepEqual(wrong, []);
+      });
+
+      it("run the program of the README", () => {
+        const readme = readFileSync(path.join(prefix, "lib/node_modules/@gatewright/operator/README.md"), "utf8");
+        const work = path.join(prefix, "lib/readme");
+        mkdirSync(path.join(work, "manifests"), { recursive: true });
+        writeFileSync(path.join(work, "manifests/filter.json"), JSON.stringify(filter));
+        writeFileSync(path.join(work, "main.mjs"), /^```js\n([^]*?)^```/m.exec(readme)?.[1] ?? "");
+        assert.match(runProgram(["main.mjs"], work), /filter\.json:1: .*no route or listener refers to it/);
+      });
+    });
+
     it("can load all the code of commands that need a cluster", () => {
       const chunks = path.join(prefix, "lib/node_modules/@gatewright/operator/dist/bundled");
       const script = "for (const name of fs.readdirSync('.')) await import(`./${name}`)";
@@ -206,20 +269,20 @@ describe("packages that are installed from tarballs", function () {
 
   it("work in the template with jest and synth, which both compile it", () => {
     copyFileSync(app, path.join(project, "main.ts"));
-    run("npx", ["jest", "--ci=false"]);
-    run("npx", ["cdk8s", "synth"]);
+    tool("jest", "--ci=false");
+    cdk8s("synth");
     assert.match(readFileSync(path.join(project, "dist/shop.k8s.yaml"), "utf8"), /^kind: HTTPRoute$/m);
   });
 
   it("run the example of a shop", () => {
     copyFileSync(path.join(root, "constructs/examples/shop.ts"), path.join(project, "shop.ts"));
-    run("npx", ["ts-node", "shop.ts"]);
+    tool("ts-node", "shop.ts");
     assert.match(readFileSync(path.join(project, "dist/edge.k8s.yaml"), "utf8"), /^kind: Gateway$/m);
   });
 
   it("bring CRDs that `cdk8s import` reads, for apps in every language", () => {
     for (const name of ["httpfilters", "meshconfigs"])
-      run("npx", ["cdk8s", "import", `${name}:=${crds}/config.aether.io_${name}.yaml`, "--language", "typescript"]);
+      cdk8s("import", `${name}:=${crds}/config.aether.io_${name}.yaml`, "--language", "typescript");
     const filters = readFileSync(path.join(project, "imports/httpfilters-config.aether.io.ts"), "utf8");
     assert.match(filters, /readonly typedConfig\?: any;/);
   });
@@ -240,7 +303,7 @@ describe("packages that are installed from tarballs", function () {
         noPropertyAccessFromIndexSignature: true,
       };
       writeFileSync(path.join(other, "tsconfig.json"), JSON.stringify({ compilerOptions }));
-      run("npx", ["tsc", "-p", type]);
+      tool("tsc", "-p", type);
       run(process.execPath, ["main.js"], other);
       assert.match(readFileSync(path.join(other, "dist/shop.k8s.yaml"), "utf8"), /^kind: HTTPRoute$/m);
     });
