@@ -7,6 +7,7 @@ import { mustRun } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { podOf, shellImage } from "../lab/testing/pod.ts";
 import { until } from "../lab/testing/until.ts";
+import { describeKeptSettings } from "./support/kept-settings.ts";
 import { systemNamespace } from "./support/manifests.ts";
 import { describeMeshUpgrade } from "./support/mesh-upgrade.ts";
 import { account, backend, client, edge, matches, shopOf } from "./support/mtls-shop.ts";
@@ -241,4 +242,6 @@ function describeMtls(): void {
     });
     assert.deepEqual(statuses, ["200 cart"]);
   });
+
+  describe("keeps the settings of its class", () => describeKeptSettings(lab, folder, () => apply(policy(listed))));
 }
