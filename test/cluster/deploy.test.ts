@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readFile, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { withLock } from "../../codegen/src/run/lock.ts";
 import { defaultOutput } from "../../image/src/arguments.ts";
 import { ownArchitecture } from "../../image/src/platform.ts";
 import { projectRoot } from "../../image/src/project.ts";
@@ -55,7 +56,12 @@ function describeDeploy(): void {
     assert.doesNotMatch(stderr, /building|Usage/);
   });
 
-  slow.it("builds, pushes and installs, and keeps the cluster's shared CRDs the next time", async () => {
+  // upgrade-ways.test.ts builds its image in the same folder.
+  slow.it("builds, pushes and installs, and keeps the cluster's shared CRDs the next time", () =>
+    withLock(`${defaultOutput}.lock`, () => undefined, deployTwice),
+  );
+
+  async function deployTwice(): Promise<void> {
     let ended: string | undefined;
     const running = deploy("--insecure", "--channel=experimental").then((result) => ((ended = result.stderr), result));
     const imageOfPods = ["get", "deployment/gatewright", `--namespace=${systemNamespace}`, "-o=jsonpath={..image}"];
@@ -83,7 +89,7 @@ function describeDeploy(): void {
     const second = await deploy("--insecure");
     assert.deepEqual([second.code, second.stdout], [0, first.stdout], second.stderr);
     assert.equal(await lab.kubectl(shared), before);
-  });
+  }
 
   slow.it("leaves an installation of Helm alone", async () => {
     const annotation = "meta.helm.sh/release-name=edge";

@@ -1,5 +1,5 @@
-// The mesh through an upgrade from the last release and back, under load. Operator and nodes change one after the
-// other, so that each meets the other's other release.
+// The mesh through an upgrade from the last release with one certificate for all nodes, and back, under load. Operator
+// and nodes change one after the other, so that each meets the other's other release.
 import assert from "node:assert/strict";
 import { charts, imageName, loadImage, meshSettings } from "../../conformance/installation.ts";
 import { route } from "../../e2e/support/mesh-shop.ts";

@@ -5,7 +5,7 @@ import { addresses, type Lab } from "../../lab/index.ts";
 import { until } from "../../lab/testing/until.ts";
 import { makeSigningKey } from "../../support/key-provider.ts";
 import { bareManifest } from "../../support/manifest.ts";
-import { classWithModules, moduleExtension, pullSecret } from "../../support/module-manifests.ts";
+import { moduleExtension, pullSecret } from "../../support/module-manifests.ts";
 import { buildModule } from "../../support/native-module.ts";
 import { pushImage } from "../../support/push-image.ts";
 import { startRegistry } from "../../support/registry.ts";
@@ -95,7 +95,7 @@ export type ReleasedState = {
   readonly close: () => Promise<void>;
 };
 
-/** For the Gateway `steady` of `place`, at `address`. */
+/** For the Gateway `steady` of `place`, at `address`. Its class must refer to the MeshConfig `default`. */
 export function createReleasedState(lab: Lab, place: Place, address: string): ReleasedState {
   const closing = new AsyncDisposableStack();
   const key = makeSigningKey("one");
@@ -134,7 +134,7 @@ export function createReleasedState(lab: Lab, place: Place, address: string): Re
   const read = () =>
     Promise.all([
       place.kubectl("get", ...names, "--output=jsonpath={.items[*].spec}"),
-      system("get", "meshconfig/mesh", "trafficextension/hello", "--output=jsonpath={.items[*].spec}"),
+      system("get", "meshconfig/default", "trafficextension/hello", "--output=jsonpath={.items[*].spec}"),
       system("get", "secret/gatewright-session-key", "--output=jsonpath={.metadata.uid} {.data.key}"),
     ]);
 
@@ -162,10 +162,9 @@ export function createReleasedState(lab: Lab, place: Place, address: string): Re
     const registry = await startRegistry([addresses.node]);
     closing.defer(registry.remove);
     closing.defer(await registry.serveAt(registryHost, lab.inside));
-    await applyToSystem(
-      pullSecret(registry.dockerConfig.replace(registry.host, registryHost)),
-      ...classWithModules({ fetch: { caCertificates: registry.authority } }),
-    );
+    await applyToSystem(pullSecret(registry.dockerConfig.replace(registry.host, registryHost)));
+    const spec = { modules: { enabled: true, fetch: { caCertificates: registry.authority } } };
+    await system("patch", "meshconfig/default", "--type=merge", `--patch=${JSON.stringify({ spec })}`);
     for (const [macros, reason] of [
       [{}, "Programmed"],
       [{ NO_INIT: "", GREETING: "bad" }, "Rejected"],

@@ -41,6 +41,8 @@ export const releases = [
 const projectRoot = path.resolve(import.meta.dirname, "../../..");
 
 export type ReleasedVersion = {
+  /** Its checkout. */
+  readonly folder: string;
   readonly image: { readonly root: string; readonly config: string };
   /** Returns the output of its `npm run charts`. */
   readonly charts: (...args: readonly string[]) => Promise<string>;
@@ -81,6 +83,7 @@ export async function buildReleasedVersion(commit: string): Promise<ReleasedVers
     mustRun(["npm", `--prefix=${folder}`, "run", "image", "--", "--unpack", unfinished]),
   );
   return {
+    folder,
     image: { root: path.join(files, "root"), config: path.join(files, "config.json") },
     charts: (...args) =>
       mustRun([process.execPath, "--conditions=source", path.join(folder, "charts/src/main.ts"), ...args]),
