@@ -5,6 +5,7 @@ import path from "node:path";
 import { buildPrograms, type Lab, LabError, openLab } from "../lab/index.ts";
 import type { Options } from "./arguments.ts";
 import { type ClusterState, readClusterState, returnTo } from "./cluster-state.ts";
+import { prioritizeControlPlane } from "./control-plane-priority.ts";
 import { collect } from "./diagnosis.ts";
 import { countOf, formatCounts, formatFailures, formatOutcome } from "./display.ts";
 import { hasMesh } from "./implementation.ts";
@@ -41,6 +42,7 @@ export async function run(options: Options, context: RunContext): Promise<number
   let before: ClusterState | undefined;
   try {
     await lab.up();
+    await prioritizeControlPlane(lab, report);
     const gatewayClass = await prepare(lab, options, context, report);
     if (options.inference) await prepareInference(lab, gatewayClass, report);
     signal.throwIfAborted();

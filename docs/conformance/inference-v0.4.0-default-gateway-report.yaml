@@ -1,6 +1,6 @@
 GatewayAPIInferenceExtensionVersion: v1.6.2
 apiVersion: gateway.networking.k8s.io/v1
-date: "2026-12-26T21:19:09Z"
+date: "2026-12-29T04:12:44Z"
 gatewayAPIChannel: experimental
 gatewayAPIVersion: v1.7.1
 implementation:
@@ -9,7 +9,7 @@ implementation:
   organization: gatewright
   project: gatewright
   url: https://gatewright.dev
-  version: v0.2.0
+  version: v0.4.0
 kind: ConformanceReport
 mode: default
 profiles:
