@@ -104,7 +104,7 @@ for (const delivery of ["Mirror", "Agent"])
 
     it("a wasm plugin reaches its backends, and no other cluster, socket or file", async () => {
       const vmConfig = { env: [{ name: "GATEWRIGHT_CLUSTERS", value: undeclared.join(",") }] };
-      const wasm = { ...(await ship(await buildWasmPlugin(folder))), vmConfig };
+      const wasm = { ...(await ship(await buildWasmPlugin())), vmConfig };
       await operator.apply(extension("hello", { wasm, backendRefs }));
       assert.match(await answer(202, { "x-call": declared }), /"helper"/);
       for (const form of [base64, grpcCluster]) await answer(202, { "x-grpc": form(declared) });

@@ -16,7 +16,7 @@ describe("a TrafficExtension with wasm", function () {
   before(async () => {
     // Each trial would compile this large plugin again, for five seconds.
     gateway = await startExtendedGateway({ hasTrials: false });
-    file = await gateway.ship(await buildWasmPlugin(gateway.folder));
+    file = await gateway.ship(await buildWasmPlugin());
     // Only native code needs modules.enabled.
     await gateway.configure({});
   });

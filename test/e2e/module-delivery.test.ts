@@ -216,7 +216,7 @@ for (const delivery of ["Mirror", "Agent"] as const)
 
     it("runs a wasm plugin from an image", async () => {
       await pushImage(rig.registry, "plugin", "1", {
-        layers: [{ files: { "plugin.wasm": await buildWasmPlugin(rig.folder) } }],
+        layers: [{ files: { "plugin.wasm": await buildWasmPlugin() } }],
       });
       const wasm = { url: `${rig.registry.host}/plugin:1`, imagePullSecret: "pull", pluginConfig: { a: 1 } };
       await rig.operator.apply({ ...moduleExtension({}), spec: { wasm } });

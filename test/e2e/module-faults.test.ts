@@ -413,7 +413,7 @@ describe("an Envoy that gets modules from the mirror", function () {
   });
 
   it("keeps a wasm plugin when a new operator cannot get the file", async () => {
-    await writeFile(join(folder, "lost.wasm"), await buildWasmPlugin(folder));
+    await writeFile(join(folder, "lost.wasm"), await buildWasmPlugin());
     await operator.apply(extension("hello", { wasm: { url: `file://${folder}/lost.wasm`, pluginConfig: { a: 1 } } }));
     await start();
     await eventually(target, "/", ({ status }) => status === 200, { withinMs: 60_000 });

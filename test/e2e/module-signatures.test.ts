@@ -145,7 +145,7 @@ for (const delivery of ["Mirror", "Agent"] as const)
     // A new agent pulls the moved tag itself, and has no earlier build.
     if (delivery === "Agent")
       it("keeps a plugin whose tag has moved to an unsigned build, also in a new pod", async () => {
-        const bytes = await buildWasmPlugin(folder);
+        const bytes = await buildWasmPlugin();
         const use = (generation: number) => {
           const { metadata, ...extension } = moduleExtension({});
           const wasm = { url: `${registry.host}/plugin:latest`, imagePullSecret: "pull", pluginConfig: { generation } };

@@ -72,8 +72,10 @@ async function build(program: GoProgram, file: string, { report, pulseMs = 15_00
   const startedMs = performance.now();
   let compiled = 0;
   let downloaded = 0;
+  // Go names no packages while it compiles a test.
+  const count = (number: number, what: string) => (number === 0 ? "" : `${number} ${what}, `);
   const soFar = () =>
-    `${downloaded === 0 ? "" : `${downloaded} modules fetched, `}${compiled} packages compiled, ${elapsed(startedMs)}`;
+    `${count(downloaded, "modules fetched")}${count(compiled, "packages compiled")}${elapsed(startedMs)}`;
   report(`building ${program.name}`);
   const pulse = setInterval(() => report(`building ${program.name}: ${soFar()}`), pulseMs);
   const output: string[] = [];
@@ -94,12 +96,16 @@ async function build(program: GoProgram, file: string, { report, pulseMs = 15_00
 }
 
 async function runGo(program: GoProgram, output: string, onLine: (line: string) => void): Promise<number> {
-  const verb = program.test === true ? ["test", "-c"] : ["build"];
-  const args = [...verb, "-v", "-mod=readonly", ...program.flags, "-o", output, program.package];
+  // `go test` would vet all dependencies of a suite first. `npm run check` vets our own code.
+  const verb = program.test === true ? ["test", "-c", "-vet=off"] : ["build"];
+  // The linker drops debug information, so the compiler need not write it. A program's own -gcflags replace this flag.
+  const flags = ["-v", "-mod=readonly", "-gcflags=all=-dwarf=false", ...program.flags];
+  const args = [...verb, ...flags, "-o", output, program.package];
   // Building takes all cores for minutes; whatever else runs here goes first.
   const child = spawn("nice", ["-n", "10", "go", ...args], {
     cwd: program.module,
-    env: { ...process.env, ...program.environment },
+    // The compiler collects its garbage less often, which costs memory and saves time.
+    env: { GOGC: "400", ...process.env, ...program.environment },
     stdio: ["ignore", "inherit", "pipe"],
   });
   const lines = createInterface({ input: child.stderr }).on("line", onLine);

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import type { GoProgram } from "./programs.ts";
@@ -8,7 +9,9 @@ export async function programKey(program: GoProgram): Promise<string> {
   const hash = createHash("sha256");
   const recipe = [program.package, program.test === true, program.flags, program.environment, process.arch];
   hash.update(JSON.stringify(recipe));
-  const files = ["go.mod", "go.sum", ...(program.own === true ? await sourceFiles(program) : [])];
+  // A module without dependencies has no go.sum.
+  const pins = ["go.mod", "go.sum"].filter((file) => existsSync(path.join(program.module, file)));
+  const files = [...pins, ...(program.own === true ? await sourceFiles(program) : [])];
   for (const file of files) {
     hash.update(`\0${file}\0`);
     hash.update(await readFile(path.join(program.module, file)));

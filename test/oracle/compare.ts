@@ -6,8 +6,8 @@ import type { Case } from "./corpus.ts";
 import { judge } from "./judge.ts";
 
 /** Fails unless our verdict on each message equals that of `ValidateAll()`. */
-export function compare(cases: readonly Case[]) {
-  const verdicts = judge(cases);
+export async function compare(cases: readonly Case[]) {
+  const verdicts = await judge(cases);
   assert.equal(verdicts.length, cases.length);
   const counts = { valid: 0, invalid: 0 };
   cases.forEach(({ typeName, bytes, tries }, index) => {

@@ -12,7 +12,6 @@ import { fuzzSettings } from "../support/fuzz.ts";
 import { compare, messageOf } from "./compare.ts";
 import { type Case, caseOf, type Choose, distinct, edges, pseudoRandom } from "./corpus.ts";
 import { crashesEnvoy } from "./crashes.ts";
-import { buildOracle } from "./judge.ts";
 
 const { numRuns, seed } = fuzzSettings(100);
 const random = pseudoRandom(seed);
@@ -76,10 +75,9 @@ function jsonOf({ typeName, bytes }: Case): unknown {
 describe("generated configurations of HTTPFilters", function () {
   this.timeout(3_600_000);
 
-  it("get the verdict of Go's ValidateAll()", () => {
-    buildOracle();
+  it("get the verdict of Go's ValidateAll()", async () => {
     // Go does not validate packed messages, which Envoy and we do. `oracle.test.ts` compares those by themselves.
-    compare([...knownFilters.keys()].flatMap((name) => variantsOf(name, false)));
+    await compare([...knownFilters.keys()].flatMap((name) => variantsOf(name, false)));
   });
 
   for (const filter of knownFilters.keys())

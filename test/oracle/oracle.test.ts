@@ -3,7 +3,6 @@ import fc from "fast-check";
 import { knownFilters } from "../../operator/src/xds/extension/index.ts";
 import { compare, messageOf } from "./compare.ts";
 import { build, type Case, caseOf, type Choose, distinct, pseudoRandom, systematicCases } from "./corpus.ts";
-import { buildOracle } from "./judge.ts";
 
 /** The types that we send to Envoy. The oracle links their packages. */
 const sent = [
@@ -47,18 +46,16 @@ const large = roots.filter(({ fields }) => fields.length >= 8);
 describe("validateMessage(), compared with ValidateAll() of go-control-plane", function () {
   this.timeout(300_000);
 
-  before(buildOracle);
-
-  it("agrees at the border of every rule of every type that we send or take", () => {
+  it("agrees at the border of every rule of every type that we send or take", async () => {
     const cases = systematicCases(roots);
     assert.ok(cases.length > 13_000, `${cases.length} cases`);
-    compare(cases);
+    await compare(cases);
   });
 
-  it("agrees on whole messages, made at random", () => {
+  it("agrees on whole messages, made at random", async () => {
     const cases = distinct(fc.sample(wholeMessage(), { seed: 40, numRuns: 15_000 }));
     assert.ok(cases.length > 7_000, `${cases.length} cases`);
-    compare(cases);
+    await compare(cases);
   });
 });
 

@@ -1,10 +1,8 @@
-import { execFile, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { promisify } from "node:util";
-import { goBuildFlags, goEnvironment } from "../../codegen/src/go/go.ts";
 import { freePort } from "./free-port.ts";
+import { testProgram } from "./test-programs.ts";
 
 type Attributes = readonly {
   readonly key: string;
@@ -35,22 +33,12 @@ type Line = { token?: string[] | null; export?: { resourceSpans?: Resource[]; re
 
 export type Collector = Awaited<ReturnType<typeof startCollector>>;
 
-const binary = join(import.meta.dirname, "../../.cache/collector");
-let built: Promise<unknown> | undefined;
-
-/** The first build takes a minute or two. */
-export const buildCollector = (): Promise<unknown> =>
-  (built ??= promisify(execFile)("go", ["build", ...goBuildFlags, "-buildvcs=false", "-o", binary, "."], {
-    cwd: join(import.meta.dirname, "collector"),
-    env: { ...process.env, ...goEnvironment },
-  }));
-
 /** The OTLP receiver of the OpenTelemetry Collector, on loopback or in a lab. */
 export async function startCollector(
   tls?: { readonly certificate: string; readonly privateKey: string },
   { address = "127.0.0.1", inside = (command: readonly string[]) => command } = {},
 ) {
-  await buildCollector();
+  const binary = await testProgram("collector");
   const port = await freePort();
   const grpc = {
     endpoint: `${address}:${port}`,

@@ -1,9 +1,10 @@
 // Checks our Go modules as `npm run check:go`: the format of all files, what `go vet` finds, and the tests of the lab's node.
-import { spawnSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { goBuildFlags, goEnvironment } from "../../codegen/src/go/go.ts";
 import { userCacheFolder } from "../../operator/src/core/lib/cache-folder.ts";
+import { withProgress } from "./progress.ts";
 
 type Module = {
   readonly folder: string;
@@ -39,18 +40,15 @@ const env = { ...process.env, ...goEnvironment };
 
 type Result = { readonly ok: boolean; readonly stdout: string; readonly output: string };
 
-const run = (command: string, args: readonly string[], cwd: string): Result => {
-  const result = spawnSync(command, args, { cwd, env, encoding: "utf8" });
-  if (result.error !== undefined) {
-    const missing = "code" in result.error && result.error.code === "ENOENT";
-    const output = missing
-      ? `${command} was not found: install Go 1.26 or newer (https://go.dev/dl/)`
-      : String(result.error);
-    return { ok: false, stdout: "", output };
-  }
-  // Go reports downloads on standard error.
-  return { ok: result.status === 0, stdout: result.stdout.trim(), output: `${result.stdout}${result.stderr}`.trim() };
-};
+const run = (command: string, args: readonly string[], cwd: string): Promise<Result> =>
+  new Promise((resolve) => {
+    execFile(command, args, { cwd, env }, (error, stdout, stderr) => {
+      const missing = `${command} was not found: install Go 1.26 or newer (https://go.dev/dl/)`;
+      // Go reports downloads on standard error.
+      const output = error?.code === "ENOENT" ? missing : `${stdout}${stderr}`.trim() || (error?.message ?? "");
+      resolve({ ok: error === null, stdout: stdout.trim(), output });
+    });
+  });
 
 const indented = (text: string) => text.replaceAll(/^/gm, "  ");
 
@@ -64,12 +62,12 @@ const partly: string[] = [];
 for (const { folder, light, tests, formatOnly } of goModules) {
   const cwd = path.join(root, folder);
   // gofmt of the toolchain that the modules name: that of an older Go may differ.
-  const goRoot = run("go", ["env", "GOROOT"], cwd);
+  const goRoot = await run("go", ["env", "GOROOT"], cwd);
   if (!goRoot.ok) {
     fail(`${folder}: Go cannot be run`, goRoot.output);
     break;
   }
-  const format = run(path.join(goRoot.stdout, "bin/gofmt"), ["-l", "."], cwd);
+  const format = await run(path.join(goRoot.stdout, "bin/gofmt"), ["-l", "."], cwd);
   if (!format.ok) fail(`${folder}: gofmt cannot be run`, format.output);
   else if (format.stdout !== "") fail(`${folder}: these files are not formatted, run gofmt -w`, format.stdout);
   if (formatOnly) continue;
@@ -77,10 +75,14 @@ for (const { folder, light, tests, formatOnly } of goModules) {
   const packages = withLab || light === undefined ? ["./..."] : light;
   if (packages === light) partly.push(folder);
   if (packages.length === 0) continue;
-  const vet = run("go", ["vet", ...goBuildFlags, ...packages], cwd);
+  const vet = await withProgress(`vetting ${folder}; the first time, Go downloads and compiles its libraries`, () =>
+    run("go", ["vet", ...goBuildFlags, ...packages], cwd),
+  );
   if (!vet.ok) fail(`${folder}: go vet found`, vet.output);
   if (tests !== true) continue;
-  const test = run("go", ["test", "-vet=off", ...goBuildFlags, ...packages], cwd);
+  const test = await withProgress(`testing ${folder}`, () =>
+    run("go", ["test", "-vet=off", ...goBuildFlags, ...packages], cwd),
+  );
   if (!test.ok) fail(`${folder}: these tests failed`, test.output);
 }
 

@@ -1,17 +1,15 @@
 // Node has no QUIC, so tests ask aioquic: https://github.com/aiortc/aioquic
-import { execFile, spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { hash } from "node:crypto";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
-import { rename, rm } from "node:fs/promises";
 import { connect } from "node:http2";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { buffer } from "node:stream/consumers";
 import { connect as connectTls } from "node:tls";
-import { promisify } from "node:util";
 import type { Certificate } from "./certificates.ts";
 import { type Answer, parseEcho, type SendOptions } from "./http-client.ts";
+import { installOnce } from "./install-once.ts";
 
 const packages = [
   "aioquic==1.9.3",
@@ -26,15 +24,13 @@ const packages = [
   "typing-extensions==4.16.0",
 ];
 
-async function install(): Promise<string> {
-  const folder = join(import.meta.dirname, "../../.cache", `aioquic-${hash("sha256", packages.join()).slice(0, 8)}`);
-  if (existsSync(folder)) return folder;
-  const target = `${folder}.${process.pid}`;
-  const options = ["--quiet", "--no-deps", "--no-compile", "--only-binary=:all:", "--target", target];
-  await promisify(execFile)("python3", ["-m", "pip", "install", ...options, ...packages]);
-  // Another test may have been faster.
-  await rename(target, folder).catch(() => rm(target, { recursive: true }));
-  return folder;
+/** Returns the folder with the packages. */
+export function installAioquic(): Promise<string> {
+  const pip = ["python3", "-m", "pip", "install", "--quiet", "--no-deps", "--upgrade", "--only-binary=:all:"];
+  // Compiled packages work with only one version of Python.
+  const python = execFileSync("python3", ["--version"], { encoding: "utf8" });
+  const name = `aioquic-${hash("sha256", python + packages.join()).slice(0, 8)}`;
+  return installOnce(name, (folder) => [...pip, `--target=${folder}`, ...packages]);
 }
 
 export type SecureRequest = Omit<SendOptions, "agent"> & {
@@ -88,7 +84,7 @@ function answerOf({ ":status": status, ...headers }: Answer["headers"], bytes: B
 
 export async function startHttp3Client(): Promise<Http3Client> {
   const child = spawn("python3", [join(import.meta.dirname, "http3-client.py")], {
-    env: { ...process.env, PYTHONPATH: await install() },
+    env: { ...process.env, PYTHONPATH: await installAioquic() },
     stdio: ["pipe", "pipe", "inherit"],
   });
   const exited = once(child, "exit");

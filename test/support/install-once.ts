@@ -5,6 +5,7 @@ import path from "node:path";
 import { withLock } from "../../codegen/src/run/lock.ts";
 import { userCacheFolder } from "../../operator/src/core/lib/index.ts";
 import { mustRun } from "../lab/run-command.ts";
+import { withProgress } from "./progress.ts";
 
 export async function installOnce(name: string, commandFor: (folder: string) => readonly string[]): Promise<string> {
   const folder = path.join(userCacheFolder(process.env), "tools", name.replaceAll(/[^\w.]+/g, "-"));
@@ -14,7 +15,7 @@ export async function installOnce(name: string, commandFor: (folder: string) => 
     () => undefined,
     async () => {
       if (existsSync(done)) return;
-      await mustRun(commandFor(folder));
+      await withProgress(`downloading ${name}, once`, () => mustRun(commandFor(folder)));
       await writeFile(done, "");
     },
   );

@@ -6,10 +6,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { rateLimitEnvironment, rateLimitFiles } from "../../charts/src/rate-limit.ts";
-import { buildPrograms } from "../lab/build.ts";
-import { rateLimitProgram } from "../lab/programs.ts";
 import { freePort } from "./free-port.ts";
 import { eventually } from "./http-client.ts";
+import { testProgram } from "./test-programs.ts";
 
 export type RateLimitService = {
   /** For gRPC. */
@@ -42,9 +41,8 @@ async function startRedis(port: number, folder: string): Promise<ChildProcess> {
   return redis;
 }
 
-/** The first call on a machine builds the service, which takes minutes. */
 export async function startRateLimitService(environment: NodeJS.ProcessEnv = {}): Promise<RateLimitService> {
-  const { ratelimit } = await buildPrograms([rateLimitProgram], { report: console.error });
+  const ratelimit = await testProgram("rateLimit");
   const folder = await mkdtemp(join(tmpdir(), "gatewright-ratelimit-"));
   await mkdir(join(folder, "config"));
   for (const [name, text] of Object.entries(rateLimitFiles)) await writeFile(join(folder, "config", name), text);

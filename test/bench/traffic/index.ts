@@ -1,6 +1,5 @@
 import { buildPrograms } from "../../lab/build.ts";
-import { rateLimitProgram } from "../../lab/programs.ts";
-import { buildCollector } from "../../support/collector.ts";
+import { testPrograms } from "../../support/test-programs.ts";
 import type { Comparison } from "../comparison.ts";
 import { buildGenerator } from "./generator.ts";
 import { trafficLabels, trafficParts, trafficSides } from "./report.ts";
@@ -16,8 +15,7 @@ export const traffic: Comparison = {
   routes: mostRoutes,
   seconds: (side) => (side === "null" ? 20 : side === "ours" ? 90 : 140),
   prepare: async (isSmoke) => {
-    await buildPrograms([rateLimitProgram], { report: console.error });
-    await buildCollector();
+    await buildPrograms([testPrograms.rateLimit, testPrograms.collector], { report: console.error });
     const load = { generator: await buildGenerator(console.error), lengthMs: isSmoke ? 400 : 2_000 };
     return (cell, outcomes) => measureTurn(load, cell, outcomes);
   },

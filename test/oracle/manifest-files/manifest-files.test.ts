@@ -1,14 +1,13 @@
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { join } from "node:path";
+import { execFileSync } from "node:child_process";
 import fc from "fast-check";
 import { stringify, type ToStringOptions } from "yaml";
-import { goBuildFlags, goEnvironment } from "../../../codegen/src/go/go.ts";
 import { decode } from "@gatewright/crd-types/text";
 import { parseDocument } from "../../../operator/src/cluster/source/files/parse.ts";
 import { splitDocuments } from "../../../operator/src/cluster/source/files/split.ts";
+import { testProgram } from "../../support/test-programs.ts";
 
-const binary = join(import.meta.dirname, "../../../.cache/manifest-files");
+let binary: string;
 
 /** What kubectl's own code reads from a file. */
 type Reading = { readonly objects: readonly unknown[]; readonly isRefused: boolean };
@@ -16,7 +15,7 @@ type Reading = { readonly objects: readonly unknown[]; readonly isRefused: boole
 describe("reading of files, compared with kubectl's", function () {
   this.timeout(300_000);
 
-  before(() => void run("go", ["build", ...goBuildFlags, "-o", binary, "."], ""));
+  before(async () => (binary = await testProgram("manifestFiles")));
 
   it("agrees on objects, however they are written", () => {
     const { count, refused, differences } = compare(fc.sample(file, { seed: 11, numRuns: 1_500 }));
@@ -60,7 +59,8 @@ function read(text: string): Reading {
 }
 
 function askKubectl(files: readonly string[]): readonly Reading[] {
-  const answers = run(binary, [], files.map((text) => `${Buffer.from(text).toString("base64")}\n`).join(""));
+  const input = files.map((text) => `${Buffer.from(text).toString("base64")}\n`).join("");
+  const answers = execFileSync(binary, { input, maxBuffer: 2 ** 30, encoding: "utf8" });
   return answers
     .trimEnd()
     .split("\n")
@@ -68,14 +68,6 @@ function askKubectl(files: readonly string[]): readonly Reading[] {
       const { objects, problem } = JSON.parse(line) as { objects: unknown[]; problem?: string };
       return { objects, isRefused: problem !== undefined };
     });
-}
-
-function run(command: string, args: readonly string[], input: string): string {
-  const options = { cwd: import.meta.dirname, env: { ...process.env, ...goEnvironment }, input, maxBuffer: 2 ** 30 };
-  const { status, stdout, stderr, error } = spawnSync(command, args, { ...options, encoding: "utf8" });
-  if (error !== undefined) throw error;
-  if (status !== 0) throw new Error(`${command} ${args.join(" ")}: ${stderr}`);
-  return stdout;
 }
 
 const word = fc.oneof(
