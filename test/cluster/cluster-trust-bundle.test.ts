@@ -2,8 +2,7 @@
 import assert from "node:assert/strict";
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { installGatewright } from "../conformance/installation.ts";
-import { mustRun } from "../lab/index.ts";
+import { charts, installGatewright } from "../conformance/installation.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { type Certificate, makeCertificate } from "../support/certificates.ts";
@@ -26,7 +25,6 @@ describeInLab("ClusterTrustBundles of a cluster", function () {
 });
 
 const namespace = "bundles";
-const root = path.resolve(import.meta.dirname, "../..");
 const signed = "example.com:internal-signer:v1";
 const operatorName = `system:serviceaccount:${systemNamespace}:gatewright`;
 const tlsHost = "clients.example";
@@ -59,8 +57,6 @@ function describeBundles(): void {
       JSON.stringify({ apiVersion: "v1", kind: "List", items }),
     );
   const read = async (what: string) => JSON.parse(await kubectl("get", what, "--output=json")) as WithStatus;
-  const charts = (...args: readonly string[]) =>
-    mustRun([process.execPath, "--conditions=source", path.join(root, "charts/src/main.ts"), ...args]);
 
   const bundle = (name: string, { certificate }: Certificate) => ({
     apiVersion: "certificates.k8s.io/v1",

@@ -12,6 +12,7 @@ import { allowingClass, badTemplate, filterRef, httpFilter } from "../e2e/suppor
 import { pkiFiles } from "../lab/pki.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
+import { gatewrightMain } from "../support/commands.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { envoysOf, untilEachEnvoy } from "./support/each-envoy.ts";
 import { backend, gateway, httpListener, meshConfig, route, systemNamespace } from "./support/manifests.ts";
@@ -23,11 +24,7 @@ describeInLab("the dashboard in a cluster", function () {
   describeDashboard();
 });
 
-const gatewright = [
-  process.execPath,
-  "--conditions=source",
-  path.join(import.meta.dirname, "../../operator/src/main.ts"),
-];
+const gatewright = [process.execPath, ...gatewrightMain];
 
 const shared = { namespace: "infra", name: "shared" };
 

@@ -9,8 +9,7 @@ import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { systemNamespace } from "./support/manifests.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
-
-const main = path.join(import.meta.dirname, "../../operator/src/main.ts");
+import { gatewrightMain } from "../support/commands.ts";
 
 const platform = `
 apiVersion: admissionregistration.k8s.io/v1
@@ -58,15 +57,7 @@ function describeDoctor(): void {
     until(
       "the diagnosis",
       async () => {
-        const { code, stdout } = await lab.run([
-          process.execPath,
-          "--conditions=source",
-          main,
-          "doctor",
-          "-o",
-          "json",
-          ...flags,
-        ]);
+        const { code, stdout } = await lab.run([process.execPath, ...gatewrightMain, "doctor", "-o", "json", ...flags]);
         const { results }: Diagnosis = JSON.parse(stdout);
         const text = [`exit ${code}`, ...results.map((each) => Object.values(each).join(" "))].join("\n");
         for (const pattern of patterns) assert.match(text, pattern);

@@ -11,6 +11,7 @@ import { until } from "../lab/testing/until.ts";
 import { backend, gateway, httpListener, meshConfig, route } from "./support/manifests.ts";
 import path from "node:path";
 import { ownLab } from "../lab/testing/own-lab.ts";
+import { gatewrightMain } from "../support/commands.ts";
 
 describeInLab("explain in a cluster", function () {
   this.timeout(10 * 60_000);
@@ -19,7 +20,6 @@ describeInLab("explain in a cluster", function () {
 
 function describeExplain(): void {
   const { lab, folder, startLab, removeLab } = ownLab("explain");
-  const main = path.join(import.meta.dirname, "../../operator/src/main.ts");
   const url = "http://shop.example/";
 
   const kubectl = (line: string, input?: string) => lab.kubectl(line.split(" "), input);
@@ -30,8 +30,7 @@ function describeExplain(): void {
   async function explain(...args: readonly string[]): Promise<RequestExplanation> {
     const { code, stdout, stderr } = await lab.run([
       process.execPath,
-      "--conditions=source",
-      main,
+      ...gatewrightMain,
       "explain",
       `--kubeconfig=${lab.kubeconfig}`,
       "-ojson",

@@ -8,6 +8,7 @@ import { blocksOf } from "../docs/examples.ts";
 import { addresses } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
+import { gatewrightMain } from "../support/commands.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { classWithModules, pullSecret } from "../support/module-manifests.ts";
 import { type Registry, startRegistry } from "../support/registry.ts";
@@ -28,7 +29,7 @@ function describeGuides(): void {
 
   before(async () => {
     folder = await mkdtemp(join(tmpdir(), "gatewright-guides-"));
-    const script = `#!/bin/sh\nexec "${process.execPath}" --conditions=source "${root}/operator/src/main.ts" "$@"\n`;
+    const script = `#!/bin/sh\nexec "${[process.execPath, ...gatewrightMain].join('" "')}" "$@"\n`;
     await writeFile(join(folder, "gatewright"), script, { mode: 0o755 });
     env = { ...process.env, PATH: `${folder}:${process.env["PATH"]}`, GATEWRIGHT_ENVOY: await envoyBinary() };
   });

@@ -1,11 +1,11 @@
 // `gatewright import` from a real API server.
 import assert from "node:assert/strict";
-import { fileURLToPath } from "node:url";
 import { examples, users } from "../import/support/examples.ts";
 import { configMap, deployment, objectsOf, secret, toYaml, withSnippets } from "../import/support/ingresses.ts";
 import { gatewright } from "../import/support/workspace.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
+import { gatewrightMain } from "../support/commands.ts";
 
 describeInLab("import from a cluster", function () {
   this.timeout(10 * 60_000);
@@ -29,11 +29,9 @@ describeInLab("import from a cluster", function () {
     const get = (kinds: string) => lab.kubectl(["get", kinds, "--all-namespaces", "--output=yaml"]);
     const stored = await get("ingress,service,secret");
     const context = (await lab.kubectl(["config", "current-context"])).trim();
-    const main = fileURLToPath(new URL("../../operator/src/main.ts", import.meta.url));
     const { stdout, stderr } = await lab.run([
       process.execPath,
-      "--conditions=source",
-      main,
+      ...gatewrightMain,
       "import",
       "--context",
       context,

@@ -1,7 +1,9 @@
 // Installs Gatewright from these sources in a lab.
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { parseAllDocuments } from "yaml";
 import { type Lab, LabError, mustRun } from "../lab/index.ts";
+import { chartsMain } from "../support/commands.ts";
 import { controllerName, meshName, systemNamespace } from "./implementation.ts";
 import { unpackedImage } from "./unpacked-image.ts";
 
@@ -13,17 +15,18 @@ export type InstallOptions = {
   readonly replicas: number;
   /** Also installs the DaemonSet of the mesh, and enables it with consumer routes. */
   readonly mesh?: boolean;
+  /** Variables for the operator's container. */
+  readonly environment?: Readonly<Record<string, string>>;
   /** The tag of the image. */
   readonly version: string;
 };
 
 export const imageName = "gatewright/operator";
-const root = path.resolve(import.meta.dirname, "../..");
 const ignore = () => undefined;
 
 /** Returns the output of `npm run charts`. */
 export const charts = (...args: readonly string[]): Promise<string> =>
-  mustRun([process.execPath, "--conditions=source", path.join(root, "charts/src/main.ts"), ...args]);
+  mustRun([process.execPath, ...chartsMain, ...args]);
 
 /** Registers the image of these sources in the lab. Returns a tag for its content, so that a reused lab replaces pods only if it changed. */
 export async function loadImage(
@@ -53,7 +56,8 @@ export async function installGatewright(lab: Lab, options: InstallOptions): Prom
   await mkdir(options.folder, { recursive: true });
   await writeFile(values, "webhook: false\n");
   const chosen = [`--image=${imageName}:${tag}`, `--replicas=${replicas}`, `--values=${values}`];
-  await apply(await charts("install", "--no-crds", ...chosen, ...(options.mesh ? ["--mesh"] : [])));
+  const manifests = await charts("install", "--no-crds", ...chosen, ...(options.mesh ? ["--mesh"] : []));
+  await apply(withEnvironment(manifests, options.environment));
   await lab.kubectl(["rollout", "status", "deployment", `--namespace=${systemNamespace}`, "--timeout=120s"]);
   if (options.mesh) {
     report("enabling the mesh");
@@ -62,6 +66,15 @@ export async function installGatewright(lab: Lab, options: InstallOptions): Prom
     await lab.kubectl(["rollout", "status", "daemonset", `--namespace=${systemNamespace}-mesh`, "--timeout=120s"]);
   }
   return await acceptedClass(lab);
+}
+
+function withEnvironment(manifests: string, environment: InstallOptions["environment"] = {}): string {
+  const items = parseAllDocuments(manifests).map((document) => document.toJS());
+  const operator = items.find(({ kind, metadata }) => kind === "Deployment" && metadata.name === "gatewright");
+  operator.spec.template.spec.containers[0].env.push(
+    ...Object.entries(environment).map(([name, value]) => ({ name, value })),
+  );
+  return JSON.stringify({ apiVersion: "v1", kind: "List", items });
 }
 
 /** Enables the mesh, with consumer routes. */

@@ -74,7 +74,7 @@ const backend = [
 ];
 
 function describeProxies(): void {
-  const { lab, folder, startLab, removeLab } = ownLab("proxies");
+  const { lab, folder, startLab, removeLab } = ownLab("deployer");
 
   before(async function () {
     this.timeout(30 * 60_000);

@@ -1,8 +1,9 @@
 // The mesh on nodes whose network differs from kube-proxy's, and what the capture test says there.
 import assert from "node:assert/strict";
 import { canMakeNetworks } from "../../operator/src/commands/node/testing/index.ts";
-import { eventually, main, type MeshNode } from "./support/mesh-node.ts";
+import { eventually, type MeshNode } from "./support/mesh-node.ts";
 import { bodyOf, clusterIPs, hasMark, openShop, outcomeOf, route, url } from "./support/mesh-shop.ts";
+import { gatewrightMain } from "../support/commands.ts";
 
 const testService = "10.96.0.99";
 
@@ -25,7 +26,7 @@ describe("the capture test", function () {
     node = await openShop();
     // As Tailscale, wg-quick and Calico with WireGuard set it.
     node.network.run("sysctl", "-qw", "net.ipv4.conf.all.src_valid_mark=1");
-    const test = [process.execPath, "--conditions=source", main, "capture-test", `--service=${testService}`];
+    const test = [process.execPath, ...gatewrightMain, "capture-test", `--service=${testService}`];
     node.network.start("ip", ["netns", "exec", node.network.pod("tax").namespace, ...test]);
     await startAgent();
   });

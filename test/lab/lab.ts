@@ -146,7 +146,7 @@ export function openLab({ name = "lab", report = () => undefined }: LabOptions =
     runCommand(inside(command), { env: environment, ...options });
   const kubectlCommand = async (args: readonly string[]) => inside([(await mustBeUp()).programs.kubectl, ...args]);
   const kubectl = async (args: readonly string[], input = "") =>
-    mustRun(await kubectlCommand(args), { env: environment, input });
+    mustRun(await kubectlCommand(withoutSchemas(args)), { env: { ...environment, GOGC: "off" }, input });
 
   /** Waits for a condition of a running component, and reports the duration. */
   const waitFor = async (component: ComponentName, what: string, isSo: () => Promise<boolean>): Promise<void> => {
@@ -159,7 +159,8 @@ export function openLab({ name = "lab", report = () => undefined }: LabOptions =
         throw new LabError(
           `${what}: not so, ${why ?? late}. The end of ${logFile(component)}:\n${await tail(logFile(component))}`,
         );
-      await sleep(100);
+      // Each question starts kubectl, whose CPU the component would lack.
+      await sleep(300);
     }
     report(`${what} (${seconds(startedMs)})`);
   };
@@ -328,5 +329,14 @@ export function openLab({ name = "lab", report = () => undefined }: LabOptions =
     return { all: items.length, ready: items.filter(isReady).length };
   }
 }
+
+/**
+ * kubectl reads the cluster's OpenAPI documents before it applies, which triples its CPU. A server-side apply does not
+ * need that, because the API server rejects unknown fields in it anyway.
+ */
+const withoutSchemas = (args: readonly string[]): readonly string[] =>
+  args.includes("--server-side") && !args.some((arg) => arg.startsWith("--validate"))
+    ? [...args, "--validate=false"]
+    : args;
 
 const seconds = (startedMs: number): string => `${((performance.now() - startedMs) / 1000).toFixed(1)} s`;

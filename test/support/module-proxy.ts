@@ -6,6 +6,7 @@ import { get } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { adsIdentityFiles, buildBootstrap } from "../../operator/src/xds/index.ts";
+import { gatewrightMain } from "./commands.ts";
 import { envoyBinary } from "./envoy.ts";
 import { freePort } from "./free-port.ts";
 
@@ -35,7 +36,6 @@ export type ModuleProxy = {
 };
 
 export const serverName = "gatewright.gatewright-system.svc";
-const main = join(import.meta.dirname, "../../operator/src/main.ts");
 
 export async function startModuleProxy(options: ModuleProxyOptions): Promise<ModuleProxy> {
   const { folder, adsPort, hasAgent } = options;
@@ -65,7 +65,7 @@ export async function startModuleProxy(options: ModuleProxyOptions): Promise<Mod
     "metrics-port": metricsPort,
   };
   const agentArgs = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-  const agent = hasAgent ? run(process.execPath, ["--conditions=source", main, "agent", ...agentArgs]) : undefined;
+  const agent = hasAgent ? run(process.execPath, [...gatewrightMain, "agent", ...agentArgs]) : undefined;
   if (agent?.stderr) await once(agent.stderr, "data");
   const envoyArgs = ["--disable-hot-restart", "--concurrency", "2", "-l", "warn", "--drain-strategy", "immediate"];
   run(await envoyBinary(), ["-c", file("bootstrap.json"), ...envoyArgs]);

@@ -13,7 +13,6 @@ import type { FaultOrder, FaultReport } from "./fault-proxy.ts";
 import {
   backend,
   gateway,
-  gatewayClass,
   httpListener,
   httpsListener,
   meshConfig,
@@ -118,8 +117,10 @@ export async function openFaultLab(name: string): Promise<FaultLab> {
 
 async function openIn({ lab, folder, startLab, removeLab }: OwnLab): Promise<FaultLab> {
   await startLab();
-  await installGatewright(lab, { folder, replicas: 2, version: "test" });
-  const proxy = await putProxyBetween(lab);
+  const proxy = await startFaultProxy(lab);
+  // Operators reach the API server through the proxy. Its address is one that the server's certificate has.
+  const environment = { KUBERNETES_SERVICE_HOST: addresses.node, KUBERNETES_SERVICE_PORT: String(proxyPort) };
+  await installGatewright(lab, { folder, replicas: 2, version: "test", environment });
 
   const kubectl = (...args: readonly string[]) => lab.kubectl([...args, `--namespace=${namespace}`]);
   const applyTo = (where: string, ...items: readonly object[]) =>
@@ -344,24 +345,11 @@ const oldOperatorsGone = (lab: Lab) =>
     patienceMs,
   );
 
-/** From now on operators reach the API server through the proxy. Its name is one that the server's certificate has. */
-async function putProxyBetween(lab: Lab): Promise<AskedProgram<FaultOrder, FaultReport>> {
+function startFaultProxy(lab: Lab): Promise<AskedProgram<FaultOrder, FaultReport>> {
   const pki = pkiFiles(path.join(lab.folder, "pki"));
   const script = path.join(import.meta.dirname, "fault-proxy.ts");
   const options = { port: proxyPort, certificate: pki.server, key: pki.serverKey, authority: pki.authority };
-  const proxy = await startAskedProgram<FaultOrder, FaultReport>(lab, script, options, true);
-  await lab.kubectl([
-    "set",
-    "env",
-    "deployment/gatewright",
-    `--namespace=${systemNamespace}`,
-    `KUBERNETES_SERVICE_HOST=${addresses.node}`,
-    `KUBERNETES_SERVICE_PORT=${proxyPort}`,
-  ]);
-  const status = ["rollout", "status", "deployment/gatewright", `--namespace=${systemNamespace}`, "--timeout=240s"];
-  await lab.kubectl(status);
-  await lab.kubectl(["wait", "--for=condition=Accepted", `gatewayclass/${gatewayClass}`, "--timeout=120s"]);
-  return proxy;
+  return startAskedProgram<FaultOrder, FaultReport>(lab, script, options, true);
 }
 
 async function metricsOf(lab: Lab, ip: string): Promise<string> {

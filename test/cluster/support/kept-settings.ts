@@ -5,6 +5,7 @@ import { release } from "../../../charts/src/release.ts";
 import { charts } from "../../conformance/installation.ts";
 import { httpFilter, stamp } from "../../e2e/support/filters.ts";
 import type { Lab } from "../../lab/index.ts";
+import { gatewrightMain } from "../../support/commands.ts";
 import { cartProbes, type Probe, probeDuring, untilAnswered } from "./closed-cart.ts";
 import { systemNamespace } from "./manifests.ts";
 import { matches, shopOf } from "./mtls-shop.ts";
@@ -80,8 +81,7 @@ export function describeKeptSettings(lab: Lab, folder: string, enrol: () => Prom
     );
     await programmed(/its pods are open/);
     await matches(events("MeshNotRunning"), /servicepolicy\/cart .*its pods are open/);
-    const main = path.resolve(import.meta.dirname, "../../../operator/src/main.ts");
-    const { stdout } = await lab.run([process.execPath, "--conditions=source", main, "doctor"]);
+    const { stdout } = await lab.run([process.execPath, ...gatewrightMain, "doctor"]);
     assert.match(stdout.replaceAll(/\s+/g, " "), /ServicePolicy shop\/cart is not enforced: .*its pods are open/);
   });
 }

@@ -1,9 +1,10 @@
-// Sends about 50 HTTP and HTTPS requests a second from the lab's network, over busy, mostly idle and new connections. For each input line
-// it prints the results since the last one as JSON.
+// Sends about 50 HTTP and HTTPS requests a second from the lab's network, over busy, mostly idle and new connections. Each input line
+// is a `SteadyOrder`, which it answers with the results since the last one as JSON.
 import { readFileSync } from "node:fs";
 import { Agent, request as httpRequest } from "node:http";
 import { Agent as TlsAgent, request as httpsRequest } from "node:https";
 import { createInterface } from "node:readline";
+import { createSecureContext } from "node:tls";
 
 export type SteadyOptions = {
   readonly address: string;
@@ -13,6 +14,9 @@ export type SteadyOptions = {
   /** A path that a guard must answer with 403 all the time. */
   readonly deniedPath?: string;
 };
+
+/** While no test counts the results, a tenth of the requests keeps the connections open. */
+export type SteadyOrder = { readonly isCounted: boolean };
 
 export type SteadyResult = {
   readonly answered: number;
@@ -33,7 +37,7 @@ type Way = {
 };
 
 function main({ address, host, authority, deniedPath }: SteadyOptions): void {
-  const tls = { ca: readFileSync(authority), servername: host };
+  const tls = { secureContext: createSecureContext({ ca: readFileSync(authority) }), servername: host };
   const kept = { keepAlive: true, maxSockets: 2 };
   const ways: Way[] = [
     { name: "HTTP, kept", request: httpRequest, more: { port: 80, agent: new Agent(kept) } },
@@ -83,17 +87,20 @@ function main({ address, host, authority, deniedPath }: SteadyOptions): void {
     running.add(work);
   };
   let turn = 0;
-  setInterval(() => {
+  const sendNext = () => {
     const way = ways[turn++ % ways.length];
     if (way !== undefined) start(way);
-  }, intervalMs);
+  };
+  let sending = setInterval(sendNext, 10 * intervalMs);
   const idle: readonly Way[] = [
     { name: "HTTP, idle", request: httpRequest, more: { port: 80, agent: new Agent(kept) } },
     { name: "HTTPS, idle", request: httpsRequest, more: { port: 443, agent: new TlsAgent(kept), ...tls } },
   ];
   setInterval(() => idle.forEach(start), rareIntervalMs);
   const input = createInterface(process.stdin);
-  input.on("line", () => {
+  input.on("line", (line) => {
+    clearInterval(sending);
+    sending = setInterval(sendNext, (JSON.parse(line) as SteadyOrder).isCounted ? intervalMs : 10 * intervalMs);
     void Promise.all(running).then(() => {
       const result: SteadyResult = { answered, failures };
       [answered, failures] = [0, []];

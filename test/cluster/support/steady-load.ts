@@ -5,7 +5,7 @@ import path from "node:path";
 import type { Lab } from "../../lab/index.ts";
 import type { Certificate } from "../../support/certificates.ts";
 import { startAskedProgram } from "./asked-program.ts";
-import type { SteadyOptions, SteadyResult } from "./steady-client.ts";
+import type { SteadyOptions, SteadyOrder, SteadyResult } from "./steady-client.ts";
 
 export type SteadyTarget = Omit<SteadyOptions, "authority"> & {
   /** The certificate that the Gateway must present. */
@@ -24,16 +24,16 @@ export async function startSteadyLoad(lab: Lab, { certificate, folder, ...target
   const authority = path.join(folder, `${target.host}.crt`);
   await writeFile(authority, certificate.certificate);
   const script = path.join(import.meta.dirname, "steady-client.ts");
-  const client = await startAskedProgram<object, SteadyResult>(lab, script, { ...target, authority });
+  const client = await startAskedProgram<SteadyOrder, SteadyResult>(lab, script, { ...target, authority });
   return {
     steadily: async (work) => {
       // Discard earlier failures.
-      await client.ask({});
+      await client.ask({ isCounted: true });
       const problem = await work().then(
         () => undefined,
         (error: unknown) => ({ error }),
       );
-      const { answered, failures } = await client.ask({});
+      const { answered, failures } = await client.ask({ isCounted: false });
       assert.deepEqual(failures, []);
       if (problem !== undefined) throw problem.error;
       assert.ok(answered > 0, "nobody asked");

@@ -4,8 +4,9 @@ import { createAuthority, lifetimeFrom } from "../../../operator/src/cluster/ide
 import { parseNodeReport, reportPath } from "../../../operator/src/core/ir/index.ts";
 import { type DesiredCondition, statusKey } from "../../../operator/src/gatewayapi/index.ts";
 import { until } from "../../lab/testing/until.ts";
-import { main, type MeshNode, openMeshNode } from "./mesh-node.ts";
+import { type MeshNode, openMeshNode } from "./mesh-node.ts";
 import { clusterIPs, service, settings } from "./mesh-shop.ts";
+import { gatewrightMain } from "../../support/commands.ts";
 
 /** The pods of the node, with their namespaces. Each has the ServiceAccount and the label `app` of its name. */
 const namespaces = {
@@ -85,13 +86,9 @@ status: { podIP: ${address}, podIPs: [{ ip: ${address} }, { ip: "${address6}" }]
   await node.untilStarted();
 
   const test = ["capture-test", "--service=10.96.0.99", `--node-address=${network.addresses[0]}`, "--log-level=error"];
-  const testing = spawn(
-    "ip",
-    ["netns", "exec", tester.namespace, process.execPath, "--conditions=source", main, ...test],
-    {
-      stdio: "inherit",
-    },
-  );
+  const testing = spawn("ip", ["netns", "exec", tester.namespace, process.execPath, ...gatewrightMain, ...test], {
+    stdio: "inherit",
+  });
   // This process is outside of the node's network, so a program in the testing pod asks for it.
   const asking = setInterval(() => {
     void tester.send(`http://127.0.0.1:15020${reportPath}`).then((answer) => {

@@ -3,7 +3,6 @@ import { existsSync, readFileSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { type AdsServer, createAdsServer } from "../../../operator/src/serve/ads/index.ts";
 import { createManualClock } from "../../../operator/src/serve/ads/testing/index.ts";
 import { createDelivery } from "../../../operator/src/serve/delivery/index.ts";
@@ -18,10 +17,9 @@ import { createIssuedKeys, type IssuedKeys } from "../../../operator/src/mesh/ke
 import { createReconciler, type Reconciler } from "../../../operator/src/serve/reconcile/index.ts";
 import { checkExtension, withPods } from "../../../operator/src/xds/index.ts";
 import { until } from "../../lab/testing/until.ts";
+import { gatewrightMain } from "../../support/commands.ts";
 import { envoyBinary } from "../../support/envoy.ts";
 import { changeOf, controllerName, parseManifests, rootNamespace, toChange } from "../../support/translation.ts";
-
-export const main = fileURLToPath(new URL("../../../operator/src/main.ts", import.meta.url));
 
 /** The group root may reach enrolled ports without mTLS. */
 const asInChart = ["--regid=15001", "--clear-groups"];
@@ -163,14 +161,7 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
         "--drain-seconds=5",
         ...more,
       ];
-      const child = network.start("setpriv", [
-        ...asInChart,
-        process.execPath,
-        "--conditions=source",
-        main,
-        "node",
-        ...options,
-      ]);
+      const child = network.start("setpriv", [...asInChart, process.execPath, ...gatewrightMain, "node", ...options]);
       agents.push(child);
       if (process.env["SHOW_AGENT"]) child.stderr?.pipe(process.stderr);
       child.stderr?.on("data", (chunk: Buffer) => (log += chunk.toString()));

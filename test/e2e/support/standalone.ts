@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
+import { fromSources, gatewrightMain } from "../../support/commands.ts";
 import { envoyBinary } from "../../support/envoy.ts";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
@@ -89,8 +90,7 @@ export async function startStandalone({ files, args = [], ...options }: Standalo
     child = spawn(
       process.execPath,
       [
-        "--conditions=source",
-        join(options.sources ?? root, "operator/src/main.ts"),
+        ...(options.sources === undefined ? gatewrightMain : fromSources("operator", options.sources)),
         "standalone",
         directory,
         ...(options.statusDirectory === false ? [] : ["--status-dir", statusDirectory]),

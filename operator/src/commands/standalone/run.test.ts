@@ -7,14 +7,12 @@ import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { platform } from "node:process";
-import { fileURLToPath } from "node:url";
 import { backends, demoHost, filter, gateway, routes } from "../../../../test/demo/manifests.ts";
+import { gatewrightMain } from "../../../../test/support/commands.ts";
 import { type EchoBackend, startEchoBackend } from "../../../../test/support/echo-backend.ts";
 import { envoyBinary } from "../../../../test/support/envoy.ts";
 import { freePort } from "../../../../test/support/free-port.ts";
 import { eventually, send } from "../../../../test/support/http-client.ts";
-
-const main = fileURLToPath(new URL("../../main.ts", import.meta.url));
 
 describe("gatewright standalone", function () {
   this.timeout(60_000);
@@ -62,7 +60,7 @@ describe("gatewright standalone", function () {
 
   async function start(...args: string[]): Promise<ChildProcess> {
     output = "";
-    const all = ["--conditions=source", main, "standalone", manifests, "--envoy", await envoyBinary(), ...args];
+    const all = [...gatewrightMain, "standalone", manifests, "--envoy", await envoyBinary(), ...args];
     const started = spawn(process.execPath, [...nodeOptions, ...all], {
       stdio: ["ignore", "pipe", "pipe"],
       env: { ...process.env, XDG_RUNTIME_DIR: join(base, "run") },
