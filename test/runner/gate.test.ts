@@ -3,31 +3,49 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { mustRun } from "../lab/run-command.ts";
-import { planTests } from "./plan.ts";
+import { allTests, planTests } from "./plan.ts";
 import { resultsVariable, type TestResult } from "./results.ts";
+import { slowFiles } from "./slow-files.ts";
 
-describe("the gate", function () {
-  this.timeout(120_000);
-  const { plain, inLab } = planTests(["test/cluster/*.test.ts"]);
+describe("the choice of tests", function () {
+  this.timeout(300_000);
+  const { slow, quick, inLab } = planTests(allTests);
   let all: readonly TestResult[];
-  let gated: readonly TestResult[];
+  const isInCluster = (file: string) => file.startsWith("test/cluster/");
+  const isGated = ({ outcome }: TestResult) => outcome === "passed";
 
   before(async () => {
     const folder = mkdtempSync(path.join(tmpdir(), "gatewright-gate-"));
     const results = path.join(folder, "results.json");
     const env = { ...process.env, GATEWRIGHT_LAB: "auto", [resultsVariable]: results };
-    await mustRun([process.execPath, "node_modules/mocha/bin/mocha.js", "--dry-run", ...inLab.flat()], { env });
+    await mustRun([process.execPath, "node_modules/mocha/bin/mocha.js", "--dry-run", "--exit", ...allTests], { env });
     all = JSON.parse(readFileSync(results, "utf8"));
-    gated = all.filter(({ outcome }) => outcome === "passed");
     rmSync(folder, { recursive: true });
   });
 
-  it("runs at least half of the cluster tests", () => {
-    assert.ok(gated.length * 2 >= all.length, `${gated.length} of ${all.length}`);
+  describe("for npm test", () => {
+    it("has at least nine in ten of all tests", () => {
+      const files = new Set(quick.flat());
+      const chosen = all.filter(({ file }) => files.has(file));
+      assert.ok(chosen.length * 10 >= all.length * 9, `${chosen.length} of ${all.length}`);
+    });
+
+    it("leaves out only files that exist", () => {
+      assert.deepEqual(slow.flat(), slowFiles);
+    });
   });
 
-  it("runs some tests of every file", () => {
-    assert.deepEqual(plain, []);
-    assert.deepEqual(new Set(gated.map(({ file }) => file)), new Set(inLab.flat()));
+  describe("for the gate", () => {
+    it("has at least half of the cluster tests", () => {
+      const cluster = all.filter(({ file }) => isInCluster(file));
+      const gated = cluster.filter(isGated);
+      assert.ok(gated.length * 2 >= cluster.length, `${gated.length} of ${cluster.length}`);
+    });
+
+    it("has some tests of every file of cluster tests", () => {
+      assert.deepEqual([...slow, ...quick].flat().filter(isInCluster), []);
+      const files = all.filter(isGated).map(({ file }) => file);
+      assert.deepEqual(new Set(files.filter(isInCluster)), new Set(inLab.flat().filter(isInCluster)));
+    });
   });
 });

@@ -1,31 +1,33 @@
 import { availableParallelism } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { buildSlowPrograms } from "../cluster/support/slow-programs.ts";
 import { canRun } from "../lab/can-run.ts";
 import { labMode } from "../lab/testing/lab-mode.ts";
 import { allTests, planTests } from "./plan.ts";
+import { prepareTests } from "./prepare.ts";
 import { formatCounts, formatSummary, type TestResult } from "./results.ts";
 import { type EndedBatch, runBatches } from "./run-batches.ts";
 
 const help = `Usage: npm test -- [options] [PATTERN…]
        npm run test:cluster -- [options] [PATTERN…]
 
-Runs test files side by side: all of them, or those that the patterns match. Prints the output of what fails, the slowest files and
-tests, and the counts. The whole output is in .cache/tests.
+Runs test files side by side: the quick ones, or all that the patterns match. Prints the output of what fails, the slowest files
+and tests, and the counts. The whole output is in .cache/tests.
 
-  --jobs N       how many processes run at once (default: one for each core, and two for labs)
+  --all          also the slow files that need no lab, which test/runner/slow-files.ts lists
+  --jobs N       how many processes run at once (default: three for two cores, and four labs)
   --grep TEXT    only the tests whose titles contain this
   --labs-only    only the files that need a lab
   --help         show this
 
-GATEWRIGHT_LAB=auto also runs the gate's share of the tests that need a lab, and GATEWRIGHT_LAB=1 all of them. If no lab can start,
-auto skips them, or fails where CI is set.
+GATEWRIGHT_LAB=auto also runs the slow files and the gate's share of the tests that need a lab. GATEWRIGHT_LAB=1 runs every test.
+If no lab can start, auto skips the tests that need one, or fails where CI is set.
 `;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
+    all: { type: "boolean" },
     jobs: { type: "string" },
     grep: { type: "string" },
     "labs-only": { type: "boolean" },
@@ -45,7 +47,9 @@ if (values.help === true) {
 if (values.jobs !== undefined && !/^[1-9]\d*$/.test(values.jobs)) refuse(`--jobs ${values.jobs}: give a number from 1`);
 
 const plan = planTests(positionals.length === 0 ? allTests : positionals);
-const plain = values["labs-only"] === true ? [] : plan.plain;
+const hasChosen = positionals.length > 0 || values.grep !== undefined;
+const isQuick = values.all !== true && !hasChosen && labMode === "none";
+const plain = values["labs-only"] === true ? [] : [...(isQuick ? [] : plan.slow), ...plan.quick];
 const total = [...plain, ...plan.inLab].flat().length;
 if (total === 0) refuse(`no test file matches ${positionals.join(" ")}`);
 
@@ -57,17 +61,18 @@ if (whyNoLab !== undefined) {
   if (process.env["CI"]) results.push({ file: "test/lab", title: whyNoLab, outcome: "failed", durationMs: 0 });
 }
 
+const labs = whyNoLab === undefined ? labMode : "none";
 // If the user has chosen some tests, each of them builds its own programs, so that the others are not built.
-const runsAll = labMode === "all" && positionals.length === 0 && values.grep === undefined;
-if (runsAll) await buildSlowPrograms((line) => console.log(`- ${line}`));
+if (!hasChosen) await prepareTests(labs, (line) => console.error(`- ${line}`));
 
 let ended = 0;
+const progress = () => `[${(process.uptime() / 60).toFixed(1)} min, ${ended}/${total} files]`;
 function onEnd({ files, results: found, output }: EndedBatch): void {
   results.push(...found);
   ended += files.length;
   if (found.some(({ outcome }) => outcome === "failed")) console.log(output);
   const name = files.length === 1 ? files[0] : `${files[0]} and ${files.length - 1} more`;
-  console.log(`[${(process.uptime() / 60).toFixed(1)} min, ${ended}/${total} files] ${name}: ${formatCounts(found)}`);
+  console.log(`${progress()} ${name}: ${formatCounts(found)}`);
 }
 
 // Tests start the command hundreds of times. With V8's cache, each start takes half the CPU.
@@ -77,12 +82,21 @@ const common = {
   folder: path.resolve(".cache/tests"),
   mochaArgs: values.grep === undefined ? [] : ["--fgrep", values.grep],
   onEnd,
+  onSilence: (running: readonly string[]) => console.log(`${progress()} running: ${running.join(", ")}`),
 };
 const cores = availableParallelism();
-// Labs come afterwards, since their tests count lost requests, which a starved Envoy would cause. They mostly wait, so more of them fit.
-await runBatches(plain, { ...common, jobs: Number(values.jobs ?? cores) });
-const labs = labMode === "none" || whyNoLab !== undefined ? [plan.inLab.flat()] : plan.inLab;
-if (plan.inLab.length > 0) await runBatches(labs, { ...common, jobs: Number(values.jobs ?? Math.min(2 * cores, 8)) });
+// A test waits for a quarter of its time, so the cores take more processes than their number.
+await runBatches(plain, { ...common, jobs: Number(values.jobs ?? Math.ceil(1.5 * cores)) });
+// Labs come afterwards, since their tests count lost requests, which a starved Envoy would cause.
+const labJobs = Number(values.jobs ?? Math.min(2 * cores, 8));
+// A Go program looks for work on all cores, which wastes CPU while several labs share them.
+if (plan.inLab.length > 1) process.env["GOMAXPROCS"] ??= String(Math.ceil(cores / labJobs));
+if (plan.inLab.length > 0)
+  await runBatches(labs === "none" ? [plan.inLab.flat()] : plan.inLab, { ...common, jobs: labJobs });
 
-console.log(`\n${formatSummary(results)}`);
+const rest = [
+  ...(isQuick ? [`npm test -- --all      also the ${plan.slow.flat().length} slow files, which were left out`] : []),
+  ...(labs !== "all" && !hasChosen ? ["npm run test:cluster   all tests that need a lab (Linux, as root)"] : []),
+];
+console.log(`\n${formatSummary(results, rest)}`);
 process.exitCode = results.some(({ outcome }) => outcome === "failed") ? 1 : 0;

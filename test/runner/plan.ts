@@ -1,10 +1,13 @@
 // Divides test files into batches, each for one process of mocha.
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { slowFiles } from "./slow-files.ts";
 
 export type Plan = {
-  /** The files that start no lab. They share a process with others of their folder, since loading the product takes two seconds. */
-  readonly plain: readonly (readonly string[])[];
+  /** The files of `slow-files.ts`. */
+  readonly slow: readonly (readonly string[])[];
+  /** The other files that start no lab. They share a process with others of their folder, since loading the product takes two seconds. */
+  readonly quick: readonly (readonly string[])[];
   readonly inLab: readonly (readonly string[])[];
 };
 
@@ -12,6 +15,7 @@ export const allTests = ["*/src/**/*.test.ts", "test/**/*.test.ts"];
 
 /** These start first and in this order, so that the run does not end with one long file on idle cores. */
 const longest = [
+  ...slowFiles,
   "test/cluster/cases.test.ts",
   "test/cluster/faults.test.ts",
   "test/cluster/installation.test.ts",
@@ -34,18 +38,20 @@ export function planTests(patterns: readonly string[]): Plan {
   const files = globSync([...patterns], { exclude: ["**/node_modules", "**/dist"] })
     .toSorted()
     .toSorted((a, b) => rank(a) - rank(b));
-  const { ownLab = [], sharedLab = [], plain = [] } = Object.groupBy(files, needsOf);
-  const folders = Map.groupBy(plain, (file) => file.split(path.sep, 2).join("/"));
+  const { ownLab = [], sharedLab = [], slow = [], quick = [] } = Object.groupBy(files, needsOf);
+  const folders = Map.groupBy(quick, (file) => file.split(path.sep, 2).join("/"));
   return {
+    slow: chunks(slow, 3),
     // Tests beside their sources are much quicker than those of `test`.
-    plain: [...folders].flatMap(([folder, all]) => chunks(all, folder.startsWith("test/") ? 6 : 25)),
+    quick: [...folders].flatMap(([folder, all]) => chunks(all, folder.startsWith("test/") ? 12 : 40)),
     inLab: [...chunks(ownLab, 1), ...chunks(sharedLab, 10)],
   };
 }
 
 function needsOf(file: string) {
+  if (slowFiles.includes(file)) return "slow";
   const text = readFileSync(file, "utf8");
-  if (!/^describeInLab\(/m.test(text)) return "plain";
+  if (!/^describeInLab\(/m.test(text)) return "quick";
   return text.includes("useSharedLab(") ? "sharedLab" : "ownLab";
 }
 

@@ -17,7 +17,8 @@ export function formatCounts(results: readonly TestResult[]): string {
   return `${count("passed")} passed, ${count("failed")} failed, ${count("skipped")} skipped`;
 }
 
-export function formatSummary(results: readonly TestResult[], slowest = 10): string {
+/** `rest` says how to run the tests that were left out. */
+export function formatSummary(results: readonly TestResult[], rest: readonly string[], slowest = 10): string {
   const files = [...Map.groupBy(results, ({ file }) => file)].map(([file, all]) => ({
     file,
     durationMs: all.reduce((sum, { durationMs }) => sum + durationMs, 0),
@@ -35,6 +36,7 @@ export function formatSummary(results: readonly TestResult[], slowest = 10): str
       .filter(({ skipped }) => skipped > 0)
       .map((each) => `${String(each.skipped).padStart(5)}  ${each.file}`),
     failed: results.filter(({ outcome }) => outcome === "failed").map(({ file, title }) => `${file}: ${title}`),
+    "to run the other tests": rest,
   };
   const parts = Object.entries(sections).flatMap(([heading, lines]) =>
     lines.length === 0 ? [] : [[`${heading}:`, ...lines].join("\n  ")],

@@ -8,12 +8,16 @@ import { resultsVariable, type TestResult } from "./results.ts";
 
 const mocha = fileURLToPath(import.meta.resolve("mocha/bin/mocha.js"));
 
+const silenceMs = 30_000;
+
 export type BatchOptions = {
   readonly jobs: number;
   /** Gets the output and the results of each batch, named after its first file. */
   readonly folder: string;
   readonly mochaArgs: readonly string[];
   readonly onEnd: (batch: EndedBatch) => void;
+  /** Called with the first file of each running batch, if no batch has ended for a while. */
+  readonly onSilence: (running: readonly string[]) => void;
 };
 
 export type EndedBatch = {
@@ -25,10 +29,18 @@ export type EndedBatch = {
 export async function runBatches(batches: readonly (readonly string[])[], options: BatchOptions): Promise<void> {
   await mkdir(options.folder, { recursive: true });
   const waiting = batches.values();
+  const running = new Set<readonly string[]>();
+  const pulse = setInterval(() => options.onSilence([...running].map(([first = ""]) => first)), silenceMs).unref();
   const work = async () => {
-    for (const files of waiting) options.onEnd(await runBatch(files, options));
+    for (const files of waiting) {
+      running.add(files);
+      options.onEnd(await runBatch(files, options));
+      running.delete(files);
+      pulse.refresh();
+    }
   };
   await Promise.all(Array.from({ length: options.jobs }, work));
+  clearInterval(pulse);
 }
 
 async function runBatch(files: readonly string[], { folder, mochaArgs }: BatchOptions): Promise<EndedBatch> {

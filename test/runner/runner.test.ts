@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { runCommand } from "../lab/run-command.ts";
 import { allTests, planTests } from "./plan.ts";
+import { formatSummary } from "./results.ts";
 
 const labMode = JSON.stringify(import.meta.resolve("../lab/testing/lab-mode.ts"));
 const inLab = [
@@ -59,8 +60,13 @@ describe("the runner", function () {
       assert.deepEqual([found.code, found.last], [code, last], found.stdout);
     });
 
+  it("says in its last lines how to run the tests that it has left out", () => {
+    const summary = formatSummary([], ["npm test -- --all"]);
+    assert.equal(summary, "to run the other tests:\n  npm test -- --all\n\n0 passed, 0 failed, 0 skipped");
+  });
+
   it("plans each test file of the repository once", async () => {
-    const { plain, inLab: labs } = planTests(allTests);
+    const { slow, quick, inLab: labs } = planTests(allTests);
     const { stdout } = await runCommand([
       "find",
       ".",
@@ -77,6 +83,6 @@ describe("the runner", function () {
       .trim()
       .split("\n")
       .map((file) => path.normalize(file));
-    assert.deepEqual([...plain, ...labs].flat().toSorted(), found.toSorted());
+    assert.deepEqual([...slow, ...quick, ...labs].flat().toSorted(), found.toSorted());
   });
 });

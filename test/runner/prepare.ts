@@ -1,0 +1,29 @@
+// Downloads and builds what the tests use before any of them starts. So the user sees the progress, and no test spends
+// its time limit on a build.
+import path from "node:path";
+import { buildReleasedVersion, releases } from "../cluster/support/released-version.ts";
+import { buildSlowPrograms } from "../cluster/support/slow-programs.ts";
+import { unpackedImage } from "../conformance/unpacked-image.ts";
+import { buildPrograms, mustRun } from "../lab/index.ts";
+import type { labMode } from "../lab/testing/lab-mode.ts";
+import { builtVariable } from "../support/commands.ts";
+import { envoyBinary } from "../support/envoy.ts";
+import { installAioquic } from "../support/http3-client.ts";
+import { withProgress } from "../support/progress.ts";
+import { pathWithReleaseTools } from "../support/release-tools.ts";
+import { testPrograms } from "../support/test-programs.ts";
+
+export async function prepareTests(labs: typeof labMode, report: (line: string) => void): Promise<void> {
+  await envoyBinary();
+  await installAioquic();
+  await pathWithReleaseTools();
+  await buildPrograms(Object.values(testPrograms), { report });
+  const packaging = path.resolve(import.meta.dirname, "../../packaging/src/main.ts");
+  await withProgress("building the packages", () => mustRun([process.execPath, packaging, "build"]));
+  process.env[builtVariable] = "1";
+  if (labs === "none") return;
+  await unpackedImage(report);
+  for (const { commit } of labs === "all" ? releases : releases.slice(-1))
+    await withProgress(`building the release ${commit.slice(0, 7)}, once`, () => buildReleasedVersion(commit));
+  if (labs === "all") await buildSlowPrograms(report);
+}
