@@ -9,6 +9,7 @@ import { isSuccess } from "../../../../operator/src/cluster/kubernetes/index.ts"
 import { adsIdentityFiles, buildBootstrap } from "../../../../operator/src/xds/index.ts";
 import { defaultCacheFolder } from "../../../lab/build.ts";
 import { mustRun, runCommand } from "../../../lab/run-command.ts";
+import { withProgress } from "../../../support/progress.ts";
 import type { ApiBed } from "../api-bed.ts";
 import { gatewayName, type KubernetesObject, namespace } from "../objects.ts";
 import { startProgram, until } from "../program.ts";
@@ -158,9 +159,8 @@ async function build(source: string, report: (line: string) => void): Promise<st
     await mustRun(["chmod", "-R", "u+w", path.join(work, "source")]);
     await replaceLibraries(path.join(work, "source"));
     const args = ["build", "-mod=mod", "-ldflags=-s -w", "-o", path.join(work, "envoy-gateway"), "./cmd/envoy-gateway"];
-    await mustRun(["nice", "-n", "10", "go", "-C", path.join(work, "source"), ...args], {
-      env: { ...process.env, ...goEnvironment },
-    });
+    const command = ["nice", "-n", "10", "go", "-C", path.join(work, "source"), ...args];
+    await withProgress("building Envoy Gateway", () => mustRun(command, { env: { ...process.env, ...goEnvironment } }));
     await rename(path.join(work, "envoy-gateway"), file);
   } finally {
     await rm(work, { recursive: true, force: true });
