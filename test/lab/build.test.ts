@@ -68,13 +68,16 @@ describe("buildPrograms()", () => {
     assert.deepEqual(await build(program), built);
     assert.deepEqual(lines, []);
     assert.equal((await calls()).length, 1);
-    assert.match((await calls())[0] ?? "", /^build -v -mod=readonly -ldflags=-s -w -o .* example\.com\/tool$/);
+    assert.match(
+      (await calls())[0] ?? "",
+      /^build -v -mod=readonly -gcflags=all=-dwarf=false -ldflags=-s -w -o .* example\.com\/tool$/,
+    );
   });
 
-  it("compiles tests as such", async () => {
+  it("compiles tests as such, without vetting their dependencies", async () => {
     await go(`echo made > "$out"`);
     await build({ ...program, test: true });
-    assert.match((await calls())[0] ?? "", /^test -c -v /);
+    assert.match((await calls())[0] ?? "", /^test -c -vet=off -v /);
   });
 
   it("rebuilds when a pin changes, and keeps a few old versions", async () => {
