@@ -12,6 +12,7 @@ const settings: ComponentSettings = {
     "kube-scheduler": "/bin/kube-scheduler",
     "kube-proxy": "/bin/kube-proxy",
     kubectl: "/bin/kubectl",
+    "kubectl-server": "/bin/kubectl-server",
     node: "/bin/node",
     "echo-client": "/bin/echo-client",
     "echo-server": "/bin/echo-server",

@@ -7,6 +7,7 @@ import type { LabPrograms } from "./programs.ts";
 
 /** In the order in which they are started. */
 export const componentNames = [
+  "kubectl-server",
   "etcd",
   "kube-apiserver",
   "kube-controller-manager",
@@ -52,6 +53,7 @@ export function commandOf(component: ComponentName, settings: ComponentSettings)
   if (component === "node-2") return [settings.programs.node, ...node(settings, second)];
   if (component === "kube-proxy-2") return [settings.programs["kube-proxy"], ...proxy(settings, second)];
   const args = {
+    "kubectl-server": kubectlServer,
     etcd,
     "kube-apiserver": apiServer,
     "kube-controller-manager": controllerManager,
@@ -64,6 +66,17 @@ export function commandOf(component: ComponentName, settings: ComponentSettings)
 
 /** Pods end with the node: their processes are in a namespace of the agent's own. */
 export const hasOwnNamespace = (component: ComponentName): boolean => component === "node" || component === "node-2";
+
+export const kubectlSocket = (folder: string): string => path.join(folder, "kubectl.sock");
+
+/** kubectl remembers the kinds of a cluster by its address, which all labs share. So each lab has a cache of its own. */
+export const kubectlCache = (folder: string): string => path.join(folder, "kubectl-cache");
+
+const kubectlServer = ({ folder, kubeconfig }: ComponentSettings): readonly string[] => [
+  kubectlSocket(folder),
+  kubeconfig,
+  kubectlCache(folder),
+];
 
 export const etcdUrl = "http://127.0.0.1:2379";
 

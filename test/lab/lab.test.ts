@@ -5,7 +5,8 @@ import { copyFile, mkdir, mkdtemp, readdir, readFile, readlink, rm, writeFile } 
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { makeCertificate } from "../support/certificates.ts";
-import { componentNames } from "./components.ts";
+import { componentNames, kubectlSocket } from "./components.ts";
+import { callKubectl } from "./kubectl.ts";
 import { gatewayApiCrds, gatewayApiFolder } from "./gateway-api.ts";
 import { type Lab, openLab } from "./lab.ts";
 import { networkExists } from "./network.ts";
@@ -50,6 +51,22 @@ function describeLab(): void {
       assert.ok(status.kind === "up" && status.components[component] !== undefined, component);
     assert.equal(await field("node", "node", ".status.nodeInfo.containerRuntimeVersion"), "process://1");
     assert.match(await lab.kubectl(["version"]), /Server Version: v1\.37\.2/);
+  });
+
+  it("answers in kubectl-server as the program kubectl does", async () => {
+    const misspelled = JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" }, dota: {} });
+    for (const line of [
+      "get namespace/default --output=yaml",
+      "get pod/absent",
+      "get secrets --as=nobody",
+      "wait --for=condition=Absent node/node --timeout=1s",
+      "apply --server-side --validate=false --filename=-",
+    ]) {
+      const args = line.split(" ");
+      const expected = await lab.run(await lab.kubectlCommand(args), { input: misspelled });
+      assert.equal(expected.code, line.includes("yaml") ? 0 : 1, line);
+      assert.deepEqual(await callKubectl(kubectlSocket(lab.folder), args, misspelled), expected, line);
+    }
   });
 
   describe("with the conformance suite's own backends", () => {

@@ -12,12 +12,15 @@ import {
   componentNames,
   hasOwnNamespace,
   isOnSecondNode,
+  kubectlCache,
+  kubectlSocket,
   nodeName,
   secondNodeComponents,
 } from "./components.ts";
 import { writeDistroless } from "./distroless.ts";
 import { addImage, type Image, writeImages } from "./images.ts";
 import { allowWatchers } from "./inotify.ts";
+import { callKubectl, isServed, withoutSchemas } from "./kubectl.ts";
 import { LabError } from "./lab-error.ts";
 import {
   createNetwork,
@@ -34,7 +37,7 @@ import { makePki } from "./pki.ts";
 import { formatProblems, preflight } from "./preflight.ts";
 import { hasEndedWithin, isAlive, type ProcessIdentity, signalProcess } from "./process-identity.ts";
 import { labPrograms } from "./programs.ts";
-import { type CommandOptions, type CommandResult, mustRun, runCommand } from "./run-command.ts";
+import { type CommandOptions, type CommandResult, outputOf, runCommand } from "./run-command.ts";
 import { type LabState, readState, writeState } from "./state.ts";
 
 export type LabOptions = {
@@ -121,8 +124,7 @@ export function openLab({ name = "lab", report = () => undefined }: LabOptions =
   const stateFile = path.join(folder, "state.json");
   const kubeconfig = path.join(folder, "kubeconfig");
   const imagesFile = path.join(folder, "images.json");
-  // kubectl remembers the kinds of a cluster by its address, which all labs share.
-  const environment = { ...process.env, KUBECONFIG: kubeconfig, KUBECACHEDIR: path.join(folder, "kubectl-cache") };
+  const environment = { ...process.env, KUBECONFIG: kubeconfig, KUBECACHEDIR: kubectlCache(folder) };
   const logFile = (component: ComponentName) => path.join(folder, "log", `${component}.log`);
   const inside = (command: readonly string[]) => inNetwork(network, command);
   const exclusively = <T>(work: () => Promise<T>): Promise<T> =>
@@ -145,8 +147,13 @@ export function openLab({ name = "lab", report = () => undefined }: LabOptions =
   const run = (command: readonly string[], options: CommandOptions = {}) =>
     runCommand(inside(command), { env: environment, ...options });
   const kubectlCommand = async (args: readonly string[]) => inside([(await mustBeUp()).programs.kubectl, ...args]);
+  const tryKubectl = async (args: readonly string[], input = ""): Promise<CommandResult> =>
+    // An older release has its own kubectl.
+    isServed(args) && (await mustBeUp()).kubernetes === undefined
+      ? callKubectl(kubectlSocket(folder), args, input)
+      : runCommand(await kubectlCommand(args), { env: environment, input });
   const kubectl = async (args: readonly string[], input = "") =>
-    mustRun(await kubectlCommand(withoutSchemas(args)), { env: { ...environment, GOGC: "off" }, input });
+    outputOf(["kubectl", ...args], await tryKubectl(withoutSchemas(args), input));
 
   /** Waits for a condition of a running component, and reports the duration. */
   const waitFor = async (component: ComponentName, what: string, isSo: () => Promise<boolean>): Promise<void> => {
@@ -159,20 +166,20 @@ export function openLab({ name = "lab", report = () => undefined }: LabOptions =
         throw new LabError(
           `${what}: not so, ${why ?? late}. The end of ${logFile(component)}:\n${await tail(logFile(component))}`,
         );
-      // Each question starts kubectl, whose CPU the component would lack.
-      await sleep(300);
+      await sleep(100);
     }
     report(`${what} (${seconds(startedMs)})`);
   };
-  const answers = async (args: readonly string[], pattern: RegExp) => {
-    const { stdout } = await runCommand(await kubectlCommand(args), { env: environment });
-    return pattern.test(stdout);
-  };
+  const answers = async (args: readonly string[], pattern: RegExp) => pattern.test((await tryKubectl(args)).stdout);
   const nodeIsReady = (node: "node" | "node-2") => {
     const ready = "jsonpath={.status.conditions[?(@.type=='Ready')].status}";
     return waitFor(node, `the ${node} is ready`, () => answers(["get", "node", node, `-o=${ready}`], /^True$/));
   };
   const readiness: Readonly<Partial<Record<ComponentName, () => Promise<void>>>> = {
+    "kubectl-server": () =>
+      waitFor("kubectl-server", "kubectl is ready", () =>
+        callKubectl(kubectlSocket(folder), ["get"]).then(Boolean, () => false),
+      ),
     "kube-apiserver": () =>
       waitFor("kube-apiserver", "the API server is ready", () => answers(["get", "--raw=/readyz"], /^ok$/)),
     node: () => nodeIsReady(nodeName),
@@ -329,14 +336,5 @@ export function openLab({ name = "lab", report = () => undefined }: LabOptions =
     return { all: items.length, ready: items.filter(isReady).length };
   }
 }
-
-/**
- * kubectl reads the cluster's OpenAPI documents before it applies, which triples its CPU. A server-side apply does not
- * need that, because the API server rejects unknown fields in it anyway.
- */
-const withoutSchemas = (args: readonly string[]): readonly string[] =>
-  args.includes("--server-side") && !args.some((arg) => arg.startsWith("--validate"))
-    ? [...args, "--validate=false"]
-    : args;
 
 const seconds = (startedMs: number): string => `${((performance.now() - startedMs) / 1000).toFixed(1)} s`;

@@ -54,6 +54,7 @@ export const labPrograms = [
   kubernetes("kube-scheduler", 1),
   kubernetes("kube-proxy", 1),
   kubernetes("kubectl", 1),
+  { ...kubernetes("kubectl-server", 1), package: "./kubectl-server", own: true },
   {
     name: "etcd",
     module: folder("etcd"),

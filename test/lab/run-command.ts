@@ -30,7 +30,11 @@ export const runCommand = (
 
 /** Runs a command that must succeed, and returns its output. */
 export async function mustRun(command: readonly string[], options: CommandOptions = {}): Promise<string> {
-  const { code, stdout, stderr } = await runCommand(command, options);
+  return outputOf(command, await runCommand(command, options));
+}
+
+/** Throws if the command has failed. */
+export function outputOf(command: readonly string[], { code, stdout, stderr }: CommandResult): string {
   if (code !== 0) throw new LabError(`${command.join(" ")}: ${stderr.trim() || `exit code ${code}`}`);
   return stdout;
 }

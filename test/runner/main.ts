@@ -15,7 +15,7 @@ Runs test files side by side: the quick ones, or all that the patterns match. Pr
 and tests, and the counts. The whole output is in .cache/tests.
 
   --all          also the slow files that need no lab, which test/runner/slow-files.ts lists
-  --jobs N       how many processes run at once (default: three for two cores, and four labs)
+  --jobs N       how many processes run at once (default: on two cores three, or five labs)
   --grep TEXT    only the tests whose titles contain this
   --labs-only    only the files that need a lab
   --help         show this
@@ -88,7 +88,7 @@ const cores = availableParallelism();
 // A test waits for a quarter of its time, so the cores take more processes than their number.
 await runBatches(plain, { ...common, jobs: Number(values.jobs ?? Math.ceil(1.5 * cores)) });
 // Labs come afterwards, since their tests count lost requests, which a starved Envoy would cause.
-const labJobs = Number(values.jobs ?? Math.min(2 * cores, 8));
+const labJobs = Number(values.jobs ?? Math.min(Math.ceil(2.5 * cores), 8));
 // A Go program looks for work on all cores, which wastes CPU while several labs share them.
 if (plan.inLab.length > 1) process.env["GOMAXPROCS"] ??= String(Math.ceil(cores / labJobs));
 if (plan.inLab.length > 0)

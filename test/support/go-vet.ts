@@ -31,6 +31,7 @@ const goModules: readonly Module[] = [
     light: ["./internal/addresses", "./internal/container", "./internal/images"],
     tests: true,
   },
+  { folder: "test/lab/kubernetes", light: [] },
   { folder: "test/conformance/suite", light: [] },
   { folder: "test/conformance/inference", formatOnly: true },
 ];

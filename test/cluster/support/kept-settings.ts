@@ -18,7 +18,8 @@ import { classWithMesh, operatorPods, referenceOfClass, replacing } from "./upgr
 export function describeKeptSettings(lab: Lab, folder: string, enrol: () => Promise<unknown>): void {
   const { kubectl, apply, curl, programmed } = shopOf(lab);
   const system = (...args: readonly string[]) => lab.kubectl([`--namespace=${systemNamespace}`, ...args]);
-  const applyAsAdmin = (text: string, ...flags: readonly string[]) => lab.kubectl(["apply", ...flags, "-f=-"], text);
+  const applyAsAdmin = (text: string, ...flags: readonly string[]) =>
+    lab.kubectl(["apply", ...flags, "--filename=-"], text);
   const events = (reason: string) => () => lab.kubectl(["get", "events", "-A", `--field-selector=reason=${reason}`]);
   let probes: readonly Probe[];
   let marks = 0;

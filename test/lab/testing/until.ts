@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 /**
- * Polls until the result is defined. Fails with the last error on a timeout. The pauses grow to a second, since most polls start kubectl,
- * whose CPU the other labs would lack.
+ * Polls until the result is defined. Fails with the last error on a timeout. The pauses grow to a second, since polls take CPU that
+ * the other labs would lack.
  */
 export async function until<T>(what: string, ask: () => Promise<T | undefined>, timeoutMs = 60_000): Promise<T> {
   const deadline = performance.now() + timeoutMs;

@@ -1,0 +1,29 @@
+// Calls of kubectl in the lab's `kubectl-server`, which runs kubectl's own code with a fraction of a new process's CPU.
+import { once } from "node:events";
+import { type IncomingMessage, request } from "node:http";
+import { json } from "node:stream/consumers";
+import type { CommandResult } from "./run-command.ts";
+
+const servedCommands = new Set(["apply", "create", "delete", "exec", "get", "logs", "patch", "rollout", "wait"]);
+
+/** The server has only the common commands, and another working folder, so it reads no file but the input. */
+export function isServed(args: readonly string[]): boolean {
+  const command = args.find((arg) => !arg.startsWith("-")) ?? "";
+  const own = args.slice(0, args.includes("--") ? args.indexOf("--") : undefined);
+  return servedCommands.has(command) && !own.some((arg) => arg !== "--filename=-" && /^(-f|-k|--.*file)/.test(arg));
+}
+
+export async function callKubectl(socketPath: string, args: readonly string[], input = ""): Promise<CommandResult> {
+  const sent = request({ socketPath, method: "POST", agent: false }).end(JSON.stringify({ args, input }));
+  const [response] = (await once(sent, "response")) as [IncomingMessage];
+  return (await json(response)) as CommandResult;
+}
+
+/**
+ * kubectl reads the cluster's OpenAPI documents before it applies, which takes most of its CPU. A server-side apply
+ * does not need them, because the API server rejects unknown fields in it anyway.
+ */
+export const withoutSchemas = (args: readonly string[]): readonly string[] =>
+  args.includes("--server-side") && !args.some((arg) => arg.startsWith("--validate"))
+    ? [...args, "--validate=false"]
+    : args;
