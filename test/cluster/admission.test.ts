@@ -319,9 +319,11 @@ function describeAdmission(): void {
 
   slow.it("is removed by hand for good, and comes back with the release's file", async () => {
     await lab.kubectl(["delete", configuration]);
-    await apply([filter("bad", bad)]);
+    // The API server learns of changes to webhooks by a watch.
+    await until("the webhook is not called", () => apply([filter("bad", bad)]));
     await lab.kubectl(["apply", "--server-side", `--filename=${path.join(folder, "install.yaml")}`]);
     await isRegistered();
+    await until("the webhook is called", () => refusalOf(apply([filter("worse", bad)], "--dry-run=server")));
     await refusalOf(apply([filter("worse", bad)]));
     // The stored object is unchanged.
     assert.match(await lab.kubectl(["get", "httpfilter/bad", "--output=jsonpath={.spec.filter}"]), /header_mutation/);

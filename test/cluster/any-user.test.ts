@@ -69,6 +69,9 @@ function describeAnyUser(): void {
     );
     const address = await place.serves("steady");
     await place.kubectl("rollout", "status", "deployment/echo");
+    // Envoy and kube-proxy learn of ready pods a moment after the rollouts end.
+    const curl = ["curl", "--silent", "--fail", "--max-time", "10", "--header", `host: ${host}`, `http://${address}/`];
+    await until("the Gateway serves", async () => (await lab.run(curl)).code === 0 || undefined, patienceMs);
     load = await startSteadyLoad(lab, { address, host, certificate, folder });
     const agents = "--output=jsonpath={.items[*].spec.initContainers[*].image}";
     await load.steadily(async () => {

@@ -98,7 +98,10 @@ function describeBackends(): void {
     );
     await faults.answers("far.example", "500");
     await faults.lab.kubectl(["apply", "--server-side", `--filename=${await multiclusterCrds()}`]);
-    await faults.lab.kubectl(["wait", "--for=condition=Established", "crd/serviceimports.multicluster.x-k8s.io"]);
+    // `kubectl wait` fails on a CRD so new that its conditions are null.
+    await until("the CRD is established", () =>
+      faults.lab.kubectl(["wait", "--for=condition=Established", "crd/serviceimports.multicluster.x-k8s.io"]),
+    );
     const address = await faults.kubectl(
       "get",
       "pods",

@@ -264,7 +264,9 @@ function describeBundles(): void {
       ["apply", "--server-side", "--force-conflicts", "--filename=-"],
       await charts("crds", "--channel=experimental", "--overlay=cluster-trust-bundle-ref"),
     );
-    await apply(...served("seed", { clusterTrustBundleRef: { name: signed } }));
+    await until("the API server knows the field", () =>
+      apply(...served("seed", { clusterTrustBundleRef: { name: signed } })),
+    );
     await answers("seed.example", "200");
     const kept = await kubectl(
       "get",
@@ -302,6 +304,11 @@ function describeBundles(): void {
     await lab.kubectl(["delete", "clusterrolebinding", binding]);
     // Rights are looked at when a watch begins.
     await restartOperator();
+    // The replaced pod is not ready while it ends.
+    await until("the replaced pod is gone", async () => {
+      const ending = "--output=jsonpath={.items[*].metadata.deletionTimestamp}";
+      return (await lab.kubectl(["get", "pods", `--namespace=${systemNamespace}`, ending])).trim() === "" || undefined;
+    });
     await policySays("bundled", "ResolvedRefs=False InvalidCACertificateRef", "Accepted=False NoValidCACertificate");
     const { status } = await read("backendtlspolicy/bundled");
     assert.match(status?.ancestors?.[0]?.conditions[0]?.message ?? "", /cannot be read: .*403.*forbidden/i);

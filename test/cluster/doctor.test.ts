@@ -94,6 +94,8 @@ function describeDoctor(): void {
       "--mesh",
     );
     await kubectl("delete --filename=-", platform);
+    // The API server enforces a deleted policy for up to a second, and the next test installs CRDs.
+    await says([/crd-owners ok/]);
   });
 
   it("finds nothing in a working installation", async () => {

@@ -49,6 +49,7 @@ export function describeLives(lab: () => FaultLab): void {
     await until("no operator", async () => ((await lab().operators()).length === 0 ? true : undefined), patienceMs);
   };
   const deleteInUse = async (name: string) => {
+    await lab().becomes(`gatewayclass/${name}`, ".metadata.finalizers", new RegExp(inUse));
     await lab().lab.kubectl(["delete", "gatewayclass", name, "--wait=false"]);
     const patch = `--patch=${JSON.stringify({ metadata: { finalizers: null } })}`;
     await lab().lab.kubectl(["patch", "gatewayclass", name, "--type=merge", patch]);
@@ -118,6 +119,10 @@ export function describeLives(lab: () => FaultLab): void {
       await place.apply(ofClass("moves", "other"));
       await isEmpty(place);
       await until("our entry is gone", async () => ((await entriesOf(place, "moves")).length === 0 ? true : undefined));
+      // The operator's last write resets the conditions, and would replace the other controller's.
+      await place.when("gateway/moves", ({ status }) =>
+        (status?.conditions ?? []).some((each) => each.type === "Accepted" && each.status === "Unknown"),
+      );
       const mine = [condition("Accepted", "theirs")];
       await place.report("gateway/moves", { conditions: mine, addresses: [{ type: "IPAddress", value: "192.0.2.9" }] });
       await place.report("httproute/moves", { parents: [theirEntry("moves")] });
@@ -222,7 +227,7 @@ export function describeLives(lab: () => FaultLab): void {
       const errors = (await lab().log()).split("\n").filter((line) => /ERROR/.test(line));
       assert.deepEqual(errors.slice(errorsBefore), []);
       assert.equal(await lab().metric("gatewright_infra_troubled"), 0);
-      assert.equal(await lab().metric("gatewright_status_writes_pending"), 0);
+      await lab().counts("gatewright_status_writes_pending", /^/, (sum) => sum === 0);
     });
   });
 

@@ -47,6 +47,11 @@ export function describeMoving(lab: () => FaultLab): void {
   it("fails no request while rules are prepended and backends are swapped or added", () =>
     lab().steadily(async () => {
       await apply("second", true);
+      await until("its Service has an endpoint", async () => {
+        const selector = "--selector=kubernetes.io/service-name=second";
+        const ready = "--output=jsonpath={.items[*].endpoints[*].conditions.ready}";
+        return (await lab().kubectl("get", "endpointslices", selector, ready)).includes("true") || undefined;
+      });
       const base = route("steady", { gateway: "steady" });
       const to = (path: string, name: string) => ({
         matches: [{ path: { type: "PathPrefix", value: path } }],

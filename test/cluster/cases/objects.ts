@@ -198,7 +198,7 @@ export function describeObjects(lab: () => FaultLab): void {
         for (let times = 0; times < 2; times++) {
           await answers("500");
           await place.when("httproute/filtered", says("ResolvedRefs", "False"));
-          assert.match(await eventsOf("filtered"), /Warning \w+ gatewright/);
+          await until("a warning", async () => /Warning \w+ gatewright/.test(await eventsOf("filtered")) || undefined);
           await goodTakesAnEdit();
           if (times === 1) await everythingAnew();
           await answers("500");

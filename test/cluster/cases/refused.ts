@@ -112,7 +112,7 @@ export function describeRefused(lab: () => FaultLab): void {
       });
       assert.match(events, /unable to open file/);
       assert.ok((await lab().metric("gatewright_ads_nacks_total")) > 0);
-      assert.match(await lab().log(), /unable to open file/);
+      await until("it is logged", async () => /unable to open file/.test(await lab().log()) || undefined);
       // The rejected configuration is not sent repeatedly.
       const nacks = await lab().metric("gatewright_ads_nacks_total");
       await lab().takesChanges("after-a-refusal");
