@@ -399,8 +399,10 @@ function describeFaults(): void {
         await faults.answers("filtered.example", "500");
         await faults.says("httproute/filtered", { ResolvedRefs: "False" });
         await faults.lab.kubectl(["create", "--filename=-"], withoutServerFields(definition));
-        await faults.lab.kubectl(["wait", "--for=condition=Established", `crd/${crd}`, "--timeout=60s"]);
-        await faults.apply(filter);
+        await until("established CRDs", () =>
+          faults.lab.kubectl(["wait", "--for=condition=Established", `crd/${crd}`, "--timeout=60s"]),
+        );
+        await until("discovery has the kind", () => faults.apply(filter));
         await faults.answers("filtered.example", "200");
         await faults.says("httproute/filtered", { ResolvedRefs: "True" });
         await faults.remove("httproute/filtered", "httpfilter/tenant");
@@ -507,7 +509,7 @@ function describeFaults(): void {
         // The API server checks permissions when a watch starts.
         await faults.order({ endWatches: true });
         await faults.counts("gatewright_source_troubled", /kind="HTTPRoute"/, (sum) => sum === 2);
-        assert.match(await faults.log(), /HTTPRoute.*forbidden/i);
+        await until("the log says why", async () => /HTTPRoute.*forbidden/i.exec(await faults.log()) ?? undefined);
         await makeRoutes(1, () => "not-read");
         // Changes of all other kinds are still applied.
         const certificate = makeCertificate({ dnsNames: ["spare.example"] });

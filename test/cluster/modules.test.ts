@@ -158,9 +158,11 @@ function describeModules(): void {
         async () => (await system("get", "configmaps")).includes("gatewright-refusals-") || undefined,
         120_000,
       );
-      assert.match(
-        await system("get", "trafficextension/hello", "--output=json"),
-        /Envoys that have the code keep running it/,
+      const status = () => system("get", "trafficextension/hello", "--output=json");
+      await until(
+        "the status",
+        async () => /Envoys that have the code keep running it/.exec(await status()) ?? undefined,
+        120_000,
       );
       assert.equal(await greetings(), "two".repeat(10));
       stopRegistry = await registry.serveAt(host, faults.lab.inside);

@@ -93,7 +93,7 @@ function describeMonitoring(): void {
   async function install(): Promise<readonly Monitoring[]> {
     const image = `${imageName}:${await loadImage(lab, { version: "test" })}`;
     await kubectl(applying, await charts("crds"));
-    await kubectl("wait --for=condition=Established crd --all --timeout=60s");
+    await until("established CRDs", () => kubectl("wait --for=condition=Established crd --all --timeout=60s"));
     const values = path.join(folder, "values.yaml");
     await writeFile(values, "{monitoring: true, mesh: true, replicas: 1, webhook: false, gatewayClass: ''}");
     const text = await charts("install", "--no-crds", `--image=${image}`, `--values=${values}`);

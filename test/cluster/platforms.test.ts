@@ -24,7 +24,9 @@ describeInLab("platforms", function () {
 
 async function applyCrds(lab: Lab, ...files: readonly string[]): Promise<void> {
   await lab.kubectl(["apply", "--server-side", "--force-conflicts", ...files]);
-  await lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=120s"]);
+  await until("established CRDs", () =>
+    lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=120s"]),
+  );
 }
 const upstreamCrds = async (...which: Parameters<typeof gatewayApiCrds>) =>
   (await gatewayApiCrds(...which)).map((file) => `--filename=${file}`);

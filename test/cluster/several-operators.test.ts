@@ -83,6 +83,8 @@ function describeOperators(): void {
     const address = await place.serves("web");
     await place.kubectl("rollout", "status", "deployment/echo", "--timeout=240s");
     await untilEachEnvoyServes(lab, { namespace: side.namespace, name: "web" }, host);
+    const curl = ["curl", "--silent", "--fail", "--max-time", "5", "--header", `host: ${host}`, `http://${address}/`];
+    await until("the Service leads to the Envoys", async () => (await lab.run(curl)).code === 0 || undefined);
     loads.push(await startSteadyLoad(lab, { address, host, certificate, folder }));
   }
 
@@ -90,7 +92,9 @@ function describeOperators(): void {
     await startLab();
     const tag = await loadImage(lab, { version: "test" });
     await lab.kubectl(["apply", "--server-side", "--filename=-"], await charts("crds"));
-    await lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=60s"]);
+    await until("established CRDs", () =>
+      lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=60s"]),
+    );
     // The roles of users are there once.
     const values = path.join(folder, "values.yaml");
     await writeFile(values, "userRoles: false\n");
@@ -102,9 +106,11 @@ function describeOperators(): void {
     for (const manifests of installed) await lab.kubectl(["apply", "--server-side", "--filename=-"], manifests);
     for (const side of sides) await rollout(side);
     for (const { system } of sides)
-      await lab.kubectl(
-        ["apply", "--server-side", `--namespace=${system}`, "--filename=-"],
-        JSON.stringify(rootMeshConfig),
+      await until("the webhook answers", () =>
+        lab.kubectl(
+          ["apply", "--server-side", `--namespace=${system}`, "--filename=-"],
+          JSON.stringify(rootMeshConfig),
+        ),
       );
     for (const side of sides) await open(side);
   });

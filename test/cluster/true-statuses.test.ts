@@ -206,7 +206,7 @@ function describeStatuses(): void {
       "apply --server-side --force-conflicts",
       `--filename=${path.join(folder, "gateway-api-experimental-crds.yaml")}`,
     );
-    await kubectl("wait --for=condition=Established crd --all --timeout=60s");
+    await until("established CRDs", () => kubectl("wait --for=condition=Established crd --all --timeout=60s"));
     const externalAuth = {
       protocol: "HTTP",
       backendRef: { name: "pay", port: 443 },

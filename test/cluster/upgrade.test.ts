@@ -47,7 +47,9 @@ function describeUpgrade(
     closing.defer(guide.close);
     await lab.addImage({ match: "gatewright/released", ...released.image });
     await apply(await released.charts("crds", ...(hasLogins ? ["--channel=experimental", "--extension-crds"] : [])));
-    await lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=60s"]);
+    await until("established CRDs", () =>
+      lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=60s"]),
+    );
     await apply(await released.charts("install", "--no-crds", `--image=${earlier.image}`));
     await lab.kubectl(["wait", "--for=condition=Accepted", "gatewayclass/gatewright", "--timeout=120s"]);
 

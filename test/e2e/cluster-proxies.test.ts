@@ -117,7 +117,10 @@ function describeProxies(): void {
     await waitFor(namespace, "gateway/web", "condition=Programmed");
     await waitFor(namespace, "deployment/echo", "condition=Available");
     await untilEachEnvoyServes(lab, { namespace, name: "web" }, "web.example");
-    return await show(namespace, "gateway/web", "{.status.addresses[0].value}");
+    const address = await show(namespace, "gateway/web", "{.status.addresses[0].value}");
+    const curl = ["curl", "--silent", "--fail", "--max-time", "5", `http://${address}/`];
+    await until("the Service leads to the Envoys", async () => (await lab.run(curl)).code === 0 || undefined);
+    return address;
   }
 
   /** Asks the address all the time while something is done. */
@@ -163,6 +166,7 @@ function describeProxies(): void {
 
   it("are unchanged by a restart of the operator", async () => {
     const address = await serve("quiet", { replicas: 2 });
+    await waitFor("quiet", `poddisruptionbudget/${name}`, "jsonpath={.status.currentHealthy}=2");
     const before = await until("peace", async () => {
       const first = await versions("quiet");
       await lab.kubectl(["rollout", "status", `deployment/${name}`, "--namespace=quiet", "--timeout=60s"]);
@@ -211,6 +215,11 @@ function describeProxies(): void {
       metadata: { name: "none" },
       spec: { hard: { "services.loadbalancers": "0" } },
     });
+    // A quota limits nothing until its controller has written its status.
+    await until(
+      "the quota applies",
+      async () => (await show("limited", "resourcequota/none", "{.status.hard}")) || undefined,
+    );
     await apply("taken", { apiVersion: "v1", kind: "Service", metadata: { name }, spec: { ports: [{ port: 1 }] } });
     await apply("imageless", meshConfig({ image: "example.com/no-such-image" }), gateway(parameters("proxies")));
     for (const namespace of ["limited", "taken"]) await apply(namespace, gateway());

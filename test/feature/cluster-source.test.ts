@@ -195,6 +195,9 @@ function describeReading(): void {
     await apply(routeOf("after"));
     await lab.kubectl(["delete", "httproute", "route-110"]);
     await agrees(observer);
+    await until("the recovery is logged", () =>
+      Promise.resolve(logs(observer).find((line) => line.includes("is reachable again"))),
+    );
     assert.equal(logs(observer).filter((line) => line.includes("cannot be reached")).length, 1);
     assert.equal(logs(observer).filter((line) => line.includes("is reachable again")).length, 1);
     assert.equal(Object.keys(last(observer, "served")?.kinds ?? {}).length, Object.keys(storedKinds).length);

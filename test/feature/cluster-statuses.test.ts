@@ -44,7 +44,9 @@ function describeWriting(): void {
     const own = path.resolve(import.meta.dirname, "../../crd-types/src/generated/crds/gatewright");
     const files = [...(await gatewayApiCrds("experimental")), own];
     await lab.kubectl(["apply", "--server-side", ...files.map((file) => `--filename=${file}`)]);
-    await lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=60s"]);
+    await until("established CRDs", () =>
+      lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=60s"]),
+    );
     await lab.kubectl(["create", "namespace", "gatewright-system"]);
     await apply(
       object("GatewayClass", "gatewright", { controllerName: ours }),
@@ -115,6 +117,9 @@ function describeWriting(): void {
       return true;
     });
   const written = ({ told }: Program) => told.filter(({ tell }) => tell === "written").length;
+  /** The API server shows a write before its writer tells of it. */
+  const hasWritten = (program: Program) =>
+    until("it tells of a write", () => Promise.resolve(written(program) > 0 || undefined));
   const lastStats = ({ told }: Program) => told.findLast((one) => one.tell === "stats");
   const outcomes = (program: Program) =>
     Object.fromEntries(
@@ -149,6 +154,7 @@ function describeWriting(): void {
     // This edit is processed after any writes that the restart caused.
     await apply(routeOf("r7", "other.example"));
     await stands();
+    await hasWritten(writer);
     assert.deepEqual(
       writer.told.flatMap((one) => (one.tell === "written" ? [one.object] : [])),
       ["HTTPRoute default/r7"],
@@ -171,6 +177,12 @@ function describeWriting(): void {
           async () => isCurrent(await route("r3")) || undefined,
         );
       }
+      // The edits may take less time than 50 updates.
+      const versions = new Set<string>();
+      await until("more than 50 updates", async () => {
+        for (let read = 0; read < 25; read++) versions.add((await route("r3")).metadata.resourceVersion);
+        return versions.size > 51 || undefined;
+      });
       await end(storm, "SIGTERM");
       const weather = storm.told.find((one) => one.tell === "storm");
       assert.ok(weather !== undefined && weather.updates > 50, `no storm: ${JSON.stringify(weather)}`);
@@ -212,6 +224,7 @@ function describeWriting(): void {
     await apply(routeOf("r9", "passed-on.example"));
     await leads(third);
     await stands();
+    await hasWritten(third);
     assert.equal(written(third), 1);
     const taken = await lease();
     assert.deepEqual([taken.leaseTransitions, taken.leaseDurationSeconds], [2, 15]);
@@ -232,6 +245,7 @@ function describeWriting(): void {
     await lab.signal("kube-apiserver", "SIGCONT");
     await apply(routeOf("r11", "after-the-pause.example"));
     await stands();
+    await hasWritten(writer);
     assert.equal(written(writer), 1);
   });
 

@@ -75,7 +75,9 @@ function describeLab(): void {
     before(async () => {
       const files = await gatewayApiCrds("experimental");
       await lab.kubectl(["apply", "--server-side", ...files.map((file) => `--filename=${file}`)]);
-      await lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=60s"]);
+      await until("established CRDs", () =>
+        lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=60s"]),
+      );
       const suite = await gatewayApiFolder("sigs.k8s.io/gateway-api/conformance");
       base = path.join(suite, "base", "manifests.yaml");
       await lab.kubectl(["apply", `--filename=${base}`]);
@@ -98,6 +100,9 @@ function describeLab(): void {
           `--cert=${cert}`,
           `--key=${key}`,
         ]);
+      // `kubectl wait` waits only for the pods that exist when it starts.
+      const pods = () => lab.kubectl(["get", "pods", "--all-namespaces", "--output=name"]);
+      await until("all pods exist", async () => (await pods()).trim().split("\n").length >= 23 || undefined);
       await lab.kubectl(["wait", "--for=condition=Ready", "pod", "--all-namespaces", "--all", "--timeout=120s"]);
     });
     after(() => lab.kubectl(["delete", `--filename=${base}`]));
@@ -115,7 +120,8 @@ function describeLab(): void {
         `--namespace=${infra}`,
         "--output=jsonpath={.spec.clusterIP}",
       ]);
-      const { stdout } = await lab.run(["curl", "--silent", "--max-time", "10", `http://${address}:8080/hello`]);
+      const curl = ["curl", "--silent", "--max-time", "10", `http://${address}:8080/hello`];
+      const stdout = await until("an answer", async () => (await lab.run(curl)).stdout || undefined);
       const answer = JSON.parse(stdout) as { path: string; namespace: string; pod: string };
       assert.equal(answer.path, "/hello");
       assert.equal(answer.namespace, infra);
@@ -273,12 +279,20 @@ function describeLab(): void {
         spec: { volumes: [{ name: "told", hostPath: { path: folder } }] },
       }),
     );
+    // The pod is ready before its script has run.
+    const hasStarted = (times: number) =>
+      until(
+        "the script has started",
+        async () => (await readFile(file, "utf8")).split("started").length > times || undefined,
+      );
     await isReady("gentle");
+    await hasStarted(1);
     await lab.kubectl(["exec", "gentle", "--", "rm", "/tmp/alive"]);
     await until("a restart", async () =>
       (await field("pod", "gentle", ".status.containerStatuses[0].restartCount")) === "1" ? true : undefined,
     );
     await isReady("gentle");
+    await hasStarted(2);
     await remove("pod/gentle");
     const told = (await readFile(file, "utf8")).trim().split("\n");
     assert.deepEqual(told, ["started", "preStop", "term", "started", "preStop", "term"]);

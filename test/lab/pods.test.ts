@@ -21,6 +21,7 @@ function describeNode(): void {
     await lab.down();
     await lab.up();
     await lab.addImage(shellImage);
+    await until("the default account", () => lab.kubectl(["get", "serviceaccount/default"]));
   });
   after(() => lab.down());
 
@@ -188,7 +189,11 @@ function describeNode(): void {
     const never = { exec: { command: ["/bin/bash", "-c", "touch /tmp/asked; exit 1"] }, periodSeconds: 1 };
     await apply(podOf({ name: "unready", script: untilEnded, container: { readinessProbe: never } }));
     await until("it is asked", async () => ((await sh("unready", "ls /tmp")) === "asked" ? true : undefined));
-    assert.equal(await field("unready", ".status.containerStatuses[0].ready"), "false");
+    const ready = await until(
+      "a status",
+      async () => (await field("unready", ".status.containerStatuses[0].ready")) || undefined,
+    );
+    assert.equal(ready, "false");
     await remove("pod/slow", "pod/unready");
   });
 
@@ -201,7 +206,8 @@ function describeNode(): void {
   });
 
   it("notifies a terminating container, and enforces its grace period", async () => {
-    await apply(podOf({ name: "witness", image: echoImage }));
+    const readinessProbe = { tcpSocket: { port: 3000 }, periodSeconds: 1 };
+    await apply(podOf({ name: "witness", image: echoImage, container: { readinessProbe } }));
     await isReady("witness");
     const host = await field("witness", ".status.podIP");
     const lifecycle = { preStop: { httpGet: { path: "/about-to-end", port: 3000, host } } };
@@ -209,8 +215,9 @@ function describeNode(): void {
     const sleep = { preStop: { sleep: { seconds: 2 } } };
     const spec = (terminationGracePeriodSeconds: number) => ({ spec: { terminationGracePeriodSeconds } });
     await apply(podOf({ name: "sleeps", script: untilEnded, container: { lifecycle: sleep }, ...spec(40) }));
-    await apply(podOf({ name: "deaf", script: "trap '' TERM; while :; do sleep 1; done", ...spec(3) }));
+    await apply(podOf({ name: "deaf", script: "trap '' TERM; echo deaf; while :; do sleep 1; done", ...spec(3) }));
     for (const name of ["told", "sleeps", "deaf"]) await isReady(name);
+    await until("it ignores the signal", async () => (await logs("deaf")).includes("deaf") || undefined);
     const ended = async (name: string) => {
       const startedMs = performance.now();
       await remove(`pod/${name}`);

@@ -72,7 +72,11 @@ export async function makePlace({ lab }: Pick<FaultLab, "lab">, namespace: strin
       patienceMs,
     );
   await lab.kubectl(["create", "namespace", namespace]);
-  if (!empty) await apply(...backend("echo", 1), meshConfig({ replicas: 1, drainSeconds: 1 }));
+  // The Service of the webhook leads to a new operator only a moment after its rollout.
+  if (!empty)
+    await until("the webhook answers", () =>
+      apply(...backend("echo", 1), meshConfig({ replicas: 1, drainSeconds: 1 })),
+    );
   return {
     namespace,
     apply,

@@ -84,7 +84,7 @@ async function startFlagger(lab: Lab, reader: Reader): Promise<void> {
   const env = { ...process.env, ...flaggerProgram.environment };
   const sources = (await mustRun(["go", "-C", flaggerProgram.module, ...list], { env })).trim();
   await lab.kubectl(["apply", "--server-side", `--filename=${sources}/artifacts/flagger/crd.yaml`]);
-  await lab.kubectl(["wait", "--for=condition=Established", "crd", "--all"]);
+  await until("established CRDs", () => lab.kubectl(["wait", "--for=condition=Established", "crd", "--all"]));
   const command = `${flagger} -kubeconfig=${lab.kubeconfig} -control-loop-interval=1s -log-level=info > flagger.log 2>&1`;
   await reader.follow({ language: "console", marks: ["terminal"], text: `$ ${command}\n`, line: 0 });
 }

@@ -79,7 +79,9 @@ export function describeMeshUpgrade(): void {
     earlier = await released.charts(...install, "--image=gatewright/released:0.2.0");
     current = await charts(...install, `--image=${imageName}:${await loadImage(lab, { version: "v0" })}`);
     await apply(await released.charts("crds", "--channel=experimental"));
-    await lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=120s"]);
+    await until("established CRDs", () =>
+      lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=120s"]),
+    );
     await apply(earlier);
     await kubectl(systemNamespace, "rollout", "status", "deployment", `--timeout=${patienceMs}ms`);
     await until("the webhook answers", () => apply(meshSettings), patienceMs);
