@@ -3,13 +3,13 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { mustRun } from "../lab/run-command.ts";
+import { longFiles, longTitle, longTitles } from "./long-tests.ts";
 import { allTests, planTests } from "./plan.ts";
 import { resultsVariable, type TestResult } from "./results.ts";
-import { slowFiles } from "./slow-files.ts";
 
 describe("the choice of tests", function () {
   this.timeout(300_000);
-  const { slow, quick, inLab } = planTests(allTests);
+  const { long, quick, inLab } = planTests(allTests);
   let all: readonly TestResult[];
   const isInCluster = (file: string) => file.startsWith("test/cluster/");
   const isGated = ({ outcome }: TestResult) => outcome === "passed";
@@ -26,12 +26,17 @@ describe("the choice of tests", function () {
   describe("for npm test", () => {
     it("has at least nine in ten of all tests", () => {
       const files = new Set(quick.flat());
-      const chosen = all.filter(({ file }) => files.has(file));
+      const chosen = all.filter(({ file, title }) => files.has(file) && !longTitle.test(title));
       assert.ok(chosen.length * 10 >= all.length * 9, `${chosen.length} of ${all.length}`);
     });
 
-    it("leaves out only files that exist", () => {
-      assert.deepEqual(slow.flat(), slowFiles);
+    it("leaves out only files and tests that exist, and no test of another file with the same title", () => {
+      assert.deepEqual(long.flat(), longFiles);
+      for (const [file, ends] of Object.entries(longTitles))
+        for (const end of ends) {
+          const found = all.filter(({ title }) => title.endsWith(end) && longTitle.test(title));
+          assert.deepEqual(new Set(found.map((test) => test.file)), new Set([file]), end);
+        }
     });
   });
 
@@ -43,7 +48,7 @@ describe("the choice of tests", function () {
     });
 
     it("has some tests of every file of cluster tests", () => {
-      assert.deepEqual([...slow, ...quick].flat().filter(isInCluster), []);
+      assert.deepEqual([...long, ...quick].flat().filter(isInCluster), []);
       const files = all.filter(isGated).map(({ file }) => file);
       assert.deepEqual(new Set(files.filter(isInCluster)), new Set(inLab.flat().filter(isInCluster)));
     });

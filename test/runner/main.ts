@@ -3,6 +3,7 @@ import path from "node:path";
 import { parseArgs } from "node:util";
 import { canRun } from "../lab/can-run.ts";
 import { labMode } from "../lab/testing/lab-mode.ts";
+import { longTitle } from "./long-tests.ts";
 import { allTests, planTests } from "./plan.ts";
 import { prepareTests } from "./prepare.ts";
 import { formatCounts, formatSummary, type TestResult } from "./results.ts";
@@ -11,16 +12,16 @@ import { type EndedBatch, runBatches } from "./run-batches.ts";
 const help = `Usage: npm test -- [options] [PATTERN…]
        npm run test:cluster -- [options] [PATTERN…]
 
-Runs test files side by side: the quick ones, or all that the patterns match. Prints the output of what fails, the slowest files
+Runs test files side by side: the quick tests, or all that the patterns match. Prints the output of what fails, the slowest files
 and tests, and the counts. The whole output is in .cache/tests.
 
-  --all          also the slow files that need no lab, which test/runner/slow-files.ts lists
-  --jobs N       how many processes run at once (default: on two cores three, or five labs)
+  --all          also the long tests that need no lab, which test/runner/long-tests.ts lists
+  --jobs N       how many processes run at once (default: on two cores three, or four labs)
   --grep TEXT    only the tests whose titles contain this
   --labs-only    only the files that need a lab
   --help         show this
 
-GATEWRIGHT_LAB=auto also runs the slow files and the gate's share of the tests that need a lab. GATEWRIGHT_LAB=1 runs every test.
+GATEWRIGHT_LAB=auto also runs the long tests and the gate's share of the tests that need a lab. GATEWRIGHT_LAB=1 runs every test.
 If no lab can start, auto skips the tests that need one, or fails where CI is set.
 `;
 
@@ -49,7 +50,7 @@ if (values.jobs !== undefined && !/^[1-9]\d*$/.test(values.jobs)) refuse(`--jobs
 const plan = planTests(positionals.length === 0 ? allTests : positionals);
 const hasChosen = positionals.length > 0 || values.grep !== undefined;
 const isQuick = values.all !== true && !hasChosen && labMode === "none";
-const plain = values["labs-only"] === true ? [] : [...(isQuick ? [] : plan.slow), ...plan.quick];
+const plain = values["labs-only"] === true ? [] : [...(isQuick ? [] : plan.long), ...plan.quick];
 const total = [...plain, ...plan.inLab].flat().length;
 if (total === 0) refuse(`no test file matches ${positionals.join(" ")}`);
 
@@ -80,7 +81,10 @@ process.env["NODE_COMPILE_CACHE"] ??= path.resolve(".cache/compiled");
 
 const common = {
   folder: path.resolve(".cache/tests"),
-  mochaArgs: values.grep === undefined ? [] : ["--fgrep", values.grep],
+  mochaArgs: [
+    ...(values.grep === undefined ? [] : ["--fgrep", values.grep]),
+    ...(isQuick ? ["--invert", `--grep=${longTitle}`] : []),
+  ],
   onEnd,
   onSilence: (running: readonly string[]) => console.log(`${progress()} running: ${running.join(", ")}`),
 };
@@ -88,14 +92,14 @@ const cores = availableParallelism();
 // A test waits for a quarter of its time, so the cores take more processes than their number.
 await runBatches(plain, { ...common, jobs: Number(values.jobs ?? Math.ceil(1.5 * cores)) });
 // Labs come afterwards, since their tests count lost requests, which a starved Envoy would cause.
-const labJobs = Number(values.jobs ?? Math.min(Math.ceil(2.5 * cores), 8));
+const labJobs = Number(values.jobs ?? Math.min(2 * cores, 8));
 // A Go program looks for work on all cores, which wastes CPU while several labs share them.
 if (plan.inLab.length > 1) process.env["GOMAXPROCS"] ??= String(Math.ceil(cores / labJobs));
 if (plan.inLab.length > 0)
   await runBatches(labs === "none" ? [plan.inLab.flat()] : plan.inLab, { ...common, jobs: labJobs });
 
 const rest = [
-  ...(isQuick ? [`npm test -- --all      also the ${plan.slow.flat().length} slow files, which were left out`] : []),
+  ...(isQuick ? ["npm test -- --all      also the long tests, which were left out"] : []),
   ...(labs !== "all" && !hasChosen ? ["npm run test:cluster   all tests that need a lab (Linux, as root)"] : []),
 ];
 console.log(`\n${formatSummary(results, rest)}`);

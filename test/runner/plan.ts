@@ -1,11 +1,11 @@
 // Divides test files into batches, each for one process of mocha.
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { slowFiles } from "./slow-files.ts";
+import { longFiles } from "./long-tests.ts";
 
 export type Plan = {
-  /** The files of `slow-files.ts`. */
-  readonly slow: readonly (readonly string[])[];
+  /** The files of `long-tests.ts` that `npm test` leaves out. */
+  readonly long: readonly (readonly string[])[];
   /** The other files that start no lab. They share a process with others of their folder, since loading the product takes two seconds. */
   readonly quick: readonly (readonly string[])[];
   readonly inLab: readonly (readonly string[])[];
@@ -15,7 +15,7 @@ export const allTests = ["*/src/**/*.test.ts", "test/**/*.test.ts"];
 
 /** These start first and in this order, so that the run does not end with one long file on idle cores. */
 const longest = [
-  ...slowFiles,
+  ...longFiles,
   "test/cluster/cases.test.ts",
   "test/cluster/faults.test.ts",
   "test/cluster/installation.test.ts",
@@ -38,10 +38,10 @@ export function planTests(patterns: readonly string[]): Plan {
   const files = globSync([...patterns], { exclude: ["**/node_modules", "**/dist"] })
     .toSorted()
     .toSorted((a, b) => rank(a) - rank(b));
-  const { ownLab = [], sharedLab = [], slow = [], quick = [] } = Object.groupBy(files, needsOf);
+  const { ownLab = [], sharedLab = [], long = [], quick = [] } = Object.groupBy(files, needsOf);
   const folders = Map.groupBy(quick, (file) => file.split(path.sep, 2).join("/"));
   return {
-    slow: chunks(slow, 3),
+    long: chunks(long, 3),
     // Tests beside their sources are much quicker than those of `test`.
     quick: [...folders].flatMap(([folder, all]) => chunks(all, folder.startsWith("test/") ? 12 : 40)),
     inLab: [...chunks(ownLab, 1), ...chunks(sharedLab, 10)],
@@ -49,7 +49,7 @@ export function planTests(patterns: readonly string[]): Plan {
 }
 
 function needsOf(file: string) {
-  if (slowFiles.includes(file)) return "slow";
+  if (longFiles.includes(file)) return "long";
   const text = readFileSync(file, "utf8");
   if (!/^describeInLab\(/m.test(text)) return "quick";
   return text.includes("useSharedLab(") ? "sharedLab" : "ownLab";

@@ -66,7 +66,7 @@ describe("the runner", function () {
   });
 
   it("plans each test file of the repository once", async () => {
-    const { slow, quick, inLab: labs } = planTests(allTests);
+    const { long, quick, inLab: labs } = planTests(allTests);
     const { stdout } = await runCommand([
       "find",
       ".",
@@ -83,6 +83,6 @@ describe("the runner", function () {
       .trim()
       .split("\n")
       .map((file) => path.normalize(file));
-    assert.deepEqual([...slow, ...quick, ...labs].flat().toSorted(), found.toSorted());
+    assert.deepEqual([...long, ...quick, ...labs].flat().toSorted(), found.toSorted());
   });
 });
