@@ -1,6 +1,7 @@
 // What `kubectl get` shows of our kinds.
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
+import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
 
@@ -34,7 +35,7 @@ function describeColumns(): void {
       const path = fileURLToPath(new URL(".", import.meta.resolve(`@gatewright/crd-types/crds/${folder}/any`)));
       await lab.kubectl(["create", "--filename", path]);
     }
-    await lab.kubectl(["wait", "--for=condition=Established", "crd", "--all"]);
+    await untilEstablished(lab);
   });
   after(removeLab);
 

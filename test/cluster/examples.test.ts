@@ -6,6 +6,7 @@ import { charts, loadImage, imageName, waitUntilAccepted } from "../conformance/
 import type { Block } from "../docs/examples.ts";
 import { blocksIn, exampleNames, openReader, type Reader } from "../examples/reader.ts";
 import { addonPrograms, buildPrograms, mustRun } from "../lab/index.ts";
+import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
@@ -118,7 +119,7 @@ async function followCertificatesGuide(): Promise<void> {
     env: { ...process.env, ...addonPrograms[0].environment },
   });
   await lab.kubectl(["apply", "--server-side", `--filename=${sources.trim()}/deploy/crds`]);
-  await lab.kubectl(["wait", "--for=condition=Established", "crd", "--all"]);
+  await untilEstablished(lab);
   await lab.addImage({ match: "acmesolver", files: { "/solver": program }, entrypoint: ["/solver"], user: "1000" });
 
   const { certificate, privateKey } = makeCertificate({ dnsNames: ["localhost"] });

@@ -6,6 +6,7 @@ import { extensionFilterNames } from "../../operator/src/filters/index.ts";
 import type { RequestExplanation } from "../../operator/src/inspect/explain/index.ts";
 import { charts, imageName, loadImage } from "../conformance/installation.ts";
 import { allowingClass, badTemplate, filterRef, httpFilter } from "../e2e/support/filters.ts";
+import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { backend, gateway, httpListener, meshConfig, route } from "./support/manifests.ts";
@@ -46,7 +47,7 @@ function describeExplain(): void {
     const values = path.join(folder, "values.yaml");
     await writeFile(values, "{webhook: false, replicas: 1, dashboard: true}");
     await kubectl(applying, await charts("crds"));
-    await kubectl("wait --for=condition=Established crd --all --timeout=60s");
+    await untilEstablished(lab);
     await kubectl(applying, await charts("install", "--no-crds", `--image=${imageName}:${tag}`, `--values=${values}`));
     await kubectl(applying, allowingClass(extensionFilterNames));
     await kubectl("create namespace team-a");

@@ -7,6 +7,7 @@ import { release, writeRelease } from "../../charts/src/release.ts";
 import { imageName, loadImage } from "../conformance/installation.ts";
 import { envoyGateway } from "../bench/cluster/sides/envoy-gateway.ts";
 import { buildPrograms, gatewayApiFolder, helmProgram, type Lab, mustRun, runCommand } from "../lab/index.ts";
+import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
 import { until } from "../lab/testing/until.ts";
@@ -150,7 +151,7 @@ function describeInstallation(): void {
     async () => {
       const experimental = file("gateway-api-experimental-crds.yaml");
       await applyFiles("--field-manager=helm", experimental);
-      await lab.kubectl(["wait", "--for=condition=Established", "crd", "--all"]);
+      await untilEstablished(lab);
       const spec = { rules: [{ sessionPersistence: { cookie: { name: "basket" } } }] };
       await lab.kubectl(
         ["create", "--namespace=default", "--filename=-"],

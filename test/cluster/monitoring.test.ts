@@ -5,6 +5,7 @@ import path from "node:path";
 import { parseAllDocuments } from "yaml";
 import { charts, imageName, loadImage } from "../conformance/installation.ts";
 import { filterRef } from "../e2e/support/filters.ts";
+import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { podOf, shellImage } from "../lab/testing/pod.ts";
 import { until } from "../lab/testing/until.ts";
@@ -93,7 +94,7 @@ function describeMonitoring(): void {
   async function install(): Promise<readonly Monitoring[]> {
     const image = `${imageName}:${await loadImage(lab, { version: "test" })}`;
     await kubectl(applying, await charts("crds"));
-    await until("established CRDs", () => kubectl("wait --for=condition=Established crd --all --timeout=60s"));
+    await untilEstablished(lab);
     const values = path.join(folder, "values.yaml");
     await writeFile(values, "{monitoring: true, mesh: true, replicas: 1, webhook: false, gatewayClass: ''}");
     const text = await charts("install", "--no-crds", `--image=${image}`, `--values=${values}`);

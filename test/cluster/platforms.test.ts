@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { supportedReleases } from "@gatewright/crd-types";
 import { gatewayApiCrds, type Lab, olderGatewayApi } from "../lab/index.ts";
 import { isOlderGatewayApi } from "../lab/gateway-api.ts";
+import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
@@ -24,9 +25,7 @@ describeInLab("platforms", function () {
 
 async function applyCrds(lab: Lab, ...files: readonly string[]): Promise<void> {
   await lab.kubectl(["apply", "--server-side", "--force-conflicts", ...files]);
-  await until("established CRDs", () =>
-    lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=120s"]),
-  );
+  await untilEstablished(lab);
 }
 const upstreamCrds = async (...which: Parameters<typeof gatewayApiCrds>) =>
   (await gatewayApiCrds(...which)).map((file) => `--filename=${file}`);

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { charts, imageName, loadImage } from "../conformance/installation.ts";
+import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
@@ -92,9 +93,7 @@ function describeOperators(): void {
     await startLab();
     const tag = await loadImage(lab, { version: "test" });
     await lab.kubectl(["apply", "--server-side", "--filename=-"], await charts("crds"));
-    await until("established CRDs", () =>
-      lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=60s"]),
-    );
+    await untilEstablished(lab);
     // The roles of users are there once.
     const values = path.join(folder, "values.yaml");
     await writeFile(values, "userRoles: false\n");

@@ -4,6 +4,7 @@ import path from "node:path";
 import { release, writeRelease } from "../../charts/src/release.ts";
 import { imageName, loadImage } from "../conformance/installation.ts";
 import { buildPrograms, helmProgram, runCommand } from "../lab/index.ts";
+import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
@@ -206,7 +207,7 @@ function describeStatuses(): void {
       "apply --server-side --force-conflicts",
       `--filename=${path.join(folder, "gateway-api-experimental-crds.yaml")}`,
     );
-    await until("established CRDs", () => kubectl("wait --for=condition=Established crd --all --timeout=60s"));
+    await untilEstablished(lab);
     const externalAuth = {
       protocol: "HTTP",
       backendRef: { name: "pay", port: 443 },

@@ -8,6 +8,7 @@ import { withLock } from "../../codegen/src/run/lock.ts";
 import { defaultOutput } from "../../image/src/arguments.ts";
 import { charts, imageName, loadImage } from "../conformance/installation.ts";
 import { blocksIn, root } from "../examples/reader.ts";
+import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
 import { shellImage } from "../lab/testing/pod.ts";
@@ -115,7 +116,7 @@ function useInstallation(name: string, installer: string, configure: () => Promi
     const shown = (text: string) => shownIn("guides/install.md", text, released.folder);
     await guide.run(await shown("-f release/gateway-api-experimental-crds.yaml"), earlier);
     await lab.kubectl(["create", `--filename=${earlier.files}/extension-crds.yaml`]);
-    await lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=120s"]);
+    await untilEstablished(lab);
     await guide.run((await shown(installer)).replace("--create-namespace", "$& --values values.yaml"), earlier);
     await system("rollout", "status", "deployment/gatewright", "--timeout=240s");
     await system("label", "namespace", systemNamespace, "team=platform");

@@ -7,6 +7,7 @@ import { release, writeRelease } from "../../charts/src/release.ts";
 import { imageName, loadImage } from "../conformance/installation.ts";
 import { root } from "../examples/reader.ts";
 import type { UpOptions } from "../lab/index.ts";
+import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
 import { until } from "../lab/testing/until.ts";
@@ -47,9 +48,7 @@ function describeUpgrade(
     closing.defer(guide.close);
     await lab.addImage({ match: "gatewright/released", ...released.image });
     await apply(await released.charts("crds", ...(hasLogins ? ["--channel=experimental", "--extension-crds"] : [])));
-    await until("established CRDs", () =>
-      lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=60s"]),
-    );
+    await untilEstablished(lab);
     await apply(await released.charts("install", "--no-crds", `--image=${earlier.image}`));
     await lab.kubectl(["wait", "--for=condition=Accepted", "gatewayclass/gatewright", "--timeout=120s"]);
 

@@ -3,7 +3,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { parseAllDocuments } from "yaml";
 import { type Lab, LabError, mustRun } from "../lab/index.ts";
-import { until } from "../lab/testing/until.ts";
+import { untilEstablished } from "../lab/testing/established.ts";
 import { chartsMain } from "../support/commands.ts";
 import { controllerName, meshName, systemNamespace } from "./implementation.ts";
 import { unpackedImage } from "./unpacked-image.ts";
@@ -50,10 +50,7 @@ export async function installGatewright(lab: Lab, options: InstallOptions): Prom
   const tag = await loadImage(lab, options);
   report("installing the CRDs, experimental channel");
   await apply(await charts("crds", "--channel=experimental"));
-  // `kubectl wait` fails on a CRD that is so new that its conditions are still null.
-  await until("established CRDs", () =>
-    lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=60s"]),
-  );
+  await untilEstablished(lab);
   report(`installing Gatewright, ${replicas} replicas`);
   // Tests store objects that the webhook refuses.
   const values = path.join(options.folder, "values.yaml");

@@ -5,6 +5,7 @@ import { once } from "node:events";
 import path from "node:path";
 import { createInterface } from "node:readline";
 import { gatewayApiCrds } from "../lab/gateway-api.ts";
+import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
 import { until } from "../lab/testing/until.ts";
@@ -44,9 +45,7 @@ function describeWriting(): void {
     const own = path.resolve(import.meta.dirname, "../../crd-types/src/generated/crds/gatewright");
     const files = [...(await gatewayApiCrds("experimental")), own];
     await lab.kubectl(["apply", "--server-side", ...files.map((file) => `--filename=${file}`)]);
-    await until("established CRDs", () =>
-      lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=60s"]),
-    );
+    await untilEstablished(lab);
     await lab.kubectl(["create", "namespace", "gatewright-system"]);
     await apply(
       object("GatewayClass", "gatewright", { controllerName: ours }),

@@ -2,7 +2,14 @@
 import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { json } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { CommandResult } from "./run-command.ts";
+
+/**
+ * About the time that kubectl takes to start. Scripts, and the tests that act like them, never call it faster. Kubernetes
+ * itself relies on that: for example, a new pod is refused until a controller has given its namespace a ServiceAccount.
+ */
+const paceMs = 150;
 
 const servedCommands = new Set(["apply", "create", "delete", "exec", "get", "logs", "patch", "rollout", "wait"]);
 
@@ -14,6 +21,7 @@ export function isServed(args: readonly string[]): boolean {
 }
 
 export async function callKubectl(socketPath: string, args: readonly string[], input = ""): Promise<CommandResult> {
+  await sleep(paceMs);
   const sent = request({ socketPath, method: "POST", agent: false }).end(JSON.stringify({ args, input }));
   const [response] = (await once(sent, "response")) as [IncomingMessage];
   return (await json(response)) as CommandResult;

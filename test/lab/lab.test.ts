@@ -11,6 +11,7 @@ import { gatewayApiCrds, gatewayApiFolder } from "./gateway-api.ts";
 import { type Lab, openLab } from "./lab.ts";
 import { networkExists } from "./network.ts";
 import { mustRun } from "./run-command.ts";
+import { untilEstablished } from "./testing/established.ts";
 import { describeInLab } from "./testing/lab-mode.ts";
 import { podOf, shellImage } from "./testing/pod.ts";
 import { until } from "./testing/until.ts";
@@ -75,9 +76,7 @@ function describeLab(): void {
     before(async () => {
       const files = await gatewayApiCrds("experimental");
       await lab.kubectl(["apply", "--server-side", ...files.map((file) => `--filename=${file}`)]);
-      await until("established CRDs", () =>
-        lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=60s"]),
-      );
+      await untilEstablished(lab);
       const suite = await gatewayApiFolder("sigs.k8s.io/gateway-api/conformance");
       base = path.join(suite, "base", "manifests.yaml");
       await lab.kubectl(["apply", `--filename=${base}`]);

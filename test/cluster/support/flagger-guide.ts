@@ -6,6 +6,7 @@ import { parseAllDocuments } from "yaml";
 import { charts } from "../../conformance/installation.ts";
 import { blocksIn, type Reader } from "../../examples/reader.ts";
 import { buildPrograms, flaggerProgram, type Lab, mustRun } from "../../lab/index.ts";
+import { untilEstablished } from "../../lab/testing/established.ts";
 import { until } from "../../lab/testing/until.ts";
 import { makePlace, patienceMs, type Place, says } from "./case-places.ts";
 import { type Monitoring, prometheusUrl, startPrometheus } from "./prometheus.ts";
@@ -84,7 +85,7 @@ async function startFlagger(lab: Lab, reader: Reader): Promise<void> {
   const env = { ...process.env, ...flaggerProgram.environment };
   const sources = (await mustRun(["go", "-C", flaggerProgram.module, ...list], { env })).trim();
   await lab.kubectl(["apply", "--server-side", `--filename=${sources}/artifacts/flagger/crd.yaml`]);
-  await until("established CRDs", () => lab.kubectl(["wait", "--for=condition=Established", "crd", "--all"]));
+  await untilEstablished(lab);
   const command = `${flagger} -kubeconfig=${lab.kubeconfig} -control-loop-interval=1s -log-level=info > flagger.log 2>&1`;
   await reader.follow({ language: "console", marks: ["terminal"], text: `$ ${command}\n`, line: 0 });
 }

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { charts, imageName, loadImage, meshSettings } from "../../conformance/installation.ts";
 import { route } from "../../e2e/support/mesh-shop.ts";
 import { podOf, shellImage } from "../../lab/testing/pod.ts";
+import { untilEstablished } from "../../lab/testing/established.ts";
 import { until } from "../../lab/testing/until.ts";
 import { systemNamespace } from "./manifests.ts";
 import { ownLab } from "../../lab/testing/own-lab.ts";
@@ -79,9 +80,7 @@ export function describeMeshUpgrade(): void {
     earlier = await released.charts(...install, "--image=gatewright/released:0.2.0");
     current = await charts(...install, `--image=${imageName}:${await loadImage(lab, { version: "v0" })}`);
     await apply(await released.charts("crds", "--channel=experimental"));
-    await until("established CRDs", () =>
-      lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=120s"]),
-    );
+    await untilEstablished(lab);
     await apply(earlier);
     await kubectl(systemNamespace, "rollout", "status", "deployment", `--timeout=${patienceMs}ms`);
     await until("the webhook answers", () => apply(meshSettings), patienceMs);

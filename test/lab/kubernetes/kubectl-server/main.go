@@ -89,7 +89,9 @@ func run(asked call, kubeconfig, cache string) (ended result) {
 		switch why := recover().(type) {
 		case nil:
 		case exit:
-			fmt.Fprintln(&stderr, why.message)
+			if why.message != "" {
+				fmt.Fprintln(&stderr, strings.TrimSuffix(why.message, "\n"))
+			}
 			ended.Code = why.code
 		default:
 			panic(why)
