@@ -50,10 +50,12 @@ export function planStatus(desired: DesiredStatus | undefined, options: PlanOpti
 function released({ base, former, controllerName, now }: PlanOptions): Status {
   const { status = {}, generation } = base;
   if (former === undefined) return withoutEntriesOf(controllerName, status);
+  const wanted = mergeStatus(status, former.status, controllerName, now);
+  const unwritten = statusPatch(status, wanted);
+  // Counts of routes are written late, so our own status may still lack the last ones.
+  const isAsWanted = unwritten === undefined || onlyCounts({ kind: "write", base, status: wanted, patch: unwritten });
   const isOurs =
-    observedGenerationOf(status, controllerName) <= former.generation &&
-    (former.generation < generation ||
-      statusPatch(status, mergeStatus(status, former.status, controllerName, now)) === undefined);
+    observedGenerationOf(status, controllerName) <= former.generation && (former.generation < generation || isAsWanted);
   if (!isOurs) return status;
   // The conditions go back to the default that the CRDs give a new object.
   const waiting = { status: "Unknown", reason: "Pending", message: "Waiting for controller" };

@@ -74,6 +74,22 @@ describe("createStatusWriter()", () => {
         assert.deepEqual(statusNow(), { conditions: ["Accepted", "Programmed"].map((type) => ({ type, ...waiting })) });
       });
 
+    it("keeps no status of ours whose count of routes was not yet written", async () => {
+      const counted = (attachedRoutes: number) => (gateway: FakeObject) => ({
+        ...served(gateway),
+        listeners: served(gateway).listeners.map((listener) => Object.assign(listener, { attachedRoutes })),
+      });
+      begin().put("Gateway", "a/gw");
+      world.want("Gateway", "a/gw", counted(3));
+      await world.rest();
+      world.want("Gateway", "a/gw", counted(4));
+      world.round();
+      world.want("Gateway", "a/gw", undefined);
+      world.round();
+      await world.rest();
+      assert.deepEqual(statusNow(), { conditions: ["Accepted", "Programmed"].map((type) => ({ type, ...waiting })) });
+    });
+
     it("keeps the status that its new controller has written", async () => {
       await serve();
       const status = { addresses: [{ value: "192.0.2.9" }], conditions: [stored("Programmed", "True", 2)] };
