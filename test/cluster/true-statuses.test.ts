@@ -143,9 +143,13 @@ function describeStatuses(): void {
       JSON.stringify([{ op: "add", path: `${tls}/properties/frontendValidation`, value }]),
     );
     const frontendValidation = { caCertificateRefs: [{ group: "", kind: "ConfigMap", name: "clients" }] };
-    await until("the CRD has the field", () =>
-      apply(gateway({ ...https, tls: { ...https.tls, frontendValidation } })).catch(() => undefined),
-    );
+    // For a second, the API server keeps the watches of the earlier schema open, and prunes the field from their events.
+    await until("the operator's watch has the field", async () => {
+      if ((await kubectl("get gateway/web --output=jsonpath={.status}")).includes("frontendValidation")) return true;
+      await apply(gateway());
+      await apply(gateway({ ...https, tls: { ...https.tls, frontendValidation } }));
+      return undefined;
+    });
     await answerBecomes("https://a.test/", /^HTTP\S+ 500/);
     await answerBecomes("http://a.test/", /catch-all/);
     await statusBecomes("gateway/web", /spec\.listeners\[1\]\.tls\.frontendValidation/);

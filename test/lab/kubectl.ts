@@ -6,10 +6,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { CommandResult } from "./run-command.ts";
 
 /**
- * About the time that kubectl takes to start. Scripts, and the tests that act like them, never call it faster. Kubernetes
- * itself relies on that: for example, a new pod is refused until a controller has given its namespace a ServiceAccount.
+ * About the time that kubectl takes to start on a busy machine. Faster calls would outrun Kubernetes' own controllers:
+ * for example, a new pod is refused until its namespace has got a ServiceAccount. Unlike a start, the pause takes no CPU.
  */
-const paceMs = 150;
+const paceMs = 300;
 
 const servedCommands = new Set(["apply", "create", "delete", "exec", "get", "logs", "patch", "rollout", "wait"]);
 
