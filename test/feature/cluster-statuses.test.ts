@@ -176,12 +176,6 @@ function describeWriting(): void {
           async () => isCurrent(await route("r3")) || undefined,
         );
       }
-      // The edits may take less time than 50 updates.
-      const versions = new Set<string>();
-      await until("more than 50 updates", async () => {
-        for (let read = 0; read < 25; read++) versions.add((await route("r3")).metadata.resourceVersion);
-        return versions.size > 51 || undefined;
-      });
       await end(storm, "SIGTERM");
       const weather = storm.told.find((one) => one.tell === "storm");
       assert.ok(weather !== undefined && weather.updates > 50, `no storm: ${JSON.stringify(weather)}`);

@@ -53,7 +53,7 @@ describe("parseArguments() of the lab", () => {
     ["up --max-grace soon", /number of seconds/],
     ["down now", /now/],
     ["exec", /exec needs a command/],
-    ["stop", /stop needs one of etcd, kube-apiserver/],
+    ["stop", /stop needs one of kubectl-server, etcd, kube-apiserver/],
     ["stop kubelet", /stop needs one of/],
     ["stop etcd node", /stop needs one of/],
     ["crds alpha", /no channel alpha/],

@@ -85,7 +85,6 @@ export const longTitles: Readonly<Record<string, readonly string[]>> = {
     "unusable, and to the file once the MeshConfig is fixed",
     "on a TCP port as soon as another process leaves it",
   ],
-  "test/e2e/cases-traffic.test.ts": ["names of Envoy's filters, however they are written"],
   "test/e2e/check-envoy.test.ts": ["object that only Envoy rejects, with Envoy's reason"],
   "test/e2e/cluster-trust-bundle.test.ts": ["trusted, also after a restart, until it is restored"],
   "test/e2e/edge-forms.test.ts": ["for an edge idleTimeout closes a silent WebSocket"],
@@ -101,7 +100,6 @@ export const longTitles: Readonly<Record<string, readonly string[]>> = {
   "test/e2e/global-rate-limit.test.ts": ["keeps its count through another Service and a restart"],
   "test/e2e/http-filter.test.ts": ["Envoy was killed, and after a restart of everything"],
   "test/e2e/mesh-mtls.test.ts": [
-    "holds a pod in both directions until it is reported",
     "checks the callers of a TCP port in the handshake",
     "source lets a port leave without failing a request",
     "after the last port, while the receiver still drains",
@@ -116,10 +114,6 @@ export const longTitles: Readonly<Record<string, readonly string[]>> = {
     "a new consumer route, and back to the producer's",
     "reported the producer's routes, and holds it only once",
     "address, and removes its routing rules at the end",
-  ],
-  "test/e2e/mesh.test.ts": [
-    "were open before their routes, once they are idle",
-    "sends them there as well after the agent was killed",
   ],
   "test/e2e/module-faults.test.ts": [
     "stuck update, whose old build keeps its override",
