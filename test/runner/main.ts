@@ -16,7 +16,7 @@ Runs test files side by side: the quick tests, or all that the patterns match. P
 and tests, and the counts. The whole output is in .cache/tests.
 
   --all          also the long tests that need no lab, which test/runner/long-tests.ts lists
-  --jobs N       how many processes run at once (default: on two cores three, or four labs)
+  --jobs N       how many processes run at once (default on two cores: three, and four for the tests that need a lab)
   --grep TEXT    only the tests whose titles contain this
   --labs-only    only the files that need a lab
   --help         show this
@@ -89,11 +89,11 @@ const common = {
   onSilence: (running: readonly string[]) => console.log(`${progress()} running: ${running.join(", ")}`),
 };
 const cores = availableParallelism();
-// A test waits for a quarter of its time, so the cores take more processes than their number.
+// Tests spend about a quarter of their time waiting, so the runner starts more processes than there are cores.
 await runBatches(plain, { ...common, jobs: Number(values.jobs ?? Math.ceil(1.5 * cores)) });
 // Labs come afterwards, since their tests count lost requests, which a starved Envoy would cause.
 const labJobs = Number(values.jobs ?? Math.min(2 * cores, 8));
-// A Go program looks for work on all cores, which wastes CPU while several labs share them.
+// Go's scheduler spins a thread on each core, which wastes CPU while several labs share the cores.
 if (plan.inLab.length > 1) process.env["GOMAXPROCS"] ??= String(Math.ceil(cores / labJobs));
 if (plan.inLab.length > 0)
   await runBatches(labs === "none" ? [plan.inLab.flat()] : plan.inLab, { ...common, jobs: labJobs });

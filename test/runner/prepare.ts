@@ -18,6 +18,7 @@ export async function prepareTests(labs: typeof labMode, report: (line: string) 
   await installAioquic();
   await pathWithReleaseTools();
   await buildPrograms(Object.values(testPrograms), { report });
+  // `buildPackages()` blocks its process while it compiles, so it runs in another one, and this one prints the progress.
   const packaging = path.resolve(import.meta.dirname, "../../packaging/src/main.ts");
   await withProgress("building the packages", () => mustRun([process.execPath, packaging, "build"]));
   process.env[builtVariable] = "1";

@@ -5,6 +5,7 @@ import path from "node:path";
 import { withLock } from "../../../codegen/src/run/lock.ts";
 import { userCacheFolder } from "../../../operator/src/core/lib/index.ts";
 import { mustRun } from "../../lab/index.ts";
+import { fromSources } from "../../support/commands.ts";
 
 /** Oldest first. `npm run release:record` records the names of a new one. */
 export const releases = [
@@ -85,7 +86,6 @@ export async function buildReleasedVersion(commit: string): Promise<ReleasedVers
   return {
     folder,
     image: { root: path.join(files, "root"), config: path.join(files, "config.json") },
-    charts: (...args) =>
-      mustRun([process.execPath, "--conditions=source", path.join(folder, "charts/src/main.ts"), ...args]),
+    charts: (...args) => mustRun([process.execPath, ...fromSources("charts", folder), ...args]),
   };
 }
