@@ -187,6 +187,15 @@ describe("exposure", () => {
     assert.equal(refused(...narrower.map((more) => ({ url: "http://shop.io/*", ...more })))?.length, 5);
   });
 
+  it("has a gap for a route that a missing MeshConfig may allow, and none for a Gateway that is not served", () => {
+    const gapsOf = (manifests: string) => exposureOf(manifests).gaps.map(({ object }) => object);
+    const lua = { lua: { inlineCode: "function envoy_on_request(h) end" } };
+    assert.deepEqual(gapsOf(guardedBy(lua)), ["HTTPRoute shop/shop"]);
+    const infrastructure = { parametersRef: { group: "example.com", kind: "Other", name: "other" } };
+    const refused = exposureOf(gateway + gatewayWith([listener("HTTP", 81)], { infrastructure }, "other"));
+    assert.deepEqual([refused.gaps, refused.notes[0]], [[], "Not served by Gatewright: Gateway edge/other."]);
+  });
+
   it("keeps an expression within its cell of a Markdown table", () => {
     const markdown = exposureAsMarkdown(exposureOf(gateway + route("shop/shop", [rule("~/a|<b>")])));
     assert.match(markdown, /^\| open \| <code>[^|<]*<\/code> \| `shop\/app:80` \|/m);

@@ -4,7 +4,7 @@ import { namespaceOf, type Ref } from "../overview/index.ts";
 import { type Configuration, deriveServed, type RequestClass, type Undecided } from "../request-classes/index.ts";
 import { type Allowed, allows } from "./allowed.ts";
 import { nameOf } from "./assumptions.ts";
-import { forbiddenKinds, notesOn, unreadParts, unseenObjects } from "./gaps.ts";
+import { forbiddenKinds, isDetached, notesOn, unreadParts, unseenObjects } from "./gaps.ts";
 import type { Exposure, Line } from "./results.ts";
 import { accessOfShare, distinct, listSome, placeOf, requestsOf, treatmentOf } from "./treatment.ts";
 import { createTranslator, requireGateways, type ReviewOptions, type Source, type Version } from "./versions.ts";
@@ -122,11 +122,8 @@ export function translateVersion(source: Source, options: ReviewOptions): Versio
 export function exposure(version: Version, maxLines: number, allowed?: readonly Allowed[]): Exposure {
   const served = listServed(version.configuration);
   const routes = [...version.objects.values()].filter((each) => routeKeyOf(each) !== "" || each.kind === "Gateway");
-  const unseen = unseenObjects([version], routes);
-  // A route that only a MeshConfig may let through can be open. The others are not ours to judge.
-  const { doubtful = [], foreign = [] } = Object.groupBy(unseen, ({ text }) =>
-    text.includes("MeshConfig") ? "doubtful" : "foreign",
-  );
+  // Of ours, a route that only a MeshConfig may let through can be open, and so is a gap.
+  const { ours = [], foreign = [] } = Object.groupBy(routes, (ref) => (isDetached(version, ref) ? "foreign" : "ours"));
   const open = served.filter(isUnguarded);
   const unused = (allowed ?? []).filter((entry) => !open.some(({ line }) => allows(entry, line))).map(({ url }) => url);
   const notAllowed = open.filter(({ line }) => allowed?.some((entry) => allows(entry, line)) === false);
@@ -135,17 +132,10 @@ export function exposure(version: Version, maxLines: number, allowed?: readonly 
     ...(allowed && {
       notAllowed: notAllowed.map(({ line, rule }) => ({ ...line, ...(rule && placeOf(version, rule)) })),
     }),
-    gaps: [...forbiddenKinds(version), ...unreadParts(version), ...doubtful],
+    gaps: [...forbiddenKinds(version), ...unreadParts(version), ...unseenObjects([version], ours)],
     notes: [
       ...(unused.length > 0 ? [`Allowed, but not open: ${listSome(unused)}.`] : []),
-      ...(foreign.length > 0
-        ? [
-            `Not served by Gatewright: ${listSome(
-              foreign.map(({ object = "" }) => object),
-              3,
-            )}.`,
-          ]
-        : []),
+      ...(foreign.length > 0 ? [`Not served by Gatewright: ${listSome(foreign.map(nameOf), 3)}.`] : []),
       ...notesOn(version),
     ],
   };

@@ -107,9 +107,9 @@ export function notesOnEdits([before, after]: Pair<Version>, changed: readonly R
   ];
 }
 
-/** Why the effect of an object cannot be seen in this version. Undefined if it can. */
-function whyUnseen({ configuration, isComplete, changes }: Version, ref: Ref): string | undefined {
-  const { attachments, gateways, rules, classFilters, store } = configuration;
+/** Why this version does not serve an object, or lacks what the object applies to. Undefined if neither is so. */
+function whyDetached({ configuration, isComplete, changes }: Version, ref: Ref): string | undefined {
+  const { attachments, gateways, store } = configuration;
   const parents = attachments.get(routeKeyOf(ref))?.parents ?? [];
   if (ref.kind === "Gateway") return gateways.get(ref.key)?.served ? undefined : whyNotServed(configuration, ref.key);
   if (routeKeyOf(ref) === "") {
@@ -124,17 +124,29 @@ function whyUnseen({ configuration, isComplete, changes }: Version, ref: Ref): s
     const absent = isComplete ? undefined : targets.find(({ to }) => objectAt(store, to) === undefined);
     return absent && `it targets ${nameOf(absent.to)}, which is not in the input`;
   }
-  if (parents.every(({ gateway }) => gateways.get(gateway)?.served === false)) {
-    const parent = parents[0]?.gateway;
-    const why = parent === undefined ? "" : `; for Gateway ${parent}, ${whyNotServed(configuration, parent)}`;
-    return `it has no parent that Gatewright serves${why}`;
-  }
+  if (!parents.every(({ gateway }) => gateways.get(gateway)?.served === false)) return undefined;
+  const parent = parents[0]?.gateway;
+  const why = parent === undefined ? "" : `; for Gateway ${parent}, ${whyNotServed(configuration, parent)}`;
+  return `it has no parent that Gatewright serves${why}`;
+}
+
+/** Why a route is refused here, although the cluster may serve it. Undefined if there is no such doubt. */
+function whyDoubtful({ configuration, isComplete, changes }: Version, ref: Ref): string | undefined {
+  const { attachments, rules, classFilters } = configuration;
+  const parents = attachments.get(routeKeyOf(ref))?.parents ?? [];
   const view = rules.get(routeKeyOf(ref));
   const [refused] = parents.flatMap(({ gateway }) => (view ? disallowancesOf(view, classFilters.get(gateway)) : []));
   return refused && !isComplete && !changes.some(({ kind }) => kind === "MeshConfig")
     ? `${refused.message}, unless a MeshConfig that is not in the input allows it`
     : undefined;
 }
+
+/** Why the effect of an object cannot be seen in this version. Undefined if it can. */
+const whyUnseen = (version: Version, ref: Ref): string | undefined =>
+  whyDetached(version, ref) ?? whyDoubtful(version, ref);
+
+/** Whether an object belongs to another implementation, or to no Gateway. */
+export const isDetached = (version: Version, ref: Ref): boolean => whyDetached(version, ref) !== undefined;
 
 /** Those of the objects whose effect can be seen in none of the versions that have them. */
 export const unseenObjects = (versions: readonly Version[], refs: readonly Ref[]): readonly Gap[] =>
