@@ -297,7 +297,10 @@ describe("Signatures of modules", function () {
       const policy = of({ subject, sourceRepository: own });
       await cosign.run("sign", ...sigstore.as(issuer, subject, other), pinned);
       assert.equal(await verdict(url, of()), "ready");
-      assert.match(await verdict(url, policy), /^SignatureInvalid: .* in the repository https:..git.example.stranger/);
+      assert.match(
+        await verdict(url, policy),
+        /^SignatureInvalid: .*running in the repository https:..git.example.stranger/,
+      );
       await cosign.run("sign", ...sigstore.as(issuer, subject, own), pinned);
       assert.equal(await verdict(url, of({ subjectRegex: ".*", sourceRepository: own })), "ready");
     });

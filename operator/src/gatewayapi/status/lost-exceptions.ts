@@ -3,7 +3,7 @@ import { deepEqual, type Graph, objectKey, type Table } from "../../core/lib/ind
 import { listed } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 
-/** Returns a warning if an exception of an HTTPFilter does not hold for some rules, because of their rewrites. */
+/** Returns a warning if an exception of an HTTPFilter does not hold for some rules, because of their rewrites or headers. */
 export function createLostExceptions(graph: Graph, hosts: Table<VirtualHost>): (filter: string) => readonly Problem[] {
   const having = graph.index("hostsWithLostExceptions", hosts, (host) => lostOn(host).map(({ filter }) => filter));
   const rules = graph.derive<readonly string[]>("rulesWithoutExceptions", {
@@ -17,7 +17,7 @@ export function createLostExceptions(graph: Graph, hosts: Table<VirtualHost>): (
   return (key) => {
     const found = rules.get(key);
     if (found === undefined) return [];
-    const message = `an exception does not hold for ${listed(found)}, whose rewrite may lead to what the filter guards; except the rewritten path or host too, and let no other namespace set headers such as X-Original-URL`;
+    const message = `an exception does not hold for ${listed(found)}, where a rewrite, or another namespace's header such as X-Original-URL, may lead to what the filter guards; except the rewritten path or host too, or remove that header`;
     return [{ reason: "no-effect", message, isWarning: true }];
   };
 }

@@ -84,8 +84,9 @@ export function judge(signature: Found, digests: readonly string[], policy: Sign
   try {
     const signer = certifiedSigner(signature, policy);
     if (accepts(policy, signer)) return signer;
-    const caller = signer.repository === undefined ? "" : ` in the repository ${quoted(signer.repository, 150)}`;
-    return `a signature is by ${quoted(signer.subject, 250)}${caller} of the issuer ${quoted(signer.issuer, 100)}, who is not in identities`;
+    const caller =
+      signer.repository === undefined ? "" : ` (running in the repository ${quoted(signer.repository, 150)})`;
+    return `a signature is by ${quoted(signer.subject, 250)} of the issuer ${quoted(signer.issuer, 100)}${caller}, who is not in identities`;
   } catch (error) {
     const root = policy.trustRoot === undefined ? "Sigstore's public trust root" : "trustRoot";
     return `a keyless signature does not hold under ${root}: ${quoted(messageOf(error), 150)}`;

@@ -200,7 +200,7 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
     },
     setAside: () => {
       settingAside = setAside().catch((error: unknown) =>
-        logger.error({ directory, err: messageOf(error) }, "the statuses of the last run cannot be removed"),
+        logger.error({ directory, err: messageOf(error) }, "the statuses of the last run cannot be moved aside"),
       );
     },
     prune: async (keys) => {
