@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { Finish, Io } from "./io.ts";
-import { wholeNumber } from "./options.ts";
+import { collect, wholeNumber } from "./options.ts";
 import { addReviewOptions } from "./review-options.ts";
 import type { DiffOptions } from "./run-review.ts";
 
@@ -15,8 +15,6 @@ function parseKinds(text: string, earlier: readonly string[] = []): readonly str
   if (kinds.every((kind) => failureKinds.includes(kind))) return [...earlier, ...kinds];
   throw new InvalidArgumentError(`It must be a list of ${failureKinds.join(", ")}.`);
 }
-
-const collect = (value: string, earlier: readonly string[] = []) => [...earlier, value];
 
 export function diffCommand(io: Io, finish: Finish): Command {
   const command = new Command("diff")

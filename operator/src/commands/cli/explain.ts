@@ -1,9 +1,7 @@
 import { Command, Option } from "commander";
 import type { Finish, Io } from "./io.ts";
-import { classOption, controllerOption, objectName, rootNamespace } from "./options.ts";
+import { classOption, collect, controllerOption, objectName, rootNamespace } from "./options.ts";
 import type { ExplainCommandOptions } from "./run-explain.ts";
-
-const collect = (value: string, earlier: readonly string[] = []) => [...earlier, value];
 
 export function explainCommand(io: Io, finish: Finish): Command {
   return new Command("explain")

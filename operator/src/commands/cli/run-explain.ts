@@ -19,7 +19,7 @@ import {
   sendRequest,
 } from "../../inspect/explain/index.ts";
 import { ApiUnreachableError, ClusterError } from "../../cluster/kubernetes/index.ts";
-import { messageOf, printable, printableLines } from "../../core/lib/index.ts";
+import { messageOf, printable, printableJson } from "../../core/lib/index.ts";
 import { maxFileBytes } from "../../cluster/source/index.ts";
 import { explainCluster, type Explainer, ExplainError, explainFiles, type SourceOptions } from "./explainers.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
@@ -116,8 +116,6 @@ async function open(paths: readonly string[], options: ExplainCommandOptions, io
   return isCluster ? explainCluster(options, io) : explainFiles(paths, options, io);
 }
 
-const json = (value: unknown): string => printableLines(`${JSON.stringify(value, undefined, 2)}\n`);
-
 async function runOne(question: Question, { options, io, now }: Run): Promise<ExitCode> {
   const answer = await now.ask(question, options.all ? Infinity : { text: 3, json: 50 }[options.output]);
   if (answer.kind === "invalid") throw new ExplainError([answer.message, ...now.notes].join(". "));
@@ -130,7 +128,7 @@ async function runOne(question: Question, { options, io, now }: Run): Promise<Ex
     steps: [...answer.steps, ...(sent ? [sent] : [])],
     notes: [...answer.notes, ...now.notes],
   };
-  io.out(options.output === "json" ? json(explanation) : formatExplanation(explanation));
+  io.out(options.output === "json" ? printableJson(explanation) : formatExplanation(explanation));
   if (answer.certainty === "unknown") return exitCodes.cannotSay;
   return sent?.isProblem ? exitCodes.problems : exitCodes.ok;
 }
@@ -219,7 +217,7 @@ async function runCases(
   const totals = Object.entries(counts).flatMap(([name, count]) =>
     count === 0 ? [] : [`${count} ${before && name === "ok" ? "unchanged" : name}`],
   );
-  if (options.output === "json") io.out(json({ v: 1, kind: "results", counts, results, notes }));
+  if (options.output === "json") io.out(printableJson({ v: 1, kind: "results", counts, results, notes }));
   else io.out(`${notes.map((note) => formatLine("Note: ", note)).join("")}${totals.join(", ")}\n`);
   if (counts.unexpected + counts.changed > 0) return exitCodes.problems;
   return counts.unknown > 0 ? exitCodes.cannotSay : exitCodes.ok;

@@ -1,6 +1,6 @@
 import { ApiUnreachableError, ClusterError } from "../../cluster/kubernetes/index.ts";
 import { decode, parseText } from "../../cluster/source/index.ts";
-import { printable, printableLines } from "../../core/lib/index.ts";
+import { printable, printableJson } from "../../core/lib/index.ts";
 import { collectInputs, type Input } from "../../inspect/check/index.ts";
 import {
   type Allowed,
@@ -50,15 +50,13 @@ const settingsOf = (options: CommonOptions) => ({
   isComplete: options.complete,
 });
 
-const json = (value: unknown): string => printableLines(`${JSON.stringify(value, undefined, 2)}\n`);
-
 export const runDiff = (paths: readonly string[], options: DiffOptions, io: Io): Promise<ExitCode> =>
   reporting(io, async () => {
     const result = diff(
       translateVersions(await readSides(paths, options, io), settingsOf(options)),
       options.maxClasses,
     );
-    const format = { text: diffAsText, markdown: diffAsMarkdown, json }[options.output];
+    const format = { text: diffAsText, markdown: diffAsMarkdown, json: printableJson }[options.output];
     io.out(format(result, options.all));
     const { failOn = ["any"] } = options;
     return Object.keys(result.counts).some((kind) => failOn.includes(kind) || failOn.includes("any"));
@@ -90,7 +88,7 @@ export const runExposure = (paths: readonly string[], options: ExposureOptions, 
       ? fromCluster(await readCluster(options, io))
       : fromInputs(await readInputs(paths, io));
     const result = exposure(translateVersion(source, settingsOf(options)), options.maxClasses, allowed);
-    io.out({ text: exposureAsText, markdown: exposureAsMarkdown, json }[options.output](result));
+    io.out({ text: exposureAsText, markdown: exposureAsMarkdown, json: printableJson }[options.output](result));
     return result.notAllowed !== undefined && result.notAllowed.length + result.gaps.length > 0;
   });
 

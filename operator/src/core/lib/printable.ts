@@ -25,3 +25,6 @@ const escape = (character: string): string =>
     .split("")
     .map((unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`)
     .join("");
+
+/** A value as indented JSON that is safe for a terminal. */
+export const printableJson = (value: unknown): string => printableLines(`${JSON.stringify(value, undefined, 2)}\n`);

@@ -1,4 +1,4 @@
-import { printable } from "../../core/lib/index.ts";
+import { counted, printable } from "../../core/lib/index.ts";
 import type { Diagnosis } from "./examine.ts";
 
 const widths = { verdict: 9, check: 19 };
@@ -15,7 +15,7 @@ export function summarize({ server, results }: Diagnosis): string {
   const nouns = { error: "error", warning: "warning", unknown: "incomplete check" };
   const counts = Object.entries(nouns).flatMap(([verdict, noun]) => {
     const { length } = results.filter((each) => each.verdict === verdict);
-    return length === 0 ? [] : `${length} ${noun}${length === 1 ? "" : "s"}`;
+    return length === 0 ? [] : counted(length, noun);
   });
   return `${counts.join(", ") || "no problems"} in the cluster at ${printable(server)}`;
 }

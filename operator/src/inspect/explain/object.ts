@@ -1,3 +1,4 @@
+import { counted } from "../../core/lib/index.ts";
 import { hostsOwnedByOthers, listenersOfGateway, problemsIn } from "../../gatewayapi/index.ts";
 import { storedKinds } from "../../core/store/index.ts";
 import { type Context, isSame, isVisible, nameOf, namespaceOf, parseRef, type Ref, sourceOf } from "./context.ts";
@@ -59,8 +60,6 @@ function explainByKind(context: Context, ref: Ref): Explained {
     ? explainListeners(context, ref)
     : { ...explainUsage(context, ref), served: [] };
 }
-
-const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 function explainRoute(context: Context, ref: Ref): Explained {
   const attachment = context.attachments.get(routeKeyOf(ref)) ?? { parents: [] };

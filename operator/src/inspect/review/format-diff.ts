@@ -1,4 +1,5 @@
-import { code, formatPlace, formatRequests, gapLines, markdownSection, plural, textOf, textSection } from "./markup.ts";
+import { counted } from "../../core/lib/index.ts";
+import { code, formatPlace, formatRequests, gapLines, markdownSection, textOf, textSection } from "./markup.ts";
 import { type Change, type ChangeKind, changeKinds, type Diff, type Treatment } from "./results.ts";
 import { distinct, listSome } from "./treatment.ts";
 
@@ -108,7 +109,7 @@ function summaryOf({ changes, counts, gaps, leftOut }: Diff): string {
   const total = changes.filter(({ isMinor }) => !isMinor).length + (leftOut?.count ?? 0);
   if (total === 0) return gaps.length > 0 ? "Cannot say whether requests change." : "No request changes.";
   const alarming = changeKinds.slice(0, 3).flatMap((kind) => (counts[kind] ? `${titles[kind]}: ${counts[kind]}` : []));
-  const classes = plural(total, "class of requests changes", "classes of requests change");
+  const classes = counted(total, "class of requests changes", "classes of requests change");
   return `${classes}${alarming.length > 0 ? ` (${alarming.join(", ")})` : ""}.`;
 }
 
@@ -117,12 +118,12 @@ function omissionsOf({ changes, leftOut }: Diff, showsAll: boolean): readonly st
   return [
     ...(leftOut?.count
       ? [
-          `Left out: ${plural(leftOut.count, "more class", "more classes")} of ${listSome(leftOut.hosts)}. --max-classes shows more.`,
+          `Left out: ${counted(leftOut.count, "more class", "more classes")} of ${listSome(leftOut.hosts)}. --max-classes shows more.`,
         ]
       : []),
     ...(minor > 0
       ? [
-          `Left out: ${plural(minor, "minor class", "minor classes")}, such as paths with ";". ${showsAll ? "--max-classes shows more" : "--all shows them"}.`,
+          `Left out: ${counted(minor, "minor class", "minor classes")}, such as paths with ";". ${showsAll ? "--max-classes shows more" : "--all shows them"}.`,
         ]
       : []),
   ];

@@ -1,15 +1,5 @@
-import { printable } from "../../core/lib/index.ts";
-import {
-  cell,
-  code,
-  formatPlace,
-  formatRequests,
-  gapLines,
-  markdownSection,
-  plural,
-  textOf,
-  textSection,
-} from "./markup.ts";
+import { counted, printable } from "../../core/lib/index.ts";
+import { cell, code, formatPlace, formatRequests, gapLines, markdownSection, textOf, textSection } from "./markup.ts";
 import type { Access, Exposure, Line } from "./results.ts";
 import { listSome } from "./treatment.ts";
 
@@ -60,14 +50,14 @@ function summaryOf({ lines, leftOut, notAllowed }: Exposure): string {
     return length > 0 ? `${word}: ${length}` : [];
   });
   const refused = notAllowed?.length ? ` Not allowed: ${notAllowed.length}.` : "";
-  const shown = `${plural(lines.length, "class", "classes")} of requests${leftOut ? " shown" : ""}`;
+  const shown = `${counted(lines.length, "class", "classes")} of requests${leftOut ? " shown" : ""}`;
   return `${shown}${counts.length > 0 ? ` (${counts.join(", ")})` : ""}.${refused}`;
 }
 
 const omissionsOf = ({ leftOut }: Exposure): readonly string[] =>
   leftOut
     ? [
-        `Left out: ${plural(leftOut.count, "more class", "more classes")} of ${listSome(leftOut.hosts)}. --max-classes shows more.`,
+        `Left out: ${counted(leftOut.count, "more class", "more classes")} of ${listSome(leftOut.hosts)}. --max-classes shows more.`,
       ]
     : [];
 

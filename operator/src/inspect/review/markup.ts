@@ -15,9 +15,6 @@ export const cell = (text: string): string =>
     ? `<code>${printable(text).replaceAll(/[^\p{L}\d /.,=-]/gu, (character) => `&#${character.codePointAt(0)};`)}</code>`
     : code(text);
 
-export const plural = (count: number, noun: string, nouns = `${noun}s`): string =>
-  `${count} ${count === 1 ? noun : nouns}`;
-
 const pathTypes = { PathPrefix: [], Exact: ["exact path"], RegularExpression: ["regular expression"] };
 
 export function formatRequests({ url, pathType, when }: Requests): string {

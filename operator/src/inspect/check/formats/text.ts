@@ -1,4 +1,4 @@
-import { printable } from "../../../core/lib/index.ts";
+import { counted, printable } from "../../../core/lib/index.ts";
 import type { CheckResult } from "../check.ts";
 import { type Finding, formatIdentity } from "../finding.ts";
 
@@ -36,5 +36,3 @@ export function summarize({ findings, objects, files, passedOver, skipped = 0 }:
   const hint = objects.some(({ kind }) => kind === "Ingress") ? "; gatewright import converts Ingresses" : "";
   return `${found} in ${counted(objects.length, "object")} of ${counted(files, "file")}${rest}${others}${hint}`;
 }
-
-const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? "" : "s"}`;
