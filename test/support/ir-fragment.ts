@@ -46,7 +46,7 @@ export function createIrSources(graph: Graph): { readonly ir: Ir; readonly apply
     graph.index("hostClusterUses", virtualHosts, (host) => clustersOf(host).map((name) => useKey(host.proxy, name))),
     listeners,
   );
-  const shownCertificates = graph.derive<string>("shownCertificates", {
+  const shownCertificates = graph.join<string>("shownCertificates", {
     keysOf: [clusterUses],
     compute: (key) => {
       const { proxy, name } = parseUseKey(key);
@@ -68,9 +68,10 @@ export function createIrSources(graph: Graph): { readonly ir: Ir; readonly apply
     endpoints,
     clusterUses,
     secrets,
-    secretUses: graph.derive<ReadonlySet<string>>("secretUses", {
+    secretUses: graph.join<ReadonlySet<string>>("secretUses", {
       keysOf: [usesByListeners, usesByClusters],
       compute: (key) => usesByListeners.get(key) ?? usesByClusters.get(key),
+      equal: Object.is,
     }),
   };
   const apply = (fragment: IrFragment) => {

@@ -102,11 +102,9 @@ export const convertIr = <From, To>(
   convert: Convert<HostWith<From>, HostWith<To>>,
 ): IrWith<To> => ({
   ...ir,
-  virtualHosts: graph.derive<HostWith<To>>(`virtual hosts by ${convert.name}`, {
-    keysOf: [ir.virtualHosts],
-    compute: (key) => {
-      const host = ir.virtualHosts.get(key);
-      return host && convert(host);
-    },
+  virtualHosts: graph.map(`virtual hosts by ${convert.name}`, {
+    from: ir.virtualHosts,
+    compute: (host): HostWith<To> => convert(host),
+    equal: Object.is,
   }),
 });

@@ -53,12 +53,9 @@ export const serverKeyOf = (filter: HTTPFilter): string | undefined => serverKey
 
 /** @deprecated `serverKeyOf` by HTTPFilter key. */
 export const createFilterServers = (graph: Graph, filters: Table<HTTPFilter>): Table<string> =>
-  graph.derive<string>("first server of filters", {
-    keysOf: [filters],
-    compute: (key) => {
-      const filter = filters.get(key);
-      return filter && serverKeyOf(filter);
-    },
+  graph.map("first server of filters", {
+    from: filters,
+    compute: (filter) => serverKeyOf(filter),
   });
 
 /**

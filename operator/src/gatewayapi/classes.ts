@@ -8,7 +8,7 @@ import {
   GatewayClassReasonSupportedVersion,
   GatewayClassReasonUnsupportedVersion,
 } from "@gatewright/crd-types/gateway/v1";
-import { deepEqual, type Graph, type Table } from "../core/lib/index.ts";
+import type { Graph, Table } from "../core/lib/index.ts";
 import { keyOf, objectKey, storedKinds } from "../core/store/index.ts";
 import { isFalse, isTrue } from "./conditions.ts";
 import type { Inputs, Rejection } from "./inputs.ts";
@@ -25,11 +25,10 @@ const gatewayApiVersion = "v1.7.1";
 export function createClasses(graph: Graph, inputs: Inputs): Table<ClassView> {
   const { store, settings, quarantine, inEffect } = inputs;
   const { GatewayClass, MeshConfig } = store.objects;
-  return graph.derive<ClassView>("classes", {
-    keysOf: [GatewayClass],
-    compute: (name) => {
-      const gatewayClass = GatewayClass.get(name);
-      if (gatewayClass?.spec.controllerName !== settings.controllerName) return undefined;
+  return graph.map("classes", {
+    from: GatewayClass,
+    compute: (gatewayClass, name): ClassView | undefined => {
+      if (gatewayClass.spec.controllerName !== settings.controllerName) return undefined;
       const parameters = resolveParameters(gatewayClass, settings.rootNamespace, MeshConfig);
       const view =
         parameters.kind === "invalid"
@@ -37,7 +36,6 @@ export function createClasses(graph: Graph, inputs: Inputs): Table<ClassView> {
           : viewClass(parameters, quarantine);
       return { ...view, conditions: [...view.conditions, versionCondition(inputs)] };
     },
-    equal: deepEqual,
   });
 }
 

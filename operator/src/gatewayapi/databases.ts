@@ -8,7 +8,6 @@ import {
 import {
   type DatabaseKind,
   databaseKinds,
-  deepEqual,
   type Graph,
   parseDurationMs,
   Sensitive,
@@ -74,10 +73,9 @@ export function createDatabaseOrders(
   const users = graph.index("gatewaysWithDatabases", classFilters, ({ className, databases }) =>
     databases ? [className] : [],
   );
-  return graph.derive<readonly DatabaseOrder[]>("databaseOrders", {
-    keysOf: [classes],
-    compute: (className) => {
-      const mesh = classes.get(className)?.mesh;
+  return graph.map("databaseOrders", {
+    from: classes,
+    compute: ({ mesh }, className): readonly DatabaseOrder[] | undefined => {
       if (mesh?.spec?.geoIP === undefined) return undefined;
       const gateways = [...(users.get(className) ?? [])].toSorted();
       return databasesNamedBy(mesh).map(([kind, stated]) => ({
@@ -87,7 +85,6 @@ export function createDatabaseOrders(
         source: sourceOf(kind, stated, mesh, store),
       }));
     },
-    equal: deepEqual,
   });
 }
 

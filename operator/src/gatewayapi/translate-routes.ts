@@ -8,7 +8,7 @@ import {
   type Proxy,
   type VirtualHost,
 } from "../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../core/lib/index.ts";
+import type { Graph, Table } from "../core/lib/index.ts";
 import {
   type BackendReader,
   createBackends,
@@ -115,7 +115,7 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
   const servers = gatewaySide.filterServers ?? createFilterServers(graph, store.objects.HTTPFilter);
   const targets = gatewaySide.filterTargets ?? createFilterTargets(graph, store);
   // Keyed by `attachments`, so that the many routes that a cluster may have for other controllers are skipped.
-  const backendsOfRoute = graph.derive("backendsOfRoute", {
+  const backendsOfRoute = graph.join("backendsOfRoute", {
     sharesParts: true,
     keysOf: [attachments],
     compute: (key) => {
@@ -123,7 +123,6 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
       const keys = route && backendKeysOf(route, servers, targets.atRoute(key));
       return keys && [...new Set([...keys, ...keys.flatMap((each) => serverKeysOfBackend(store, each))])];
     },
-    equal: deepEqual,
   });
   // Backends come before rules, which report unresolved references. Only referenced backends are read.
   const ofRoutes = graph.index("backendsInUse", backendsOfRoute, (keys) => keys);

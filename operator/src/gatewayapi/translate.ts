@@ -203,15 +203,17 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     enrolments,
     routes,
   );
-  const extended = graph.derive<Listener>("extendedListeners", {
+  const extended = graph.join<Listener>("extendedListeners", {
     keysOf: [listeners, captured],
     compute: (key) => routes.extensions.extendListener(key, listeners.get(key) ?? captured.get(key)),
+    equal: Object.is,
   });
   // HTTP/3 comes after extensions, some of which rule it out.
   const http3 = createHttp3(graph, inputs, extended, proxies);
-  const allListeners = graph.derive<Listener>("allListeners", {
+  const allListeners = graph.join<Listener>("allListeners", {
     keysOf: [extended, http3.listeners, routes.receivers.listener],
     compute: (key) => extended.get(key) ?? http3.listeners.get(key) ?? routes.receivers.listener.get(key),
+    equal: Object.is,
   });
   const clusterUses = createClusterUses(graph, routes.clusterUses, allListeners, (use) =>
     isDeniedCluster(use, side.backendLimits, routes.clusters),
@@ -258,7 +260,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
 
 /** Merges tables of deadlines, which must have no key in common. */
 const allDeadlines = (graph: Graph, tables: readonly Table<number>[]): Table<number> =>
-  graph.derive<number>("deadlines", {
+  graph.join<number>("deadlines", {
     keysOf: tables,
     compute: (key) => tables.map((table) => table.get(key)).find((ms) => ms !== undefined),
   });

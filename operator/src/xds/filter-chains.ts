@@ -9,17 +9,16 @@ import { networkUsesOf } from "./traffic-extension/index.ts";
  * revalidate the others.
  */
 export function createFilterChains(graph: Graph, listeners: Table<Listener>, context: ChainContext): Table<ChainBuild> {
-  const byName = graph.derive<ReadonlyMap<string, ListenerChain>>("xds chains by name", {
-    keysOf: [listeners],
-    compute: (key) => {
-      const listener = listeners.get(key);
-      return listener && new Map(chainsOf(listener).map((chain) => [chain.name, chain]));
-    },
+  const byName = graph.map("xds chains by name", {
+    from: listeners,
+    compute: (listener): ReadonlyMap<string, ListenerChain> =>
+      new Map(chainsOf(listener).map((chain) => [chain.name, chain])),
+    equal: Object.is,
   });
   const keys = graph.index("xds chain keys", byName, (chains, listener) =>
     [...chains.keys()].map((name) => chainKey(listener, name)),
   );
-  const placed = graph.derive<PlacedChain>("xds chains", {
+  const placed = graph.join<PlacedChain>("xds chains", {
     keysOf: [keys],
     compute: (key) => {
       const { listener, name } = parseChainKey(key);
@@ -38,14 +37,10 @@ export function createFilterChains(graph: Graph, listeners: Table<Listener>, con
         networkExtensions: networkUsesOf(place),
       };
     },
-    equal: deepEqual,
   });
-  return graph.derive<ChainBuild>("xds chain builds", {
-    keysOf: [placed],
-    compute: (key) => {
-      const chain = placed.get(key);
-      return chain && buildFilterChain(chain, context);
-    },
+  return graph.map("xds chain builds", {
+    from: placed,
+    compute: (chain): ChainBuild => buildFilterChain(chain, context),
     equal: (left, right) =>
       left.encoded?.version === right.encoded?.version && deepEqual(left.violations, right.violations),
   });

@@ -23,10 +23,10 @@ export function createFilterSecrets(graph: Graph, { virtualHosts }: Ir): FilterS
     secretsIn(host).map(({ name }) => useKey(host.proxy, name)),
   );
   const hosts = graph.index("xds filter secret hosts", virtualHosts, (host) => secretsIn(host).map(({ name }) => name));
-  const values = graph.derive<Sensitive>("xds filter secrets", {
-    keysOf: [hosts],
-    compute: (name) => {
-      const [first = ""] = hosts.get(name) ?? [];
+  const values = graph.map("xds filter secrets", {
+    from: hosts,
+    compute: (hostKeys, name): Sensitive | undefined => {
+      const [first = ""] = hostKeys;
       const host = virtualHosts.get(first);
       return host && secretsIn(host).find((secret) => secret.name === name)?.value;
     },
@@ -40,10 +40,10 @@ export function createTokenClusters(graph: Graph, { virtualHosts }: Ir): Table<E
   const uses = graph.index("xds token cluster uses", virtualHosts, (host) =>
     tokenClustersIn(host).map(({ name }) => useKey(host.proxy, name)),
   );
-  return graph.derive<Encoded>("xds token clusters", {
-    keysOf: [uses],
-    compute: (key) => {
-      const [first = ""] = uses.get(key) ?? [];
+  return graph.map("xds token clusters", {
+    from: uses,
+    compute: (hostKeys, key): Encoded | undefined => {
+      const [first = ""] = hostKeys;
       const host = virtualHosts.get(first);
       const cluster = host && tokenClustersIn(host).find(({ name }) => name === parseUseKey(key).name);
       return cluster && buildTokenCluster(cluster);

@@ -12,11 +12,12 @@ export function createProblems(
       problems.map((_, index) => `${type} ${index} ${key}`),
     ),
   );
-  return graph.derive("xds problems", {
+  return graph.join("xds problems", {
     keysOf,
     compute: (problemKey) => {
       const [type = "", index, ...key] = problemKey.split(" ");
       return tables.get(type)?.get(key.join(" "))?.problems[Number(index)];
     },
+    equal: Object.is,
   });
 }

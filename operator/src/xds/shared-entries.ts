@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
 import { type Ir, parseUseKey, useKey } from "../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../core/lib/index.ts";
+import type { Graph, Table } from "../core/lib/index.ts";
 import { entriesWithLimits, sharedEntries } from "./filters/index.ts";
 import { type Encoded, encodeResource } from "./resource.ts";
 
@@ -13,18 +13,18 @@ export function createSharedEntries(graph: Graph, ir: Ir, limitedHosts: Table<un
   const uses = graph.index("xds entry uses", ir.listeners, ({ proxy, filterChains }) =>
     filterChains.some(({ http }) => http) ? [...sharedEntries.keys()].map((name) => useKey(proxy, name)) : [],
   );
-  const needs = graph.derive("xds entries with limits", {
+  const needs = graph.join("xds entries with limits", {
     keysOf: [limitedHosts],
     compute: (key) => {
       const host = ir.virtualHosts.get(key);
       return host && entriesWithLimits(host).map((name) => useKey(host.proxy, name));
     },
-    equal: deepEqual,
   });
   const limited = graph.index("xds limited entries", needs, (keys) => keys);
-  return graph.derive("xds shared entries", {
+  return graph.join("xds shared entries", {
     keysOf: [uses],
     compute: (key) => buildEntry(parseUseKey(key).name, limited.get(key) !== undefined),
+    equal: Object.is,
   });
 }
 

@@ -1,5 +1,5 @@
 import { type Ir, parseVirtualHostKey, type VirtualHost } from "../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../core/lib/index.ts";
+import type { Graph, Table } from "../core/lib/index.ts";
 import { currentLayout, earlierLayout, type Limit, limitsOf } from "./filters/index.ts";
 
 /** The limits of all hosts of a route table, by its key. `isEarlier`: for the filter chain of an earlier release. */
@@ -14,10 +14,9 @@ export function createTableLimits(
     const host = ir.virtualHosts.get(key);
     return host && limitsOf(host, layoutOf(host));
   };
-  const limits = graph.derive("xds limits", {
+  const limits = graph.join("xds limits", {
     keysOf: [limitedHosts],
     compute: (key) => limitsAt(key, currentLayout),
-    equal: deepEqual,
   });
   const limitedHostsOf = graph.index("xds limited hosts of tables", limits, (_, key) => [
     parseVirtualHostKey(key).routeTable,

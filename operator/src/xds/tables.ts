@@ -11,7 +11,7 @@ import {
   virtualHostKeyOf,
   virtualHostName,
 } from "../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../core/lib/index.ts";
+import type { Graph, Table } from "../core/lib/index.ts";
 import { type BackendSettings, buildCluster, withSettings } from "./cluster.ts";
 import { buildEndpoints } from "./endpoints.ts";
 import { chainKey, createFilterChains } from "./filter-chains.ts";
@@ -63,14 +63,14 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
     keysOf: readonly Table<unknown>[],
     compute: (key: string) => B | undefined,
     equal: (left: B, right: B) => boolean = equalBuilds,
-  ): Table<B> => graph.derive(`xds ${type} builds`, { keysOf, compute, equal });
+  ): Table<B> => graph.join(`xds ${type} builds`, { keysOf, compute, equal });
 
   const resources = (
     type: ResourceType,
     uses: readonly Table<unknown>[],
     encodedOf: (name: string, key: string) => Encoded | undefined,
   ): Table<ProxyResource> =>
-    graph.derive<ProxyResource>(`xds ${type}`, {
+    graph.join<ProxyResource>(`xds ${type}`, {
       keysOf: uses,
       compute: (key) => {
         const { proxy, name } = parseUseKey(key);
@@ -91,18 +91,17 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
       map(ofFilters.values.get(name), (value) => buildGenericSecret(name, value)),
   );
   // Dependents read only whether a secret is usable, so a new certificate does not rebuild them.
-  const usableSecrets = graph.derive("xds usable secrets", {
-    keysOf: [secrets],
-    compute: (name) => (secrets.get(name)?.encoded === undefined ? undefined : true),
+  const usableSecrets = graph.map("xds usable secrets", {
+    from: secrets,
+    compute: (build) => (build.encoded === undefined ? undefined : true),
   });
   const hasSecret = (name: string) => usableSecrets.get(name) ?? false;
   const clusters = builds("cluster", [ir.clusters], (name) =>
     map(ir.clusters.get(name), (cluster) => buildCluster(cluster, { hasSecret })),
   );
-  const backendSettings: Table<BackendSettings, GatewayKey> = graph.derive<BackendSettings>("xds backend settings", {
-    keysOf: [ir.proxies],
-    compute: (gateway) => map(ir.proxies.get(gateway), backendSettingsOf),
-    equal: deepEqual,
+  const backendSettings: Table<BackendSettings, GatewayKey> = graph.map("xds backend settings", {
+    from: ir.proxies,
+    compute: (proxy) => backendSettingsOf(proxy),
   });
   function clusterFor(name: string, use: string): Encoded | undefined {
     const encoded = clusters.get(name)?.encoded;

@@ -15,7 +15,7 @@ export function createTrustBundles(graph: Graph, { listeners, clusters, clusterU
   const ofListeners = graph.index("xds listener trust", listeners, (listener) => namesOf(trustOfListener(listener)));
   const ofClusters = graph.index("xds cluster trust", clusters, (cluster) => namesOf(trustOfCluster(cluster)));
 
-  const bundles = graph.derive<string>("xds trust bundles", {
+  const bundles = graph.join<string>("xds trust bundles", {
     keysOf: [ofListeners, ofClusters],
     compute: (name) => {
       const trusting = [
@@ -26,7 +26,7 @@ export function createTrustBundles(graph: Graph, { listeners, clusters, clusterU
     },
   });
 
-  const clusterTrust = graph.derive<string>("xds cluster trust of proxies", {
+  const clusterTrust = graph.join<string>("xds cluster trust of proxies", {
     keysOf: [clusterUses],
     compute: (key) => {
       const { proxy, name } = parseUseKey(key);

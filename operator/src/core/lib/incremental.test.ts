@@ -14,7 +14,7 @@ describe("createGraph()", () => {
     const words = graph.source<string>("words", Object.is, {
       isMoot: (left, right) => left.toLowerCase() === right.toLowerCase(),
     });
-    const lengths = graph.derive("lengths", { keysOf: [words], compute: (key) => words.get(key)?.length });
+    const lengths = graph.join("lengths", { keysOf: [words], compute: (key) => words.get(key)?.length });
     const changes = words.watch();
     words.set("a", "one");
     graph.settle();
@@ -40,7 +40,7 @@ describe("createGraph()", () => {
     const graph = createGraph();
     const names = graph.source<string>("names");
     const greetings = graph.source<string>("greetings");
-    const lines = graph.derive("lines", {
+    const lines = graph.join("lines", {
       keysOf: [names],
       compute: (key) => `${greetings.get("default") ?? "…"} ${names.get(key)}`,
     });
@@ -70,8 +70,8 @@ describe("createGraph()", () => {
   it("stops where a result is equal to the last one", () => {
     const graph = createGraph();
     const numbers = graph.source<number>("numbers");
-    const parity = graph.derive("parity", { keysOf: [numbers], compute: (key) => (numbers.get(key) ?? 0) % 2 });
-    const words = graph.derive("words", {
+    const parity = graph.join("parity", { keysOf: [numbers], compute: (key) => (numbers.get(key) ?? 0) % 2 });
+    const words = graph.join("words", {
       keysOf: [parity],
       compute: (key) => (parity.get(key) === 0 ? "even" : "odd"),
     });
@@ -89,11 +89,44 @@ describe("createGraph()", () => {
     assert.equal(changes.take().size, 0);
   });
 
+  it("gives a step its entry, and never runs it for a removed one", () => {
+    const graph = createGraph();
+    const words = graph.source<string>("words");
+    const lines = graph.map("lines", { from: words, compute: (word, key) => `${key}: ${word.toUpperCase()}` });
+    for (const key of ["a", "b"]) words.set(key, "one");
+    graph.settle();
+    words.set("a", "two");
+    words.set("a", undefined);
+    words.set("b", "three");
+    graph.settle();
+    assert.deepEqual([entries(lines), graph.computations()], [[["b", "b: THREE"]], 3]);
+  });
+
+  it("compares by content, except in the released derive()", () => {
+    const graph = createGraph();
+    const words = graph.source<string>("words");
+    const options = { keysOf: [words], compute: (key: string) => [words.get(key)?.length] };
+    const tables = [
+      graph.map("mapped", { from: words, compute: (word) => [word.length] }),
+      graph.join("joined", options),
+      graph.derive("released", options),
+    ];
+    words.set("a", "one");
+    graph.settle();
+    const changes = tables.map((table) => table.watch());
+    words.set("a", "two");
+    graph.settle();
+    assert.deepEqual(
+      changes.map((each) => each.take().size),
+      [0, 0, 1],
+    );
+  });
+
   it("keeps the last value if a function throws, and continues", () => {
     const errors: string[] = [];
     const graph = createGraph({ onError: (table, key) => errors.push(`${table}/${key}`) });
     const inputs = graph.source<number>("inputs");
-    const roots = graph.derive("roots", {
+    const roots = graph.join("roots", {
       keysOf: [inputs],
       compute: (key) => {
         const value = inputs.get(key) ?? 0;
@@ -120,8 +153,8 @@ describe("createGraph()", () => {
     const graph = createGraph();
     const base = graph.source<number>("base");
     const later: { table?: Table<number> } = {};
-    graph.derive("lower", { keysOf: [base], compute: (key) => later.table?.get(key) });
-    later.table = graph.derive("upper", { keysOf: [base], compute: (key) => base.get(key) });
+    graph.join("lower", { keysOf: [base], compute: (key) => later.table?.get(key) });
+    later.table = graph.join("upper", { keysOf: [base], compute: (key) => base.get(key) });
     base.set("k", 1);
     assert.throws(() => graph.settle(), /lower may not read upper/);
   });
@@ -130,7 +163,7 @@ describe("createGraph()", () => {
     const graph = createGraph();
     const pointers = graph.source<string>("pointers");
     const targets = graph.source<string>("targets");
-    const followed = graph.derive("followed", {
+    const followed = graph.join("followed", {
       keysOf: [pointers],
       compute: (key) => targets.get(pointers.get(key) ?? ""),
     });
@@ -150,7 +183,7 @@ describe("createGraph()", () => {
   it("yields to the event loop", async () => {
     const graph = createGraph();
     const inputs = graph.source<number>("inputs");
-    graph.derive("outputs", { keysOf: [inputs], compute: (key) => inputs.get(key) });
+    graph.join("outputs", { keysOf: [inputs], compute: (key) => inputs.get(key) });
     for (let i = 0; i < 100; i++) inputs.set(String(i), i);
     let turns = 0;
     const count = () => {
@@ -167,7 +200,7 @@ describe("createGraph()", () => {
     const graph = createGraph();
     const inputs = graph.source<number>("inputs");
     const late = graph.deferrable(() => graph.index("late", inputs, (value) => [String(value)]));
-    const early = graph.derive("early", { keysOf: [inputs], compute: (key) => inputs.get(key) });
+    const early = graph.join("early", { keysOf: [inputs], compute: (key) => inputs.get(key) });
     for (const value of [1, undefined, 2]) {
       inputs.set("k", value);
       await graph.settleInSlices(1, { defers: true });
@@ -183,7 +216,7 @@ describe("createGraph()", () => {
     const build = (graph: Graph) => {
       const items = graph.source<Item>("items");
       const scale = graph.source<number>("scale");
-      const own = graph.derive("own", {
+      const own = graph.join("own", {
         keysOf: [items],
         compute: (key) => {
           const item = items.get(key);
@@ -191,7 +224,7 @@ describe("createGraph()", () => {
         },
       });
       const groups = graph.index("groups", items, (item) => item.groups);
-      const sums = graph.derive("sums", {
+      const sums = graph.join("sums", {
         keysOf: [groups, scale],
         compute: (key) => {
           let sum = scale.get(key) ?? 0;
@@ -200,7 +233,7 @@ describe("createGraph()", () => {
         },
       });
       const bySign = graph.index("bySign", sums, (sum) => [sum > 0 ? "+" : "-"]);
-      const counts = graph.derive("counts", { keysOf: [bySign], compute: (key) => bySign.get(key)?.size });
+      const counts = graph.join("counts", { keysOf: [bySign], compute: (key) => bySign.get(key)?.size });
       return { items, scale, outputs: [own, sums, counts] as Table<number>[] };
     };
     const name = fc.constantFrom("a", "b", "c", "d");

@@ -2,11 +2,13 @@
 //
 // A graph has three types of tables, all with strings as keys:
 //   source   input from outside,
-//   derived  a memoized pure function of a key; it runs again only if something that it has read has changed,
+//   derived  a memoized pure function, of each entry of one table (`map`) or of each key of several (`join`);
+//            it runs again only if something that it has read has changed,
 //   index    groups the keys of another table by values that its entries name, such as routes by Gateway.
 //
 // A table may read only tables created before it, so one pass in the order of creation updates everything.
 
+import { deepEqual } from "./equal.ts";
 import { type Few, fewOf, hasItem, itemsOf, withItem, withoutItem } from "./few.ts";
 import { createSharing } from "./sharing.ts";
 
@@ -41,12 +43,11 @@ export type SourceOptions<V> = {
   readonly isMoot?: (left: V, right: V) => boolean;
 };
 
-export type DerivedOptions<V> = {
-  /** The derived table has an entry for each key of these tables. */
-  readonly keysOf: readonly Table<unknown>[];
-  /** Computes the value; undefined means that there is none. Must be pure, and read only from tables. */
-  readonly compute: (key: string) => V | undefined;
-  /** If the new value equals the old one, nothing that depends on it runs again. Default: identity. */
+type ValueOptions<V> = {
+  /**
+   * If the new value equals the old one, nothing that depends on it runs again. Default: `deepEqual`. `Object.is` suits
+   * a table that passes on the values of another, which has compared them already.
+   */
   readonly equal?: (left: V, right: V) => boolean;
   /**
    * Stores equal parts of values only once, which saves memory for many small, similar values. The identity of a part
@@ -55,8 +56,26 @@ export type DerivedOptions<V> = {
   readonly sharesParts?: boolean;
 };
 
+export type MapOptions<V, From> = ValueOptions<V> & {
+  readonly from: Table<From>;
+  /** Computes the value for an entry of `from`; undefined means that there is none. Must be pure, and read only from tables. */
+  readonly compute: (value: From, key: string) => V | undefined;
+};
+
+export type DerivedOptions<V> = ValueOptions<V> & {
+  /** The derived table has an entry for each key of these tables. It does not depend on their values unless it reads them. */
+  readonly keysOf: readonly Table<unknown>[];
+  /** Computes the value; undefined means that there is none. Must be pure, and read only from tables. */
+  readonly compute: (key: string) => V | undefined;
+};
+
 export type Graph = {
   readonly source: <V>(name: string, equal?: (left: V, right: V) => boolean, options?: SourceOptions<V>) => Source<V>;
+  /** Derives a table from the entries of another. */
+  readonly map: <V, From>(name: string, options: MapOptions<V, From>) => Table<V>;
+  /** Derives a table from the keys of others. */
+  readonly join: <V>(name: string, options: DerivedOptions<V>) => Table<V>;
+  /** Like `join`, but compares by identity by default. Only for programs that were written against a release. */
   readonly derive: <V>(name: string, options: DerivedOptions<V>) => Table<V>;
   /** Groups the keys of `table` by the names that `bucketsOf` returns. The sets are live: do not keep them. */
   readonly index: <V>(
@@ -240,7 +259,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
     return view;
   }
 
-  function derive<V>(name: string, { keysOf, compute, equal = Object.is, sharesParts }: DerivedOptions<V>): Table<V> {
+  function join<V>(name: string, { keysOf, compute, equal = deepEqual, sharesParts }: DerivedOptions<V>): Table<V> {
     const followed = keysOf.map(internal);
     const share = sharesParts ? createSharing() : undefined;
 
@@ -282,6 +301,10 @@ export function createGraph(options: GraphOptions = {}): Graph {
     return publicTable<V>(table);
   }
 
+  const map = <V, From>(name: string, { from, compute, ...rest }: MapOptions<V, From>): Table<V> =>
+    // A key is computed only while `from` has a value for it.
+    join(name, { ...rest, keysOf: [from], compute: (key) => compute(from.get(key) as From, key) });
+
   function index<V>(
     name: string,
     of: Table<V>,
@@ -299,12 +322,12 @@ export function createGraph(options: GraphOptions = {}): Graph {
       if (value !== undefined) for (const bucket of bucketsOf(value, key)) after = withItem(after, bucket);
       if (before === after) return;
       for (const bucket of itemsOf(before)) if (!hasItem(after, bucket)) leave(bucket, key);
-      for (const bucket of itemsOf(after)) if (!hasItem(before, bucket)) join(bucket, key);
+      for (const bucket of itemsOf(after)) if (!hasItem(before, bucket)) enter(bucket, key);
       if (after === undefined) memberships.delete(key);
       else memberships.set(key, after);
     }
 
-    function join(bucket: string, key: string): void {
+    function enter(bucket: string, key: string): void {
       const cell = cellOf(table, bucket);
       const members = cell.value as Members | undefined;
       write(cell, members === undefined ? key : setOf(members).add(key));
@@ -355,7 +378,9 @@ export function createGraph(options: GraphOptions = {}): Graph {
 
   return {
     source,
-    derive,
+    map,
+    join,
+    derive: (name, { equal = Object.is, ...rest }) => join(name, { ...rest, equal }),
     index,
     deferrable: (create) => {
       isDeferrable = true;

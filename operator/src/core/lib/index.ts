@@ -31,6 +31,7 @@ export {
   type DerivedOptions,
   type Graph,
   type GraphOptions,
+  type MapOptions,
   type Source,
   type Table,
 } from "./incremental.ts";

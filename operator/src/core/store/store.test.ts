@@ -37,7 +37,7 @@ describe("createStore()", () => {
     const graph = createGraph();
     const store = createStore(graph);
     const { HTTPRoute: routes } = store.objects;
-    graph.derive("hosts", { keysOf: [routes], compute: (key) => routes.get(key)?.spec.hostnames?.[0] });
+    graph.map("hosts", { from: routes, compute: ({ spec }) => spec.hostnames?.[0] });
     const watch = routes.watch();
     /** How often a dependent step was computed. */
     const apply = (object: HTTPRoute) => {

@@ -1,5 +1,5 @@
 import type { ConfigurationKey } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { parseParentKey } from "../listener-parents.ts";
 import type { ListenerGroup, ListenerView } from "../views.ts";
 import { anyHost } from "./hostnames.ts";
@@ -35,11 +35,9 @@ export const createAttachPoints = (
   groups: Table<ListenerGroup>,
   served: ServedHosts,
 ): Table<AttachPoints> =>
-  graph.derive<AttachPoints>("attachPoints", {
-    keysOf: [groups],
-    compute: (parent) => {
-      const group = groups.get(parent);
-      if (group === undefined) return undefined;
+  graph.map("attachPoints", {
+    from: groups,
+    compute: (group, parent): AttachPoints => {
       const { kind, key } = parseParentKey(parent);
       const { gateway, proxy, namespace, listeners, closed } = group;
       return {
@@ -51,7 +49,6 @@ export const createAttachPoints = (
         ...(closed !== undefined && { closed }),
       };
     },
-    equal: deepEqual,
   });
 
 function pointOf(listener: ListenerView, gateway: string, served: ServedHosts): AttachPoint {

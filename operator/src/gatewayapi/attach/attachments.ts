@@ -1,5 +1,5 @@
 import type { ParentReference } from "@gatewright/crd-types/gateway/v1";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import type { ServiceParents } from "./service-parents.ts";
 import type { AttachmentView } from "../views.ts";
 import { attachRoute } from "./attachment.ts";
@@ -19,7 +19,7 @@ export const createAttachments = (
   service?: ServiceParents,
   defaultGateways?: Table<ReadonlySet<string>>,
 ): Table<AttachmentView> =>
-  graph.derive<AttachmentView>("attachments", {
+  graph.join<AttachmentView>("attachments", {
     sharesParts: true,
     keysOf: routes.keys,
     compute: (key) => {
@@ -36,7 +36,6 @@ export const createAttachments = (
       );
       return parents.length === 0 ? undefined : { parents };
     },
-    equal: deepEqual,
   });
 
 function refTo(gateway: string): ParentReference {

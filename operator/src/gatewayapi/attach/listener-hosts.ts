@@ -1,6 +1,6 @@
 import { HTTPSProtocolType } from "@gatewright/crd-types/gateway/v1";
 import { virtualHostKey } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import type { ListenerGroup, ListenerView } from "../views.ts";
 import { isHttp } from "./kinds.ts";
 import { anyHost } from "./hostnames.ts";
@@ -23,11 +23,11 @@ export function createListenerHosts(graph: Graph, groups: Table<ListenerGroup>, 
   const onPort = graph.index("httpsGroupsOfPort", groups, ({ gateway, listeners }) =>
     listeners.filter(isServedHttps).map(({ port }) => portKey(gateway, port)),
   );
-  const ofPort = graph.derive<readonly string[]>("misdirectedHostsOfPort", {
-    keysOf: [onPort],
-    compute: (key) => {
+  const ofPort = graph.map("misdirectedHostsOfPort", {
+    from: onPort,
+    compute: (parents, key): readonly string[] => {
       const { gateway, port } = parsePortKey(key);
-      const sharing = [...(onPort.get(key) ?? [])].flatMap(
+      const sharing = [...parents].flatMap(
         (parent) =>
           groups.get(parent)?.listeners.filter((listener) => isServedHttps(listener) && listener.port === port) ?? [],
       );
@@ -41,7 +41,6 @@ export function createListenerHosts(graph: Graph, groups: Table<ListenerGroup>, 
         })
         .toSorted();
     },
-    equal: deepEqual,
   });
   return {
     reservedHosts: graph.index("reservedHosts", groups, ({ listeners }) => listeners.flatMap(reservedBy)),

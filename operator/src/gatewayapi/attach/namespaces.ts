@@ -1,6 +1,6 @@
 import type { Namespace } from "@gatewright/crd-types/core/v1";
 import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import type { AllowedNamespaces } from "../views.ts";
 
 export type Labels = Readonly<Record<string, string>>;
@@ -16,10 +16,9 @@ export const labelsOf = (namespace: string, stated: Labels | undefined): Labels 
 
 /** The labels of each namespace, even if its Namespace object is missing. */
 export function createNamespaceLabels(graph: Graph, namespaces: Table<Namespace>): (namespace: string) => Labels {
-  const stated = graph.derive<Labels>("namespaceLabels", {
-    keysOf: [namespaces],
-    compute: (name) => namespaces.get(name)?.metadata.labels,
-    equal: deepEqual,
+  const stated = graph.map("namespaceLabels", {
+    from: namespaces,
+    compute: (namespace): Labels | undefined => namespace.metadata.labels,
   });
   return (namespace) => labelsOf(namespace, stated.get(namespace));
 }

@@ -42,10 +42,10 @@ function fixture(...inUse: readonly string[]) {
     [graph.index("used", routes, (keys) => keys)],
     createBackendReader(graph, store, { policyFor: () => undefined, settingsFor: () => undefined }),
   );
-  const named = graph.derive("named", {
-    keysOf: [routes],
-    compute: (key) => ({
-      clusters: (routes.get(key) ?? []).flatMap((backend) => {
+  const named = graph.map("named", {
+    from: routes,
+    compute: (keys) => ({
+      clusters: keys.flatMap((backend) => {
         const view = backends.get(backend);
         return view?.kind === "service" ? [view.cluster.name] : [];
       }),

@@ -1,6 +1,6 @@
 // Another kind of backend can lead to the pods of a guarded Service. It is served only if the same guards target it. docs/adr/0060.
 import type { Pod, Service, ServicePort } from "@gatewright/crd-types/core/v1";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import type { BackendKind, Store } from "../../core/store/index.ts";
 import { type BackendObject, formatBackendName } from "../backend-objects.ts";
 import { createMatcher, type PodsOf, type Selector, selectorKey } from "./selectors.ts";
@@ -34,10 +34,9 @@ export function createBypasses(
   guards: Table<readonly BackendGuard[]>,
   podsOf: PodsOf,
 ): Bypasses {
-  const selectors = graph.derive<Selector>("guardedSelectors", {
+  const selectors = graph.join<Selector>("guardedSelectors", {
     keysOf: [guards],
     compute: (key) => selectorOfService(Service.get(key)),
-    equal: deepEqual,
   });
   const match = createMatcher(graph, selectors, (selector) => selector);
   const servicesOf = graph.index("guardedBySelector", selectors, (selector) => [selectorKey(selector)]);

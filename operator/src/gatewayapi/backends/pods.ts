@@ -1,7 +1,7 @@
 import { isIPv6 } from "node:net";
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import type { EndpointSlice } from "@gatewright/crd-types/discovery/v1";
-import { deepEqual, type Graph } from "../../core/lib/index.ts";
+import type { Graph } from "../../core/lib/index.ts";
 import {
   activePortsAnnotations,
   type BackendKind,
@@ -17,14 +17,13 @@ export function createPodSelection(graph: Graph, { objects }: Store): PodsOf {
   const matchers = backendKinds
     .filter((kind) => definitionOf(kind).sliceLabel === undefined)
     .map((kind) => createMatcher<StoredKinds[BackendKind]>(graph, objects[kind], podSelectorOf));
-  const selectors = graph.derive<readonly string[]>("selectorsOfPod", {
-    keysOf: [Pod],
-    compute: (key) => {
-      const { namespace = "", labels = {} } = Pod.get(key)?.metadata ?? {};
+  const selectors = graph.map("selectorsOfPod", {
+    from: Pod,
+    compute: (pod): readonly string[] | undefined => {
+      const { namespace = "", labels = {} } = pod.metadata;
       const found = [...new Set(matchers.flatMap((match) => match({ namespace, labels })))];
       return found.length === 0 ? undefined : found;
     },
-    equal: deepEqual,
   });
   const selected = graph.index("selectedPods", selectors, (keys) => keys);
   return (selector) => [...(selected.get(selectorKey(selector)) ?? [])].flatMap((key) => Pod.get(key) ?? []);

@@ -40,7 +40,7 @@ export function createMatcher<V>(
       const found = selector === undefined ? [] : pathsOf([selector.namespace, ...namesIn(selector.labels)]);
       return found.map((path) => path.join(" "));
     });
-    return graph.derive(`${table.name}${name}`, { keysOf: [paths], compute: () => true });
+    return graph.join(`${table.name}${name}`, { keysOf: [paths], compute: () => true });
   };
   const whole = existing("LabelNames", (path) => [path]);
   const begun = existing("LabelPrefixes", (path) => path.map((_, length) => path.slice(0, length)).slice(1));

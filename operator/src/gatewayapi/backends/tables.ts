@@ -1,6 +1,6 @@
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { type Cluster, type Endpoints, meshPort } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import type { BackendReader, BackendView } from "./backend.ts";
 import { parseBackendKey } from "./backend-id.ts";
@@ -20,7 +20,7 @@ export const createBackends = (
   inUse: readonly Table<unknown>[],
   read: BackendReader,
   name = "backends",
-): Table<BackendView> => graph.derive(name, { keysOf: inUse, compute: read, equal: deepEqual });
+): Table<BackendView> => graph.join(name, { keysOf: inUse, compute: read });
 
 /** The names of the clusters that a route uses, and its own weighted clusters. */
 export type NamedClusters = {
@@ -95,7 +95,7 @@ export function createClusters(
     return undefined;
   }
 
-  const clusters = graph.derive<Cluster>("clusters", {
+  const clusters = graph.join<Cluster>("clusters", {
     keysOf: [names, ...others, ...(toPods ? [toPods] : [])],
     compute: (name) => {
       if (isToPod(name)) return toPods?.get(name);
@@ -103,9 +103,10 @@ export function createClusters(
       if (own === undefined) return weightedOf(name)?.cluster;
       return own.endpoints.kind === "eds" && withSessions.get(name) ? { ...own, hasSessions: true } : own;
     },
+    equal: Object.is,
   });
 
-  const endpoints = graph.derive<Endpoints>("endpoints", {
+  const endpoints = graph.join<Endpoints>("endpoints", {
     keysOf: [clusters],
     compute: (name) => {
       const weighted = weightedOf(name);
@@ -115,7 +116,6 @@ export function createClusters(
           : weighAddresses(weighted, (share) => addressesOf(share, weighted.cluster.keepsSessions === true));
       return addresses && { cluster: name, addresses };
     },
-    equal: deepEqual,
   });
 
   return { clusters, endpoints };

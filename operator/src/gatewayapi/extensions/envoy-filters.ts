@@ -1,6 +1,6 @@
 import type { EnvoyFilter, PatchMatch } from "@gatewright/crd-types/networking/v1alpha3";
 import { type ModuleOverride, parseExtensionName } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { createdAt } from "../created-at.ts";
 import type { Inputs } from "../inputs.ts";
 import { below, type Problem } from "../problem.ts";
@@ -35,13 +35,12 @@ export const createEnvoyFilters = (
   grants: Grants,
   selecting: Table<unknown>,
 ): Table<EnvoyFilterView> =>
-  graph.derive<EnvoyFilterView>("envoyFilters", {
+  graph.join<EnvoyFilterView>("envoyFilters", {
     keysOf: [selecting],
     compute: (key) => {
       const object = inputs.store.objects.EnvoyFilter.get(key);
       return object && translateEnvoyFilter(object, inputs, grants);
     },
-    equal: deepEqual,
   });
 
 function translateEnvoyFilter(object: EnvoyFilter, inputs: Inputs, grants: Grants): EnvoyFilterView {

@@ -7,7 +7,7 @@ import {
   type VirtualHost,
   type WeightedBackend,
 } from "../../core/ir/index.ts";
-import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import { objectKey, type Store } from "../../core/store/index.ts";
 import { extensionMark } from "../../filters/index.ts";
 import { backendOfCluster } from "../backends/index.ts";
@@ -64,11 +64,11 @@ export function createHostExtender(
   }
 
   // This is a table of its own, so that an edit of a script translates no host again.
-  const needs = graph.derive("extensionsOfHosts", {
-    keysOf: [running],
-    compute: (key) => {
+  const needs = graph.map("extensionsOfHosts", {
+    from: running,
+    compute: (atSite, key) => {
       const site = sites.get(key);
-      const extensions = (running.get(key) ?? []).flatMap(
+      const extensions = atSite.flatMap(
         ({
           extension: { origin, stage, ofService },
           ports,
@@ -87,7 +87,6 @@ export function createHostExtender(
       );
       return { extensions, patches: site ? patchesAt(site, patching.get(key) ?? []) : [] };
     },
-    equal: deepEqual,
   });
 
   return (host) => {

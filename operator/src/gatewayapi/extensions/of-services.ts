@@ -1,6 +1,6 @@
 // The TrafficExtensions of a Service that ask to run at Gateways: docs/adr/0121-gateways-run-a-services-extension.md
 import type { TrafficExtensionSpec } from "@gatewright/crd-types/extensions/v1alpha1";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { type BackendGuard, type BackendReader, parseBackendKey } from "../backends/index.ts";
 import { targetedServices } from "../refs/index.ts";
@@ -41,10 +41,10 @@ export function createServiceExtensions(
   const byDefault = graph.index("classesWithServiceExtensions", classes, ({ mesh }) =>
     mesh?.spec?.trafficExtensions?.atGateways ? ["any"] : [],
   );
-  const atGateways = graph.derive<readonly ServiceExtension[]>("extensionsAtGateways", {
-    keysOf: [targeting],
-    compute: (service) => {
-      const own = [...(targeting.get(service) ?? [])].toSorted().flatMap((key) => {
+  const atGateways = graph.map("extensionsAtGateways", {
+    from: targeting,
+    compute: (keys, service): readonly ServiceExtension[] | undefined => {
+      const own = [...keys].toSorted().flatMap((key) => {
         const spec = objects.TrafficExtension.get(key)?.spec;
         if (spec === undefined || isOfConnections(spec) || !(spec.atGateways ?? byDefault.get("any"))) return [];
         const ports = (objects.Service.get(service)?.spec?.ports ?? [])
@@ -54,7 +54,6 @@ export function createServiceExtensions(
       });
       return own.length > 0 ? own : undefined;
     },
-    equal: deepEqual,
   });
   return { targeting, atGateways };
 }
@@ -65,7 +64,7 @@ export const withExtensionGuards = (
   guards: Table<readonly BackendGuard[]>,
   { atGateways }: ServiceExtensions,
 ): Table<readonly BackendGuard[]> =>
-  graph.derive<readonly BackendGuard[]>("allBackendGuards", {
+  graph.join<readonly BackendGuard[]>("allBackendGuards", {
     keysOf: [guards, atGateways],
     compute: (backend) => {
       const ofExtensions = (atGateways.get(backend) ?? [])
@@ -75,7 +74,6 @@ export const withExtensionGuards = (
         );
       return ofExtensions.length === 0 ? guards.get(backend) : [...(guards.get(backend) ?? []), ...ofExtensions];
     },
-    equal: deepEqual,
   });
 
 /** Extends a reader so that each port of a Service comes with its `extensions`. */

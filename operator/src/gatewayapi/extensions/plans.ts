@@ -1,5 +1,5 @@
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import type { WantedModule } from "../../modules/index.ts";
 import { keyOf, storedKinds } from "../../core/store/index.ts";
 import { type BackendReader, calloutCluster, resolverFor } from "../backends/index.ts";
@@ -67,18 +67,17 @@ export function createPlans(
         };
   }
 
-  return graph.derive<ReadonlyMap<string, ExtensionPlan>>("extensionPlans", {
-    keysOf: [sources.sitesOf],
-    compute: (key) => {
+  return graph.map("extensionPlans", {
+    from: sources.sitesOf,
+    compute: (siteKeys, key): ReadonlyMap<string, ExtensionPlan> | undefined => {
       const object = inputs.store.objects.TrafficExtension.get(key);
       if (object === undefined) return undefined;
-      const sites = [...(sources.sitesOf.get(key) ?? [])].toSorted().flatMap((site) => sources.sites.get(site) ?? []);
+      const sites = [...siteKeys].toSorted().flatMap((site) => sources.sites.get(site) ?? []);
       const plans = new Map<string, ExtensionPlan>();
       for (const [className, own] of Map.groupBy(sites, ({ policy }) => policy.className))
         if (own[0]) plans.set(className, planOf(object, own[0].policy, [...new Set(own.map(({ proxy }) => proxy))]));
       return plans;
     },
-    equal: deepEqual,
   });
 }
 

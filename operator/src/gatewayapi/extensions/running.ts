@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
 import type { TrafficExtension as Stated, TrafficExtensionSpec } from "@gatewright/crd-types/extensions/v1alpha1";
 import type { ConfigurationKey, ExtensionCode, NativeCode, TrafficExtension } from "../../core/ir/index.ts";
-import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import type { ModuleState, ReadyModule, RouteSettings } from "../../modules/index.ts";
 import { keyOf } from "../../core/store/index.ts";
 import { bytesOfSize } from "../../filters/index.ts";
@@ -133,14 +133,13 @@ export function createRunning(
     return all.filter(({ ports }) => ports.length > 0);
   }
 
-  return graph.derive<readonly Running[]>("runningExtensions", {
-    keysOf: [bySite],
-    compute: (key) => {
+  return graph.map("runningExtensions", {
+    from: bySite,
+    compute: (keys, key): readonly Running[] | undefined => {
       const site = sites.get(key);
-      const objects = (bySite.get(key) ?? []).flatMap((each) => inputs.store.objects.TrafficExtension.get(each) ?? []);
+      const objects = keys.flatMap((each) => inputs.store.objects.TrafficExtension.get(each) ?? []);
       return site && objects.toSorted(orderAt(site)).flatMap((object) => runningAt(site, object));
     },
-    equal: deepEqual,
   });
 }
 

@@ -1,6 +1,6 @@
 import type { PolicyTargetReference, TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import type { EnvoyFilter } from "@gatewright/crd-types/networking/v1alpha3";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { keyOf } from "../../core/store/index.ts";
 import type { ServiceAtGateway, Site } from "./sites.ts";
 import { isSupportedTarget } from "../refs/index.ts";
@@ -22,11 +22,9 @@ export function createSelection(graph: Graph, sites: Table<Site>, objects: Table
   const inNamespace = graph.index(`${objects.name} by namespace`, objects, ({ metadata }) => [
     metadata.namespace ?? "",
   ]);
-  const bySite = graph.derive<readonly string[]>(`${objects.name} by site`, {
-    keysOf: [sites],
-    compute: (key) => {
-      const site = sites.get(key);
-      if (site === undefined) return undefined;
+  const bySite = graph.map(`${objects.name} by site`, {
+    from: sites,
+    compute: (site): readonly string[] | undefined => {
       const keys = [
         ...new Set([...[site, ...(site.services ?? [])].map(({ namespace }) => namespace), site.policy.rootNamespace]),
       ]
@@ -37,7 +35,6 @@ export function createSelection(graph: Graph, sites: Table<Site>, objects: Table
         });
       return keys.length === 0 ? undefined : keys.toSorted();
     },
-    equal: deepEqual,
   });
   return { bySite, sitesOf: graph.index(`sites of ${objects.name}`, bySite, (keys) => keys) };
 }

@@ -2,7 +2,7 @@
 // rules are translated only after the extensions.
 import type { BackendObjectReference } from "@gatewright/crd-types/gateway/v1";
 import { configurationTraits, gatewayOf } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { type Store, storedKinds } from "../../core/store/index.ts";
 import { backendKeyOf, formatBackendKey } from "../backends/index.ts";
 import type { Grants } from "../refs/index.ts";
@@ -54,7 +54,7 @@ export function createServiceUses(graph: Graph, { objects }: Store, sources: Use
       .map((listener) => ({ gateway: gatewayOf(listener.proxy), listenerPort: listener.port, port, hasRequests }));
   }
 
-  return graph.derive<readonly ServiceUse[]>("usesOfExtendedServices", {
+  return graph.join<readonly ServiceUse[]>("usesOfExtendedServices", {
     keysOf: [serviceExtensions.targeting],
     compute: (key) => {
       const uses = (objects.Service.get(key)?.spec?.ports ?? []).flatMap(({ port }) =>
@@ -65,6 +65,5 @@ export function createServiceUses(graph: Graph, { objects }: Store, sources: Use
       const distinct = new Map(uses.map((use) => [JSON.stringify(use), use]));
       return [...distinct.keys()].toSorted().flatMap((text) => distinct.get(text) ?? []);
     },
-    equal: deepEqual,
   });
 }

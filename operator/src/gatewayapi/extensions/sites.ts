@@ -7,7 +7,7 @@ import {
   nodesConfiguration,
   type Proxy,
 } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import type { ModulePolicy, WantedModule } from "../../modules/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { meshSettingsOf, type MeshView } from "../mesh/index.ts";
@@ -133,7 +133,7 @@ export function createSites(
     return { kind: "Service", proxy: nodesConfiguration, namespace, name, labels, ports: tcpPorts(ports), policy };
   }
 
-  const inUse = graph.derive("extensionsInUse", {
+  const inUse = graph.join("extensionsInUse", {
     keysOf: [
       graph.index("anyExtension", store.objects.TrafficExtension, () => ["any"]),
       graph.index("anyEnvoyFilter", store.objects.EnvoyFilter, () => ["any"]),
@@ -141,7 +141,7 @@ export function createSites(
     compute: () => true,
   });
 
-  return graph.derive<Site>("extensionSites", {
+  return graph.join<Site>("extensionSites", {
     keysOf: [graph.index("gatewaySites", proxies, (_, key) => [`Gateway ${key}`]), routesOf],
     compute: (site) => {
       // Without any extension or EnvoyFilter, build no sites, so that edits of Gateways and Services cost nothing here.
@@ -149,7 +149,6 @@ export function createSites(
       const [kind, key = ""] = site.split(" ");
       return kind === "Gateway" ? gatewaySite(key) : serviceSite(key);
     },
-    equal: deepEqual,
   });
 }
 

@@ -1,5 +1,5 @@
 import { configText, parseExtensionName, sizeProblem } from "../../core/ir/index.ts";
-import { deepEqual, type Graph } from "../../core/lib/index.ts";
+import type { Graph } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
 import type { RouteSettings } from "../../modules/index.ts";
 import type { Inputs } from "../inputs.ts";
@@ -18,7 +18,7 @@ export function createStatedOverrides(
   grants: Grants,
 ): (key: string) => readonly RouteSettings[] {
   function reader(kind: "HTTPFilter" | "EnvoyFilter", statedIn: (key: string, namespace: string) => readonly Stated[]) {
-    const stated = graph.derive<readonly Stated[]>(`overrides of ${kind}s`, {
+    const stated = graph.join<readonly Stated[]>(`overrides of ${kind}s`, {
       keysOf: [objects[kind]],
       compute: (key) => {
         const [namespace = ""] = key.split("/");
@@ -27,7 +27,6 @@ export function createStatedOverrides(
         );
         return own.length > 0 ? own : undefined;
       },
-      equal: deepEqual,
     });
     const byTarget = graph.index(`${kind}s by overridden extension`, stated, (own) => own.map(({ target }) => target));
     return (key: string) =>

@@ -1,6 +1,6 @@
 import { gatewayOf, type Listener, type VirtualHost } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
-import { objectKey } from "../../core/store/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { objectKey, type StoredKinds } from "../../core/store/index.ts";
 import { isFalse, isTrue, observedAt, problemsIn } from "../conditions.ts";
 import type { Inputs } from "../inputs.ts";
 import { joinProblems, type Problem } from "../problem.ts";
@@ -74,11 +74,9 @@ export function createExtensionStatuses(
   }
 
   const statuses = (kind: Kind, conditionsOf: ConditionsOf) =>
-    graph.derive<DesiredStatus>(`statusOf${kind}`, {
-      keysOf: [store.objects[kind]],
-      compute: (key) => {
-        const object = store.objects[kind].get(key);
-        if (object === undefined) return undefined;
+    graph.map<DesiredStatus, StoredKinds[typeof kind]>(`statusOf${kind}`, {
+      from: store.objects[kind],
+      compute: (object, key) => {
         const { generation = 0 } = object.metadata;
         const selected = [...selectedBy(kind, key)].flatMap((site) => sites.get(site) ?? []);
         const targets = selected.flatMap((site) => [site, ...selectedServices(object, site)]);
@@ -98,7 +96,6 @@ export function createExtensionStatuses(
           problems: problemsIn(conditions),
         };
       },
-      equal: deepEqual,
     });
 
   return {

@@ -1,5 +1,5 @@
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import {
   databasesOf,
   defaultExtensionFilters,
@@ -39,13 +39,12 @@ export const createClassFilters = (
   classes: Table<ClassView>,
   root?: string,
 ): Table<ClassFilters> =>
-  graph.derive<ClassFilters>("classFilters", {
-    keysOf: [own],
-    compute: (key) => {
-      const className = own.get(key)?.spec.gatewayClassName;
-      return className === undefined ? undefined : classFiltersOf(className, classes.get(className)?.mesh, root);
+  graph.map("classFilters", {
+    from: own,
+    compute: (gateway): ClassFilters => {
+      const className = gateway.spec.gatewayClassName;
+      return classFiltersOf(className, classes.get(className)?.mesh, root);
     },
-    equal: deepEqual,
   });
 
 /** What an HTTPFilter needs of a class. Undefined if every class can serve it. */

@@ -1,7 +1,7 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { configText } from "../../core/ir/index.ts";
 import { unreadFieldsOf } from "../../core/store/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { extensionFilterNames, knownFilters, traitsOfName } from "../../filters/index.ts";
 import { type Grants, overrideFailure, overrideProblem, rejectionOf } from "../refs/index.ts";
 import { type BackendReader, createBackendReader, resolverFor, withGuards } from "../backends/index.ts";
@@ -37,11 +37,9 @@ export function createFilters(
 ): Table<FilterView> {
   const { store, quarantine, checkExtension } = inputs;
   const serversOf = createServerResolver(grants, readBackend, rateLimitService);
-  const stated = graph.derive<FilterView>("statedFilters", {
-    keysOf: [store.objects.HTTPFilter],
-    compute: (key) => {
-      const filter = store.objects.HTTPFilter.get(key);
-      if (filter === undefined) return undefined;
+  const stated = graph.map("statedFilters", {
+    from: store.objects.HTTPFilter,
+    compute: (filter, key): FilterView => {
       const unread = unreadFieldsOf(filter);
       if (unread.length > 0) return invalid("Invalid", ...unread.map(({ field, message }) => ({ field, message })));
       const rejection = rejectionOf(quarantine, "HTTPFilter", filter);
@@ -63,7 +61,6 @@ export function createFilters(
       const called = servers.length === 0 ? view : { ...view, servers };
       return called.kind === "valid" ? withUrlServer(key, called, inputs) : called;
     },
-    equal: deepEqual,
   });
   return withinProviderLimits(graph, store.objects.HTTPFilter, stated);
 }

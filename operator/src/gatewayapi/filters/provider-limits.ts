@@ -1,7 +1,7 @@
 // One thread fetches the keys of all tenants, so each namespace may use only a share of it:
 // docs/reference/filters/jwt_authn.md#limits
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
-import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import { createdAt } from "../created-at.ts";
 import type { FilterView } from "../views.ts";
 import { minPauseMsOf, namespaceIfFetching, providersOf } from "./providers.ts";
@@ -18,10 +18,10 @@ export function withinProviderLimits(
   stated: Table<FilterView>,
 ): Table<FilterView> {
   const fetching = graph.index("statedFetchingFilters", stated, namespaceIfFetching);
-  const shares = graph.derive("providerShares", {
-    keysOf: [fetching],
-    compute: (namespace) => {
-      const byAge = [...(fetching.get(namespace) ?? [])]
+  const shares = graph.map("providerShares", {
+    from: fetching,
+    compute: (keys) => {
+      const byAge = [...keys]
         .map((key) => ({ key, since: createdAt(objects.get(key) ?? { metadata: {} }) }))
         .toSorted((left, right) => compareText(left.since, right.since) || compareText(left.key, right.key));
       let ids = new Set<string>();
@@ -33,14 +33,12 @@ export function withinProviderLimits(
       }
       return { beyond, minPauseMs: minPauseMsOf(ids.size) };
     },
-    equal: deepEqual,
   });
 
-  return graph.derive<FilterView>("filters", {
-    keysOf: [stated],
-    compute: (key) => {
-      const view = stated.get(key);
-      if (view === undefined || view.kind === "built-in") return view;
+  return graph.map("filters", {
+    from: stated,
+    compute: (view, key): FilterView => {
+      if (view.kind === "built-in") return view;
       const [namespace] = namespaceIfFetching(view, key);
       const share = namespace === undefined ? undefined : shares.get(namespace);
       if (share === undefined) return view;
@@ -55,6 +53,5 @@ export function withinProviderLimits(
       }));
       return { ...view, providers: paced };
     },
-    equal: deepEqual,
   });
 }

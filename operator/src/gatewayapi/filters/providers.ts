@@ -8,7 +8,7 @@ import {
   providerStateKey,
   tenantPlaceholder,
 } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, parsePem, type Table } from "../../core/lib/index.ts";
+import { type Graph, parsePem, type Table } from "../../core/lib/index.ts";
 import { keyTimesOf, type ProviderRef, standInProvider, usesDiscovery, type ValueReader } from "../../filters/index.ts";
 import { formatBackendKey, type Resolve } from "../backends/index.ts";
 import type { Inputs } from "../inputs.ts";
@@ -138,14 +138,13 @@ export function createProviderOrders(
     return { ...order, backend: { service: `${origin.namespace}/${origin.name}`, servers, ...(tls && { tls }) } };
   }
 
-  return graph.derive<readonly ProviderOrder[]>("providerOrders", {
-    keysOf: [fetching],
-    compute: (namespace) => {
-      const keys = [...(fetching.get(namespace) ?? [])].toSorted();
+  return graph.map("providerOrders", {
+    from: fetching,
+    compute: (users): readonly ProviderOrder[] | undefined => {
+      const keys = [...users].toSorted();
       const orders = keys.flatMap((key) => providersOf(filters.get(key)).map(withServers));
       const minPauseMs = minPauseMsOf(new Set(orders.map(({ id }) => id)).size);
       return orders.length === 0 ? undefined : orders.map((order) => ({ ...order, minPauseMs }));
     },
-    equal: deepEqual,
   });
 }

@@ -1,5 +1,5 @@
 import type { HTTPFilter, HTTPFilterSpec, TargetSelector } from "@gatewright/crd-types/config/v1";
-import { compareText, deepEqual, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
+import { compareText, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import { type Store, storedKinds } from "../../core/store/index.ts";
 import type { FormProblem } from "../../filters/index.ts";
 import { matchesSelector } from "../attach/index.ts";
@@ -53,17 +53,16 @@ export function createSelectors(
     (spec.targetSelectors ?? []).map(({ kind }) => `${kind} ${namespaceOf(key)}`),
   );
   // A table of the selectors alone, so that an edit of a filter's configuration matches no labels again.
-  const selectors = graph.derive("selectorsOfKind", {
-    keysOf: [selecting],
-    compute: (scope) =>
-      [...(selecting.get(scope) ?? [])]
+  const selectors = graph.map("selectorsOfKind", {
+    from: selecting,
+    compute: (keys, scope) =>
+      [...keys]
         .toSorted(compareText)
         .flatMap((filter) =>
           (filters.get(filter)?.spec.targetSelectors ?? [])
             .map((selector, index) => ({ filter, field: `spec.targetSelectors[${index}]`, selector }))
             .filter(({ selector }) => scope.startsWith(`${selector.kind} `)),
         ),
-    equal: deepEqual,
   });
   return (kind, key) => {
     const all = selectors.get(`${kind} ${namespaceOf(key)}`);

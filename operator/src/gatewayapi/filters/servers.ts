@@ -1,6 +1,6 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { type Cluster, hostOf, type Server } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { knownFilters, type ServerRef, typedForms } from "../../filters/index.ts";
 import { backendKeyOf, type BackendReader, formatBackendKey, resolverFor } from "../backends/index.ts";
 import type { Problem } from "../problem.ts";
@@ -66,11 +66,10 @@ export const createFilterServers = (
   filters: Table<HTTPFilter>,
   rateLimitService?: RateLimitService,
 ): Table<readonly string[]> =>
-  graph.derive<readonly string[]>("filterServers", {
+  graph.join<readonly string[]>("filterServers", {
     keysOf: [graph.index("callingFilters", filters, (filter, key) => (serverRefsOf(filter).length > 0 ? [key] : []))],
     compute: (key) => {
       const filter = filters.get(key);
       return filter && serverKeysOf(filter, rateLimitService);
     },
-    equal: deepEqual,
   });

@@ -1,7 +1,7 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { Service } from "@gatewright/crd-types/core/v1";
 import { maxWaitingOfService, type RouteExtension, type Server } from "../../core/ir/index.ts";
-import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { headersOf, needsOwnRoute, traitsOf } from "../../filters/index.ts";
 import { createdAt } from "../created-at.ts";
@@ -50,17 +50,16 @@ export function createBackendGuards(
   store: Store,
   { atBackend }: FilterTargets = createFilterTargets(graph, store),
 ): Table<readonly BackendGuard[]> {
-  return graph.derive<readonly BackendGuard[]>("backendGuards", {
-    keysOf: [atBackend],
-    compute: (backend) => {
-      const guards = (atBackend.get(backend) ?? []).flatMap((target) => {
+  return graph.map("backendGuards", {
+    from: atBackend,
+    compute: (targets): readonly BackendGuard[] | undefined => {
+      const guards = targets.flatMap((target) => {
         const { spec = {} } = store.objects.HTTPFilter.get(target.filter) ?? {};
         if (!isMeantToGuard(spec)) return [];
         return isMeantToRestrict(spec) ? target : { ...target, admitsAll: true as const };
       });
       return guards.length === 0 ? undefined : guards;
     },
-    equal: deepEqual,
   });
 }
 
@@ -85,7 +84,7 @@ export function createServiceFilters(
     );
   }
 
-  return graph.derive<ServiceFilters>("serviceFilters", {
+  return graph.join<ServiceFilters>("serviceFilters", {
     keysOf: [atBackend],
     compute: (service) => {
       const stated = statedAt(service);
@@ -102,7 +101,6 @@ export function createServiceFilters(
         conflicts,
       };
     },
-    equal: deepEqual,
   });
 }
 

@@ -1,6 +1,6 @@
 // Joins what HTTPFilters name in `targetRefs` with what they select by labels: docs/adr/0119-routes-and-selectors-as-targets.md
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
-import { compareText, deepEqual, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
+import { compareText, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import { keyOf, type Store } from "../../core/store/index.ts";
 import { parentKey, parseParentKey } from "../listener-parents.ts";
 import { parseRouteKey } from "../route-objects.ts";
@@ -30,7 +30,7 @@ export function createFilterTargets(graph: Graph, store: Store): FilterTargets {
       const found = find(key);
       return found.length === 0 ? undefined : found;
     };
-    const table = graph.derive(name, { keysOf, compute, equal: deepEqual });
+    const table = graph.join(name, { keysOf, compute });
     const byFilter = graph.index(`${name}ByFilter`, table, (all) => all.map(({ filter }) => filter));
     const selectedBy = (object: HTTPFilter) =>
       [...((object.spec.targetSelectors && byFilter.get(keyOf(object))) ?? [])]
@@ -54,7 +54,7 @@ export function createFilterTargets(graph: Graph, store: Store): FilterTargets {
   const namingBackend = graph.index("filtersNamingBackend", filters, (filter) =>
     targetsOf(filter).map(({ service }) => service),
   );
-  const atBackend = graph.derive("filtersAtBackend", {
+  const atBackend = graph.join("filtersAtBackend", {
     keysOf: [namingBackend, services.table],
     compute: (backend) => {
       const named = [...(namingBackend.get(backend) ?? [])].flatMap((filter) => {
@@ -65,7 +65,6 @@ export function createFilterTargets(graph: Graph, store: Store): FilterTargets {
       const selected = (services.table.get(backend) ?? []).map(({ filter }) => ({ filter }));
       return [...named, ...selected].toSorted((left, right) => compareText(left.filter, right.filter));
     },
-    equal: deepEqual,
   });
 
   return {
@@ -101,7 +100,7 @@ function createRouteTargets(
       : [],
   );
   // The routes of other namespaces depend on this entry alone, which changes only with the first and the last filter.
-  const hasAny = graph.derive<true>("namespacesWithRouteTargets", { keysOf: [inNamespace], compute: () => true });
+  const hasAny = graph.join<true>("namespacesWithRouteTargets", { keysOf: [inNamespace], compute: () => true });
   const isGuard = (filter: string) => isMeantToGuard(filters.get(filter)?.spec ?? {});
 
   return (route) => {

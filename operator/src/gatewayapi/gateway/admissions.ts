@@ -4,7 +4,7 @@ import {
   ListenerSetReasonNotAllowed,
   type ParentGatewayReference,
 } from "@gatewright/crd-types/gateway/v1";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
 import { allowsNamespace, type AllowedNamespaces, allowedNamespacesOf, type Labels } from "../attach/index.ts";
 import type { Problem } from "../problem.ts";
@@ -27,20 +27,15 @@ export function createAdmissions(
 ): Table<Admission> {
   const { ListenerSet } = store.objects;
   // A table of `allowedListeners` alone, so that other edits of a Gateway do not recompute its ListenerSets.
-  const allowances = graph.derive<AllowedNamespaces>("allowedListeners", {
-    keysOf: [own],
-    compute: (key) => {
-      const gateway = own.get(key);
-      return gateway && allowedNamespacesOf(gateway.spec.allowedListeners?.namespaces, "None");
-    },
-    equal: deepEqual,
+  const allowances = graph.map("allowedListeners", {
+    from: own,
+    compute: (gateway): AllowedNamespaces => allowedNamespacesOf(gateway.spec.allowedListeners?.namespaces, "None"),
   });
 
-  return graph.derive<Admission>("listenerSetAdmissions", {
-    keysOf: [ListenerSet],
-    compute: (key) => {
-      const set = ListenerSet.get(key);
-      if (set === undefined || !isGateway(set.spec.parentRef)) return undefined;
+  return graph.map("listenerSetAdmissions", {
+    from: ListenerSet,
+    compute: (set): Admission | undefined => {
+      if (!isGateway(set.spec.parentRef)) return undefined;
       const { namespace = "" } = set.metadata;
       const { name, namespace: gatewayNamespace = namespace } = set.spec.parentRef;
       const gateway = objectKey(gatewayNamespace, name);
@@ -53,7 +48,6 @@ export function createAdmissions(
           : `Gateway ${gateway} accepts no ListenerSets from namespace ${namespace} (spec.allowedListeners)`;
       return { gateway, refusal: { reason: ListenerSetReasonNotAllowed, message } };
     },
-    equal: deepEqual,
   });
 }
 

@@ -1,7 +1,7 @@
 // HTTPFilters that target a Gateway, a ListenerSet or one listener. They run before the listener's own filters, and so before
 // a route is selected: docs/adr/0040-filters-of-gateways.md.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
-import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import { type FilterTargets, isMeantToGuard, parentTargetsOf } from "../filters/index.ts";
 import { type ParentKey, parentKey } from "../listener-parents.ts";
 
@@ -36,13 +36,12 @@ export function createAttachedFilters(
   const naming = graph.index("filtersNamingParent", filters, (filter) =>
     parentTargetsOf(filter).map(({ parent, listener }) => formatTarget(parent, listener)),
   );
-  const atTarget = graph.derive<readonly AttachedFilter[]>("filtersAtParent", {
+  const atTarget = graph.join<readonly AttachedFilter[]>("filtersAtParent", {
     keysOf: selected ? [naming, selected] : [naming],
     compute: (target) =>
       [...(naming.get(target) ?? []), ...(selected?.get(target) ?? []).map(({ filter }) => filter)]
         .toSorted(compareText)
         .map((key) => ({ key, target, isGuard: isMeantToGuard(filters.get(key)?.spec ?? {}) })),
-    equal: deepEqual,
   });
 
   return (gateway, parent, listener) => {

@@ -1,7 +1,7 @@
 import { type BackendPolicy, ExternalNamePolicyDeny } from "@gatewright/crd-types/config/v1";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import { type Cluster, formatOrigin, type GatewayKey, gatewayOf, parseUseKey } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { type BackendView, isUnverified } from "../backends/index.ts";
 import { describeClass } from "../messages.ts";
 import type { ClassView, RulesView } from "../views.ts";
@@ -29,13 +29,12 @@ export const createBackendLimits = (
   own: Table<Gateway>,
   classes: Table<ClassView>,
 ): Table<BackendLimits, GatewayKey> =>
-  graph.derive<BackendLimits>("backendLimits", {
-    keysOf: [own],
-    compute: (key) => {
-      const className = own.get(key)?.spec.gatewayClassName ?? "";
+  graph.map("backendLimits", {
+    from: own,
+    compute: (gateway): BackendLimits => {
+      const className = gateway.spec.gatewayClassName;
       return backendLimitsOf(className, classes.get(className)?.mesh?.spec?.backends);
     },
-    equal: deepEqual,
   });
 
 function denial({ className, deniesNames, deniesUnverified }: BackendLimits, { name, origin, endpoints }: Cluster) {

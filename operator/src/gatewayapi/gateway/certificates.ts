@@ -1,5 +1,5 @@
 import type { Gateway, ListenerSet } from "@gatewright/crd-types/gateway/v1";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { indexTlsRefs } from "../backends/index.ts";
 import type { Inputs } from "../inputs.ts";
 import type { Admission } from "./admissions.ts";
@@ -29,9 +29,11 @@ export function createCertificates(
     ]),
   );
   // Skip the certificates of ListenerSets that no Gateway admits.
-  const sets = graph.derive<ListenerSet>("takenListenerSets", {
-    keysOf: [admissions],
-    compute: (key) => (admissions.get(key)?.refusal === undefined ? ListenerSet.get(key) : undefined),
+  const sets = graph.map("takenListenerSets", {
+    from: admissions,
+    compute: (admission, key): ListenerSet | undefined =>
+      admission.refusal === undefined ? ListenerSet.get(key) : undefined,
+    equal: Object.is,
   });
   const namedBySets = graph.index("certificateRefsOfSets", sets, ({ metadata, spec }) =>
     secretsOf(
@@ -42,28 +44,25 @@ export function createCertificates(
   const namedByBackends = indexTlsRefs(graph, store, "certificateRefs", (refs, namespace) =>
     secretsOf(namespace, refs.certificates),
   );
-  const certificates = graph.derive<CertificateView>("certificates", {
+  const certificates = graph.join<CertificateView>("certificates", {
     keysOf: [named, namedBySets, ...namedByBackends],
     compute: (key) => {
       const secret = Secret.get(key);
       return secret && parseTlsSecret(secret);
     },
-    equal: deepEqual,
   });
-  const ages = graph.derive<string>("certificateAges", {
-    keysOf: [certificates],
-    compute: (key) => {
-      const view = certificates.get(key);
+  const ages = graph.map("certificateAges", {
+    from: certificates,
+    compute: (view): string | undefined => {
       const nowMs = clock?.get("now");
-      return view?.kind === "usable" && nowMs !== undefined ? ageOf(view, nowMs) : undefined;
+      return view.kind === "usable" && nowMs !== undefined ? ageOf(view, nowMs) : undefined;
     },
   });
-  const deadlines = graph.derive<number>("certificateDeadlines", {
-    keysOf: [certificates],
-    compute: (key) => {
-      const view = certificates.get(key);
+  const deadlines = graph.map("certificateDeadlines", {
+    from: certificates,
+    compute: (view): number | undefined => {
       const nowMs = clock?.get("now") ?? Infinity;
-      return view?.kind === "usable" ? [view.notBeforeMs, view.notAfterMs + 1].find((ms) => ms > nowMs) : undefined;
+      return view.kind === "usable" ? [view.notBeforeMs, view.notAfterMs + 1].find((ms) => ms > nowMs) : undefined;
     },
   });
   return { certificates, ages, deadlines };

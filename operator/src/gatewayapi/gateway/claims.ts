@@ -1,5 +1,5 @@
 import { ListenerReasonHostnameConflict, ListenerReasonProtocolConflict } from "@gatewright/crd-types/gateway/v1";
-import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import { anyHost } from "../attach/index.ts";
 import type { Problem } from "../problem.ts";
 import { listed } from "../messages.ts";
@@ -34,17 +34,16 @@ export function createClaims(graph: Graph, stated: Table<StatedListeners>): Conf
       })
       .toSorted((left, right) => compareText(left.view.precedence, right.view.precedence));
 
-  const sockets = graph.derive<SocketClaim>("claimedSockets", {
-    keysOf: [socketClaimants],
-    compute: (key) => {
-      const [first] = inOrder(socketClaimants.get(key));
+  const sockets = graph.map("claimedSockets", {
+    from: socketClaimants,
+    compute: (claimants, key): SocketClaim | undefined => {
+      const [first] = inOrder(claimants);
       if (first === undefined) return undefined;
       const here = claiming(first.view).filter((listener) => socketKey(first.view.gateway, listener) === key);
       const serving = here.filter(({ serves }) => serves);
       const transports = (serving.length === 0 ? here : serving).map(({ protocol }) => transportOf(protocol));
       return { parent: first.parent, transports: [...new Set(transports)].toSorted() };
     },
-    equal: deepEqual,
   });
 
   /** Whether the listener's protocol is compatible with other parents' claims on the port. */
@@ -57,10 +56,10 @@ export function createClaims(graph: Graph, stated: Table<StatedListeners>): Conf
     );
   };
 
-  const hosts = graph.derive<string>("claimedHosts", {
-    keysOf: [hostClaimants],
-    compute: (key) =>
-      inOrder(hostClaimants.get(key)).find(({ parent, view }) =>
+  const hosts = graph.map("claimedHosts", {
+    from: hostClaimants,
+    compute: (claimants, key): string | undefined =>
+      inOrder(claimants).find(({ parent, view }) =>
         claiming(view).some(
           (listener) => hostKey(view.gateway, listener) === key && fitsSocket(parent, view.gateway, listener),
         ),

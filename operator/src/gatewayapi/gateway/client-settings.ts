@@ -7,7 +7,7 @@ import {
 } from "@gatewright/crd-types/config/v1";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import { type ClientSettings, type KeptSlashes, parseRanges } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
+import { type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
 import type { Inputs } from "../inputs.ts";
 import type { ClassView } from "../views.ts";
 import type { GatewayParameters } from "./parameters.ts";
@@ -24,16 +24,15 @@ export const createClientSettings = (
   { inEffect }: Inputs,
   { own, classes, parameters }: ClientSources,
 ): Table<ClientSettings> =>
-  graph.derive<ClientSettings>("clientSettings", {
-    keysOf: [own],
-    compute: (key) => {
-      const ofClass = classes.get(own.get(key)?.spec.gatewayClassName ?? "")?.mesh?.spec;
+  graph.map("clientSettings", {
+    from: own,
+    compute: (gateway, key): ClientSettings | undefined => {
+      const ofClass = classes.get(gateway.spec.gatewayClassName)?.mesh?.spec;
       const stated = parameters.get(key);
       return stated?.kind === "invalid"
         ? inEffect?.clients.get(key)
         : clientSettings({ ...ofClass?.clients, ...stated?.clients }, { ...ofClass?.paths, ...stated?.paths });
     },
-    equal: deepEqual,
   });
 
 /** Translates the settings for clients. Returns undefined if all have their defaults. */

@@ -1,5 +1,5 @@
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Problem } from "../problem.ts";
 import type { Grants } from "../refs/index.ts";
 import type { Authorities } from "../trust/index.ts";
@@ -42,11 +42,9 @@ export function createGatewayTls(
   graph: Graph,
   { own, grants, certificates, authorities }: GatewayTlsSources,
 ): GatewayTls {
-  const gatewayTls = graph.derive<GatewayTlsView>("gatewayTls", {
-    keysOf: [own],
-    compute: (key) => {
-      const gateway = own.get(key);
-      if (gateway === undefined) return undefined;
+  const gatewayTls = graph.map("gatewayTls", {
+    from: own,
+    compute: (gateway, key): GatewayTlsView | undefined => {
       const unread = unreadFieldsOf(gateway, ["listeners", -1]).map((each) => ({
         ...each,
         field: `Gateway ${key}: ${each.field}`,
@@ -61,11 +59,10 @@ export function createGatewayTls(
         conditions: insecureFrontendCondition(gateway),
       };
     },
-    equal: deepEqual,
   });
-  const clientCertificates = graph.derive<string>("clientCertificates", {
-    keysOf: [gatewayTls],
-    compute: (key) => gatewayTls.get(key)?.clientCertificate,
+  const clientCertificates = graph.map("clientCertificates", {
+    from: gatewayTls,
+    compute: (tls) => tls.clientCertificate,
   });
   return { gatewayTls, clientCertificates };
 }

@@ -11,7 +11,7 @@ import {
   ListenerConditionResolvedRefs,
 } from "@gatewright/crd-types/gateway/v1";
 import { configurationOf, type ProxyDeployment } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { isFalse, isTrue, reasonsOf, repeats } from "../conditions.ts";
 import type { Problem } from "../problem.ts";
 import { parentKey } from "../listener-parents.ts";
@@ -37,27 +37,25 @@ export const createOwnGateways = (
   { store, inEffect }: Inputs,
   classes: Table<ClassView>,
 ): Table<Gateway> =>
-  graph.derive<Gateway>("ownGateways", {
-    keysOf: [store.objects.Gateway],
-    compute: (key) => {
-      const gateway = store.objects.Gateway.get(key);
-      if (gateway === undefined || classes.get(gateway.spec.gatewayClassName)) return gateway;
+  graph.map("ownGateways", {
+    from: store.objects.Gateway,
+    compute: (gateway, key): Gateway | undefined => {
+      if (classes.get(gateway.spec.gatewayClassName)) return gateway;
       if (store.objects.GatewayClass.get(gateway.spec.gatewayClassName) !== undefined) return undefined;
       const before = inEffect?.gatewayClasses?.get(key);
       return before?.uid === (gateway.metadata.uid ?? "") && classes.get(before.className)
         ? { ...gateway, spec: { ...gateway.spec, gatewayClassName: before.className } }
         : undefined;
     },
+    equal: Object.is,
   });
 
 /** Gateways whose class does not exist, by Gateway key. We cannot know which controller such a class would name. */
 export const createUnclaimedGateways = (graph: Graph, { store }: Inputs): Table<true> =>
-  graph.derive<true>("unclaimedGateways", {
-    keysOf: [store.objects.Gateway],
-    compute: (key) => {
-      const gateway = store.objects.Gateway.get(key);
-      return gateway && store.objects.GatewayClass.get(gateway.spec.gatewayClassName) === undefined ? true : undefined;
-    },
+  graph.map("unclaimedGateways", {
+    from: store.objects.Gateway,
+    compute: (gateway): true | undefined =>
+      store.objects.GatewayClass.get(gateway.spec.gatewayClassName) === undefined ? true : undefined,
   });
 
 /**
@@ -65,7 +63,7 @@ export const createUnclaimedGateways = (graph: Graph, { store }: Inputs): Table<
  * created for them, such as Services, are kept.
  */
 export const createWaitingGateways = (graph: Graph, gateways: Table<GatewayView>): Table<true> =>
-  graph.derive<true>("waitingGateways", { keysOf: [gateways], compute: (key) => gateways.get(key)?.waits });
+  graph.map("waitingGateways", { from: gateways, compute: (view) => view.waits });
 
 export type GatewaySources = {
   readonly own: Table<Gateway>;
@@ -79,12 +77,11 @@ export type GatewaySources = {
 
 export function createGateways(graph: Graph, inputs: Inputs, sources: GatewaySources): Table<GatewayView> {
   const { own, classes, stated, conflictsOf, gatewayTls, parameters } = sources;
-  return graph.derive<GatewayView>("gateways", {
-    keysOf: [own],
-    compute: (key) => {
-      const gateway = own.get(key);
-      const gatewayClass = gateway && classes.get(gateway.spec.gatewayClassName);
-      if (gateway === undefined || gatewayClass === undefined) return undefined;
+  return graph.map("gateways", {
+    from: own,
+    compute: (gateway, key): GatewayView | undefined => {
+      const gatewayClass = classes.get(gateway.spec.gatewayClassName);
+      if (gatewayClass === undefined) return undefined;
       return viewGateway(key, gateway, {
         listeners: stated.get(parentKey("Gateway", key))?.listeners ?? [],
         conflicts: conflictsOf(parentKey("Gateway", key)),
@@ -99,7 +96,6 @@ export function createGateways(graph: Graph, inputs: Inputs, sources: GatewaySou
         asDefault: defaultConditions(gateway, gatewayClass),
       });
     },
-    equal: deepEqual,
   });
 }
 

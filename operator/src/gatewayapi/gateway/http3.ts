@@ -11,7 +11,7 @@ import {
   type Proxy,
   type RouteTable,
 } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Inputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 
@@ -85,7 +85,7 @@ export function createHttp3(
   );
   const besideOf = (key: string) => tcp.get([...(wanted.get(key) ?? [])][0] ?? "");
 
-  const listeners = graph.derive<Listener>("quicListeners", {
+  const listeners = graph.join<Listener>("quicListeners", {
     keysOf: [wanted],
     compute: (key) => {
       const beside = besideOf(key);
@@ -96,10 +96,9 @@ export function createHttp3(
         ? undefined
         : { ...shared, name: `quic-${beside.port}`, filterChains, quic: { beside: beside.name } };
     },
-    equal: deepEqual,
   });
 
-  const viewsByPort = graph.derive<ReadonlyMap<string, Http3View>>("http3ViewsByPort", {
+  const viewsByPort = graph.join<ReadonlyMap<string, Http3View>>("http3ViewsByPort", {
     keysOf: [wanted],
     compute: (key) => {
       const beside = besideOf(key);
@@ -108,26 +107,25 @@ export function createHttp3(
       const chains = beside.filterChains.filter(isHttps);
       return new Map(chains.map((chain) => [chain.http?.routeTable ?? "", obstacleOfChain(chain, beside) ?? ofPort]));
     },
+    equal: Object.is,
   });
 
-  const views = graph.derive<Http3View>("http3Views", {
+  const views = graph.join<Http3View>("http3Views", {
     keysOf: [graph.index("http3Tables", viewsByPort, (each) => each.keys())],
     compute: (table) => {
       const { proxy, port } = parseRouteTableKey(table);
       return viewsByPort.get(listenerKey(proxy, port, "quic"))?.get(table);
     },
-    equal: deepEqual,
   });
   return { listeners, views };
 }
 
 /** Adds to each route table the address of HTTP/3, which it announces to clients, while HTTP/3 is served. */
 export const withHttp3 = (graph: Graph, tables: Table<RouteTable>, { views }: Http3): Table<RouteTable> =>
-  graph.derive<RouteTable>("routeTablesWithHttp3", {
-    keysOf: [tables],
-    compute: (key) => {
-      const [table, view] = [tables.get(key), views.get(key)];
-      return table && view?.kind === "served" ? { ...table, http3Authority: view.authority } : table;
+  graph.map("routeTablesWithHttp3", {
+    from: tables,
+    compute: (table, key): RouteTable => {
+      const view = views.get(key);
+      return view?.kind === "served" ? { ...table, http3Authority: view.authority } : table;
     },
-    equal: deepEqual,
   });

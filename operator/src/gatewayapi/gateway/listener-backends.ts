@@ -1,5 +1,5 @@
 import type { Gateway, Listener, ListenerEntry } from "@gatewright/crd-types/gateway/v1";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { backendKeyOf, type BackendReader, type BackendView, createBackends, presenting } from "../backends/index.ts";
 import { createFilterServers } from "../filters/index.ts";
@@ -55,14 +55,13 @@ export function createListenerClusters(
   const asking = graph.index("askingListeners", listenerGroups, (group, parent) =>
     clustersAsked(group).length > 0 ? [parent] : [],
   );
-  return graph.derive<readonly string[]>("listenerClusters", {
+  return graph.join<readonly string[]>("listenerClusters", {
     keysOf: [asking],
     compute: (parent) => {
       const group = listenerGroups.get(parent);
       const certificate = group && clientCertificates.get(group.gateway);
       return group && clustersAsked(group).map((name) => presenting(name, certificate));
     },
-    equal: deepEqual,
   });
 }
 

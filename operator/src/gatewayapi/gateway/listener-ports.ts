@@ -26,10 +26,9 @@ export function createPorts(graph: Graph, groups: Table<ListenerGroup>): Table<r
     ports.map(({ protocol, port }) => `${gateway} ${protocol} ${port}`),
   );
   const byGateway = graph.index("portsOfGateway", claimed, (_, key) => key.split(" ").slice(0, 1));
-  return graph.derive<readonly ProxyPort[]>("ports", {
-    keysOf: [byGateway],
-    compute: (gateway) => [...(byGateway.get(gateway) ?? [])].map(parsePort).toSorted(inOrder),
-    equal: deepEqual,
+  return graph.map("ports", {
+    from: byGateway,
+    compute: (keys): readonly ProxyPort[] => [...keys].map(parsePort).toSorted(inOrder),
   });
 }
 
@@ -43,10 +42,10 @@ export function createPortsWithHttp3(
   const https = graph.index("httpsPorts", groups, (group) =>
     group.listeners.flatMap(({ protocol, port }) => (protocol === HTTPSProtocolType ? `${group.gateway} ${port}` : [])),
   );
-  return graph.derive<readonly ProxyPort[]>("portsWithHttp3", {
-    keysOf: [ports],
-    compute: (gateway) => {
-      const [own = [], { http3, proxyProtocol } = {}] = [ports.get(gateway), clientSettings.get(gateway)];
+  return graph.map("portsWithHttp3", {
+    from: ports,
+    compute: (own, gateway): readonly ProxyPort[] => {
+      const { http3, proxyProtocol } = clientSettings.get(gateway) ?? {};
       if (http3 === undefined || proxyProtocol === "required") return own;
       const free = own.filter(({ port }) => !own.some((each) => each.port === port && each.protocol === "UDP"));
       const added = free.filter(({ port }) => https.get(`${gateway} ${port}`));
@@ -54,7 +53,6 @@ export function createPortsWithHttp3(
         inOrder,
       );
     },
-    equal: deepEqual,
   });
 }
 

@@ -8,7 +8,7 @@ import {
   ListenerSetReasonParentNotAccepted,
 } from "@gatewright/crd-types/gateway/v1";
 import { configurationOf } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { isFalse, isTrue, reasonsOf, repeats } from "../conditions.ts";
 import type { Problem } from "../problem.ts";
 import type { Inputs } from "../inputs.ts";
@@ -37,15 +37,10 @@ export function createListenerSets(
 ): Table<ListenerSetView> {
   const { ListenerSet } = store.objects;
   // Invalid listeners of the Gateway do not affect its ListenerSets; only a problem with the whole Gateway does.
-  const refused = graph.derive<DesiredCondition>("refusedGateways", {
-    keysOf: [gateways],
-    compute: (key) => {
-      const gateway = gateways.get(key);
-      return gateway?.served === false
-        ? gateway.conditions.find(({ type }) => type === GatewayConditionAccepted)
-        : undefined;
-    },
-    equal: deepEqual,
+  const refused = graph.map("refusedGateways", {
+    from: gateways,
+    compute: (gateway): DesiredCondition | undefined =>
+      gateway.served ? undefined : gateway.conditions.find(({ type }) => type === GatewayConditionAccepted),
   });
 
   function view(key: string, set: ListenerSet, { gateway, refusal }: Admission): ListenerSetView {
@@ -72,14 +67,12 @@ export function createListenerSets(
     return { ...place, listeners, ports, accepted: acceptedCondition(problem, listeners) };
   }
 
-  return graph.derive<ListenerSetView>("listenerSets", {
-    keysOf: [admissions],
-    compute: (key) => {
+  return graph.map("listenerSets", {
+    from: admissions,
+    compute: (admission, key): ListenerSetView | undefined => {
       const set = ListenerSet.get(key);
-      const admission = admissions.get(key);
-      return set && admission && view(key, set, admission);
+      return set && view(key, set, admission);
     },
-    equal: deepEqual,
   });
 }
 
@@ -137,12 +130,11 @@ export function createListenerGroups(
     return closed === undefined ? group : { ...group, closed };
   }
 
-  return graph.derive<ListenerGroup>("listenerGroups", {
+  return graph.join<ListenerGroup>("listenerGroups", {
     keysOf: [gatewayKeys, setKeys],
     compute: (parent) => {
       const { kind, key } = parseParentKey(parent);
       return kind === "Gateway" ? ofGateway(key) : ofSet(key);
     },
-    equal: deepEqual,
   });
 }

@@ -11,7 +11,7 @@ import {
   type Telemetry,
   withTelemetry,
 } from "../../core/ir/index.ts";
-import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { isHttp } from "../attach/index.ts";
 import type { AttachmentView, GatewayView, ListenerGroup, ListenerView, RulesView } from "../views.ts";
@@ -69,11 +69,11 @@ export function createListeners(graph: Graph, inputs: Inputs, sources: ListenerS
     return [...chains.values()].toSorted((left, right) => compareText(left.name, right.name));
   }
 
-  return graph.derive<Listener>("listeners", {
-    keysOf: [byPort],
-    compute: (key) => {
+  return graph.map("listeners", {
+    from: byPort,
+    compute: (parents, key): Listener | undefined => {
       // Sorted, so that the output does not depend on insertion order.
-      const groups = [...(byPort.get(key) ?? [])].toSorted().flatMap((parent) => listenerGroups.get(parent) ?? []);
+      const groups = [...parents].toSorted().flatMap((parent) => listenerGroups.get(parent) ?? []);
       const onPort = groups.flatMap(({ proxy, listeners }) =>
         listeners.filter((listener) => listenerKeyOf(proxy, listener) === key),
       );
@@ -100,7 +100,6 @@ export function createListeners(graph: Graph, inputs: Inputs, sources: ListenerS
         ...(clients && { clients }),
       });
     },
-    equal: deepEqual,
   });
 }
 

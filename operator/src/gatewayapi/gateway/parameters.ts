@@ -1,7 +1,7 @@
 import type { ClientPolicy, MeshConfig, PathPolicy } from "@gatewright/crd-types/config/v1";
 import { type Gateway, GatewayReasonInvalidParameters } from "@gatewright/crd-types/gateway/v1";
 import type { ProxyDeployment } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { keyOf, objectKey, storedKinds } from "../../core/store/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { classFieldsOf, gatewaysTelemetry, meshConfigProblem } from "../mesh-config.ts";
@@ -34,13 +34,9 @@ export function createParameters(
   classes: Table<ClassView>,
 ): Table<GatewayParameters> {
   const { MeshConfig } = store.objects;
-  return graph.derive<GatewayParameters>("gatewayParameters", {
-    keysOf: [own],
-    compute: (key) => {
-      const gateway = own.get(key);
-      return gateway && resolveParameters(gateway, settings.rootNamespace, MeshConfig, classes);
-    },
-    equal: deepEqual,
+  return graph.map("gatewayParameters", {
+    from: own,
+    compute: (gateway) => resolveParameters(gateway, settings.rootNamespace, MeshConfig, classes),
   });
 }
 

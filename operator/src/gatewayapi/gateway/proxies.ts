@@ -13,7 +13,7 @@ import {
   type Cluster,
   useKey,
 } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
+import { type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
 import { namesDatabases } from "../databases.ts";
 import type { Inputs } from "../inputs.ts";
 import { deliveryOf } from "../module-policy.ts";
@@ -39,12 +39,11 @@ export function createProxies(
   { inEffect }: Inputs,
   { own, classes, parameters, clientSettings, gateways, ports }: ProxySources,
 ): Table<Proxy> {
-  return graph.derive<Proxy>("proxies", {
-    keysOf: [gateways],
-    compute: (key) => {
-      const view = gateways.get(key);
+  return graph.map("proxies", {
+    from: gateways,
+    compute: (view, key): Proxy | undefined => {
       const gateway = own.get(key);
-      if (view?.served !== true || gateway === undefined) return undefined;
+      if (!view.served || gateway === undefined) return undefined;
       const { infrastructure } = gateway.spec;
       const addresses = requestedAddresses(gateway.spec);
       const stated = parameters.get(key);
@@ -69,7 +68,6 @@ export function createProxies(
         ...backendIdleTimeout(mesh),
       };
     },
-    equal: deepEqual,
   });
 }
 
@@ -110,17 +108,17 @@ export function createListenerNeeds(
   const shownToBackends = graph.index("backendSecrets", ofBackends, (use) => [parseUseKey(use).name]);
   const usesOfBackends = graph.index("backendSecretUses", ofBackends, (use) => [use]);
   return {
-    secrets: graph.derive<TlsCertificate>("secrets", {
+    secrets: graph.join<TlsCertificate>("secrets", {
       keysOf: [needed, shown, shownToBackends],
       compute: (name) => {
         const view = certificates.get(secretOfCertificate(name));
         return view?.kind === "usable" ? view.certificate : undefined;
       },
-      equal: deepEqual,
     }),
-    secretUses: graph.derive<ReadonlySet<string>>("secretUses", {
+    secretUses: graph.join<ReadonlySet<string>>("secretUses", {
       keysOf: [usesOfListeners, usesOfGateways, usesOfBackends],
       compute: (key) => usesOfListeners.get(key) ?? usesOfGateways.get(key) ?? usesOfBackends.get(key),
+      equal: Object.is,
     }),
   };
 }
@@ -130,7 +128,7 @@ export function createListenerNeeds(
  * certificate's key.
  */
 export const createBackendSecretUses = (graph: Graph, uses: Table<unknown>, clusters: Table<Cluster>): Table<string> =>
-  graph.derive<string>("secretsOfClusterUses", {
+  graph.join<string>("secretsOfClusterUses", {
     keysOf: [
       graph.index("mutualClusterUses", uses, (_, use) => (tlsUseOf(parseUseKey(use).name) === "mutual" ? [use] : [])),
     ],
@@ -165,12 +163,13 @@ export function createClusterUses(
       ...(udp?.cluster === undefined ? [] : [useKey(proxy, udp.cluster)]),
     ],
   );
-  return graph.derive<ReadonlySet<string>>("clusterUses", {
+  return graph.join<ReadonlySet<string>>("clusterUses", {
     keysOf: [byHosts, byListeners],
     compute: (key) => {
       if (isDenied(key)) return undefined;
       const [hosts, users] = [byHosts.get(key), byListeners.get(key)];
       return hosts && users ? hosts.union(users) : (hosts ?? users);
     },
+    equal: Object.is,
   });
 }

@@ -1,5 +1,5 @@
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { createdAt } from "../created-at.ts";
 import type { Inputs } from "../inputs.ts";
 import { parentKey, parseParentKey } from "../listener-parents.ts";
@@ -94,12 +94,11 @@ export function createStatedListeners(
     };
   }
 
-  return graph.derive<StatedListeners>("statedListeners", {
+  return graph.join<StatedListeners>("statedListeners", {
     keysOf: [gateways, admitted],
     compute: (parent) => {
       const { kind, key } = parseParentKey(parent);
       return kind === "Gateway" ? ofGateway(key) : ofSet(key);
     },
-    equal: deepEqual,
   });
 }

@@ -12,7 +12,7 @@ import {
   type Telemetry,
   withTelemetry,
 } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
+import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import { keptSlashes } from "../gateway/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { parseRouteKey, type RouteObject, type RouteObjects } from "../route-objects.ts";
@@ -61,16 +61,16 @@ export function createCapturedListeners(
   const routesIn = (key: string, namespace: string) =>
     [...(routesOf.get(key) ?? [])].filter((route) => namespaceOfRoute(route) === namespace);
 
-  return graph.derive<Listener>("capturedListeners", {
-    keysOf: [routesOf],
-    compute: (key) => {
+  return graph.map("capturedListeners", {
+    from: routesOf,
+    compute: (routeKeys, key): Listener | undefined => {
       const view = meshSettingsOf(mesh);
       const { service, port } = parseKey(key);
       const object = store.objects.Service.get(service);
       const [address, ...furtherAddresses] = object === undefined ? [] : clusterIPsOf(object);
       if (view === undefined || address === undefined) return undefined;
       const own = namespaceOf(service);
-      const namespaces = new Set([...(routesOf.get(key) ?? [])].map(namespaceOfRoute));
+      const namespaces = new Set([...routeKeys].map(namespaceOfRoute));
       const isForAll = namespaces.delete(own);
       const chain = (name: string, client?: string): FilterChain => {
         const route = routesIn(key, client ?? own).find(isTcpRoute);
@@ -103,7 +103,6 @@ export function createCapturedListeners(
         captures,
       });
     },
-    equal: deepEqual,
   });
 }
 

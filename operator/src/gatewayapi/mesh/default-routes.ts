@@ -1,6 +1,6 @@
 import type { ServicePort } from "@gatewright/crd-types/core/v1";
 import type { Carried } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
+import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import { keyOf, type Store } from "../../core/store/index.ts";
 import type { EnrolledPort } from "../enrolment.ts";
 import { targetedServices } from "../refs/index.ts";
@@ -18,7 +18,7 @@ export function createFilteredPorts(
   { atBackend }: FilterTargets,
 ): Table<readonly ServicePort[]> {
   const extended = graph.index("extensionsInMesh", objects.TrafficExtension, targetedServices);
-  return graph.derive<readonly ServicePort[]>("filteredPorts", {
+  return graph.join<readonly ServicePort[]>("filteredPorts", {
     keysOf: [atBackend, extended],
     compute: (service) => {
       if (meshSettingsOf(mesh) === undefined) return undefined;
@@ -31,7 +31,6 @@ export function createFilteredPorts(
           ),
       );
     },
-    equal: deepEqual,
   });
 }
 
@@ -62,10 +61,9 @@ export function withDefaultRoutes(
     return isRouted ? undefined : defaultRoute(service, servicePort, carries);
   }
 
-  const routes = graph.derive<readonly RouteObject[]>("defaultRoutes", {
+  const routes = graph.join<readonly RouteObject[]>("defaultRoutes", {
     keysOf: [filtered, enrolled],
     compute: (service) => tcpPortsOf(objects.Service.get(service)).flatMap((port) => routeAt(service, port) ?? []),
-    equal: deepEqual,
   });
   const services = graph.index("servicesOfDefaultRoutes", routes, (list) => list.map(keyOfRoute));
   return {

@@ -1,6 +1,6 @@
 import { ConsumerRoutePolicyAllow, type MeshConfig, MeshFailureModeClosed } from "@gatewright/crd-types/config/v1";
 import { type CapturedConnections, type GatewayKey, nodesConfiguration } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { classFiltersOf } from "../filters/index.ts";
 import type { ClassFilters } from "../filters/index.ts";
 import type { ClassView } from "../views.ts";
@@ -33,7 +33,7 @@ export function createMesh(
     isInEffect && mesh?.spec?.mesh?.enabled === true ? [nodesConfiguration] : [],
   );
   const inEffect = graph.index("xmeshInEffect", xmeshes, ({ config }) => (config ? [nodesConfiguration] : []));
-  return graph.derive<MeshView>("mesh", {
+  return graph.join<MeshView>("mesh", {
     keysOf: [enabling, inEffect],
     compute: (key) => {
       const [xmesh] = inEffect.get(key) ?? [];
@@ -52,7 +52,6 @@ export function createMesh(
         filters: { ...classFiltersOf(className, config, root), isOfNodes: true },
       };
     },
-    equal: deepEqual,
   });
 }
 
@@ -66,10 +65,11 @@ export const withNodes = <V>(
   mesh: Table<MeshView>,
   valueOf: (view: MeshView) => V | undefined,
 ): Table<V, GatewayKey> =>
-  graph.derive<V>(`${table.name} with nodes`, {
+  graph.join<V>(`${table.name} with nodes`, {
     keysOf: [table, mesh],
     compute: (key) => {
       const view = key === nodesConfiguration ? mesh.get(key) : undefined;
       return view === undefined ? table.get(key) : valueOf(view);
     },
+    equal: Object.is,
   });

@@ -1,6 +1,6 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import { MeshConditionAccepted, MeshReasonAccepted } from "@gatewright/crd-types/gateway-x/v1alpha1";
-import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import { resolveParameters } from "../classes.ts";
 import { isFalse, isTrue } from "../conditions.ts";
 import { createdAt } from "../created-at.ts";
@@ -21,11 +21,10 @@ export function createXMeshes(graph: Graph, { store, settings, quarantine, inEff
   const { XMesh, MeshConfig: configs } = store.objects;
   const byController = graph.index("meshesOfController", XMesh, ({ spec }) => [spec.controllerName]);
   const ageOf = (name: string) => `${createdAt(XMesh.get(name) ?? defaults)} ${name}`;
-  return graph.derive<XMeshView>("xmeshes", {
-    keysOf: [XMesh],
-    compute: (name) => {
-      const xmesh = XMesh.get(name);
-      if (xmesh?.spec.controllerName !== settings.controllerName) return undefined;
+  return graph.map("xmeshes", {
+    from: XMesh,
+    compute: (xmesh, name): XMeshView | undefined => {
+      if (xmesh.spec.controllerName !== settings.controllerName) return undefined;
       const own = [...(byController.get(settings.controllerName) ?? [])];
       const [oldest] = own.toSorted((left, right) => compareText(ageOf(left), ageOf(right)));
       if (oldest !== name) {
@@ -45,6 +44,5 @@ export function createXMeshes(graph: Graph, { store, settings, quarantine, inEff
         ...(config && { config }),
       };
     },
-    equal: deepEqual,
   });
 }

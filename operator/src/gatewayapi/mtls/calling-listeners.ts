@@ -7,7 +7,7 @@ import {
   type VirtualHost,
   virtualHostKey,
 } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { anyHost } from "../attach/index.ts";
 import { formatBackendName } from "../backend-objects.ts";
 import { backendOfCluster } from "../backends/index.ts";
@@ -44,11 +44,10 @@ export function withCallerIdentity(
     return backends.flatMap(({ cluster, members = [] }) => [cluster, ...members]);
   }
 
-  return graph.derive<Listener>("callingListeners", {
-    keysOf: [captured],
-    compute: (key) => {
-      const listener = captured.get(key);
-      if (listener?.captures === undefined || trust.get(nodesConfiguration) === undefined) return listener;
+  return graph.map("callingListeners", {
+    from: captured,
+    compute: (listener, key): Listener => {
+      if (listener.captures === undefined || trust.get(nodesConfiguration) === undefined) return listener;
       const [, port, service = ""] = key.split("|");
       const isOwn = ports.get(enrolledPortKey({ service, port: Number(port) })) !== undefined;
       return {
@@ -59,6 +58,5 @@ export function withCallerIdentity(
         ...(isOwn && { captures: { ...listener.captures, failureMode: "closed" } }),
       };
     },
-    equal: deepEqual,
   });
 }

@@ -1,6 +1,6 @@
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { type EnrolledPodPort, nodesConfiguration, serverNameOf } from "../../core/ir/index.ts";
-import { compareText, deepEqual, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
+import { compareText, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { createMatcher, type Selector, selectorKey } from "../backends/index.ts";
 import type { EnrolledPort } from "../enrolment.ts";
@@ -41,11 +41,10 @@ export function createEnrolledPods(
         )
       : [];
 
-  return graph.derive<EnrolledPod>("enrolledPods", {
-    keysOf: [objects.Pod],
-    compute: (key) => {
-      const pod = objects.Pod.get(key);
-      if (pod === undefined || trust.get(nodesConfiguration) === undefined) return undefined;
+  return graph.map("enrolledPods", {
+    from: objects.Pod,
+    compute: (pod, key): EnrolledPod | undefined => {
+      if (trust.get(nodesConfiguration) === undefined) return undefined;
       const claims = match({ namespace: namespaceOf(key), labels: pod.metadata.labels ?? {} })
         .flatMap((selector) => [...(bySelector.get(selector) ?? [])])
         .toSorted()
@@ -75,7 +74,6 @@ export function createEnrolledPods(
         }),
       };
     },
-    equal: deepEqual,
   });
 }
 

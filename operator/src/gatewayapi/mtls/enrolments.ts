@@ -2,7 +2,7 @@ import type { ServicePolicy } from "@gatewright/crd-types/config/v1";
 import type { Service, ServicePort } from "@gatewright/crd-types/core/v1";
 import { PolicyReasonInvalid } from "@gatewright/crd-types/gateway/v1";
 import { enrolledPortKey, meshPort, type MeshTrust, nodesConfiguration } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { describeBackend, parseBackendName } from "../backend-objects.ts";
 import { asService } from "../backends/index.ts";
 import { createdAt } from "../created-at.ts";
@@ -62,19 +62,17 @@ export function createEnrolments(graph: Graph, inputs: Inputs, mesh: Table<MeshV
     };
   }
 
-  const byService = graph.derive<readonly Enrolment[]>("enrolmentsOfService", {
+  const byService = graph.join<readonly Enrolment[]>("enrolmentsOfService", {
     keysOf: [services],
     compute: (service) => {
       const object = asService(store, service);
       return object && tcpPortsOf(object).flatMap((port) => enrolmentOf(service, object, port) ?? []);
     },
-    equal: deepEqual,
   });
   const keys = graph.index("enrolmentKeys", byService, (all) => all.map(enrolledPortKey));
-  const wanted = graph.derive<Enrolment>("enrolments", {
+  const wanted = graph.join<Enrolment>("enrolments", {
     keysOf: [keys],
     compute: (key) => byService.get(key.slice(0, key.indexOf("|")))?.find((each) => enrolledPortKey(each) === key),
-    equal: deepEqual,
   });
 
   const canLeaveInSteps = ({ service, port, problem }: Enrolment): boolean =>
@@ -82,26 +80,28 @@ export function createEnrolments(graph: Graph, inputs: Inputs, mesh: Table<MeshV
     meshTrust.get(nodesConfiguration) !== undefined &&
     tcpPortsOf(asService(store, service)).some((each) => each.port === port);
 
-  const ports = graph.derive<EnrolledPort>("enrolledPorts", {
+  const ports = graph.join<EnrolledPort>("enrolledPorts", {
     keysOf: steps === undefined ? [wanted] : [wanted, steps],
     compute: (key) => {
       const [now, last] = [wanted.get(key), steps?.get(key)];
       if (now === undefined) return last && canLeaveInSteps(last) ? last : undefined;
       return { ...now, step: last === undefined || now.problem !== undefined ? "enforced" : last.step };
     },
-    equal: deepEqual,
   });
   const keysOfService = graph.index("enrolledPortsByService", ports, ({ service }) => [service]);
   const any = graph.index("anyEnrolledPort", ports, () => [nodesConfiguration]);
   return {
     wanted,
     ports,
-    portsOf: graph.derive<readonly EnrolledPort[]>("enrolledPortsOfService", {
-      keysOf: [keysOfService],
-      compute: (service) => [...(keysOfService.get(service) ?? [])].toSorted().flatMap((key) => ports.get(key) ?? []),
-      equal: deepEqual,
+    portsOf: graph.map("enrolledPortsOfService", {
+      from: keysOfService,
+      compute: (portKeys): readonly EnrolledPort[] => [...portKeys].toSorted().flatMap((key) => ports.get(key) ?? []),
     }),
-    trust: graph.derive<MeshTrust>("trustInUse", { keysOf: [any], compute: (key) => meshTrust.get(key) }),
+    trust: graph.join<MeshTrust>("trustInUse", {
+      keysOf: [any],
+      compute: (key) => meshTrust.get(key),
+      equal: Object.is,
+    }),
   };
 }
 

@@ -1,6 +1,6 @@
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { accountId, type MeshNode, type NodePod, nodesConfiguration } from "../../core/ir/index.ts";
-import { compareText, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import { keyOf } from "../../core/store/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { accountOf, type EnrolledPods } from "./enrolled-pods.ts";
@@ -18,12 +18,12 @@ export function createMeshNodes(
   const refusingAt = graph.index("refusedPortNumbers", enrolledPods, (pod) =>
     pod.ports.flatMap(({ refusesPlaintext, targetPort }) => (refusesPlaintext ? String(targetPort) : [])),
   );
-  const refusedNumbers = graph.derive("refusedNumbers", { keysOf: [refusingAt], compute: () => true });
+  const refusedNumbers = graph.join("refusedNumbers", { keysOf: [refusingAt], compute: () => true });
   const allNumbers = graph.index("allRefusedNumbers", refusedNumbers, () => [nodesConfiguration]);
 
-  const ofAll = graph.derive<Omit<MeshNode, "pods">>("enrolmentsOfAllNodes", {
-    keysOf: [trust],
-    compute: (key) => {
+  const ofAll = graph.map("enrolmentsOfAllNodes", {
+    from: trust,
+    compute: (meshTrust, key): Omit<MeshNode, "pods"> => {
       const all = [...(allPorts.get(key) ?? [])].toSorted().flatMap((each) => {
         const port = ports.get(each);
         return port ? [[each, port] as const] : [];
@@ -36,14 +36,13 @@ export function createMeshNodes(
       // operator's own xDS port must be exempt, or nodes could never reach a new operator pod to learn of it.
       if (settings.adsPort !== undefined) numbers.delete(settings.adsPort);
       return {
-        trustDomain: trust.get(key)?.trustDomain ?? "",
+        trustDomain: meshTrust.trustDomain,
         steps: Object.fromEntries(all.map(([each, { step }]) => [each, step])),
         // If only some namespaces are watched, no port is held: nodes would never learn of the pods of the other
         // namespaces, and would hold their connections for ever.
         heldPorts: settings.watchesSomeNamespaces ? [] : [...numbers].toSorted((left, right) => left - right),
       };
     },
-    equal: deepEqual,
   });
 
   function addressesOf(pod: Pod, trustDomain: string): readonly NodePod[] {
@@ -61,13 +60,13 @@ export function createMeshNodes(
     }));
   }
 
-  return graph.derive<MeshNode>("meshNodeViews", {
-    keysOf: [podsOf],
-    compute: (node) => {
+  return graph.map("meshNodeViews", {
+    from: podsOf,
+    compute: (podKeys): MeshNode | undefined => {
       const shared = ofAll.get(nodesConfiguration);
       if (shared === undefined) return undefined;
       // A pod's object can outlive its address, so an address that several pods report belongs to the one that started last.
-      const claims = [...(podsOf.get(node) ?? [])]
+      const claims = [...podKeys]
         .toSorted()
         .flatMap((key) => objects.Pod.get(key) ?? [])
         .filter(({ spec }) => spec?.hostNetwork !== true)
@@ -79,6 +78,5 @@ export function createMeshNodes(
         pods: [...owners.values()].toSorted((left, right) => compareText(left.address, right.address)),
       };
     },
-    equal: deepEqual,
   });
 }

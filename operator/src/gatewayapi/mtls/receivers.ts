@@ -17,7 +17,7 @@ import {
   type Telemetry,
   withTelemetry,
 } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { type BackendReader, connectTimeoutMs, formatBackendKey, toPod } from "../backends/index.ts";
 import type { EnrolledPort } from "../enrolment.ts";
 import { filtersAt, type ServiceFilters } from "../filters/index.ts";
@@ -97,27 +97,24 @@ export function createReceivers(graph: Graph, sources: Sources): Receivers {
     };
   }
 
-  const receivers = graph.derive<Receiver>("receivers", {
+  const receivers = graph.join<Receiver>("receivers", {
     keysOf: [stated, found],
     compute: (key) => {
       const [targetPort, port = ""] = key.split(" ");
       const [enrolled, meshTrust] = [ports.get(port), trust.get(nodesConfiguration)];
       return enrolled && meshTrust && receiverOf(enrolled, Number(targetPort), meshTrust);
     },
-    equal: deepEqual,
   });
 
   /** Derives a table with one part of each receiver, such as its cluster, under the key that `keyOfPart` gives. */
   function partsOf<V>(name: string, keyOfPart: (each: Receiver) => string, partOf: (each: Receiver) => V | undefined) {
     const keys = graph.index(`${name}Keys`, receivers, (each) => [keyOfPart(each)]);
-    return graph.derive<V>(name, {
-      keysOf: [keys],
-      compute: (key) => {
-        const [first = ""] = keys.get(key) ?? [];
+    return graph.map(name, {
+      from: keys,
+      compute: ([first = ""]) => {
         const receiver = receivers.get(first);
         return receiver && partOf(receiver);
       },
-      equal: deepEqual,
     });
   }
 
@@ -127,7 +124,7 @@ export function createReceivers(graph: Graph, sources: Sources): Receivers {
   // The node learns its pods from this listener, so it exists as soon as any port is enrolled.
   const needed = graph.index("receiverKey", trust, () => [receiverKey]);
   return {
-    listener: graph.derive<Listener>("receivingListener", {
+    listener: graph.join<Listener>("receivingListener", {
       keysOf: [needed],
       compute: (key) =>
         withTelemetry(telemetry?.get(nodesConfiguration), {
@@ -141,7 +138,6 @@ export function createReceivers(graph: Graph, sources: Sources): Receivers {
           ],
           receives: { trustDomain: trust.get(nodesConfiguration)?.trustDomain ?? "" },
         }),
-      equal: deepEqual,
     }),
     rules: partsOf("receivedRules", chainName, ({ rule }) => rule),
     clusters: partsOf(

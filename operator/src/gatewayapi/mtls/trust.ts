@@ -1,6 +1,6 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import { type MeshTrust, nodesConfiguration } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { meshSettingsOf, type MeshView } from "../mesh/index.ts";
@@ -11,7 +11,7 @@ const defaultTrustDomain = "cluster.local";
 
 /** The mesh's trust domain and roots, under the key `nodesConfiguration`, while the mesh is enabled. */
 export const createMeshTrust = (graph: Graph, { store, meshRoots }: Inputs, mesh: Table<MeshView>): Table<MeshTrust> =>
-  graph.derive<MeshTrust>("meshTrust", {
+  graph.join<MeshTrust>("meshTrust", {
     keysOf: [mesh],
     compute: () => {
       const { trustDomain = defaultTrustDomain, peerBundles = [] } =
@@ -24,7 +24,6 @@ export const createMeshTrust = (graph: Graph, { store, meshRoots }: Inputs, mesh
       });
       return { trustDomain, roots: [own, ...new Set(ofPeers.toSorted())].join("") };
     },
-    equal: deepEqual,
   });
 
 /** Warnings about the `peerBundles` that are left out. */

@@ -2,7 +2,7 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { XTelemetryPolicy } from "@gatewright/crd-types/gateway-x/v1alpha1";
 import { configurationTraits, type GatewayKey } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { keyOf, storedKinds } from "../../core/store/index.ts";
 import { type BackendReader, type Resolve, resolverFor, formatBackendKey, presenting } from "../backends/index.ts";
 import { accessLogOf, type BackendLimits, backendsWithin, type GatewayParameters } from "../gateway/index.ts";
@@ -35,12 +35,10 @@ type Noted = { readonly problem?: Problem | undefined; readonly warnings?: reado
 export function createTelemetry(graph: Graph, inputs: Inputs, sources: TelemetrySources): Table<TelemetryView> {
   const { backendLimits, classes, mesh, parameters } = sources;
   const policyOf = createPolicyChoice(graph, inputs.store.objects.XTelemetryPolicy);
-  return graph.derive<TelemetryView>("telemetry", {
+  return graph.map("telemetry", {
     // `backendLimits` has the same keys as the Gateways, but changes far less often.
-    keysOf: [backendLimits],
-    compute: (key) => {
-      const limits = backendLimits.get(key);
-      if (limits === undefined) return undefined;
+    from: backendLimits,
+    compute: (limits, key): TelemetryView => {
       const stated = parameters.get(key);
       const configs =
         configurationTraits(key).parentKind === "Gateway"
@@ -49,7 +47,6 @@ export function createTelemetry(graph: Graph, inputs: Inputs, sources: Telemetry
       const present = configs.filter((config) => config !== undefined);
       return translate(key, present, policyOf(key), inputs, sources);
     },
-    equal: deepEqual,
   });
 }
 

@@ -12,7 +12,7 @@ import {
   PolicyReasonInvalid,
 } from "@gatewright/crd-types/gateway/v1";
 import type { UpstreamTls } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { isFalse, isTrue } from "../conditions.ts";
 import { describeProblems, joinProblems, type Problem } from "../problem.ts";
@@ -53,11 +53,9 @@ export function createBackendTls(
   const { BackendTLSPolicy } = store.objects;
   const { winnerAt, conflictOf } = createPrecedence(graph, BackendTLSPolicy);
 
-  const policies = graph.derive<BackendTlsView>("backendTlsPolicies", {
-    keysOf: [BackendTLSPolicy],
-    compute: (key) => {
-      const policy = BackendTLSPolicy.get(key);
-      if (policy === undefined) return undefined;
+  const policies = graph.map("backendTlsPolicies", {
+    from: BackendTLSPolicy,
+    compute: (policy, key): BackendTlsView => {
       const targets = statedTargets(policy);
       const trust = resolve(authorityRefsOf(policy));
       const missing = missingTargets(backends, policy);
@@ -72,7 +70,6 @@ export function createBackendTls(
         services: [...new Set(targets.map(({ target }) => serviceOf(target)))],
       };
     },
-    equal: deepEqual,
   });
 
   return {

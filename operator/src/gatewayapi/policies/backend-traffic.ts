@@ -2,7 +2,7 @@
 import type { RetryConstraint, XBackendTrafficPolicy } from "@gatewright/crd-types/gateway-x/v1alpha1";
 import { PolicyConditionAccepted, PolicyReasonAccepted, PolicyReasonInvalid } from "@gatewright/crd-types/gateway/v1";
 import type { RetryBudget, SessionPersistence } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
+import { type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { describeBackend, parseBackendName } from "../backend-objects.ts";
 import { isFalse, isTrue } from "../conditions.ts";
@@ -38,11 +38,9 @@ export function createBackendTraffic(graph: Graph, store: Store, backends: Polic
     return hasOwn ? [{ reason: "no-effect", field: sessionField, message }] : [];
   }
 
-  const views = graph.derive<BackendTrafficView>("backendTrafficPolicies", {
-    keysOf: [policies],
-    compute: (key) => {
-      const policy = policies.get(key);
-      if (policy === undefined) return undefined;
+  const views = graph.map("backendTrafficPolicies", {
+    from: policies,
+    compute: (policy, key): BackendTrafficView => {
       const targets = statedTargets(policy);
       const services = targets.map(({ target }) => serviceOf(target));
       const missing = [...missingTargets(backends, policy), ...strangeTargets(policy, targets)];
@@ -64,7 +62,6 @@ export function createBackendTraffic(graph: Graph, store: Store, backends: Polic
         services,
       };
     },
-    equal: deepEqual,
   });
 
   return {

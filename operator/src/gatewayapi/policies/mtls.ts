@@ -18,12 +18,10 @@ export type MtlsPolicies = {
 };
 
 export function createMtlsPolicies(graph: Graph, { objects }: Store): MtlsPolicies {
-  const policies = graph.derive<ServicePolicy>("mtlsPolicies", {
-    keysOf: [objects.ServicePolicy],
-    compute: (key) => {
-      const policy = objects.ServicePolicy.get(key);
-      return policy?.spec.mtls && policy;
-    },
+  const policies = graph.map("mtlsPolicies", {
+    from: objects.ServicePolicy,
+    compute: (policy): ServicePolicy | undefined => policy.spec.mtls && policy,
+    equal: Object.is,
   });
   return {
     policies,

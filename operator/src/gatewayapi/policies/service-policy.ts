@@ -1,6 +1,6 @@
 import type { ServicePolicySpec } from "@gatewright/crd-types/config/v1";
 import { PolicyConditionAccepted, PolicyReasonAccepted, PolicyReasonInvalid } from "@gatewright/crd-types/gateway/v1";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { isFalse, isTrue } from "../conditions.ts";
 import { joinProblems, type Problem } from "../problem.ts";
@@ -40,11 +40,9 @@ export function createServicePolicies(
 ): ServicePolicies {
   const { ServicePolicy } = store.objects;
   const { winnerAt, conflictOf } = createPrecedence(graph, ServicePolicy);
-  const views = graph.derive<ServicePolicyView>("servicePolicies", {
-    keysOf: [ServicePolicy],
-    compute: (key) => {
-      const policy = ServicePolicy.get(key);
-      if (policy === undefined) return undefined;
+  const views = graph.map("servicePolicies", {
+    from: ServicePolicy,
+    compute: (policy, key): ServicePolicyView => {
       const targets = statedTargets(policy);
       const missing = missingTargets(backends, policy);
       const problem =
@@ -62,7 +60,6 @@ export function createServicePolicies(
         isUnverified: verified.length < unverified.length,
       };
     },
-    equal: deepEqual,
   });
   return {
     views,

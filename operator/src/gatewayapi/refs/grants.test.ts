@@ -21,12 +21,9 @@ function fixture() {
   const store = createStore(graph);
   const grants = createGrants(graph, store);
   const questions = graph.source<{ readonly from: typeof route; readonly to: GrantTo }>("questions");
-  const answers = graph.derive("answers", {
-    keysOf: [questions],
-    compute: (key) => {
-      const question = questions.get(key);
-      return question && grants.permits(question.from, question.to);
-    },
+  const answers = graph.map("answers", {
+    from: questions,
+    compute: (question) => grants.permits(question.from, question.to),
   });
   questions.set("local", { from: route, to: { ...service, namespace: "apps" } });
   questions.set("remote", { from: route, to: service });

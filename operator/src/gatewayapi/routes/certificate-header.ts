@@ -10,9 +10,9 @@ export const certificateHeader = "x-forwarded-client-cert";
 
 /** A table whose keys are the Gateways that set the header. Edits of other client settings leave it unchanged. */
 export const createCertificateForwarders = (graph: Graph, settings: Table<ClientSettings>): Table<true> =>
-  graph.derive<true>("certificateForwarders", {
-    keysOf: [settings],
-    compute: (gateway) => (settings.get(gateway)?.certificateDetails === undefined ? undefined : true),
+  graph.map("certificateForwarders", {
+    from: settings,
+    compute: (clients): true | undefined => (clients.certificateDetails === undefined ? undefined : true),
   });
 
 /** Whether a backend, mirror or server of the route is in another namespace. */

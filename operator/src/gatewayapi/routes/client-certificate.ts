@@ -1,5 +1,5 @@
 import type { RequestFilter, Route, WeightedBackend } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { traitsOf } from "../../filters/index.ts";
 import { type NamedClusters, presenting } from "../backends/index.ts";
 import type { GatewaySide, RulesView } from "../views.ts";
@@ -58,12 +58,10 @@ export const createRouteClusters = (
   { attachments, clientCertificates }: Pick<GatewaySide, "attachments" | "clientCertificates">,
   rules: Table<RulesView>,
 ): Table<NamedClusters> =>
-  graph.derive<NamedClusters>("routeClusters", {
+  graph.map("routeClusters", {
     sharesParts: true,
-    keysOf: [rules],
-    compute: (key) => {
-      const view = rules.get(key);
-      if (view === undefined) return undefined;
+    from: rules,
+    compute: (view, key): NamedClusters => {
       const parents = attachments.get(key)?.parents ?? [];
       const certificates = new Set([undefined, ...parents.map(({ gateway }) => clientCertificates.get(gateway))]);
       const variantsOf = (names: readonly string[]) => [
@@ -76,5 +74,4 @@ export const createRouteClusters = (
         ...(view.weighted && { weighted: view.weighted }),
       };
     },
-    equal: deepEqual,
   });

@@ -1,5 +1,5 @@
 import { type RequestFilter, virtualHostKey } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { anyHost, isHttp, widerHostnames } from "../attach/index.ts";
 import { parseParentKey } from "../listener-parents.ts";
 import type { GatewaySide, ListenerView } from "../views.ts";
@@ -23,14 +23,14 @@ export function createHostFilters(
   );
   // The route tables that have a listener with filters. An entry changes only when the table's first listener gets
   // filters, or its last one loses them.
-  const filtered = graph.derive<true>("filteredRouteTables", { keysOf: [filtering], compute: () => true });
+  const filtered = graph.join<true>("filteredRouteTables", { keysOf: [filtering], compute: () => true });
   const stating = graph.index("listenersAtHost", listenerGroups, ({ listeners }) =>
     listeners.flatMap((listener) => hostKeyOf(listener)?.key ?? []),
   );
-  const filtersAt = graph.derive<readonly RequestFilter[]>("filtersAtHost", {
-    keysOf: [stating],
-    compute: (key) => {
-      for (const parent of stating.get(key) ?? []) {
+  const filtersAt = graph.map("filtersAtHost", {
+    from: stating,
+    compute: (parents, key): readonly RequestFilter[] => {
+      for (const parent of parents) {
         const group = listenerGroups.get(parent);
         const { filters } = group?.listeners.find((listener) => hostKeyOf(listener)?.key === key) ?? {};
         if (group === undefined || filters === undefined) continue;
@@ -43,7 +43,6 @@ export function createHostFilters(
       }
       return nothing;
     },
-    equal: deepEqual,
   });
 
   return (routeTable, host) => {

@@ -1,7 +1,7 @@
 // Reports how the filters of a listener affect the rules that attach to it, such as header changes that are undone.
 // `guarded-headers.ts` enforces these effects.
 import type { ClientSettings, RequestFilter } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import type { ListenerGroup, ParentView, RulesView } from "../views.ts";
 import { additionsOf, backendsOf, loginsIn } from "./additions.ts";
 import { certificateHeader, changesCertificateHeader } from "./certificate-header.ts";
@@ -25,13 +25,9 @@ export function remarkableFiltersOf({ gateway, listeners }: ListenerGroup): Rema
  * table, and so recompute no route.
  */
 export const createRemarkableFilters = (graph: Graph, groups: Table<ListenerGroup>): Table<RemarkableFilters> =>
-  graph.derive<RemarkableFilters>("remarkableFilters", {
-    keysOf: [groups],
-    compute: (parent) => {
-      const group = groups.get(parent);
-      return group && remarkableFiltersOf(group);
-    },
-    equal: deepEqual,
+  graph.map("remarkableFilters", {
+    from: groups,
+    compute: remarkableFiltersOf,
   });
 
 /** The remarks for a route's status that apply only at this parent. */

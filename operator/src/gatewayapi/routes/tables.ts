@@ -8,7 +8,7 @@ import {
   useKey,
   type VirtualHost,
 } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { isHttp } from "../attach/index.ts";
 import type { ClassView, GatewaySide, ListenerGroup } from "../views.ts";
 import { clusterNamesOf, keyServersOf, serversAskedBy } from "./clusters-of.ts";
@@ -31,7 +31,7 @@ export function createLiveTables(
       programmable && isHttp(protocol) ? (routeTable ?? []) : [],
     ),
   );
-  return graph.derive<true>("liveRouteTables", { keysOf: [users, ...others], compute: () => true });
+  return graph.join<true>("liveRouteTables", { keysOf: [users, ...others], compute: () => true });
 }
 
 export type RouteTables = {
@@ -65,7 +65,7 @@ export function createRouteTables(
     ].map((cluster) => useKey(proxy, cluster)),
   );
 
-  const routeTables = graph.derive<RouteTable>("routeTables", {
+  const routeTables = graph.join<RouteTable>("routeTables", {
     keysOf: [live],
     compute: (key) => {
       const threshold = settingsOf(key)?.spec?.virtualHostDiscovery?.threshold ?? defaultVhdsThreshold;
@@ -74,7 +74,6 @@ export function createRouteTables(
       const discovery = hosts >= threshold && configurationTraits(proxy).discoversHosts ? "vhds" : "inline";
       return { proxy, discovery, name: routeTableName(key, discovery) };
     },
-    equal: deepEqual,
   });
 
   return { routeTables, virtualHostsOf, clusterUses };

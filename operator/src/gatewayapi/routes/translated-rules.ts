@@ -1,4 +1,4 @@
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import type { BackendTransport, BackendView } from "../backends/index.ts";
 import type { ServiceFilters } from "../filters/index.ts";
 import type { Inputs } from "../inputs.ts";
@@ -28,7 +28,7 @@ export const createRules = (
   { quarantine }: Inputs,
   { own, routeObjects, grantsOf, filtersAt, ...tables }: RuleSources,
 ): Table<RulesView> =>
-  graph.derive<RulesView>("rules", {
+  graph.join<RulesView>("rules", {
     sharesParts: true,
     keysOf: [own],
     compute: (key) => {
@@ -48,5 +48,4 @@ export const createRules = (
       const reencrypting = kind === "TLSRoute" ? referencesOf("reencrypt") : undefined;
       return translateConnections(route, references, reencrypting);
     },
-    equal: deepEqual,
   });

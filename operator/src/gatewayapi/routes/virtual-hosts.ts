@@ -10,7 +10,7 @@ import {
   type VirtualHost,
   virtualHostKey,
 } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { anyHost, compareSpecificity, widerHostnames } from "../attach/index.ts";
 import type { ServiceFilters } from "../filters/index.ts";
 import { withLimitsAfterRouting } from "../order/index.ts";
@@ -66,10 +66,9 @@ export function createVirtualHosts(
   const receiving =
     receivedRules && graph.index("receivingHosts", receivedRules, (_, table) => [virtualHostKey(table, anyHost)]);
   // A table of this one setting, so that edits of other client settings do not recompute all hosts.
-  const sessionCookies = graph.derive("sessionCookies", {
-    keysOf: [gatewaySide.clientSettings],
-    compute: (gateway) => gatewaySide.clientSettings.get(gateway)?.sessionCookies,
-    equal: deepEqual,
+  const sessionCookies = graph.map("sessionCookies", {
+    from: gatewaySide.clientSettings,
+    compute: (clients) => clients.sessionCookies,
   });
 
   function contendersOf(routeKey: string, routeTable: string, host: string): readonly Contender[] {
@@ -117,7 +116,7 @@ export function createVirtualHosts(
     return [...contenders.values()].flat();
   }
 
-  return graph.derive<VirtualHost>("virtualHosts", {
+  return graph.join<VirtualHost>("virtualHosts", {
     keysOf: [routesOf, reservedHosts, misdirectedHosts, ...(receiving ? [receiving] : [])],
     compute: (key) => {
       const { routeTable, host } = parseVirtualHostKey(key);
@@ -145,7 +144,6 @@ export function createVirtualHosts(
       const extended = extend(withFilterSettings(withGates(served), classFilters));
       return withoutOvertaking(withLimitsAfterRouting(extended, settings), settings);
     },
-    equal: deepEqual,
   });
 }
 

@@ -1,21 +1,21 @@
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, MapOptions, Table } from "../../core/lib/index.ts";
 import { observedAt, problemsIn } from "../conditions.ts";
 import type { DesiredCondition, DesiredStatus } from "../views.ts";
 
-type StatusOptions = {
-  readonly keysOf: readonly Table<unknown>[];
-  readonly compute: (key: string) => Omit<DesiredStatus, "kind" | "key"> | undefined;
-};
+type StatusOptions<From> = MapOptions<Omit<DesiredStatus, "kind" | "key">, From>;
 
-export function deriveStatuses(graph: Graph, kind: DesiredStatus["kind"], { keysOf, compute }: StatusOptions) {
-  return graph.derive<DesiredStatus>(`statusOf${kind}`, {
+export function deriveStatuses<From>(
+  graph: Graph,
+  kind: DesiredStatus["kind"],
+  { from, compute }: StatusOptions<From>,
+): Table<DesiredStatus> {
+  return graph.map(`statusOf${kind}`, {
     sharesParts: true,
-    keysOf,
-    compute: (key) => {
-      const found = compute(key);
+    from,
+    compute: (value, key) => {
+      const found = compute(value, key);
       return found && { kind, key, ...found };
     },
-    equal: deepEqual,
   });
 }
 

@@ -1,18 +1,17 @@
 import { filtersOfRoute, type VirtualHost } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, objectKey, type Table } from "../../core/lib/index.ts";
+import { type Graph, objectKey, type Table } from "../../core/lib/index.ts";
 import { listed } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 
 /** Returns a warning if an exception of an HTTPFilter does not hold for some rules, because of their rewrites or headers. */
 export function createLostExceptions(graph: Graph, hosts: Table<VirtualHost>): (filter: string) => readonly Problem[] {
   const having = graph.index("hostsWithLostExceptions", hosts, (host) => lostOn(host).map(({ filter }) => filter));
-  const rules = graph.derive<readonly string[]>("rulesWithoutExceptions", {
-    keysOf: [having],
-    compute: (key) => {
-      const all = [...(having.get(key) ?? [])].flatMap((host) => hosts.get(host) ?? []).flatMap(lostOn);
+  const rules = graph.map("rulesWithoutExceptions", {
+    from: having,
+    compute: (hostKeys, key): readonly string[] => {
+      const all = [...hostKeys].flatMap((host) => hosts.get(host) ?? []).flatMap(lostOn);
       return [...new Set(all.flatMap(({ filter, rule }) => (filter === key ? rule : [])))].toSorted();
     },
-    equal: deepEqual,
   });
   return (key) => {
     const found = rules.get(key);

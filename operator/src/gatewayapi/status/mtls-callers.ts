@@ -23,7 +23,7 @@ export function createCallerWarnings(
     [spec?.serviceAccountName ?? "", "*"].map((account) => objectKey(namespaceOf(key), account)),
   );
   // A status reads this table instead of the index, so that it is not computed again for each pod that starts.
-  const accountsInUse = graph.derive("accountsInUse", { keysOf: [podsOf], compute: () => true });
+  const accountsInUse = graph.join("accountsInUse", { keysOf: [podsOf], compute: () => true });
 
   function refusedGateways({ service, port, callers }: Enrolment, trustDomain: string): readonly Problem[] {
     const isListed = (id: string) =>

@@ -1,6 +1,6 @@
 // Whether the nodes enforce the `mtls` of a ServicePolicy: docs/adr/0109-a-pod-tests-that-plaintext-is-refused.md
 import { enrolledPortKey, type NodeReport, nodesConfiguration } from "../../core/ir/index.ts";
-import { deepEqual, type Graph } from "../../core/lib/index.ts";
+import type { Graph } from "../../core/lib/index.ts";
 import { describeBackend, formatBackendName } from "../backend-objects.ts";
 import { isFalse, isTrue, repeats, withWarnings } from "../conditions.ts";
 import type { EnrolledPort } from "../enrolment.ts";
@@ -30,10 +30,10 @@ export function createMtlsCondition(
   const portsOf = graph.index("enrolledPortsOfPolicy", wanted, ({ policy }) => [policy]);
   const presentOf = graph.index("presentPortsOfPolicy", ports, ({ policy }) => [policy]);
   const podsOf = graph.index("podsOfEnrolledPort", enrolledPods, (pod) => pod.ports.map(enrolledPortKey));
-  const portPods = graph.derive<PortPods>("podsOfEnrolledPorts", {
-    keysOf: [podsOf],
-    compute: (key) => {
-      const pods = [...(podsOf.get(key) ?? [])].toSorted().flatMap((name) => {
+  const portPods = graph.map("podsOfEnrolledPorts", {
+    from: podsOf,
+    compute: (podKeys, key): PortPods => {
+      const pods = [...podKeys].toSorted().flatMap((name) => {
         const pod = enrolledPods.get(name);
         const port = pod?.ports.find((each) => enrolledPortKey(each) === key);
         return pod && port ? [{ name, ...pod, ...port }] : [];
@@ -49,7 +49,6 @@ export function createMtlsCondition(
         problems: problems.filter((each) => each !== undefined),
       };
     },
-    equal: deepEqual,
   });
 
   /** The nodes that do not enforce a port, each with the reason. */

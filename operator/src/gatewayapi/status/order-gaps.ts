@@ -11,7 +11,7 @@ import {
   type Route,
   type VirtualHost,
 } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
 import {
   claimKeysOf,
@@ -228,17 +228,16 @@ export function createClosedRules(graph: Graph, hosts: Table<VirtualHost>) {
   const closing = graph.index("hostsClosingRules", hosts, (host) =>
     closedIn(host).map(({ route }) => routeKeyOf(route)),
   );
-  const problems = graph.derive("rulesWithoutClaims", {
-    keysOf: [closing],
-    compute: (name) =>
-      [...(closing.get(name) ?? [])].toSorted().flatMap((key) => {
+  const problems = graph.map("rulesWithoutClaims", {
+    from: closing,
+    compute: (hostKeys, name) =>
+      [...hostKeys].toSorted().flatMap((key) => {
         const host = hosts.get(key);
         const closed = host && closedIn(host).find(({ route }) => routeKeyOf(route) === name);
         if (!host || !closed) return [];
         const message = `${closed.route.field ?? "spec.rules"}: HTTPFilter ${closed.guard} decides by claims, and no jwt or oidc runs before it; its requests are answered 500`;
         return [{ gateway: gatewayOf(host.proxy), message }];
       }),
-    equal: deepEqual,
   });
   const misordering = graph.index("hostsWithMisorders", hosts, (host) =>
     misordersAt(host).map(({ origin }) => routeKeyOf(origin)),

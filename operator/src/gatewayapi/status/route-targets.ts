@@ -5,7 +5,7 @@ import {
   HTTPFilterReasonTargetNotFound,
 } from "@gatewright/crd-types/config/v1";
 import { configurationTraits } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, namespaceOf, objectKey, type Table } from "../../core/lib/index.ts";
+import { type Graph, namespaceOf, objectKey, type Table } from "../../core/lib/index.ts";
 import { isTrue } from "../conditions.ts";
 import { routeTargetsOf } from "../filters/index.ts";
 import type { Inputs } from "../inputs.ts";
@@ -35,7 +35,7 @@ type Sources = { readonly rules: Table<RulesView>; readonly attachments: Table<A
 export function createRouteReach(graph: Graph, { store, settings }: Inputs, sources: Sources): RouteReach {
   const { rules, attachments } = sources;
   const targeted = graph.index("targetedRoutes", rules, ({ targetedBy }, route) => (targetedBy ? [route] : []));
-  const ofRoute = graph.derive<readonly RoutePlace[]>("placesOfTargetedRoutes", {
+  const ofRoute = graph.join<readonly RoutePlace[]>("placesOfTargetedRoutes", {
     keysOf: [targeted],
     compute: (route) =>
       (attachments.get(route)?.parents ?? [])
@@ -47,17 +47,15 @@ export function createRouteReach(graph: Graph, { store, settings }: Inputs, sour
           const place = { gateway, isServed: isServed(parent), ...(isInMesh && { service }) };
           return (rules.get(route)?.targetedBy ?? []).map(({ filter, field }) => ({ filter, field, ...place }));
         }),
-    equal: deepEqual,
   });
   // Many routes share a place, so a new one seldom changes the status of a filter.
   const routesAt = graph.index("targetedRoutesAt", ofRoute, (all) => all.map(idOf));
-  const places = graph.derive<RoutePlace>("placesOfRouteFilters", {
-    keysOf: [routesAt],
-    compute: (id) => {
-      const [route = ""] = routesAt.get(id) ?? [];
+  const places = graph.map("placesOfRouteFilters", {
+    from: routesAt,
+    compute: (routeKeys, id): RoutePlace | undefined => {
+      const [route = ""] = routeKeys;
       return ofRoute.get(route)?.find((place) => idOf(place) === id);
     },
-    equal: deepEqual,
   });
   const ofFilter = graph.index("placesOfFilter", places, ({ filter }) => [filter]);
 

@@ -6,10 +6,10 @@ import {
   type Proxy,
   type VirtualHost,
 } from "../../core/ir/index.ts";
-import { databaseKinds, deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { databaseKinds, type Graph, type Table } from "../../core/lib/index.ts";
 import { isFalse, isTrue, observedAt, problemsIn } from "../conditions.ts";
 import { type BackendLimits, type Http3View, listenerKeyOf, type OverlapsOf, rulesWithin } from "../gateway/index.ts";
-import { keyOf, type OptionalField, type StoredKind } from "../../core/store/index.ts";
+import { keyOf, type OptionalField, type StoredKind, type StoredKinds } from "../../core/store/index.ts";
 import { namesDatabases } from "../databases.ts";
 import { contentOf, type Inputs } from "../inputs.ts";
 import {
@@ -131,7 +131,7 @@ export function createStatuses(graph: Graph, inputs: Inputs, sources: StatusSour
 /** Merges the tables into one, whose keys include the kind. */
 function mergeStatuses(graph: Graph, tables: StatusTables, { invalidObjects }: Inputs): Table<DesiredStatus> {
   const byKind = new Map<string, Table<DesiredStatus>>(Object.entries(tables));
-  return graph.derive<DesiredStatus>("statuses", {
+  return graph.join<DesiredStatus>("statuses", {
     keysOf: Object.values(tables).map((table) =>
       graph.index(`${table.name}Keys`, table, ({ kind, key }) => [statusKey(kind, key)]),
     ),
@@ -142,6 +142,7 @@ function mergeStatuses(graph: Graph, tables: StatusTables, { invalidObjects }: I
         ? withInvalidObjects(status, (name) => invalidObjects.get(name) !== undefined)
         : status;
     },
+    equal: Object.is,
   });
 }
 
@@ -152,11 +153,10 @@ function createClassStatuses(
 ): Table<DesiredStatus> {
   const isAbsent = (what: StoredKind | OptionalField) => unavailable?.get(what)?.kind === "absent";
   return deriveStatuses(graph, "GatewayClass", {
-    keysOf: [classes],
-    compute: (name) => {
-      const view = classes.get(name);
+    from: classes,
+    compute: (view, name) => {
       const object = store.objects.GatewayClass.get(name);
-      if (view === undefined || object === undefined) return undefined;
+      if (object === undefined) return undefined;
       const generation = object.metadata.generation ?? 0;
       return {
         generation,
@@ -180,11 +180,10 @@ function createRouteConditions(
   { attachments, rules, backendLimits, classFilters, clientSettings, listenerGroups }: StatusSources,
 ): Table<readonly ParentConditions[]> {
   const remarkable = createRemarkableFilters(graph, listenerGroups);
-  return graph.derive<readonly ParentConditions[]>("routeConditions", {
+  return graph.map("routeConditions", {
     sharesParts: true,
-    keysOf: [attachments],
-    compute: (key) => {
-      const attachment = attachments.get(key);
+    from: attachments,
+    compute: (attachment, key): readonly ParentConditions[] => {
       const stated = rules.get(key);
       const view = stated && withRefusedClusters(stated, refusedClusters);
       const needsLeave = view?.rules.some(dependsOnClass) === true;
@@ -197,9 +196,8 @@ function createRouteConditions(
         const served = allowed && withClosedRules(key, gateway, allowed);
         return served && unserved ? withUnservedRules(served, unserved) : served;
       };
-      return attachment && parentConditions(attachment, rulesAt);
+      return parentConditions(attachment, rulesAt);
     },
-    equal: deepEqual,
   });
 }
 
@@ -210,12 +208,10 @@ function createRouteStatuses(
   routes: Table<readonly ParentConditions[]>,
 ): Table<DesiredStatus> {
   const { controllerName } = inputs.settings;
-  const objects = inputs.store.objects[kind];
+  const objects: Table<StoredKinds[RouteKindName]> = inputs.store.objects[kind];
   return deriveStatuses(graph, kind, {
-    keysOf: [objects],
-    compute: (key) => {
-      const route = objects.get(key);
-      if (route === undefined) return undefined;
+    from: objects,
+    compute: (route, key) => {
       const entries = routes.get(routeKey(kind, key)) ?? [];
       // Remove our entries from a route that is no longer ours. Write nothing for a route that never was.
       if (entries.length === 0 && !hasEntriesOf(controllerName, route)) return undefined;
@@ -276,11 +272,10 @@ function createGatewayStatuses(
     status === "True" ? [gateway] : [],
   );
   return deriveStatuses(graph, "Gateway", {
-    keysOf: [gateways],
-    compute: (key) => {
-      const view = gateways.get(key);
+    from: gateways,
+    compute: (view, key) => {
       const gateway = Gateway.get(key);
-      if (view === undefined || gateway === undefined) return undefined;
+      if (gateway === undefined) return undefined;
       const attachedListenerSets = sets.get(key)?.size ?? 0;
       const hasRoutability = unavailable?.get("Gateway.status.addresses.routability")?.kind !== "absent";
       const around = {
@@ -300,10 +295,8 @@ const createListenerSetStatuses = (
   surround: Surround,
 ): Table<DesiredStatus> =>
   deriveStatuses(graph, "ListenerSet", {
-    keysOf: [listenerSets],
-    compute: (key) => {
-      const view = listenerSets.get(key);
-      if (view === undefined) return undefined;
+    from: listenerSets,
+    compute: (view, key) => {
       const around = surround(view.gateway, parentKey("ListenerSet", key));
       return { generation: view.generation, ...listenerSetStatus(view, around) };
     },
@@ -317,11 +310,10 @@ function createPolicyStatuses(
 ): Table<DesiredStatus> {
   const { BackendTLSPolicy } = store.objects;
   return deriveStatuses(graph, "BackendTLSPolicy", {
-    keysOf: [BackendTLSPolicy],
-    compute: (key) => {
-      const policy = BackendTLSPolicy.get(key);
+    from: BackendTLSPolicy,
+    compute: (policy, key) => {
       const view = tlsPolicies.get(key);
-      return policy && view && policyStatus(policy, view, connecting, controllerName);
+      return view && policyStatus(policy, view, connecting, controllerName);
     },
   });
 }
@@ -337,11 +329,10 @@ function createServicePolicyStatuses(
   const mtlsOf = enrolments && enrolledPods && createMtlsCondition(graph, inputs, enrolments, enrolledPods);
   const callerWarningsOf = enrolments && createCallerWarnings(graph, inputs, enrolments, { sending });
   return deriveStatuses(graph, "ServicePolicy", {
-    keysOf: [ServicePolicy],
-    compute: (key) => {
-      const policy = ServicePolicy.get(key);
+    from: ServicePolicy,
+    compute: (policy, key) => {
       const view = servicePolicies.views.get(key);
-      if (policy === undefined || view === undefined) return undefined;
+      if (view === undefined) return undefined;
       const around = {
         controllerName,
         backendLimits,
@@ -362,19 +353,19 @@ function createBackendStatuses(
 ): Pick<StatusTables, "XBackendTrafficPolicy"> {
   const around = { ...settings, backendLimits, reaching };
   const ofBackends = [...(backendReports ?? [])].map(([kind, report]) => {
-    const compute = (key: string) => {
+    const compute = (_: unknown, key: string) => {
       const object = objects[kind].get(key);
       return object && backendStatus(key, object, report, around);
     };
-    return [kind, deriveStatuses(graph, kind, { keysOf: [report.keys], compute })] as const;
+    return [kind, deriveStatuses(graph, kind, { from: report.keys, compute })] as const;
   });
   return {
     ...Object.fromEntries(ofBackends),
     XBackendTrafficPolicy: deriveStatuses(graph, "XBackendTrafficPolicy", {
-      keysOf: [backendTraffic.views],
-      compute: (key) => {
-        const [policy, view] = [objects.XBackendTrafficPolicy.get(key), backendTraffic.views.get(key)];
-        return policy && view && backendTrafficStatus(policy, view, around);
+      from: backendTraffic.views,
+      compute: (view, key) => {
+        const policy = objects.XBackendTrafficPolicy.get(key);
+        return policy && backendTrafficStatus(policy, view, around);
       },
     }),
   };
@@ -382,11 +373,8 @@ function createBackendStatuses(
 
 const createTelemetryPolicyStatuses = (graph: Graph, { store, settings }: Inputs, telemetry: Table<TelemetryView>) =>
   deriveStatuses(graph, "XTelemetryPolicy", {
-    keysOf: [store.objects.XTelemetryPolicy],
-    compute: (key) => {
-      const policy = store.objects.XTelemetryPolicy.get(key);
-      return policy && telemetryPolicyStatus(policy, telemetry, settings.controllerName);
-    },
+    from: store.objects.XTelemetryPolicy,
+    compute: (policy) => telemetryPolicyStatus(policy, telemetry, settings.controllerName),
   });
 
 function createFilterStatuses(
@@ -411,11 +399,8 @@ function createFilterStatuses(
     reachOf: createReach(graph, inputs, sources.listenerGroups),
   });
   return deriveStatuses(graph, "HTTPFilter", {
-    keysOf: [HTTPFilter],
-    compute: (key) => {
-      const filter = HTTPFilter.get(key);
-      return filter && statusAt(key, filter);
-    },
+    from: HTTPFilter,
+    compute: (filter, key) => statusAt(key, filter),
   });
 }
 
@@ -439,10 +424,8 @@ function createMeshConfigStatuses(
   const { store, settings, quarantine } = inputs;
   const { MeshConfig } = store.objects;
   return deriveStatuses(graph, "MeshConfig", {
-    keysOf: [MeshConfig],
-    compute: (key) => {
-      const object = MeshConfig.get(key);
-      if (object === undefined) return undefined;
+    from: MeshConfig,
+    compute: (object, key) => {
       const ofTelemetry = telemetryProblems(statusKey("MeshConfig", key));
       const problem =
         meshConfigProblem(object, settings.rootNamespace) ??

@@ -1,4 +1,4 @@
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { observedAt, problemsIn } from "../conditions.ts";
 import type { XMeshView } from "../mesh/index.ts";
 import type { DesiredStatus } from "../views.ts";
@@ -7,11 +7,9 @@ import type { Inputs } from "../inputs.ts";
 import { onNodes } from "../envoys.ts";
 
 export const createXMeshStatuses = (graph: Graph, inputs: Inputs, views: Table<XMeshView>): Table<DesiredStatus> =>
-  graph.derive<DesiredStatus>("statusOfXMesh", {
-    keysOf: [views],
-    compute: (key) => {
-      const view = views.get(key);
-      if (view === undefined) return undefined;
+  graph.map("statusOfXMesh", {
+    from: views,
+    compute: (view, key): DesiredStatus => {
       const generation = inputs.store.objects.XMesh.get(key)?.metadata.generation ?? 0;
       const conditions = onNodes([view.accepted], inputs);
       const status = {
@@ -20,5 +18,4 @@ export const createXMeshStatuses = (graph: Graph, inputs: Inputs, views: Table<X
       };
       return { kind: "XMesh", key, generation, status, problems: problemsIn(conditions) };
     },
-    equal: deepEqual,
   });

@@ -50,12 +50,9 @@ function fixture(permits: (ref: AuthorityRef) => boolean = () => true) {
   const questions = graph.source<readonly AuthorityRef[]>("questions");
   const named = graph.index("named", questions, (refs) => refs.map(authorityKey));
   const authorities = createAuthorities(graph, { store, unavailable }, [named]);
-  const answers = graph.derive<Trust>("answers", {
-    keysOf: [questions],
-    compute: (key) => {
-      const refs = questions.get(key);
-      return refs && authorities.resolve(refs, permits);
-    },
+  const answers = graph.map("answers", {
+    from: questions,
+    compute: (refs): Trust => authorities.resolve(refs, permits),
   });
   return {
     graph,

@@ -1,5 +1,5 @@
 import type { ClusterTrustBundleObjectRef } from "@gatewright/crd-types/cluster-trust-bundle-ref/gateway/v1";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { formatKind, listed } from "../messages.ts";
 import type { Problem, Subject } from "../problem.ts";
@@ -98,7 +98,7 @@ export function createAuthorities(
   }: Pick<Inputs, "store" | "unavailable"> & Partial<Pick<Inputs, "settings" | "clock">>,
   named: readonly Table<ReadonlySet<string>>[],
 ): Authorities {
-  const views = graph.derive<AuthorityView>("authorities", {
+  const views = graph.join<AuthorityView>("authorities", {
     keysOf: named,
     compute: (key) => {
       const blank = key.indexOf(" ");
@@ -107,16 +107,16 @@ export function createAuthorities(
       const reading = source?.read(...of);
       return reading && viewOf(reading, source?.readLists?.(...of), source?.findStrayLists?.(...of));
     },
-    equal: deepEqual,
   });
   const withLists = graph.index("authoritiesWithLists", views, (view, key) => (listsOf(view).length > 0 ? [key] : []));
   const byTime = <T>(name: string, compute: (lists: readonly RevocationList[], nowMs: number) => T | undefined) =>
-    graph.derive<T>(name, {
+    graph.join<T>(name, {
       keysOf: [withLists],
       compute: (key) => {
         const nowMs = clock?.get("now");
         return nowMs === undefined ? undefined : compute(listsOf(views.get(key)), nowMs);
       },
+      equal: Object.is,
     });
   const ages = byTime("revocationListAges", ageOfLists);
   const deadlines = byTime("revocationListDeadlines", (lists, nowMs) =>

@@ -13,7 +13,7 @@ import {
   type Subject,
   targetedBackend,
 } from "../../gatewayapi/index.ts";
-import { createGraph, deepEqual, fieldOf, namespaceOf, type Table } from "../../core/lib/index.ts";
+import { createGraph, fieldOf, namespaceOf, type Table } from "../../core/lib/index.ts";
 import {
   type BackendKind,
   backendKinds,
@@ -96,14 +96,13 @@ export function createLooseEnds(
         graph.index("MeshConfigs with a mesh", objects.MeshConfig, ({ spec }) => (spec?.mesh?.enabled ? ["mesh"] : [])),
       ]
     : [];
-  const ends = graph.derive<readonly End[]>("loose ends", {
+  const ends = graph.join<readonly End[]>("loose ends", {
     keysOf: keyTables,
     compute: (name) => {
       const blank = name.indexOf(" ");
       const found = endsOf(name.slice(0, blank), name.slice(blank + 1));
       return found.length === 0 ? undefined : found;
     },
-    equal: deepEqual,
   });
   const changed = ends.watch();
   let known: readonly Problem[] = [];

@@ -17,7 +17,7 @@ import {
   type VirtualHost,
   virtualHostName,
 } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Resource, type ResourceType, type Table } from "../../core/lib/index.ts";
+import type { Graph, Resource, ResourceType, Table } from "../../core/lib/index.ts";
 import { buildDrainingTable, buildRouteTable, buildVirtualHost, type XdsTables } from "../../xds/index.ts";
 import type { RemovedTable } from "./removed-tables.ts";
 import { successorOf } from "./table-successors.ts";
@@ -39,18 +39,14 @@ const proxyOf = (name: string) => parseRouteTableKey(name).proxy;
  * guards, and name clusters that are gone.
  */
 export function createDrainingTables(graph: Graph, { ir, xds, placements, removed }: Sources): DrainingTables {
-  const successors = graph.derive("successors of route tables", {
-    keysOf: [removed],
-    compute: (name) => {
-      const table = removed.get(name);
-      return table && placements.get(gatewayOf(proxyOf(name))) && successorOf(name, table, ir);
-    },
-    equal: deepEqual,
+  const successors = graph.map("successors of route tables", {
+    from: removed,
+    compute: (table, name) => placements.get(gatewayOf(proxyOf(name))) && successorOf(name, table, ir),
   });
   const hostNames = graph.index("draining host names", successors, ({ hosts }, table) =>
     hosts.keys().map((host) => virtualHostName(table, host)),
   );
-  const hosts = graph.derive<VirtualHost>("draining hosts", {
+  const hosts = graph.join<VirtualHost>("draining hosts", {
     keysOf: [hostNames],
     compute: (name) => {
       const { routeTable, host } = parseVirtualHostKey(name);
@@ -59,14 +55,11 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
       const original = key === undefined ? undefined : ir.virtualHosts.get(key);
       return { ...(original ?? { routes: [misdirected(proxy)] }), proxy, routeTable, host };
     },
-    equal: deepEqual,
   });
-  const builtHosts = graph.derive("draining host builds", {
-    keysOf: [hosts],
-    compute: (name) => {
-      const host = hosts.get(name);
-      return host && buildVirtualHost(host, host.routeTable, isOfEarlierChain(host.routeTable)).encoded;
-    },
+  const builtHosts = graph.map("draining host builds", {
+    from: hosts,
+    compute: (host) => buildVirtualHost(host, host.routeTable, isOfEarlierChain(host.routeTable)).encoded,
+    equal: Object.is,
   });
 
   function buildForGateway(name: string) {
@@ -105,7 +98,7 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
     discoveryOf(routeTable) === "vhds" ? [useKey(proxy, name)] : [],
   );
   return {
-    route: graph.derive<Resource>("draining route", {
+    route: graph.join<Resource>("draining route", {
       keysOf: [tableUses],
       compute: (key) => {
         const { proxy, name } = parseUseKey(key);
@@ -113,14 +106,16 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
         // The version changes too, because the publisher notices `isDraining` only with a new version.
         return table && { ...table, name, version: `${table.version}-draining`, isDraining: true };
       },
+      equal: Object.is,
     }),
-    virtualHost: graph.derive<Resource>("draining virtualHost", {
+    virtualHost: graph.join<Resource>("draining virtualHost", {
       keysOf: [hostUses],
       compute: (key) => {
         const { name } = parseUseKey(key);
         const host = builtHosts.get(name);
         return host && { ...host, name };
       },
+      equal: Object.is,
     }),
   };
 }

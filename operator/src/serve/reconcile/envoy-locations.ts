@@ -1,4 +1,4 @@
-import { deepEqual, type EnvoyLocation, type Graph, type Table } from "../../core/lib/index.ts";
+import type { EnvoyLocation, Graph, Table } from "../../core/lib/index.ts";
 import { objectKey, type Store } from "../../core/store/index.ts";
 
 /**
@@ -12,14 +12,13 @@ export function createEnvoyLocations(graph: Graph, { objects: { EndpointSlice } 
       ? endpoints.map(({ targetRef }) => objectKey(metadata.namespace ?? "", targetRef?.name ?? ""))
       : [],
   );
-  return graph.derive<EnvoyLocation>("locations of Envoys", {
-    keysOf: [slicesOf],
-    compute: (nodeId) => {
-      const endpoint = [...(slicesOf.get(nodeId) ?? [])]
+  return graph.map("locations of Envoys", {
+    from: slicesOf,
+    compute: (slices, nodeId): EnvoyLocation | undefined => {
+      const endpoint = [...slices]
         .flatMap((key) => EndpointSlice.get(key)?.endpoints ?? [])
         .find(({ targetRef }) => nodeId.endsWith(`/${targetRef?.name}`));
       return endpoint && { node: endpoint.nodeName, zone: endpoint.zone };
     },
-    equal: deepEqual,
   });
 }

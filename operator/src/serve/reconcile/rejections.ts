@@ -106,19 +106,17 @@ export function createRejections(graph: Graph, contentOf: (object: string) => st
   return {
     own,
     all: {
-      listeners: graph.derive<Rejection>("rejected listeners of all", {
+      listeners: graph.join<Rejection>("rejected listeners of all", {
         keysOf: [own.listeners, adopted.listener],
         compute: (key) => present(ownerOfListener(key), ownListener(key), adopted.listener.get(key)),
-        equal: deepEqual,
       }),
-      objects: graph.derive<Rejection>("rejected objects of all", {
+      objects: graph.join<Rejection>("rejected objects of all", {
         keysOf: [own.objects, adopted.object],
         compute: (key) => present(key, own.objects.get(key), adopted.object.get(key)),
-        equal: deepEqual,
       }),
       // No check of the version here: the replica that reported a cluster's rejection takes it back when the cluster
       // changes.
-      clusters: graph.derive<string>("rejected clusters of all", {
+      clusters: graph.join<string>("rejected clusters of all", {
         keysOf: [own.clusters, adopted.cluster],
         compute: (name) => (ownCluster(name) ?? adopted.cluster.get(name)?.[0])?.message,
       }),

@@ -77,15 +77,16 @@ const keyOf = ({ origin }: TrafficExtension): string => objectKey(origin.namespa
  */
 export function createServedListeners(graph: Graph, listeners: Table<Listener>) {
   const overlapping = graph.source<Extensions>("overlapping extensions", deepEqual);
-  const served = graph.derive<Listener>("served listeners", {
-    keysOf: [listeners],
-    compute: (key) => {
-      const [listener, extensions] = [listeners.get(key), overlapping.get(key)];
+  const served = graph.map("served listeners", {
+    from: listeners,
+    compute: (listener, key): Listener | undefined => {
+      const extensions = overlapping.get(key);
       // Leave out the QUIC listener while the TCP listener still runs a network extension, which HTTP/3 would bypass.
-      if (listener?.quic && hasNetworkExtensions(overlapping.get(listenerKey(listener.proxy, listener.port))))
+      if (listener.quic && hasNetworkExtensions(overlapping.get(listenerKey(listener.proxy, listener.port))))
         return undefined;
-      return listener && extensions ? { ...listener, extensions } : listener;
+      return extensions ? { ...listener, extensions } : listener;
     },
+    equal: Object.is,
   });
   return { served, overlapping };
 }
@@ -103,7 +104,7 @@ export function createTransitions(
   const overriding = graph.index("hosts by overridden extension", ir.virtualHosts, ({ proxy, modules = [] }) =>
     modules.map(({ extension }) => useKey(proxy, extension)),
   );
-  const overridden = graph.derive("overridden extensions", { keysOf: [overriding], compute: () => true });
+  const overridden = graph.join("overridden extensions", { keysOf: [overriding], compute: () => true });
   const changedOverridden = overridden.watch();
   /** The listeners as of the last round. This map and the next two are keyed by listener key. */
   const known = new Map<string, Listener>();

@@ -1,5 +1,5 @@
 import { gatewayOf } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Source, type Table } from "../../core/lib/index.ts";
+import type { Graph, Source, Table } from "../../core/lib/index.ts";
 import { routeKey, type UnservedRule } from "../../gatewayapi/index.ts";
 import type { XdsProblem } from "../../xds/index.ts";
 
@@ -17,15 +17,14 @@ export function followUnservedRules(
       ? [routeKey(origin.kind, `${origin.namespace}/${origin.name}`)]
       : [],
   );
-  const rules = graph.derive<readonly UnservedRule[]>("unserved rules of objects", {
-    keysOf: [ofObjects],
-    compute: (key) =>
-      [...(ofObjects.get(key) ?? [])].toSorted().flatMap((each) => {
+  const rules = graph.map("unserved rules of objects", {
+    from: ofObjects,
+    compute: (problemKeys): readonly UnservedRule[] =>
+      [...problemKeys].toSorted().flatMap((each) => {
         const { proxy, origin, violations = [] } = problems.get(each) ?? {};
         const field = origin?.field ?? "";
         return violations.flatMap(({ message }) => (proxy ? { gateway: gatewayOf(proxy), field, message } : []));
       }),
-    equal: deepEqual,
   });
   const changes = rules.watch();
   return () => {

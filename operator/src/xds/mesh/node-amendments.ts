@@ -41,9 +41,10 @@ export function createBlankResources(graph: Graph, listeners: Table<Listener>) {
     const uses = graph.index(`xds uses of ${name}`, listeners, ({ proxy, receives }) =>
       receives ? [useKey(proxy, name)] : [],
     );
-    return graph.derive(`xds ${name}`, {
+    return graph.join(`xds ${name}`, {
       keysOf: [uses],
       compute: () => build(listeners.get(receiverKey)?.receives?.trustDomain ?? ""),
+      equal: Object.is,
     });
   }
   return {

@@ -11,7 +11,7 @@ import {
   type TrafficExtension,
   useKey,
 } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { stageName } from "../filters/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { type Encoded, encodeResource } from "../resource.ts";
@@ -40,14 +40,13 @@ export function createExtensionGroups(graph: Graph, listeners: Table<Listener>):
     ];
     return names.map((name) => useKey(listener.proxy, name));
   });
-  return graph.derive<ExtensionGroup>("xds extension groups", {
-    keysOf: [users],
-    compute: (key) => {
-      const [first = ""] = users.get(key) ?? [];
+  return graph.map("xds extension groups", {
+    from: users,
+    compute: (listenerKeys, key): ExtensionGroup | undefined => {
+      const [first = ""] = listenerKeys;
       const listener = listeners.get(first);
       return listener && groupOf(listener, parseUseKey(key).name);
     },
-    equal: deepEqual,
   });
 }
 

@@ -6,7 +6,7 @@ import {
   InferencePoolReasonEndpointPickerRefMissing,
   InferencePoolReasonResolvedRefs,
 } from "@gatewright/crd-types/inference/v1";
-import { deepEqual, type Table } from "../../../../core/lib/index.ts";
+import type { Table } from "../../../../core/lib/index.ts";
 import { isFalse, isTrue } from "../../../conditions.ts";
 import type { Problem } from "../../../problem.ts";
 import { unreadProblem } from "../../../unread.ts";
@@ -25,13 +25,9 @@ export type PoolView = {
 
 export function createPools(context: KindContext): Table<PoolView> {
   const pools = context.store.objects.InferencePool;
-  return context.graph.derive<PoolView>("inferencePools", {
-    keysOf: [pools],
-    compute: (key) => {
-      const pool = pools.get(key);
-      return pool && translatePool(key, pool, context);
-    },
-    equal: deepEqual,
+  return context.graph.map("inferencePools", {
+    from: pools,
+    compute: (pool, key): PoolView => translatePool(key, pool, context),
   });
 }
 

@@ -5,7 +5,7 @@ import {
   type XBackend,
 } from "@gatewright/crd-types/gateway-x/v1alpha1";
 import type { Cluster, SessionPersistence, UpstreamTls } from "../../../../core/ir/index.ts";
-import { deepEqual, type Graph, type Table } from "../../../../core/lib/index.ts";
+import type { Graph, Table } from "../../../../core/lib/index.ts";
 import type { Store } from "../../../../core/store/index.ts";
 import { isFalse, isTrue } from "../../../conditions.ts";
 import { authorityRefsIn, parseSession, resolvedRefs, translateValidation } from "../../../policies/index.ts";
@@ -37,14 +37,10 @@ export const xbackendAuthorityRefs = ({ metadata: { namespace = "" }, spec: { tl
   tls?.validation === undefined ? [] : authorityRefsIn(tls.validation, namespace, validationField);
 
 export const createXBackends = (graph: Graph, { objects }: Store, sources: XBackendSources): Table<XBackendView> =>
-  graph.derive<XBackendView>("xbackends", {
+  graph.map("xbackends", {
     sharesParts: true,
-    keysOf: [objects.XBackend],
-    compute: (key) => {
-      const backend = objects.XBackend.get(key);
-      return backend && translateXBackend(key, backend, sources);
-    },
-    equal: deepEqual,
+    from: objects.XBackend,
+    compute: (backend, key): XBackendView => translateXBackend(key, backend, sources),
   });
 
 function translateXBackend(key: string, backend: XBackend, sources: XBackendSources): XBackendView {
