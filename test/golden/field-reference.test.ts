@@ -1,8 +1,12 @@
-// `npm run golden` generates docs/reference/fields.md from the CRDs.
+// `npm run golden` generates docs/reference/fields.md from the CRDs, and its tables from what translation accepts.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import type { Schema } from "@gatewright/crd-types/schema";
+import { attachmentTable } from "../support/attachment-table.ts";
 import { fieldReference } from "../support/field-reference.ts";
+import { schemaAt } from "../support/fields.ts";
+import { gatewaySettingsTable } from "../support/gateway-settings-table.ts";
 import { parseDocuments } from "../support/golden.ts";
 
 const page = fileURLToPath(new URL("../../docs/reference/fields.md", import.meta.url));
@@ -10,19 +14,75 @@ const definitions = [
   ...["httpfilters", "meshconfigs", "servicepolicies"].map((plural) => `gatewright/config.aether.io_${plural}`),
   "istio/extensions.istio.io_trafficextensions",
   "istio/networking.istio.io_envoyfilters",
-].map((file) => new URL(`../../crd-types/src/generated/crds/${file}.yaml`, import.meta.url));
+].map((file) => readFileSync(new URL(`../../crd-types/src/generated/crds/${file}.yaml`, import.meta.url), "utf8"));
+
 const intro = `# Fields of HTTPFilter, MeshConfig, ServicePolicy, TrafficExtension and EnvoyFilter
 
-Every field of \`spec\`. A field without a type is a string, or an object with the fields below it. ≤ limits the characters of a string, or the entries of a
-list. \`kubectl explain httpfilter.spec\` shows the same in a cluster. \`npm run golden\` writes this page from the Go types.`;
+This page lists every field of \`spec\`, with its type, its limits and its default. \`kubectl explain httpfilter.spec\` shows the same descriptions in a cluster.
+To find the field for a task, see [Where do I set …?](where.md). \`npm run golden\` writes this page from the Go types and the code.
 
-describe("docs/reference/fields.md", () => {
-  it("documents every field of the CRDs", () => {
-    const text = fieldReference(
-      intro,
-      definitions.flatMap((file) => parseDocuments(readFileSync(file, "utf8"))),
-    );
+Write a *duration* like \`500ms\`, \`10s\` or \`1h30m\`. A *size* is a number of bytes, like \`1048576\`, \`512Ki\` or \`8Mi\`.`;
+
+const tables = async () => ({
+  HTTPFilter: `### Where each form attaches
+
+An HTTPFilter has exactly one [form](httpfilter.md#two-forms). A rule, backendRef or listener lists the filter by an \`ExtensionRef\`, or the filter targets
+objects by \`targetRefs\` or \`targetSelectors\`. Where the table says no, a status reports the mistake.
+
+${await attachmentTable()}`,
+  MeshConfig: `### What a Gateway may set
+
+The MeshConfig of a class can set every field. If a Gateway's own MeshConfig has a field that it may not set, the Gateway reports \`InvalidParameters\`. In the
+operator's namespace, where a MeshConfig can also serve a class, the Gateway ignores the fields of the last row, with a warning.
+
+${gatewaySettingsTable()}`,
+});
+
+describe("docs/reference/fields.md", function () {
+  this.timeout(60_000);
+
+  it("documents every field of the CRDs", async () => {
+    const text = fieldReference(intro, definitions.flatMap(parseDocuments), await tables());
     if (process.env["UPDATE_GOLDEN"] === "1") writeFileSync(page, text);
     else assert.equal(readFileSync(page, "utf8"), text);
+  });
+});
+
+describe("The descriptions in our CRDs", () => {
+  it("have no markers or notes for the implementors of the Gateway API", () => {
+    const notes = /.*(?:<\/?gateway:|Support:|Feature Name:|\b(?:MUST|SHOULD|MAY)\b|[Ii]mplementors).*/g;
+    const found = definitions.join("").match(notes) ?? [];
+    assert.deepEqual(found, [], "describe these fields in codegen/src/api/borrowed-fields.ts");
+  });
+
+  it("say how to write a duration and a size", () => {
+    const [filters = "", , policies = ""] = definitions;
+    assert.match(policies, /ConnectTimeout limits .*\n\n +A duration, such as `500ms`/);
+    assert.match(filters, /MaxSize is the size of the largest body.*\n\n +A size in bytes, such as/);
+  });
+});
+
+/** The path of each field below a schema, and each value of an enumeration. All start with a dot. */
+const namesIn = ({ properties = {}, items, enum: options = [] }: Schema, path = ""): readonly string[] => [
+  path,
+  ...options.map((option) => `.${String(option)}`),
+  ...(items ? namesIn(items, path) : []),
+  ...Object.entries(properties).flatMap(([name, field]) => namesIn(field, `${path}.${name}`)),
+];
+
+describe("docs/reference/where.md", () => {
+  it("names only fields that the objects of their rows have", () => {
+    const text = readFileSync(new URL("../../docs/reference/where.md", import.meta.url), "utf8");
+    const rows = text.slice(text.indexOf("\n## ")).match(/^\| .*`.*(?= \|$)/gm) ?? assert.fail("no rows");
+    const unknown = rows.flatMap((row) => {
+      // The table without a column for the object is that of a class.
+      const [fields = "", objects = "MeshConfig"] = row.split(" | ").slice(1).toReversed();
+      const kinds = objects.replace("a route's rule", "HTTPRoute").match(/\b[A-Z]\w+/g) ?? [];
+      const names = kinds.flatMap((kind) => namesIn(schemaAt(kind, ["spec"])));
+      return [...fields.matchAll(/`([^`]+)`/g)].flatMap(([, field]) =>
+        names.some((name) => name.endsWith(`.${field}`)) ? [] : `${objects}: ${field}`,
+      );
+    });
+    assert.deepEqual(unknown, []);
   });
 });

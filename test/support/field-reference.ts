@@ -1,12 +1,16 @@
+import { unitOf } from "../../codegen/src/api/describe-fields.ts";
 import { isFields, textOf } from "../../operator/src/core/lib/index.ts";
 
+/** Sections that come before the fields of a kind, by kind. */
+type Tables = Readonly<Record<string, string>>;
+
 /** A page with every field that a person writes in objects of these kinds, made from their CustomResourceDefinitions. */
-export function fieldReference(intro: string, definitions: readonly unknown[]): string {
+export function fieldReference(intro: string, definitions: readonly unknown[], tables: Tables): string {
   const listed = new Map<string, string>();
-  return `${[intro, ...definitions.map((definition) => kindSection(definition, listed))].join("\n\n")}\n`;
+  return `${[intro, ...definitions.map((definition) => kindSection(definition, tables, listed))].join("\n\n")}\n`;
 }
 
-function kindSection(definition: unknown, listed: Map<string, string>): string {
+function kindSection(definition: unknown, tables: Tables, listed: Map<string, string>): string {
   const spec = at(definition, "spec");
   const kind = textOf(at(at(spec, "names"), "kind"));
   const versions = at(spec, "versions");
@@ -16,6 +20,7 @@ function kindSection(definition: unknown, listed: Map<string, string>): string {
   return [
     `## ${kind}`,
     wrap(`\`${textOf(at(spec, "group"))}/${textOf(at(version, "name"))}\`. ${description}`, ""),
+    ...(kind in tables ? [tables[kind], `### Fields of ${kind}`] : []),
     itemsOf(at(at(schema, "properties"), "spec"), [kind], listed).join("\n"),
   ].join("\n\n");
 }
@@ -45,46 +50,61 @@ function itemsOf(schema: unknown, path: readonly string[], listed: Map<string, s
     const earlier = isPartOfPod(path, name) ? "a Pod" : (ofKubernetes.get(name) ?? listed.get(fields));
     if (fields !== undefined && earlier === undefined) listed.set(fields, `\`${[...path, name].join(".")}\``);
     const facts = [
-      typeOf(field).replace(/^(string|object)$|(?<=^list) of (string|object)$/, ""),
-      ...limitsOf(field),
+      typeOf(name, field),
+      defaultOf(field),
       Array.isArray(required) && required.includes(name) ? "required" : "",
-      earlier === undefined ? "" : `as in ${earlier}`,
+      earlier === undefined ? "" : `fields as in ${earlier}`,
     ].filter(Boolean);
-    const item = `${indent}- \`${name}\`${facts.length > 0 ? ` (${facts.join(", ")})` : ""}${describe(name, field)}`;
+    const item = `${indent}- \`${name}\` (${facts.join("; ")})${describe(name, field)}`;
     return [wrap(item, `${indent}  `), ...(earlier === undefined ? itemsOf(within, [...path, name], listed) : [])];
   });
 }
 
-function typeOf(schema: unknown): string {
-  const options = at(schema, "enum");
-  if (Array.isArray(options)) return options.map((option) => `\`${String(option)}\``).join(", ");
+/** The type of a field with its limits, such as "list of ≤16 objects". */
+function typeOf(name: string, schema: unknown): string {
+  const [type, unit] = [textOf(at(schema, "type")), unitOf(name, at(schema, "pattern"))];
+  if (unit !== undefined) return unit.name;
+  if (at(schema, "enum") !== undefined) return optionsOf(schema);
   if (at(schema, "x-kubernetes-int-or-string") === true)
-    return textOf(at(schema, "pattern")).endsWith("%$") ? "number or share" : "quantity";
-  const type = textOf(at(schema, "type"));
-  if (type === "array") return `list of ${typeOf(at(schema, "items"))}`;
+    return textOf(at(schema, "pattern")).endsWith("%$") ? "integer or percentage" : "quantity";
+  if (type === "array") return `list of ${upTo(schema, "maxItems")}${pluralOf(at(schema, "items"))}`;
   const members = at(schema, "additionalProperties");
-  return members === undefined ? type : `map of ${typeOf(members)}`;
+  if (members !== undefined) return `map of ${upTo(schema, "maxProperties")}${pluralOf(members)}`;
+  if (at(schema, "maxLength") !== undefined) return `string of ${upTo(schema, "maxLength")}characters`;
+  if (type === "object" && at(schema, "properties") === undefined) return "any object";
+  return `${type}${rangeOf(schema)}`;
 }
 
-function limitsOf(schema: unknown): readonly string[] {
-  const [usual, least] = [at(schema, "default"), at(schema, "minimum")];
-  const most = ["maximum", "maxLength", "maxItems", "maxProperties"].map((key) => at(schema, key)).find(Boolean);
-  const format = (value: unknown) => (typeof value === "string" && value !== "" ? value : JSON.stringify(value));
-  const range =
-    least === undefined
-      ? `≤${format(most)}`
-      : most === undefined
-        ? `≥${format(least)}`
-        : `${format(least)}–${format(most)}`;
-  return [
-    ...(usual === undefined ? [] : [`default \`${format(usual)}\``]),
-    ...((least ?? most) === undefined ? [] : [range]),
-  ];
+const pluralOf = (schema: unknown): string =>
+  at(schema, "enum") === undefined
+    ? `${textOf(at(schema, "type"))}s${rangeOf(schema)}`
+    : `values: ${optionsOf(schema)}`;
+
+const optionsOf = (schema: unknown): string =>
+  [at(schema, "enum")]
+    .flat()
+    .map((option) => `\`${format(option)}\``)
+    .join(", ")
+    .replace(/, (?=`[^`]*`$)/, " or ");
+
+const upTo = (schema: unknown, limit: string): string =>
+  at(schema, limit) === undefined ? "" : `≤${format(at(schema, limit))} `;
+
+function rangeOf(schema: unknown): string {
+  const [least, most] = [at(schema, "minimum"), at(schema, "maximum")];
+  if (least === undefined) return most === undefined ? "" : ` ≤${format(most)}`;
+  return most === undefined ? ` ≥${format(least)}` : ` ${format(least)}–${format(most)}`;
 }
 
-/** Descriptions begin with the field's name in Go. One that only repeats the name is left out. */
+const defaultOf = (schema: unknown): string =>
+  at(schema, "default") === undefined ? "" : `default \`${format(at(schema, "default"))}\``;
+
+const format = (value: unknown): string => (typeof value === "string" && value !== "" ? value : JSON.stringify(value));
+
+/** Descriptions begin with the field's name in Go. One that only repeats the name is left out, and so is the unit. */
 function describe(name: string, schema: unknown): string {
-  const text = textOf(at(schema, "description"));
+  const unit = unitOf(name, at(schema, "pattern"))?.paragraph ?? "";
+  const text = textOf(at(schema, "description")).replace(unit, "").trim();
   const rest = text.replace(new RegExp(`^${name}\\b,? *`, "i"), "");
   if (text === "" || new RegExp(`^is (its|the) ${name}\\.$`, "i").test(rest)) return "";
   return rest === text ? `: ${text}` : rest.replace(/^(?:is|are) |^/, (verb) => (verb === "" ? " " : ": "));

@@ -1,3 +1,4 @@
+import { describeFields } from "./describe-fields.ts";
 import { emitConstructs } from "./emit-constructs.ts";
 import { emitCrd, importable } from "./emit-crds.ts";
 import { emitFeatures } from "./emit-features.ts";
@@ -29,7 +30,13 @@ export const emitApi = (model: Model, overlay?: Model): ReadonlyMap<string, stri
 /** All files of `crd-types/src/generated/crds` by path. */
 export const emitCrds = (model: Model): ReadonlyMap<string, string> =>
   new Map(
-    model.crds.map((crd) => [`${crd.folder}/${crd.file}`, emitCrd({ ...crd, definition: importable(crd.definition) })]),
+    model.crds.map((crd) => {
+      // The Gateway API's CRDs must stay as they are released.
+      const definition = ["standard", "experimental"].includes(crd.folder)
+        ? crd.definition
+        : describeFields(crd.definition);
+      return [`${crd.folder}/${crd.file}`, emitCrd({ ...crd, definition: importable(definition) })];
+    }),
   );
 
 /**

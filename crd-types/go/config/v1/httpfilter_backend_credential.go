@@ -64,7 +64,8 @@ type ClientCredentials struct {
 	// +optional
 	BackendRef *gatewayv1.BackendObjectReference `json:"backendRef,omitempty"`
 
-	// CAFrom is the ConfigMap or Secret with the CAs of a server without `backendRef`, in PEM. They replace the public CAs.
+	// CAFrom is the ConfigMap or Secret with the CAs of a server without `backendRef`, in PEM. They replace the public CAs,
+	// unlike with `caFrom` of `jwt` and `oidc`, where the operator trusts both.
 	//
 	// +optional
 	CAFrom *KeyReference `json:"caFrom,omitempty"`

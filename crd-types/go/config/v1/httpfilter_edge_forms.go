@@ -25,7 +25,7 @@ type PathRewrite struct {
 
 // BodyLimit answers 413 to requests whose body is too large. It does not buffer bodies.
 type BodyLimit struct {
-	// MaxSize is the size of the largest body in bytes, for example `1048576` or `8Mi`.
+	// MaxSize is the size of the largest body.
 	//
 	// +required
 	MaxSize resource.Quantity `json:"maxSize"`

@@ -24,7 +24,8 @@ type GlobalRateLimit struct {
 	Keys *RateLimitKeys `json:"keys,omitempty"`
 
 	// FailureMode says what happens if the service does not answer in time: `Open` allows the request, and `Closed`
-	// answers 503.
+	// answers 503. The default differs from that of `externalProcessor.failureMode`, which is `Closed`.
+	// `mesh.failureMode` of a MeshConfig is another setting: it is about the Envoy of a node.
 	//
 	// +optional
 	// +kubebuilder:default=Open

@@ -127,7 +127,7 @@ type OIDC struct {
 
 // PublicPath is a path that needs no login.
 type PublicPath struct {
-	// Type is how Value is compared, as in a route. Default: PathPrefix.
+	// Type is how `value` is compared, as in a route. Default: PathPrefix.
 	//
 	// +optional
 	// +kubebuilder:validation:Enum=Exact;PathPrefix

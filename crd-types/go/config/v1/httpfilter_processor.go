@@ -34,7 +34,8 @@ type ExternalProcessor struct {
 	Timeout Duration `json:"timeout,omitempty"`
 
 	// FailureMode says what happens if the server fails. `Closed` answers 503, or 504 after the timeout. `Open` goes on
-	// without the server.
+	// without the server. The default differs from that of `globalRateLimit.failureMode`, which is `Open`.
+	// `mesh.failureMode` of a MeshConfig is another setting: it is about the Envoy of a node.
 	//
 	// +optional
 	// +kubebuilder:default=Closed

@@ -18,8 +18,8 @@ type KeySource struct {
 	// +optional
 	BackendRef *gatewayv1.BackendObjectReference `json:"backendRef,omitempty"`
 
-	// CAFrom is the ConfigMap or Secret with the CAs of a provider without backendRef, in PEM. They are trusted in addition
-	// to the public CAs.
+	// CAFrom is the ConfigMap or Secret with the CAs of a provider without backendRef, in PEM. The operator trusts them
+	// in addition to the public CAs, unlike with `caFrom` of `backendCredential`. Envoy's own calls trust only them.
 	//
 	// +optional
 	CAFrom *KeyReference `json:"caFrom,omitempty"`

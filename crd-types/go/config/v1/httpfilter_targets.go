@@ -91,7 +91,7 @@ type FilterException struct {
 
 // ExceptedPath matches paths as a route does.
 type ExceptedPath struct {
-	// Type is how Value is compared. Default: PathPrefix.
+	// Type is how `value` is compared. Default: PathPrefix.
 	//
 	// +optional
 	// +kubebuilder:validation:Enum=Exact;PathPrefix;RegularExpression

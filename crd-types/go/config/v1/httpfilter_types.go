@@ -300,8 +300,8 @@ type TargetRef struct {
 	// +kubebuilder:validation:MaxLength=253
 	Group string `json:"group"`
 
-	// Kind is the kind of the object. `Gateway`, `ListenerSet`, `HTTPRoute`, `GRPCRoute` and the kinds of backends, such as
-	// `Service`, have an effect.
+	// Kind is the kind of the object: that of a backend, such as `Service`. An HTTPFilter can also target a `Gateway`,
+	// `ListenerSet`, `HTTPRoute` or `GRPCRoute`.
 	//
 	// +optional
 	// +kubebuilder:default=Service

@@ -19,7 +19,9 @@ type MeshPolicy struct {
 	// +kubebuilder:default=Deny
 	ConsumerRoutes ConsumerRoutePolicy `json:"consumerRoutes,omitempty"`
 
-	// FailureMode says what happens to requests while Envoy is not running on a node.
+	// FailureMode says what happens to new connections while Envoy is not running on a node. With `Open` they reach the
+	// Service without its routes and filters, and `Closed` refuses them. The `failureMode` of an HTTPFilter is another
+	// setting: it is about the server that the filter calls.
 	//
 	// +optional
 	// +kubebuilder:default=Open
