@@ -36,6 +36,7 @@ function describeUpgrade(
   const { lab, folder, startLab, removeLab } = ownLab("upgrade");
   const closing = new AsyncDisposableStack();
   const earlier = { checkout: "", files: path.join(folder, "earlier"), image: "gatewright/released:0.1.0" };
+  const isFirstBuild = commit === releases[0].commit;
   let released: ReleasedVersion;
   let guide: Guide;
   let shop: UpgradedShop;
@@ -64,13 +65,14 @@ function describeUpgrade(
     await removeLab();
   });
 
-  it("fails no request, and keeps guards, settings, stored objects, the CA, Services and addresses", async () => {
+  const traffic = isFirstBuild ? "closes only open connections" : "fails no request";
+  it(`${traffic}, and keeps guards, settings, stored objects, the CA, Services and addresses`, async () => {
     const image = `${imageName}:${await loadImage(lab, { version: "0.4.0" })}`;
     const isLimited = watchNamespaces.length > 0;
     if (isLimited) await writeFile(path.join(folder, "values.yaml"), JSON.stringify({ watchNamespaces }));
     else writeRelease(folder, release({ version: "0.4.0", image }));
     const commands = await upgradeCommands(isLimited ? "upgrade=options" : "upgrade=files");
-    await shop.changeRelease(() => guide.run(commands, { checkout: root, files: folder, image }));
+    await shop.changeRelease(() => guide.run(commands, { checkout: root, files: folder, image }), isFirstBuild);
     const secrets = lab.kubectl([
       "get",
       "secrets",

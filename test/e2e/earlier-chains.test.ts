@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { create, fromBinary } from "@bufbuild/protobuf";
+import { create, fromBinary, type JsonObject } from "@bufbuild/protobuf";
 import { anyUnpack } from "@bufbuild/protobuf/wkt";
 import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import {
@@ -18,7 +18,7 @@ import type { Reconciler } from "../../operator/src/serve/reconcile/index.ts";
 import { disabledEntry } from "../../operator/src/xds/filters/chain.ts";
 import { earlierSlots } from "../../operator/src/xds/filters/index.ts";
 import { emptySlot } from "../../operator/src/xds/filters/slots.ts";
-import { buildRouteTable, buildVirtualHost } from "../../operator/src/xds/index.ts";
+import { adaptationsForRelease, buildRouteTable, buildVirtualHost } from "../../operator/src/xds/index.ts";
 import { packAny } from "../../operator/src/core/proto/index.ts";
 import { encodeResource } from "../../operator/src/xds/resource.ts";
 import { startEchoBackend } from "../support/echo-backend.ts";
@@ -31,20 +31,36 @@ import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "./
 
 const proxy = "team-a/gw";
 const host = "app.test";
+const authorize = () => ({ kind: "proxy", key: proxy }) as const;
 
-/** What the release with 42 slots sent for the same objects. */
-function earlierResources({ xds, ir }: Reconciler, port: number) {
+/** The first build's chain has no slots, and so ignores the filters of today's routes. */
+const builds = [
+  {
+    title: "with 42 slots loses no request and no guard, and its open connections get new guards",
+    nodeCluster: `${proxy}@fixed-chains`,
+    discovery: "vhds",
+    slots: [earlierSlots.listener, earlierSlots.first, earlierSlots.rule, earlierSlots.last].flat(),
+  },
+  ...(["vhds", "inline"] as const).map((discovery) => ({
+    title: `of the first build passes no request on its open connections, ${discovery}`,
+    nodeCluster: proxy,
+    discovery,
+    slots: [],
+  })),
+] as const;
+
+/** What an earlier release sent for the same objects. */
+function earlierResources({ xds, ir }: Reconciler, port: number, { discovery, slots }: (typeof builds)[number]) {
   const key = `${proxy}|${port}`;
-  const name = `${key}+vhds`;
+  const name = discovery === "vhds" ? `${key}+vhds` : key;
   const current = (type: "cluster" | "endpoint" | "listener") =>
     [...xds[type].keys()].flatMap((each) => xds[type].get(each) ?? []);
   const listeners = current("listener").map((resource) => {
-    const listener = fromBinary(ListenerSchema, resource.body);
+    const { tcpKeepalive: _, ...listener } = fromBinary(ListenerSchema, resource.body);
     const config = listener.filterChains[0]?.filters[0]?.configType;
     const manager = config?.case === "typedConfig" ? anyUnpack(config.value, HttpConnectionManagerSchema) : undefined;
     assert.ok(config && manager?.routeSpecifier.case === "rds");
     manager.routeSpecifier.value.routeConfigName = name;
-    const slots = [earlierSlots.listener, earlierSlots.first, earlierSlots.rule, earlierSlots.last].flat();
     manager.httpFilters.splice(
       0,
       manager.httpFilters.length - 1,
@@ -54,23 +70,28 @@ function earlierResources({ xds, ir }: Reconciler, port: number) {
     return { ...resource, ...encodeResource(ListenerSchema, listener) };
   });
   const hosts = [...(ir.virtualHostsOf.get(key) ?? [])].flatMap((each) => ir.virtualHosts.get(each) ?? []);
+  const built = hosts.map((each) => ({
+    type: "virtualHost" as const,
+    name: virtualHostName(name, each.host),
+    ...(buildVirtualHost(each, name, true).encoded ?? assert.fail()),
+  }));
+  const table = buildRouteTable({ name, discovery }, discovery === "vhds" ? [] : built, xds.limitsIn(key, true), {});
   return [
     ...current("cluster"),
     ...current("endpoint"),
     ...listeners,
-    { type: "route" as const, name, ...buildRouteTable({ name, discovery: "vhds" }, [], xds.limitsIn(key, true), {}) },
-    ...hosts.map((each) => ({
-      type: "virtualHost" as const,
-      name: virtualHostName(name, each.host),
-      ...(buildVirtualHost(each, name, true).encoded ?? assert.fail()),
-    })),
+    { type: "route" as const, name, ...table },
+    ...(discovery === "vhds" ? built : []),
   ].map((resource) => ({ type: resource.type, name: resource.name, resource }));
 }
 
 describe("an Envoy with the filter chain of an earlier release", function () {
   this.timeout(120_000);
 
-  it("loses no request and no guard, and its open connections get new guards", async () => {
+  for (const build of builds) it(build.title, () => upgrade(build));
+
+  async function upgrade(build: (typeof builds)[number]): Promise<void> {
+    const isServed = build.slots.length > 0;
     await using started = new AsyncDisposableStack();
     const temporary = async () =>
       started.adopt(await mkdtemp(join(tmpdir(), "earlier-")), (path) => rm(path, { recursive: true }));
@@ -99,22 +120,24 @@ describe("an Envoy with the filter chain of an earlier release", function () {
 
     const model = started.adopt(await startControlPlane(other), ({ close }) => close());
     await model.apply(objects());
-    const earlier = started.adopt(createAdsServer({ logger: silentLogger }), (ads) => ads.close(0));
-    earlier.publish(proxy, earlierResources(model.reconciler, port));
+    const earlier = started.adopt(createAdsServer({ logger: silentLogger, authorize }), (ads) => ads.close(0));
+    earlier.publish(proxy, earlierResources(model.reconciler, port, build));
     await earlier.listen(`unix:${join(folder, "ads.sock")}`);
-    started.adopt(await startDataPlane(folder), ({ kill }) => kill());
+    const alter = (bootstrap: JsonObject) => ({ ...bootstrap, node: { id: "envoy-1", cluster: build.nodeCluster } });
+    started.adopt(await startDataPlane(folder, { alter }), ({ kill }) => kill());
     const target = { port, host };
     await eventually(target, "/", ({ status }) => status === 200);
     // Envoy may close a draining connection after any response, so each is asked only once more.
     const questions = ["/", "/rule", "/service", "/new", "/limited", "/limited"];
     const connections = questions.map(() => started.adopt(openHttp1(target), ({ close }) => close()));
     for (const { ask } of connections) assert.equal(await ask("/", {}), 200);
-    const loads = ["/", "/rule", "/service"].map((path) =>
+    const loads = (isServed ? ["/", "/rule", "/service"] : []).map((path) =>
       started.adopt(startLoad(target, path, { connections: 1 }), ({ stop }) => stop().then(() => undefined)),
     );
 
     await earlier.close(0);
-    const control = started.adopt(await startControlPlane(folder), ({ close }) => close());
+    const adsOptions = { authorize, adaptationsOf: adaptationsForRelease };
+    const control = started.adopt(await startControlPlane(folder, {}, adsOptions), ({ close }) => close());
     await control.apply(objects());
     const isCurrent = () => control.ads.clients().some((client) => client.isCurrent);
     await until(isCurrent);
@@ -127,8 +150,8 @@ describe("an Envoy with the filter chain of an earlier release", function () {
     assert.ok(connections.every(({ isKept }) => isKept()));
     const statuses = [];
     for (const [index, { ask }] of connections.entries()) statuses.push(await ask(questions[index] ?? "", {}));
-    assert.deepEqual(statuses, [200, 403, 403, 403, 200, 429]);
+    assert.deepEqual(statuses, isServed ? [200, 403, 403, 403, 200, 429] : questions.map(() => 421));
     const seen = await Promise.all(loads.map(async ({ stop }) => [...(await stop()).keys()]));
-    assert.deepEqual(seen, [["200"], ["403"], ["403"]]);
-  });
+    assert.deepEqual(seen, isServed ? [["200"], ["403"], ["403"]] : []);
+  }
 });

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { nodeClusterOf } from "../../operator/src/core/ir/index.ts";
 import { until } from "../../operator/src/serve/ads/testing/until.ts";
-import { keepingEarlierSockets } from "../../operator/src/xds/index.ts";
+import { adaptationsForRelease } from "../../operator/src/xds/index.ts";
 import { startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually } from "../support/http-client.ts";
@@ -26,10 +26,10 @@ describe("an Envoy of a release without TCP keepalive", function () {
   this.timeout(120_000);
 
   it("is known by its node.cluster", () => {
-    const clusters = ["a/b", "a/b@fixed-chains", nodeClusterOf("a/b")];
+    const clusters = ["a/b", "a/b@fixed-chains", "nodes", nodeClusterOf("a/b")];
     assert.deepEqual(
-      clusters.map((each) => keepingEarlierSockets(each) !== undefined),
-      [true, true, false],
+      clusters.map((each) => adaptationsForRelease(each).map(({ type }) => type)),
+      [["listener", "route", "virtualHost"], ["listener"], ["listener"], []],
     );
   });
 
@@ -52,7 +52,7 @@ describe("an Envoy of a release without TCP keepalive", function () {
     const sockets = socketsAt(target.port);
     assert.equal(sockets.length, 1);
 
-    const control = await startControlPlane(folder, {}, { tailorOf: keepingEarlierSockets });
+    const control = await startControlPlane(folder, {}, { adaptationsOf: adaptationsForRelease });
     await started.adopt(control, ({ close }) => close()).apply(objects({ headersWithUnderscores: "Reject" }));
     await until(() => control.ads.clients().some((client) => client.isCurrent));
     await eventually(target, "/", ({ status }) => status === 400, { headers: { a_b: "1" } });

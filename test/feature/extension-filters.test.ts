@@ -24,7 +24,7 @@ async function httpFiltersOfEnvoy(): Promise<readonly string[]> {
 }
 
 /** Whether Envoy takes its configuration under the filter's own name, too. */
-const hasRouteType = (filter: string) => knownFilters.get(filter)?.isInOldChains === true;
+const hasRouteType = (filter: string) => /\.(buffer|csrf|fault|header_mutation|header_to_metadata|rbac)$/.test(filter);
 
 /** A configuration that no check of ours has seen, where Envoy reads it. */
 function unchecked({ filter, typedConfig }: ExtensionSpec): StaticConfig {

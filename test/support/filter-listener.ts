@@ -29,7 +29,7 @@ export function listenerWith(entries: readonly string[], perFilter: Readonly<Rec
   return { static_resources: { listeners: [listener] } };
 }
 
-/** A listener with a checked filter in a list, in a slot, and under its own name if release 0.1 read it there. */
+/** A listener with a checked filter in a list and in a slot. */
 export function listenerWithFilter(filter: string, config: ExtensionConfig): StaticConfig {
   const origin = { kind: "HTTPFilter", namespace: "infra", name: "f" };
   const stated = { filter, config, origin, servers: [{ cluster: "server", authority: "server" }] };

@@ -1,15 +1,15 @@
+import { type Amendment, appending, type EnvoyLocation, preferring, type Resource } from "../core/lib/index.ts";
+import * as ads from "../serve/ads/index.ts";
+
 export {
   /** @deprecated */ type AdsClient,
   /** @deprecated */ type AdsCounters,
-  /** @deprecated */ type AdsServer,
-  /** @deprecated */ type AdsServerOptions,
   /** @deprecated */ type Answer,
   /** @deprecated */ type Authorization,
   /** @deprecated */ type AuthorizeRequest,
   /** @deprecated */ type Call,
   /** @deprecated */ type CallHandlers,
   /** @deprecated */ type ConnectionEvent,
-  /** @deprecated */ createAdsServer,
   /** @deprecated */ createGrpcServer,
   /** @deprecated */ createLogService,
   /** @deprecated */ fieldsAt,
@@ -44,6 +44,42 @@ export {
   /** @deprecated */ awaitedFiles,
   /** @deprecated */ type Verdict,
 } from "./lib.ts";
+
+type Tailor = (listener: Resource) => Resource;
+
+/** @deprecated */
+export type AdsServerOptions = ads.AdsServerOptions & {
+  readonly tailorOf?: (nodeCluster: string) => Tailor | undefined;
+};
+
+/** @deprecated */
+export type AdsServer = ads.AdsServer & {
+  readonly tailor: (proxy: string, nodeId: string, tailor: Tailor | undefined) => void;
+  readonly amend: (proxy: string, nodeId: string, amendments: readonly Amendment[]) => void;
+  readonly locate: (nodeId: string, location: EnvoyLocation | undefined) => void;
+};
+
+/** @deprecated Creates the xDS server with the released forms of `adapt`. */
+export function createAdsServer({ tailorOf, ...options }: AdsServerOptions): AdsServer {
+  const ofListeners = (apply: Tailor | undefined) => (apply ? [{ type: "listener", apply } as const] : []);
+  const server = ads.createAdsServer({ adaptationsOf: (cluster) => ofListeners(tailorOf?.(cluster)), ...options });
+  return {
+    ...server,
+    tailor: (proxy, nodeId, tailor) =>
+      server.adapt(
+        nodeId,
+        `tailor ${proxy}`,
+        ofListeners(tailor).map((each) => ({ ...each, proxy })),
+      ),
+    amend: (proxy, nodeId, amendments) =>
+      server.adapt(
+        nodeId,
+        `amend ${proxy}`,
+        amendments.map((each) => appending(proxy, each)),
+      ),
+    locate: (nodeId, location) => server.adapt(nodeId, "location", location ? [preferring(location)] : []),
+  };
+}
 
 type Encoded = { readonly body: Uint8Array };
 

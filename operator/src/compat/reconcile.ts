@@ -1,10 +1,11 @@
+import { nodesConfiguration } from "../core/ir/index.ts";
+import type { Adaptation, Amendment, EnvoyLocation } from "../core/lib/index.ts";
+import * as reconcile from "../serve/reconcile/index.ts";
+
 export {
   /** @deprecated */ type Answer,
-  /** @deprecated */ createReconciler,
   /** @deprecated */ type EncodedResource,
-  /** @deprecated */ type Publisher,
   /** @deprecated */ type Reconciler,
-  /** @deprecated */ type ReconcilerOptions,
   /** @deprecated */ type ResourceChange,
   /** @deprecated */ type Round,
   /** @deprecated */ type SharedRejection,
@@ -16,3 +17,42 @@ export {
   /** @deprecated Use `SharedRejection`. */
   type SharedRejection as SharedRefusal,
 } from "../serve/reconcile/index.ts";
+
+/** @deprecated */
+export type Publisher = reconcile.Publisher & {
+  readonly locate?: (nodeId: string, location: EnvoyLocation | undefined) => void;
+  readonly amend?: (proxy: string, nodeId: string, amendments: readonly Amendment[]) => void;
+};
+
+/** @deprecated */
+export type ReconcilerOptions = Omit<reconcile.ReconcilerOptions, "publisher"> & { readonly publisher?: Publisher };
+
+/** @deprecated Creates the reconciler, also for a publisher that has `locate` and `amend` in place of `adapt`. */
+export function createReconciler(options: ReconcilerOptions): reconcile.Reconciler {
+  const { publisher } = options;
+  if (publisher === undefined) return reconcile.createReconciler(options);
+  const adapt: reconcile.Publisher["adapt"] = (nodeId, owner, adaptations) =>
+    owner === "location"
+      ? publisher.locate?.(nodeId, adaptations.map(locationOf)[0])
+      : publisher.amend?.(nodesConfiguration, nodeId, adaptations.map(amendmentOf));
+  // A proxy keeps the methods of a publisher that is the instance of a class.
+  const get = (target: Publisher, key: string | symbol): unknown => {
+    const value: unknown = key === "adapt" ? adapt : Reflect.get(target, key);
+    return typeof value === "function" ? value.bind(target) : value;
+  };
+  return reconcile.createReconciler({ ...options, publisher: new Proxy(publisher, { get }) });
+}
+
+// An adaptation shows what it was made of when it is applied to a blank resource.
+const blank = { name: "", version: "", typeUrl: "", body: new Uint8Array() };
+
+function locationOf({ apply }: Adaptation): EnvoyLocation | undefined {
+  let location: EnvoyLocation | undefined;
+  apply({ ...blank, variantAt: (asked) => void (location = asked) });
+  return location;
+}
+
+function amendmentOf({ type, name = "", apply }: Adaptation): Amendment {
+  const { version, body } = apply(blank);
+  return { type, name, version: version.slice("-".length), body };
+}

@@ -39,23 +39,8 @@ export {
 export type KnownFilter = Omit<filters.KnownFilter, "traits" | "traitsFor"> & {
   readonly traits: ReleasedTraits;
   traitsFor?(config: ExtensionConfig): ReleasedTraits;
+  readonly isInOldChains: boolean;
 };
-
-function withReleasedTraits(known: filters.KnownFilter): KnownFilter {
-  const { name } = known;
-  const traitsFor = (config: ExtensionConfig) =>
-    releasedTraits(
-      filters.traitsOf({ filter: name, config }),
-      name,
-      filters.isRefilledByEdits({ filter: name, config }),
-    );
-  return { ...known, traits: releasedTraits(known.traits, name), ...(known.traitsFor && { traitsFor }) };
-}
-
-/** @deprecated */
-export const knownFilters: ReadonlyMap<string, KnownFilter> = new Map(
-  [...filters.knownFilters].map(([name, known]) => [name, withReleasedTraits(known)]),
-);
 
 const neutral = new Map([
   ["envoy.filters.http.header_to_metadata", packAny(ConfigSchema, {})],
@@ -65,6 +50,24 @@ const neutral = new Map([
   ["envoy.filters.http.buffer", packAny(BufferSchema, { maxRequestBytes: 1 })],
   ["envoy.filters.http.fault", packAny(HTTPFaultSchema, {})],
 ]);
+
+function withReleasedTraits(known: filters.KnownFilter): KnownFilter {
+  const { name } = known;
+  const traitsFor = (config: ExtensionConfig) =>
+    releasedTraits(
+      filters.traitsOf({ filter: name, config }),
+      name,
+      filters.isRefilledByEdits({ filter: name, config }),
+    );
+  const isInOldChains = neutral.has(name);
+  return { ...known, isInOldChains, traits: releasedTraits(known.traits, name), ...(known.traitsFor && { traitsFor }) };
+}
+
+/** @deprecated */
+export const knownFilters: ReadonlyMap<string, KnownFilter> = new Map(
+  [...filters.knownFilters].map(([name, known]) => [name, withReleasedTraits(known)]),
+);
+
 const asConfig = (any: Any | undefined) => any && { typeUrl: any.typeUrl, value: any.value };
 
 /** @deprecated A configuration that does nothing, for the six filters of the first release. */

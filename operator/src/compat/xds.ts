@@ -1,5 +1,10 @@
-import type { Graph } from "../core/lib/index.ts";
-import { buildVirtualHost as buildHost, createXdsTables as createTables, type XdsTables } from "../xds/index.ts";
+import type { Graph, Resource } from "../core/lib/index.ts";
+import {
+  adaptationsForRelease,
+  buildVirtualHost as buildHost,
+  createXdsTables as createTables,
+  type XdsTables,
+} from "../xds/index.ts";
 import { convertIr, type EitherFilter, type HostWith, type IrWith } from "./filter-shapes.ts";
 import { currentHostOf } from "./running-order.ts";
 import type { NeutralConfig } from "./xds-filters.ts";
@@ -31,7 +36,6 @@ export {
   /** @deprecated */ type ExtensionSpec,
   /** @deprecated */ filtersOfRoute,
   /** @deprecated */ filtersOfRule,
-  /** @deprecated */ keepingEarlierSockets,
   /** @deprecated */ methodCaseFilter,
   /** @deprecated */ parentDecision,
   /** @deprecated */ type ProblemDetail,
@@ -86,3 +90,7 @@ type AfterHost = Parameters<typeof buildHost> extends [unknown, ...infer Rest] ?
  */
 export const buildVirtualHost = (host: HostWith<EitherFilter>, ...rest: AfterHost): ReturnType<typeof buildHost> =>
   buildHost(currentHostOf(host), ...rest);
+
+/** @deprecated Returns the function that removes TCP keepalive from listeners, for Envoys of a release without it. */
+export const keepingEarlierSockets = (nodeCluster: string): ((listener: Resource) => Resource) | undefined =>
+  adaptationsForRelease(nodeCluster).find(({ type }) => type === "listener")?.apply;

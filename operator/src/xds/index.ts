@@ -4,8 +4,16 @@ export { escapedDotsFilter, methodCaseFilter } from "./ambiguous-requests.ts";
 export { type AdsIdentity, adsIdentityFiles } from "./ads-identity.ts";
 export { type BootstrapOptions, buildBootstrap, type SocketLocation } from "./bootstrap.ts";
 export { buildSecret } from "./secret.ts";
-export { buildAmendments, callersFilter, callerText, type CapturePoint, receivedMark, withPods } from "./mesh/index.ts";
-export { keepingEarlierSockets } from "./earlier-sockets.ts";
+export {
+  addingPods,
+  buildAmendments,
+  callersFilter,
+  callerText,
+  type CapturePoint,
+  receivedMark,
+  withPods,
+} from "./mesh/index.ts";
+export { adaptationsForRelease } from "./earlier-envoys.ts";
 export { buildDrainingTable } from "./draining-table.ts";
 export {
   checkExtension,

@@ -15,10 +15,16 @@ export type SteadyTarget = Omit<SteadyOptions, "authority"> & {
 };
 
 export type SteadyLoad = {
-  /** Every request that is sent while the work is done must be answered with 200. Returns how many were. */
-  readonly steadily: (work: () => Promise<unknown>) => Promise<number>;
+  /**
+   * Every request that is sent while the work is done must be answered with 200. Returns how many were. With
+   * `closesConnections`, those on connections that were open before may get 421 instead.
+   */
+  readonly steadily: (work: () => Promise<unknown>, closesConnections?: boolean) => Promise<number>;
   readonly close: () => Promise<void>;
 };
+
+/** A connection counts as new, but may have been accepted just before Envoy replaced its filter chain. */
+const maxJustOpened = 2;
 
 export async function startSteadyLoad(lab: Lab, { certificate, folder, ...target }: SteadyTarget): Promise<SteadyLoad> {
   const authority = path.join(folder, `${target.host}.crt`);
@@ -26,7 +32,7 @@ export async function startSteadyLoad(lab: Lab, { certificate, folder, ...target
   const script = path.join(import.meta.dirname, "steady-client.ts");
   const client = await startAskedProgram<SteadyOrder, SteadyResult>(lab, script, { ...target, authority });
   return {
-    steadily: async (work) => {
+    steadily: async (work, closesConnections = false) => {
       // Discard earlier failures.
       await client.ask({ isCounted: true });
       const problem = await work().then(
@@ -34,7 +40,12 @@ export async function startSteadyLoad(lab: Lab, { certificate, folder, ...target
         (error: unknown) => ({ error }),
       );
       const { answered, failures } = await client.ask({ isCounted: false });
-      assert.deepEqual(failures, []);
+      const misdirected = closesConnections ? failures.filter((each) => each.includes(": status 421 ")) : [];
+      assert.deepEqual(
+        failures.filter((each) => !misdirected.includes(each)),
+        [],
+      );
+      assert.ok(misdirected.filter((each) => each.includes(", new")).length <= maxJustOpened, misdirected.join("\n"));
       if (problem !== undefined) throw problem.error;
       assert.ok(answered > 0, "nobody asked");
       return answered;

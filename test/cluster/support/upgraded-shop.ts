@@ -93,9 +93,10 @@ export type UpgradedShop = {
   readonly address: string;
   /**
    * Runs work that installs another release. Fails if a request fails or passes a guard meanwhile, or if the new
-   * operator and new Envoys lack something that was stored. Returns the number of requests.
+   * operator and new Envoys lack something that was stored. Returns the number of requests. See `steadily` for
+   * `closesConnections`.
    */
-  readonly changeRelease: (work: () => Promise<unknown>) => Promise<number>;
+  readonly changeRelease: (work: () => Promise<unknown>, closesConnections?: boolean) => Promise<number>;
 };
 
 /** The class must refer to the MeshConfig `default`. `closing` gets what must be stopped in the end. */
@@ -151,9 +152,9 @@ export async function openShop(
   return {
     place,
     address,
-    changeRelease: async (work) => {
+    changeRelease: async (work, closesConnections) => {
       const before = await lasting();
-      const answered = await load.steadily(() => replaceAll(work));
+      const answered = await load.steadily(() => replaceAll(work), closesConnections);
       assert.deepEqual(await lasting(), before);
       await state?.assertOpens();
       for (const { metadata } of filters) await place.when(`httpfilter/${metadata.name}`, says("Accepted", "True"));

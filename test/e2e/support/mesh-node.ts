@@ -6,7 +6,6 @@ import { join } from "node:path";
 import { type AdsServer, createAdsServer } from "../../../operator/src/serve/ads/index.ts";
 import { createManualClock } from "../../../operator/src/serve/ads/testing/index.ts";
 import { createDelivery } from "../../../operator/src/serve/delivery/index.ts";
-import { nodesConfiguration } from "../../../operator/src/core/ir/index.ts";
 import { silentLogger } from "../../../operator/src/core/lib/index.ts";
 import {
   createNodeNetwork,
@@ -15,7 +14,7 @@ import {
 } from "../../../operator/src/commands/node/testing/index.ts";
 import { createIssuedKeys, type IssuedKeys } from "../../../operator/src/mesh/keys/index.ts";
 import { createReconciler, type Reconciler } from "../../../operator/src/serve/reconcile/index.ts";
-import { checkExtension, withPods } from "../../../operator/src/xds/index.ts";
+import { checkExtension, addingPods } from "../../../operator/src/xds/index.ts";
 import { until } from "../../lab/testing/until.ts";
 import { gatewrightMain } from "../../support/commands.ts";
 import { envoyBinary } from "../../support/envoy.ts";
@@ -134,7 +133,7 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
           incarnation: `${namespace}-${name}`,
         })),
       );
-      ads.tailor(nodesConfiguration, "node-1", (listener) => withPods(listener, addresses));
+      ads.adapt("node-1", "pods", [addingPods(addresses)]);
     },
     untilRules: (isExpected) =>
       until(

@@ -78,5 +78,5 @@ export { normalizeHtpasswd } from "./htpasswd.ts";
 export { createSharing } from "./sharing.ts";
 export { createRivals } from "./rivals.ts";
 export { type DatabaseKind, databaseKinds, type Lookup, lookupScript } from "./databases.ts";
-export type { Amendment } from "./xds-resource.ts";
+export { type Adaptation, type Amendment, appending, preferring } from "./xds-resource.ts";
 export { getText } from "./get-text.ts";

@@ -62,5 +62,36 @@ export type Answer = {
   readonly message: string;
 };
 
-/** Bytes that one Envoy gets after those of a shared resource. Protobuf merges the two messages. */
+/**
+ * Turns shared resources into their variants for one Envoy, when they are sent. Rollouts, ACKs and NACKs refer to the
+ * shared resources: docs/adr/0133-one-hook-adapts-resources.md
+ */
+export type Adaptation = {
+  /** The configuration whose resources it adapts. Default: any. */
+  readonly proxy?: string;
+  readonly type: ResourceType;
+  /** Default: all resources of the type. */
+  readonly name?: string;
+  /** Returns the variant, which has a version of its own, or else `shared` itself. */
+  readonly apply: (shared: Resource) => Resource;
+};
+
+/** Bytes that follow those of a shared resource. Protobuf merges the two messages. */
 export type Amendment = Pick<Resource, "name" | "version" | "body"> & { readonly type: ResourceType };
+
+/** Appends bytes to one resource of a configuration. */
+export const appending = (proxy: string, { type, name, version, body }: Amendment): Adaptation => ({
+  proxy,
+  type,
+  name,
+  apply: (shared) => ({ ...shared, version: `${shared.version}-${version}`, body: Buffer.concat([shared.body, body]) }),
+});
+
+/** Prefers the endpoints whose topology hints name this location. */
+export const preferring = (location: EnvoyLocation): Adaptation => ({
+  type: "endpoint",
+  apply: (shared) => {
+    const variant = shared.variantAt?.(location);
+    return variant ? { ...shared, ...variant } : shared;
+  },
+});

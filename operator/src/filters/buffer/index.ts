@@ -41,7 +41,6 @@ export const buffer = envoyFilter({
       ...(maxRequestBytes !== undefined && { leaders: [limitBody(maxRequestBytes)] }),
     };
   },
-  isInOldChains: true,
   // The replay of `limitBody` tells of the limit.
   replay: passes,
 });

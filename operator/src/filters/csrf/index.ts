@@ -10,7 +10,6 @@ export const csrf = envoyFilter({
   byDefault: true,
   traits: { isInstant: true, isGuard: true },
   perRoute: CsrfPolicySchema,
-  isInOldChains: true,
   replay: (_, { method }) =>
     ["POST", "PUT", "DELETE", "PATCH"].includes(method) ? mayAnswer(403, "the origin is missing or another site") : {},
 });

@@ -31,6 +31,5 @@ export const fault = envoyFilter({
   reason: "can make the proxy hold many requests, and can let clients choose for how long",
   traits: { keepsPath: true, restricts: true },
   perRoute: HTTPFaultSchema,
-  isInOldChains: true,
   replay,
 });

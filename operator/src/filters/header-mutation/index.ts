@@ -37,7 +37,6 @@ export const headerMutation = envoyFilter({
   perRoute: HeaderMutationPerRouteSchema,
   prepare: prepareHeaderMutation,
   withoutLateReads,
-  isInOldChains: true,
   form,
   replay,
 });

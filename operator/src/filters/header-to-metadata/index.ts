@@ -20,7 +20,6 @@ export const headerToMetadata = envoyFilter({
   prepare: ({ requestRules }) => ({
     changedHeaders: requestRules.flatMap(({ header, remove }) => (remove ? header : [])),
   }),
-  isInOldChains: true,
   checks: headerToMetadataChecks,
   form,
   replay,

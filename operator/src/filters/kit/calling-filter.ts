@@ -51,7 +51,6 @@ export function callingFilter<Desc extends DescMessage>(definition: Definition<D
       return found;
     },
     perRoute: schema,
-    isInOldChains: false,
     nested: [],
     checks: [...serverChecks, ...checks],
     server: {

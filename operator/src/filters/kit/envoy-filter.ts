@@ -21,11 +21,6 @@ export type KnownFilter = Filter<ExtensionConfig> & {
   readonly perRoute: DescMessage;
   /** Converts the per-route `config` to the filter's own configuration. The filter must not change the request's host. */
   readonly prepare: (config: Uint8Array) => Prepared;
-  /**
-   * Whether the filter chain of release 0.1 had an entry for this filter. Routes for earlier chains configure that
-   * entry too.
-   */
-  readonly isInOldChains: boolean;
   /** What the filter does, for its page in the documentation. */
   readonly does: string;
   /** Why an HTTPFilter may name the filter by default, or why an administrator has to allow it. */
@@ -84,7 +79,6 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
     };
   }
   return {
-    isInOldChains: false,
     checks: [],
     nested: [],
     ...rest,

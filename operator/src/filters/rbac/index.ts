@@ -40,7 +40,6 @@ export const rbac = envoyFilter({
     const before = buildLookup({ headers, isRequired: (config?.rules ?? config?.matcher) !== undefined });
     return { typedConfig, before, beforeWaits: true, after: [removeResults(headers)] };
   },
-  isInOldChains: true,
   checks: rbacChecks,
   nested: [
     "envoy.config.rbac.v3.Action",

@@ -6,7 +6,7 @@ import { systemClock } from "../../core/lib/index.ts";
 import { meshPodSelector } from "../../cluster/discovery/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 import type { Change } from "../../core/store/index.ts";
-import { withPods } from "../../xds/index.ts";
+import { addingPods } from "../../xds/index.ts";
 import {
   keepSharedCertificate,
   type NodeAuthorizer,
@@ -23,7 +23,7 @@ export type NodesOptions = SharedCertificateOptions & {
   readonly namespaces: Namespaces;
   readonly nodeAuthorizer: Pick<NodeAuthorizer, "observe">;
   readonly reconciler: Pick<Reconciler, "onRound" | "needsPods" | "countMeshNodes" | "translation" | "reportNodes">;
-  readonly ads: Pick<AdsServer, "publish" | "tailor" | "reauthorize">;
+  readonly ads: Pick<AdsServer, "publish" | "adapt" | "reauthorize">;
 };
 
 /** What the nodes' proxies need from the cluster: a certificate, and the addresses of pods. */
@@ -103,7 +103,7 @@ function countNodes(options: NodesOptions, namespace: string): Omit<Nodes, "obse
  */
 function watchPods({ api, namespaces, logger, reconciler, ads }: NodesOptions): Omit<Nodes, "observe"> {
   const onEvents = createPodAddresses((node, pods) =>
-    ads.tailor(nodesConfiguration, node, pods && ((listener) => withPods(listener, pods))),
+    ads.adapt(node, "pods", pods === undefined ? [] : [addingPods(pods)]),
   );
   const listed = Promise.withResolvers<void>();
   let watch: ListWatch | undefined;

@@ -6,7 +6,6 @@ import type { ResourceType } from "./resource-types.ts";
 import type { Searches } from "./searches.ts";
 import { Snapshot } from "./snapshot.ts";
 import type { Stream } from "./stream.ts";
-import { Amending, Tailoring } from "./tailoring.ts";
 
 /**
  * One configuration, with the streams of all clients that are authorized for its key. In this folder, "proxy" means
@@ -19,8 +18,6 @@ export class Proxy {
   readonly fanout: Fanout;
   readonly searches: Searches;
   readonly publications = new Publications();
-  readonly tailoring = new Tailoring();
-  readonly amending = new Amending();
   readonly streams = new Set<Stream>();
 
   constructor(key: string, nextSerial: () => number, createSearches: (proxy: Proxy) => Searches) {

@@ -6,7 +6,7 @@ import { type AddressInfo, connect as connectSocket, createServer, type Socket }
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { systemClock } from "../../core/lib/index.ts";
+import { appending, systemClock } from "../../core/lib/index.ts";
 import type { SecretsClient } from "./own-secrets.ts";
 import type { Answer } from "./resource.ts";
 import { traits } from "./resource-types.ts";
@@ -242,8 +242,10 @@ describe("the ADS server", () => {
       await start();
       server.publish(node.cluster, world);
       const [own, other] = [new FakeEnvoy(protocol), new FakeEnvoy(protocol)];
-      const tailor = (edition: number) =>
-        server.tailor(node.cluster, node.id, () => makeResource("listener", "l", { name: "l", route: "t", edition }));
+      const adapt = (edition: number) =>
+        server.adapt(node.id, "test", [
+          { type: "listener", apply: () => makeResource("listener", "l", { name: "l", route: "t", edition }) },
+        ]);
       const hasEdition = (edition?: number) => until(() => own.config.listener.get("l")?.content.edition === edition);
       const wire = connect(own);
       connect(other, { ...node, id: "envoy-2" });
@@ -251,13 +253,13 @@ describe("the ADS server", () => {
       wire.close();
       await until(() => server.held().streams === 1);
       const { responses } = server.counters.types.listener;
-      tailor(1);
+      adapt(1);
       connect(own);
       await hasEdition(1);
-      tailor(2);
+      adapt(2);
       await hasEdition(2);
-      tailor(2);
-      server.tailor(node.cluster, node.id, undefined);
+      adapt(2);
+      server.adapt(node.id, "test", []);
       await hasEdition(undefined);
       assert.equal(server.counters.types.listener.responses, responses + 3);
     });
@@ -280,11 +282,13 @@ describe("the ADS server", () => {
     server.publish(node.cluster, [set("listener", "l")]);
     const [own, other] = [watch("listener", "l", "one"), watch("listener", "l", "two")];
     await until(() => own.length === 1 && other.length === 1);
-    server.amend(node.cluster, "one", [{ type: "listener", name: "l", version: "1", body: Buffer.from("+") }]);
+    const amendment = { type: "listener", name: "l", version: "1", body: Buffer.from("+") } as const;
+    server.adapt("two", "test", [appending("another/proxy", amendment)]);
+    server.adapt("one", "test", [appending(node.cluster, amendment)]);
     await until(() => own.length === 2);
     server.publish(node.cluster, [set("listener", "l", { edition: 2 })]);
     await until(() => own.length === 3 && other.length === 2);
-    server.amend(node.cluster, "one", []);
+    server.adapt("one", "test", []);
     await until(() => own.length === 4);
     assert.deepEqual(own, ["{}", "{}+", '{"edition":2}+', '{"edition":2}']);
     assert.deepEqual(other, ["{}", '{"edition":2}']);
@@ -292,13 +296,13 @@ describe("the ADS server", () => {
 
   it("amends a resource that returns, although the node still has its shared form", async () => {
     await start();
-    const amendments = [{ type: "extension", name: "e", version: "1", body: Buffer.from("+") }] as const;
+    const amendment = { type: "extension", name: "e", version: "1", body: Buffer.from("+") } as const;
     server.publish(node.cluster, [set("extension", "e")]);
     const own = watch("extension", "e", "one");
     await until(() => own.length === 1 && server.clients().every(({ isCurrent }) => isCurrent));
     server.publish(node.cluster, [drop("extension", "e")]);
     await until(() => server.clients().every(({ isCurrent }) => isCurrent));
-    server.amend(node.cluster, "one", amendments);
+    server.adapt("one", "test", [appending(node.cluster, amendment)]);
     server.publish(node.cluster, [set("extension", "e")]);
     await until(() => own.length === 2);
     assert.deepEqual(own, ["{}", "{}+"]);

@@ -1,12 +1,12 @@
 import {
-  type Amendment,
-  type EnvoyLocation,
+  type Adaptation,
   type Clock,
   type Logger,
   systemClock,
   rejectionMessage,
   type TableSubscriptions,
 } from "../../core/lib/index.ts";
+import { Adaptations, adapted, forProxy } from "./adaptations.ts";
 import { type Admission, type Connection, createConnection } from "./connection.ts";
 import { type AdsCounters, createCounters } from "./counters.ts";
 import {
@@ -30,7 +30,6 @@ import { Searches } from "./searches.ts";
 import type { ResourceType } from "./resource-types.ts";
 import { methodPaths } from "./service.ts";
 import { type Protocol, Stream } from "./stream.ts";
-import { amended, hasVariants, locatedDraft, type Tailor, tailored } from "./tailoring.ts";
 import type { Draft } from "./type-session.ts";
 import { Turns } from "./turns.ts";
 import { removeStaleSocket } from "./unix-socket.ts";
@@ -50,8 +49,8 @@ export type AdsServerOptions = {
   readonly logger: Logger;
   /** Decides which proxy's configuration a client gets. Default: that of its `node.cluster`. */
   readonly authorize?: (request: AuthorizeRequest) => Authorization;
-  /** Returns the function that adapts listeners for all clients with this `node.cluster`. Default: none. */
-  readonly tailorOf?: (nodeCluster: string) => Tailor | undefined;
+  /** The adaptations for all clients with this `node.cluster`. They come after those of `adapt`. Default: none. */
+  readonly adaptationsOf?: (nodeCluster: string) => readonly Adaptation[];
   /** Finds the files that proxies download over the same connection, by path. Default: none. */
   readonly findFile?: FindFile;
   /** Other gRPC methods on the same port, by path. */
@@ -113,14 +112,8 @@ export type AdsClient = {
 export type AdsServer = {
   /** Publishes changes of a proxy's resources. Each client gets them when its rollout allows. */
   readonly publish: (proxy: string, changes: readonly ResourceChange[]) => void;
-  /**
-   * Sets the function that adapts a proxy's listeners for one of its clients, or removes it if `tailor` is undefined.
-   */
-  readonly tailor: (proxy: string, nodeId: string, tailor: Tailor | undefined) => void;
-  /** Sets the amendments for one client of a proxy: bytes that are appended to some of its resources. */
-  readonly amend: (proxy: string, nodeId: string, amendments: readonly Amendment[]) => void;
-  /** Sets where a client runs, which decides the endpoints that it prefers. */
-  readonly locate: (nodeId: string, location: EnvoyLocation | undefined) => void;
+  /** Replaces the adaptations that `owner` has set for one client, and sends the client the variants that change. */
+  readonly adapt: (nodeId: string, owner: string, adaptations: readonly Adaptation[]) => void;
   /** Asks `authorize` again for each client of a proxy, and disconnects those that it refuses now. */
   readonly reauthorize: (proxy: string) => void;
   /** Removes a deleted proxy and disconnects its clients. */
@@ -165,7 +158,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
   const { logger, clock = systemClock, stepTimeoutMs = 10_000 } = options;
   const authorize = options.authorize ?? (({ nodeCluster }): Authorization => ({ kind: "proxy", key: nodeCluster }));
   const proxies = new Map<string, Proxy>();
-  const locations = new Map<string, EnvoyLocation>();
+  const adaptations = new Adaptations();
   const connections = new Map<Stream, Connection>();
   const identities = new WeakMap<Stream, Pick<AdsClient, "nodeId" | "address">>();
   const authorized = new WeakMap<Stream, AuthorizeRequest>();
@@ -189,9 +182,6 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
   function takeTurns(proxy: Pick<Proxy, "streams">): void {
     turns.take([...proxy.streams].flatMap((stream) => connections.get(stream) ?? []));
   }
-
-  const streamsOf = (proxy: Proxy, nodeId: string): readonly Stream[] =>
-    [...proxy.streams].filter((stream) => identities.get(stream)?.nodeId === nodeId);
 
   function proxyOf(key: string): Proxy {
     const known = proxies.get(key);
@@ -227,14 +217,14 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
     own: Logger,
     provenNode: string | undefined,
   ): Stream {
-    const tailor = proxy.tailoring.of(node.id, options.tailorOf?.(node.cluster));
+    const ofCluster = options.adaptationsOf?.(node.cluster) ?? [];
+    const ownAdaptations = () => forProxy(proxy.key, [...adaptations.of(node.id), ...ofCluster]);
     let lastSerial = 0;
     const deliver = (draft: Draft): string => {
-      const located = locatedDraft(
-        amended(tailored(draft, tailor), proxy.amending.of(node.id)),
-        locations.get(node.id),
-      );
-      const encoded = proxy.fanout.encode(located, lastSerial);
+      const due = ownAdaptations().filter(({ type }) => type === draft.type);
+      const resources =
+        due.length > 0 ? draft.resources.map((each) => adapted(due, draft.type, each)) : draft.resources;
+      const encoded = proxy.fanout.encode({ ...draft, resources }, lastSerial);
       lastSerial = encoded.serial;
       const count = counters.types[draft.type];
       count.responses++;
@@ -245,7 +235,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       return encoded.nonce;
     };
     const onChange = (name: string) => {
-      stream.resendOne("secret", name);
+      stream.resend("secret", name);
       turns.take([connection]);
     };
     const stream: Stream = new Stream({
@@ -260,8 +250,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       graceMs: options.graceMs ?? 5_000,
       deliver,
       openPolicy: options.openPolicy,
-      hasVariant: (listener) => tailor(listener) !== listener,
-      amended: () => proxy.amending.of(node.id),
+      adaptations: ownAdaptations,
       ownSecrets: options.openSecrets?.({ proxy: proxy.key, node: provenNode, onChange }),
       onAccepted: (type, resources, news) => {
         counters.types[type].acks++;
@@ -382,25 +371,13 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       takeTurns(proxy);
       for (const answer of known) tell(answerListeners, answer);
     },
-    tailor: (key, nodeId, tailor) => {
-      const proxy = proxyOf(key);
-      const streams = streamsOf(proxy, nodeId);
-      proxy.tailoring.set(nodeId, tailor, streams);
-      takeTurns({ streams: new Set(streams) });
-    },
-    amend: (key, nodeId, amendments) => {
-      const proxy = proxyOf(key);
-      const streams = streamsOf(proxy, nodeId);
-      proxy.amending.set(nodeId, amendments, streams);
-      takeTurns({ streams: new Set(streams) });
-    },
-    locate: (nodeId, location) => {
-      if (location === undefined) return void locations.delete(nodeId);
-      locations.set(nodeId, location);
-      const all = proxies.values().flatMap(({ streams }) => streams);
-      const streams = new Set(all.filter((stream) => identities.get(stream)?.nodeId === nodeId));
-      for (const stream of streams) stream.resend("endpoint", hasVariants);
-      takeTurns({ streams });
+    adapt: (nodeId, owner, now) => {
+      const before = adaptations.set(nodeId, owner, now);
+      for (const { key, streams: all } of proxies.values()) {
+        const streams = new Set(all.values().filter((stream) => identities.get(stream)?.nodeId === nodeId));
+        for (const stream of streams) stream.resendVariants(forProxy(key, before), forProxy(key, now));
+        if (streams.size > 0) takeTurns({ streams });
+      }
     },
     reauthorize: (key) => {
       for (const stream of proxies.get(key)?.streams ?? []) {

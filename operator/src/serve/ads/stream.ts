@@ -1,4 +1,5 @@
-import type { Amendment, Clock, Logger } from "../../core/lib/index.ts";
+import type { Adaptation, Clock, Logger } from "../../core/lib/index.ts";
+import { adapted } from "./adaptations.ts";
 import { subscribeDelta } from "./delta-subscription.ts";
 import { awaiting, type Have } from "./have.ts";
 import { HostDiscovery } from "./host-discovery.ts";
@@ -31,10 +32,8 @@ export type StreamOptions = {
   readonly logger: Logger;
   readonly stepTimeoutMs: number;
   readonly graceMs: number;
-  /** Whether `deliver` sends this client a variant of a listener. Default: no. */
-  readonly hasVariant?: (listener: Resource) => boolean;
-  /** The resources that `deliver` amends for this client. Default: none. */
-  readonly amended?: () => readonly Pick<Amendment, "type" | "name">[];
+  /** The adaptations that `deliver` applies for this client at the moment. Default: none. */
+  readonly adaptations?: () => readonly Adaptation[];
   readonly ownSecrets?: OwnSecrets | undefined;
   readonly openPolicy?: ((stream: PolicyStream) => Policy) | undefined;
   /** Sends a response and returns its nonce. */
@@ -198,16 +197,17 @@ export class Stream {
     }
     // Resend the resources that are adapted to this client: from an earlier stream, it may have their unadapted
     // version.
-    if (first) this.#resendVariants(type);
+    if (first)
+      this.resendVariants(
+        [],
+        this.#adaptations().filter((each) => each.type === type),
+      );
     this.#parts.rollouts.asked(type);
     return "taken";
   }
 
-  #resendVariants(type: ResourceType): void {
-    const { hasVariant, amended } = this.#options;
-    for (const each of amended?.() ?? []) if (each.type === type) this.resendOne(type, each.name);
-    if (type === "listener" && hasVariant) this.resend(type, hasVariant);
-    if (type === "endpoint") this.resend(type, ({ variantAt }) => variantAt !== undefined);
+  #adaptations(): readonly Adaptation[] {
+    return this.#options.adaptations?.() ?? [];
   }
 
   #claimed(type: ResourceType, versions: ReadonlyMap<string, string>): void {
@@ -232,9 +232,12 @@ export class Stream {
       else if (change.type !== "cluster") this.#applyNow(change);
     }
     // A client may still have a resource that we have removed. If that resource is published again with the same
-    // version, we would not send it, and the client would lack its amendment (see `Amendment`). So force it to be sent.
-    for (const { type, name } of this.#options.amended?.() ?? [])
-      if (changes.some((each) => each.type === type && each.name === name && each.before === undefined))
+    // version, we would not send it, and the client would lack its variant. So force it to be sent.
+    for (const { type, name } of this.#adaptations())
+      if (
+        name !== undefined &&
+        changes.some((each) => each.type === type && each.name === name && each.before === undefined)
+      )
         this.#sendAgain(type, name);
   }
 
@@ -250,22 +253,22 @@ export class Stream {
     sessions[type].touch(name, typeof shown === "string" ? undefined : shown);
   }
 
-  /**
-   * Sends the selected resources again although their published content is unchanged, as when this client's variant has
-   * changed. The caller then calls `run`.
-   */
-  resend(type: ResourceType, isSelected: (resource: Resource) => boolean): void {
+  /** Sends those resources again whose variants differ between two lists of adaptations. The caller then calls `run`. */
+  resendVariants(before: readonly Adaptation[], now: readonly Adaptation[]): void {
     this.#catchUp();
-    const { view, sessions } = this.#parts;
-    for (const name of view.names(type)) {
-      const shown = view.shown(type, name);
-      if (typeof shown === "object" && sessions[type].wants(name) && isSelected(shown))
-        sessions[type].know(name, awaiting);
-    }
+    const { snapshot, view, sessions } = this.#parts;
+    for (const { type, name: only } of [...before, ...now])
+      for (const name of only === undefined ? view.names(type) : [only]) {
+        if (!sessions[type].wants(name) || sessions[type].awaits(name)) continue;
+        const shown = view.shown(type, name);
+        const shared = shown === "later" ? snapshot.get(type, name) : shown;
+        if (typeof shared === "object" && adapted(before, type, shared).version !== adapted(now, type, shared).version)
+          sessions[type].know(name, awaiting);
+      }
   }
 
   /** Sends one resource again, which may also be one of `ownSecrets`. */
-  resendOne(type: ResourceType, name: string): void {
+  resend(type: ResourceType, name: string): void {
     this.#catchUp();
     this.#sendAgain(type, name);
   }

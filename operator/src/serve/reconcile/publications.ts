@@ -5,7 +5,7 @@ import {
   nodesConfiguration,
   parseUseKey,
 } from "../../core/ir/index.ts";
-import type { Graph, ResourceChange, Table } from "../../core/lib/index.ts";
+import { appending, type Graph, preferring, type ResourceChange, type Table } from "../../core/lib/index.ts";
 import { buildAmendments, resourceTypes } from "../../xds/index.ts";
 import { createDrainingTables } from "./draining-tables.ts";
 import { createEnvoyLocations } from "./envoy-locations.ts";
@@ -57,10 +57,18 @@ export function createPublications(
     // With HTTP/3, a new placement may change the Gateway's Service: whether it gets the UDP ports depends on its load
     // balancer.
     for (const gateway of moved) if (ir.proxies.get(gateway)?.clients?.http3) wanted.add(gateway);
-    for (const nodeId of changedLocations.take()) publisher?.locate?.(nodeId, locations.get(nodeId));
+    for (const nodeId of changedLocations.take()) {
+      const location = locations.get(nodeId);
+      publisher?.adapt?.(nodeId, "location", location === undefined ? [] : [preferring(location)]);
+    }
     for (const name of changedNodes.take()) {
       const node = translation.meshNodes.get(name);
-      publisher?.amend?.(nodesConfiguration, name, node === undefined ? [] : buildAmendments(node));
+      const amendments = node === undefined ? [] : buildAmendments(node);
+      publisher?.adapt?.(
+        name,
+        "receiver",
+        amendments.map((each) => appending(nodesConfiguration, each)),
+      );
     }
     return { wanted, proxies: publishChanges([...wanted, ...moved]) };
   }

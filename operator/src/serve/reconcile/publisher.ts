@@ -1,12 +1,5 @@
 import type { ConfigurationKey } from "../../core/ir/index.ts";
-import type {
-  Amendment,
-  EnvoyLocation,
-  ResourceChange,
-  ResourceType,
-  TableSubscriptions,
-  Answer,
-} from "../../core/lib/index.ts";
+import type { Adaptation, ResourceChange, ResourceType, TableSubscriptions, Answer } from "../../core/lib/index.ts";
 
 /** The interface to the xDS server. `ads` implements it without depending on this folder. */
 export type Publisher = {
@@ -23,13 +16,11 @@ export type Publisher = {
    * lacks it, an edit removes old guards without waiting for the new ones.
    */
   readonly barrier?: (proxy: ConfigurationKey) => () => boolean;
-  /** Sets where the Envoy with this node ID runs. Without it, topology hints have no effect. */
-  readonly locate?: (nodeId: string, location: EnvoyLocation | undefined) => void;
   /**
-   * Sets the bytes that are appended to some resources for the Envoy with this node ID. If a publisher lacks this
-   * method, mTLS reaches no pod.
+   * Replaces the adaptations that `owner` has set for the Envoy with this node ID. If a publisher lacks this method,
+   * topology hints have no effect, and mTLS reaches no pod.
    */
-  readonly amend?: (proxy: ConfigurationKey, nodeId: string, amendments: readonly Amendment[]) => void;
+  readonly adapt?: (nodeId: string, owner: "location" | "receiver", adaptations: readonly Adaptation[]) => void;
   /**
    * Tells which route tables Envoys subscribe to. Without it, removed tables are not kept up to date for draining
    * connections.

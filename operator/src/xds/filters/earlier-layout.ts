@@ -1,7 +1,6 @@
-// During an upgrade, open connections keep the filter chain of an earlier release, and the route table that it names. That table has
+// During an upgrade from 0.1.0, open connections keep its filter chain with 42 slots, and the route table that it names. That table has
 // today's routes in the form that such a chain reads. docs/adr/0038-earlier-chains-keep-their-tables.md
 import { type BackendFilters, filtersOfRule, type RequestFilter } from "../../core/ir/index.ts";
-import { knownFilters } from "../extension/index.ts";
 import { merged, type Placed } from "./chain.ts";
 import { chooseRoute, type Layout, ownEntries } from "./layout.ts";
 import { buildRespond, type NamedFilter } from "../../filters/index.ts";
@@ -62,20 +61,10 @@ export const earlierRule = (filters: readonly RequestFilter[], first: readonly N
 export const earlierBackend = ({ first, last }: BackendFilters): Placed =>
   merged(fill(earlierSlots.first.slice(needsEarlyPlace(first) ? 0 : 2), first), fill(earlierSlots.last, last));
 
-/** Whether the chain of release 0.1, which had no slots, has an entry for this filter. */
-const hasEntry = (filter: RequestFilter): boolean => knownFilters.get(filter.filter)?.isInOldChains === true;
-
 export const earlierLayout: Layout = {
   listener: earlierListener,
-  route: (route, first) => merged(earlierRule(filtersOfRule(route), first), ownEntries(filtersOfRule(route), hasEntry)),
+  route: (route, first) => earlierRule(filtersOfRule(route), first),
   share: (_route, _first, backend) => (backend ? earlierBackend(backend) : merged()),
-  // The first release's chain has one entry for each kind, so one of two guards would not run.
-  excess: (route) => {
-    const kinds = filtersOfRule(route)
-      .filter(hasEntry)
-      .map(({ filter }) => filter);
-    return new Set(kinds).size < kinds.length ? "the rule has two filters of one kind" : undefined;
-  },
   reroutes: true,
   isEarlier: true,
 };

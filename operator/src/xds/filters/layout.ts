@@ -60,10 +60,10 @@ export const limitsOf = ({ filters = [], routes }: VirtualHost, layout: Layout):
   ].flatMap(({ limits }) => limits);
 
 /** The configuration of the filters that Envoy reads only under their own name. */
-export const ownEntries = (filters: readonly RequestFilter[], isIncluded = hasOwnEntry): Placed => ({
+export const ownEntries = (filters: readonly RequestFilter[]): Placed => ({
   configs: Object.fromEntries(
     filters.flatMap((filter) =>
-      isEnvoyFilter(filter) && isIncluded(filter) ? [[filter.filter, create(AnySchema, filter.config)]] : [],
+      isEnvoyFilter(filter) && hasOwnEntry(filter) ? [[filter.filter, create(AnySchema, filter.config)]] : [],
     ),
   ),
   limits: [],

@@ -10,9 +10,10 @@ import {
   filteredAction,
   type Listener,
   passedOnChain,
+  nodesConfiguration,
   type PodAddress,
 } from "../../core/ir/index.ts";
-import type { Resource } from "../../core/lib/index.ts";
+import type { Adaptation, Resource } from "../../core/lib/index.ts";
 import { boundAddress } from "../bound-address.ts";
 import { encode, type Init, packAny } from "../../core/proto/index.ts";
 import { encodedBody } from "../resource.ts";
@@ -60,6 +61,12 @@ export function withPods(listener: Resource, pods: readonly PodAddress[]): Resou
   const body = Buffer.concat([listener.body, encode(ListenerSchema, addition)]);
   return { name: listener.name, ...encodedBody(listener.typeUrl, body) };
 }
+
+export const addingPods = (pods: readonly PodAddress[]): Adaptation => ({
+  proxy: nodesConfiguration,
+  type: "listener",
+  apply: (listener) => withPods(listener, pods),
+});
 
 /** Caches the names of a listener's filter chains, so that it is decoded once for all nodes. */
 const chainNames = new WeakMap<Resource, readonly string[]>();

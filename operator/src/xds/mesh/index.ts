@@ -4,7 +4,7 @@ export {
   originalDestinationCluster,
   portsApartFromClients,
 } from "./capture-listener.ts";
-export { capturing, withPods } from "./captured-connections.ts";
+export { capturing, addingPods, withPods } from "./captured-connections.ts";
 export { callerEntry, callerText, clientAddressFilter, plainCheck, plainCheckSockets } from "./caller-identity.ts";
 export { callerSocket, receiverSocket } from "./mtls-sockets.ts";
 export { buildAmendments, createBlankResources } from "./node-amendments.ts";

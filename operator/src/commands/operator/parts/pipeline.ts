@@ -15,7 +15,7 @@ import {
 } from "../../../serve/ads/index.ts";
 import type { Delivery, TryModule } from "../../../serve/delivery/index.ts";
 import { createReconciler, type Reconciler } from "../../../serve/reconcile/index.ts";
-import { checkExtension, keepingEarlierSockets } from "../../../xds/index.ts";
+import { adaptationsForRelease, checkExtension } from "../../../xds/index.ts";
 import { createEnvoyPods, type EnvoyPods } from "../envoy-pods.ts";
 import type { Ground } from "../ground.ts";
 import { createOperatorDelivery } from "../module-delivery.ts";
@@ -74,7 +74,7 @@ export async function createPipeline(options: OperatorOptions, ground: Ground, l
     logger,
     authorize: nodeAuthorizer.authorize,
     openSecrets: meshKeys.open,
-    tailorOf: keepingEarlierSockets,
+    adaptationsOf: adaptationsForRelease,
     ...modules.serving,
     methods: {
       ...modules.serving.methods,

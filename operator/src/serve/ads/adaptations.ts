@@ -1,0 +1,35 @@
+import type { Adaptation } from "../../core/lib/index.ts";
+import type { Resource } from "./resource.ts";
+import type { ResourceType } from "./resource-types.ts";
+
+/** The adaptations of single clients, by node ID and by who has set them. */
+export class Adaptations {
+  readonly #byNode = new Map<string, Map<string, readonly Adaptation[]>>();
+
+  /** Replaces the adaptations of one owner for a node, and returns those that it had. */
+  set(nodeId: string, owner: string, adaptations: readonly Adaptation[]): readonly Adaptation[] {
+    const byOwner = this.#byNode.get(nodeId) ?? new Map<string, readonly Adaptation[]>();
+    const before = byOwner.get(owner) ?? [];
+    if (adaptations.length > 0) byOwner.set(owner, adaptations);
+    else byOwner.delete(owner);
+    if (byOwner.size > 0) this.#byNode.set(nodeId, byOwner);
+    else this.#byNode.delete(nodeId);
+    return before;
+  }
+
+  of(nodeId: string): readonly Adaptation[] {
+    return [...(this.#byNode.get(nodeId)?.values() ?? [])].flat();
+  }
+}
+
+/** Node IDs are unique only within a proxy, so a client must not get what is meant for the node of another. */
+export const forProxy = (key: string, adaptations: readonly Adaptation[]): readonly Adaptation[] =>
+  adaptations.filter(({ proxy = key }) => proxy === key);
+
+/** The variant of a resource after all adaptations that select it. */
+export const adapted = (adaptations: readonly Adaptation[], type: ResourceType, shared: Resource): Resource =>
+  adaptations.reduce(
+    (resource, each) =>
+      each.type === type && (each.name ?? shared.name) === shared.name ? each.apply(resource) : resource,
+    shared,
+  );
