@@ -335,13 +335,13 @@ const translationBoundaries = [
     inTranslation(
       `${step}/*.ts`,
       {
-        regex: `^\\.\\./${anyOf([...translationSteps.slice(index + 1).map((later) => `${later}/`), "index.ts", "translate.ts", "translate-routes.ts"])}`,
+        regex: `^\\.\\./${anyOf([...translationSteps.slice(index + 1).map((later) => `${later}/`), "index.ts", "translate.ts", "translate-gateways.ts", "translate-routes.ts"])}`,
         message: `${step} may import only the steps before it: see the import table`,
       },
       { regex: `^\\.\\./${anyOf(translationSteps)}/${notIndex}`, message: "a step is entered through its index.ts" },
     ),
   ),
-  inTranslation("{index,translate,translate-routes}.ts"),
+  inTranslation("{index,translate,translate-gateways,translate-routes}.ts"),
   inTranslation("**/*.test.ts"),
 ];
 

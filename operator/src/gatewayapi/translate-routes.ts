@@ -108,10 +108,11 @@ export type RouteSources = {
 /** Translates routes and backends independently of listeners, then joins them with their attachments. */
 export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: GatewaySide & RouteSources): RouteSide {
   const { store } = inputs;
-  const { attachments, listenerGroups, routeObjects, filters, backendTls } = gatewaySide;
+  const { classes, gateways, listenerGroups, attachments, routeObjects, proxies, mesh, telemetry } = gatewaySide;
+  const { filters, readBackend, backendTls, servicePolicies, clientCertificates } = gatewaySide;
 
   const grants = createGrants(graph, store, inputs.settings);
-  const grantsOf = createNodesGrants(grants, gatewaySide.mesh);
+  const grantsOf = createNodesGrants(grants, mesh);
   const servers = gatewaySide.filterServers ?? createFilterServers(graph, store.objects.HTTPFilter);
   const targets = gatewaySide.filterTargets ?? createFilterTargets(graph, store);
   // Keyed by `attachments`, so that the many routes that a cluster may have for other controllers are skipped.
@@ -127,24 +128,38 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
   // Backends come before rules, which report unresolved references. Only referenced backends are read.
   const ofRoutes = graph.index("backendsInUse", backendsOfRoute, (keys) => keys);
   // Extensions come before backends, which they may call, and before hosts, whose routes may override them.
-  const serviceExtensions = gatewaySide.serviceExtensions ?? createServiceExtensions(graph, store, gatewaySide.classes);
-  const ofServices = { ...gatewaySide, grants, serviceExtensions };
-  const serviceUses = createServiceUses(graph, store, { ...ofServices, routesOfBackend: ofRoutes });
-  const extensions = createExtensions(graph, inputs, { ...ofServices, serviceUses });
+  const serviceExtensions = gatewaySide.serviceExtensions ?? createServiceExtensions(graph, store, classes);
+  const serviceUses = createServiceUses(graph, store, {
+    serviceExtensions,
+    routesOfBackend: ofRoutes,
+    routeObjects,
+    attachments,
+    grants,
+  });
+  const extensions = createExtensions(graph, inputs, {
+    classes,
+    proxies,
+    mesh,
+    attachments,
+    serviceExtensions,
+    serviceUses,
+    grants,
+    readBackend,
+  });
   // The backends of identity providers: the operator fetches keys from them, and Envoy may do so too.
   const calledBy = (view: FilterView) =>
     providersOf(view).flatMap(({ backend, fallback }) => backend ?? fallback ?? []);
   const ofProviders = graph.index("backendsOfProviders", filters, (view) => calledBy(view).map(({ key }) => key));
   const serviceFilters = createServiceFilters(graph, store, filters, targets);
-  const failover = createFailover(store, { ...gatewaySide, grants, serviceFilters });
-  const enrolments = gatewaySide.enrolments ?? createEnrolments(graph, inputs, gatewaySide.mesh);
+  const failover = createFailover(store, { grants, readBackend, servicePolicies, serviceFilters });
+  const enrolments = gatewaySide.enrolments ?? createEnrolments(graph, inputs, mesh);
   const enrolledPods = createEnrolledPods(graph, store, enrolments, serviceFilters);
-  const receivers = createReceivers(graph, { ...gatewaySide, enrolments, enrolledPods, serviceFilters });
+  const receivers = createReceivers(graph, { enrolments, enrolledPods, mesh, readBackend, serviceFilters, telemetry });
   const standbys = indexStandbys(graph, store.objects.ServicePolicy);
   const backends = createBackends(
     graph,
     [ofRoutes, ofProviders, standbys, extensions.callouts.backends, ...gatewaySide.listenerBackendKeys],
-    withForwarded(gatewaySide.readBackend, serviceFilters, failover),
+    withForwarded(readBackend, serviceFilters, failover),
   );
 
   // Rules do not know where they are attached: an edit of a listener translates none of them again.
@@ -158,7 +173,7 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
     serviceFilters,
   });
   // Clusters come after rules: a Gateway's client certificate creates a variant of a cluster.
-  const routeClusters = createRouteClusters(graph, gatewaySide, rules);
+  const routeClusters = createRouteClusters(graph, { attachments, clientCertificates }, rules);
   const { clusters, endpoints } = createClusters(
     graph,
     store,
@@ -171,7 +186,7 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
         serversAskedBy(all.flatMap(({ extension }) => extension ?? [])),
       ),
       graph.index("clustersOfProviders", filters, (view) => calledBy(view).map(({ cluster }) => cluster.name)),
-      ...(gatewaySide.telemetry ? [graph.index("clustersOfTelemetry", gatewaySide.telemetry, collectorsOf)] : []),
+      ...(telemetry ? [graph.index("clustersOfTelemetry", telemetry, collectorsOf)] : []),
       graph.index("clustersOfListeners", gatewaySide.listenerClusters, (names) => names),
     ],
     gatewaySide.podsOf,
@@ -181,14 +196,24 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
   const live = createLiveTables(graph, listenerGroups, [indexCapturedTables(graph, attachments), receivers.rules]);
   const virtualHosts = createVirtualHosts(
     graph,
-    { ...gatewaySide, serviceFilters, receivedRules: receivers.rules },
+    {
+      listenerGroups,
+      attachments,
+      reservedHosts: gatewaySide.reservedHosts,
+      misdirectedHosts: gatewaySide.misdirectedHosts,
+      classFilters: gatewaySide.classFilters,
+      clientSettings: gatewaySide.clientSettings,
+      clientCertificates,
+      serviceFilters,
+      receivedRules: receivers.rules,
+    },
     live,
     rules,
     extensions.extendHost,
     (key) => createdAt(inputs.store.objects.HTTPFilter.get(key) ?? { metadata: {} }),
   );
   // Route tables come after hosts, because the number of its hosts decides whether a table uses VHDS.
-  const routeTables = createRouteTables(graph, gatewaySide, live, virtualHosts);
+  const routeTables = createRouteTables(graph, { classes, gateways }, live, virtualHosts);
   return {
     rules,
     filters,

@@ -1,129 +1,38 @@
 // The order of translation: each step reads those before it.
 
-import type { ClientSettings, GatewayKey, Ir, Listener, MeshNode, ProviderOrder } from "../core/ir/index.ts";
+import type { ClientSettings, Ir, Listener, MeshNode, ProviderOrder } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
 import type { DatabaseOrder } from "../modules/index.ts";
-import {
-  createAttachments,
-  createAttachPoints,
-  createListenerHosts,
-  createNamespaceLabels,
-  createServedHosts,
-} from "./attach/index.ts";
-import {
-  type BackendReports,
-  createBypasses,
-  createPodSelection,
-  indexTlsRefs,
-  policyTargetsIn,
-  translateBackendKinds,
-} from "./backends/index.ts";
-import { createClasses } from "./classes.ts";
 import { createDatabaseOrders } from "./databases.ts";
+import type { ExtensionPlans, Extensions } from "./extensions/index.ts";
+import { type ClassFilters, createProviderOrders } from "./filters/index.ts";
 import {
-  createServiceExtensions,
-  type ExtensionPlans,
-  type Extensions,
-  withExtensionGuards,
-  withServiceExtensions,
-} from "./extensions/index.ts";
-import {
-  type ClassFilters,
-  createBackendGuards,
-  createClassFilters,
-  createFilters,
-  createFilterServers,
-  createFilterTargets,
-  createProviderOrders,
-  createRateLimitService,
-  type FilterTargets,
-  type RateLimitService,
-  indexUrlBackends,
-  withKeyServers,
-  withUrlBackends,
-} from "./filters/index.ts";
-import {
-  type BackendLimits,
-  backendLimitsOf,
-  type CertificateTables,
-  clientCertificateOf,
-  createAdmissions,
   createBackendSecretUses,
-  createAttachedFilters,
-  createCertificates,
-  createClaims,
-  createClientSettings,
   createClusterUses,
-  createGateways,
-  createGatewayTls,
   createHttp3,
-  createListenerBackends,
-  createListenerClusters,
-  createListenerGroups,
   createListenerNeeds,
   createListeners,
-  createListenerSets,
-  createBackendLimits,
-  createOverlaps,
-  createOwnGateways,
-  createParameters,
-  createPorts,
-  createPortsWithHttp3,
-  createProxies,
-  createStatedListeners,
   createUnclaimedGateways,
   createWaitingGateways,
-  indexDefaultGateways,
-  indexFrontendAuthorities,
-  indexListenerAuthorities,
   isDeniedCluster,
-  type OverlapsOf,
   withHttp3,
 } from "./gateway/index.ts";
 import type { Inputs } from "./inputs.ts";
-import {
-  type BackendTlsView,
-  type BackendTrafficPolicies,
-  createBackendTls,
-  createBackendTraffic,
-  createServicePolicies,
-  indexPolicyAuthorities,
-  type ServicePolicies,
-} from "./policies/index.ts";
-import {
-  createCapturedListeners,
-  createMesh,
-  createMeshRoutes,
-  createXMeshes,
-  type XMeshView,
-  type FilteredPorts,
-  type MeshView,
-  withNodes,
-} from "./mesh/index.ts";
-import {
-  createEnrolments,
-  createMeshNodes,
-  type Enrolments,
-  withCallerIdentity,
-  withMtls,
-  withReceivedImports,
-} from "./mtls/index.ts";
-import { createTelemetry, withRouteAttributes } from "./observability/index.ts";
-import { createGrants, type Grants } from "./refs/index.ts";
+import type { BackendTlsView } from "./policies/index.ts";
+import { createCapturedListeners, type XMeshView, type MeshView } from "./mesh/index.ts";
+import { createMeshNodes, type Enrolments, withCallerIdentity } from "./mtls/index.ts";
+import { withRouteAttributes } from "./observability/index.ts";
 import { createStatuses } from "./status/index.ts";
-import { type Authorities, authorityKey, createAuthorities } from "./trust/index.ts";
-import { createRouteSide, type RouteSources } from "./translate-routes.ts";
+import { createGatewaySide } from "./translate-gateways.ts";
+import { createRouteSide } from "./translate-routes.ts";
 import type {
   AttachmentView,
   ClassView,
   DesiredStatus,
   FilterView,
-  GatewaySide,
   GatewayView,
   ListenerGroup,
-  ListenerSetView,
   RulesView,
-  TelemetryView,
 } from "./views.ts";
 
 export type Translation = {
@@ -191,18 +100,29 @@ export type Inspected = Omit<Translation, "enrolments" | "meshNodes"> & Partial<
 export function createTranslation(graph: Graph, inputs: Inputs): Translation {
   // Gateways first: routes need to know where they are attached.
   const side = createGatewaySide(graph, inputs);
-  const { gateways, attachments, proxies } = side;
+  const { classes, gateways, listenerGroups, attachments, proxies, mesh, enrolments, telemetry } = side;
+  const { classFilters, clientSettings, clientCertificates, backendLimits, xmeshes } = side;
   const routes = createRouteSide(graph, inputs, side);
-  const { rules, filters } = routes;
+  const { rules, filters, virtualHosts, clusters, endpoints } = routes;
   // Listeners come after rules, because their filter chains contain the backends of TCP, TLS and UDP routes.
-  const listeners = createListeners(graph, inputs, { ...side, rules });
-  const { enrolments } = side;
-  const captured = withCallerIdentity(
-    graph,
-    createCapturedListeners(graph, inputs, { ...side, rules }),
-    enrolments,
-    routes,
-  );
+  const listeners = createListeners(graph, inputs, {
+    gateways,
+    listenerGroups,
+    clientSettings,
+    clientCertificates,
+    attachments,
+    rules,
+    telemetry,
+  });
+  const ofServices = createCapturedListeners(graph, inputs, {
+    mesh,
+    attachments,
+    rules,
+    routeObjects: side.routeObjects,
+    filteredPorts: side.filteredPorts,
+    telemetry,
+  });
+  const captured = withCallerIdentity(graph, ofServices, enrolments, { virtualHosts, clusters });
   const extended = graph.join<Listener>("extendedListeners", {
     keysOf: [listeners, captured],
     compute: (key) => routes.extensions.extendListener(key, listeners.get(key) ?? captured.get(key)),
@@ -216,30 +136,61 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     equal: Object.is,
   });
   const clusterUses = createClusterUses(graph, routes.clusterUses, allListeners, (use) =>
-    isDeniedCluster(use, side.backendLimits, routes.clusters),
+    isDeniedCluster(use, backendLimits, clusters),
   );
-  const backendSecrets = createBackendSecretUses(graph, clusterUses, routes.clusters);
+  const backendSecrets = createBackendSecretUses(graph, clusterUses, clusters);
   return {
     ir: {
       proxies,
       listeners: allListeners,
-      ...createListenerNeeds(graph, listeners, side.certificates, side.clientCertificates, backendSecrets),
-      routeTables: withRouteAttributes(graph, withHttp3(graph, routes.routeTables, http3), side.telemetry),
-      virtualHosts: routes.virtualHosts,
+      ...createListenerNeeds(graph, listeners, side.certificates, clientCertificates, backendSecrets),
+      routeTables: withRouteAttributes(graph, withHttp3(graph, routes.routeTables, http3), telemetry),
+      virtualHosts,
       virtualHostsOf: routes.virtualHostsOf,
-      clusters: routes.clusters,
-      endpoints: routes.endpoints,
+      clusters,
+      endpoints,
       clusterUses,
     },
     // Statuses report what all steps have found.
     statuses: graph.deferrable(() =>
-      createStatuses(graph, inputs, { ...routes, ...side, rules, filters, listeners: extended, http3: http3.views }),
+      createStatuses(graph, inputs, {
+        classes,
+        classFilters,
+        mesh,
+        xmeshes,
+        gateways,
+        listenerSets: side.listenerSets,
+        listenerGroups,
+        overlapsOf: side.overlapsOf,
+        clientSettings,
+        backendLimits,
+        proxies,
+        listeners: extended,
+        http3: http3.views,
+        telemetry,
+        attachments,
+        rules,
+        virtualHosts,
+        filters,
+        filterTargets: side.filterTargets,
+        serviceFilters: routes.serviceFilters,
+        rateLimitService: side.rateLimitService,
+        extensions: routes.extensions,
+        backendsOfRoute: routes.backendsOfRoute,
+        backendReports: side.backendReports,
+        backendTraffic: side.backendTraffic,
+        tlsPolicies: routes.tlsPolicies,
+        servicePolicies: side.servicePolicies,
+        failover: routes.failover,
+        enrolments,
+        enrolledPods: routes.enrolledPods,
+      }),
     ),
-    classes: side.classes,
-    listenerGroups: side.listenerGroups,
+    classes,
+    listenerGroups,
     extensionPlans: routes.extensions.plans,
-    providerOrders: createProviderOrders(graph, filters, routes.endpoints),
-    databaseOrders: createDatabaseOrders(graph, inputs.store, side.classes, side.classFilters),
+    providerOrders: createProviderOrders(graph, filters, endpoints),
+    databaseOrders: createDatabaseOrders(graph, inputs.store, classes, classFilters),
     sitesSelectedBy: routes.extensions.selectedBy,
     gateways,
     unclaimed: createUnclaimedGateways(graph, inputs),
@@ -247,229 +198,13 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     attachments,
     rules,
     filters,
-    classFilters: side.classFilters,
-    clientSettings: side.clientSettings,
+    classFilters,
+    clientSettings,
     tlsPolicies: routes.tlsPolicies,
-    mesh: side.mesh,
+    mesh,
     enrolments,
     meshNodes: createMeshNodes(graph, inputs, enrolments, routes.enrolledPods),
-    xmeshes: side.xmeshes,
-    deadlines: side.deadlines,
-  };
-}
-
-/** Merges tables of deadlines, which must have no key in common. */
-const allDeadlines = (graph: Graph, tables: readonly Table<number>[]): Table<number> =>
-  graph.join<number>("deadlines", {
-    keysOf: tables,
-    compute: (key) => tables.map((table) => table.get(key)).find((ms) => ms !== undefined),
-  });
-
-/** Translates classes, Gateways and attachments, without reading the rules of routes. */
-export function createGatewaySide(
-  graph: Graph,
-  inputs: Inputs,
-): GatewaySide &
-  Required<CertificateTables> &
-  RouteSources & {
-    readonly backendLimits: Table<BackendLimits, GatewayKey>;
-    /** Keyed by ListenerSet key. */
-    readonly listenerSets: Table<ListenerSetView>;
-    readonly servicePolicies: ServicePolicies;
-    readonly backendTraffic: BackendTrafficPolicies;
-    readonly backendReports: BackendReports;
-    readonly overlapsOf: OverlapsOf;
-    readonly telemetry: Table<TelemetryView>;
-    readonly filteredPorts: FilteredPorts;
-    readonly filterTargets: FilterTargets;
-    readonly enrolments: Enrolments;
-    readonly xmeshes: Table<XMeshView>;
-    readonly rateLimitService: RateLimitService;
-  } {
-  // Classes first: they say which Gateways are ours, and nothing is computed for others.
-  const { rootNamespace } = inputs.settings;
-  const classes = createClasses(graph, inputs);
-  const own = createOwnGateways(graph, inputs, classes);
-  const xmeshes = createXMeshes(graph, inputs);
-  const mesh = createMesh(graph, classes, xmeshes, rootNamespace);
-  // Grants and labels of namespaces decide who may refer to whom, so they come before any reference.
-  const grants = createGrants(graph, inputs.store, inputs.settings);
-  const labels = createNamespaceLabels(graph, inputs.store.objects.Namespace);
-  // ListenerSets that a Gateway admits have listeners and certificates like its own.
-  const admissions = createAdmissions(graph, inputs, own, labels);
-  const certificates = createCertificates(graph, inputs, own, admissions);
-  const authorities = createAuthorities(graph, inputs, [
-    indexFrontendAuthorities(graph, own),
-    indexListenerAuthorities(graph, own),
-    indexListenerAuthorities(graph, inputs.store.objects.ListenerSet),
-    indexPolicyAuthorities(graph, inputs.store),
-    ...indexTlsRefs(graph, inputs.store, "authorities", (refs) => refs.authorities.map(authorityKey)),
-  ]);
-  // TLS settings for clients and backends apply to all listeners of a Gateway.
-  const { gatewayTls, clientCertificates } = createGatewayTls(graph, { own, grants, certificates, authorities });
-  // The mesh always denies external names: a node's Envoy runs in the node's network, where a tenant's DNS name could
-  // lead it to the node's own loopback.
-  const backendLimits = withNodes(graph, createBackendLimits(graph, own, classes), mesh, ({ config }) =>
-    backendLimitsOf("the mesh", { ...config.spec?.backends, externalNames: "Deny" }),
-  );
-  // Filters and backends come before listeners, which may refer to both.
-  const classFilters = withNodes(
-    graph,
-    createClassFilters(graph, own, classes, rootNamespace),
-    mesh,
-    (view) => view.filters,
-  );
-  // Enrolled ports come before backends, whose clusters they change.
-  const enrolments = createEnrolments(graph, inputs, mesh);
-  const filterTargets = createFilterTargets(graph, inputs.store);
-  const { readService, ...backends } = createBackendSide(graph, inputs, {
-    classes,
-    grants,
-    authorities,
-    certificates,
-    enrolments,
-    filterTargets,
-  });
-  const rateLimitService = createRateLimitService(graph, classes, rootNamespace);
-  const filters = createFilters(graph, inputs, grants, readService, rateLimitService);
-  const readBackend = withKeyServers(graph, withUrlBackends(readService, filters), filters);
-  const filterServers = createFilterServers(graph, inputs.store.objects.HTTPFilter, rateLimitService);
-  const asked = createListenerBackends(
-    graph,
-    inputs.store,
-    own,
-    readBackend,
-    [indexUrlBackends(graph, filters)],
-    filterServers,
-  );
-  const attachedFilters = createAttachedFilters(graph, inputs.store.objects.HTTPFilter, filterTargets.selectingParent);
-  const filterTables = { filters, classFilters, attachedFilters, listenerBackends: asked.listenerBackends };
-  // Parameters decide whether a Gateway is served at all.
-  const parameters = createParameters(graph, inputs, own, classes);
-  const clientSettings = createClientSettings(graph, inputs, { own, classes, parameters });
-  const telemetrySources = { classes, mesh, parameters, grants, readBackend, backendLimits, clientCertificates };
-  const telemetry = createTelemetry(graph, inputs, telemetrySources);
-  // Listeners are validated before conflict detection, which depends on whether each can serve.
-  const stated = createStatedListeners(graph, inputs, {
-    own,
-    admissions,
-    grants,
-    certificates,
-    authorities,
-    filterTables,
-    gatewayTls,
-    backendLimits,
-  });
-  const conflictsOf = createClaims(graph, stated);
-  // A ListenerSet is served only if its Gateway is.
-  const gateways = createGateways(graph, inputs, { own, classes, stated, conflictsOf, gatewayTls, parameters });
-  const listenerSets = createListenerSets(graph, inputs, { admissions, stated, conflictsOf, gateways });
-  const listenerGroups = createListenerGroups(graph, gateways, listenerSets);
-  // Attachment needs the hostnames of all listeners of a port, because the most specific listener gets a request.
-  const served = createServedHosts(graph, listenerGroups);
-  const { routeObjects, services, filteredPorts } = createMeshRoutes(
-    graph,
-    inputs,
-    mesh,
-    enrolments.portsOf,
-    filterTargets,
-  );
-  const attachPoints = createAttachPoints(graph, listenerGroups, served);
-  return {
-    classes,
-    classFilters,
-    mesh,
-    enrolments,
     xmeshes,
-    filteredPorts,
-    routeObjects,
-    gateways,
-    listenerSets,
-    listenerGroups,
-    attachments: createAttachments(
-      graph,
-      routeObjects,
-      attachPoints,
-      labels,
-      services,
-      indexDefaultGateways(graph, gateways),
-    ),
-    ...createListenerHosts(graph, listenerGroups, served),
-    overlapsOf: createOverlaps(listenerGroups, served),
-    ...certificates,
-    deadlines: allDeadlines(graph, [certificates.deadlines, authorities.deadlines ?? []].flat()),
-    clientCertificates,
-    clientSettings,
-    backendLimits,
-    filters,
-    filterServers,
-    filterTargets,
-    rateLimitService,
-    ...backends,
-    readBackend,
-    telemetry,
-    listenerBackendKeys: [
-      ...asked.listenerBackendKeys,
-      graph.index("backendsOfTelemetry", telemetry, (view) => view.backends),
-    ],
-    listenerClusters: createListenerClusters(graph, { listenerGroups, clientCertificates }),
-    proxies: createProxies(graph, inputs, {
-      own,
-      classes,
-      parameters,
-      clientSettings,
-      gateways,
-      ports: createPortsWithHttp3(graph, createPorts(graph, listenerGroups), listenerGroups, clientSettings),
-    }),
-  };
-}
-
-type BackendSources = {
-  readonly classes: Table<ClassView>;
-  readonly grants: Grants;
-  readonly authorities: Authorities;
-  readonly certificates: CertificateTables;
-  readonly enrolments: Enrolments;
-  readonly filterTargets: FilterTargets;
-};
-
-/** Translates backends and their policies, which do not depend on who refers to them. */
-function createBackendSide(
-  graph: Graph,
-  { store, settings }: Inputs,
-  { classes, grants, authorities, certificates, enrolments, filterTargets }: BackendSources,
-) {
-  const targets = policyTargetsIn(store);
-  const backendTls = createBackendTls(graph, store, authorities, targets);
-  const servicePolicies = createServicePolicies(graph, store, backendTls, targets);
-  const backendTraffic = createBackendTraffic(graph, store, targets);
-  const podsOf = createPodSelection(graph, store);
-  const serviceExtensions = createServiceExtensions(graph, store, classes);
-  const guards = withExtensionGuards(graph, createBackendGuards(graph, store, filterTargets), serviceExtensions);
-  const { read, reports } = translateBackendKinds(
-    graph,
-    store,
-    {
-      ...backendTls,
-      ...servicePolicies,
-      ...backendTraffic,
-      authorities,
-      guards,
-      certificateOf: (namespace, ref) =>
-        clientCertificateOf({ kind: "XBackend", namespace }, ref, grants, certificates),
-      bypasses: withReceivedImports(createBypasses(graph, store, guards, podsOf), enrolments),
-      withMtls: (plain) => withMtls(plain, enrolments),
-      isFromFiles: settings.isOnlyController === true,
-    },
-    settings.clusterDomain,
-  );
-  return {
-    backendTls,
-    servicePolicies,
-    backendTraffic,
-    podsOf,
-    serviceExtensions,
-    backendReports: reports,
-    readService: withServiceExtensions(read, serviceExtensions),
+    deadlines: side.deadlines,
   };
 }

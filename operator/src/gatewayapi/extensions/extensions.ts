@@ -30,12 +30,13 @@ export type Extensions = Selection & {
 /** Translates TrafficExtensions, and the EnvoyFilters that override them for some routes. */
 export function createExtensions(graph: Graph, inputs: Inputs, sources: SiteSources & PlanSources): Extensions {
   const { objects } = inputs.store;
+  const { grants, readBackend } = sources;
   const sites = createSites(graph, inputs, sources);
   const selection = createSelection(graph, sites, objects.TrafficExtension);
-  const plans = createPlans(graph, inputs, { ...sources, ...selection, sites });
-  const running = createRunning(graph, inputs, { ...selection, sites, plans });
+  const plans = createPlans(graph, inputs, { grants, readBackend, sitesOf: selection.sitesOf, sites });
+  const running = createRunning(graph, inputs, { bySite: selection.bySite, sites, plans });
   const patching = createSelection(graph, sites, objects.EnvoyFilter);
-  const envoyFilters = createEnvoyFilters(graph, inputs, sources.grants, patching.sitesOf);
+  const envoyFilters = createEnvoyFilters(graph, inputs, grants, patching.sitesOf);
   return {
     ...selection,
     sites,

@@ -31,7 +31,7 @@ export type PlanSources = { readonly grants: Grants; readonly readBackend: Backe
 export function createPlans(
   graph: Graph,
   inputs: Inputs,
-  sources: PlanSources & Selection & { readonly sites: Table<Site> },
+  sources: PlanSources & Pick<Selection, "sitesOf"> & { readonly sites: Table<Site> },
 ): ExtensionPlans {
   const overridesOf = createStatedOverrides(graph, inputs, sources.grants);
 

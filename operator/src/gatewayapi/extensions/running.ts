@@ -83,7 +83,7 @@ const bufferOf = ({ spec: { bufferSize = "0" } }: Stated, plan: ExtensionPlan): 
 export function createRunning(
   graph: Graph,
   inputs: Inputs,
-  { sites, bySite, plans }: Selection & { readonly sites: Table<Site>; readonly plans: ExtensionPlans },
+  { sites, bySite, plans }: Pick<Selection, "bySite"> & { readonly sites: Table<Site>; readonly plans: ExtensionPlans },
 ): Table<readonly Running[]> {
   function codeFor(
     site: Site,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { makeCertificate } from "../../../../test/support/certificates.ts";
 import { createWorld, placed } from "../../../../test/support/translation.ts";
 import type { Proxy } from "../../core/ir/index.ts";
-import { createGatewaySide } from "../translate.ts";
+import { createGatewaySide } from "../translate-gateways.ts";
 
 const [first, second] = [
   makeCertificate({ dnsNames: ["a.example.com"] }),

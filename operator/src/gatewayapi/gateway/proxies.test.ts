@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { createWorld } from "../../../../test/support/translation.ts";
-import { createGatewaySide } from "../translate.ts";
+import { createGatewaySide } from "../translate-gateways.ts";
 
 const gatewayClass = (mesh = "") => `
 apiVersion: gateway.networking.k8s.io/v1

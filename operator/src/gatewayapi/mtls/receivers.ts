@@ -43,7 +43,7 @@ type Sources = {
   readonly mesh: Table<MeshView>;
   readonly readBackend: BackendReader;
   readonly serviceFilters: Table<ServiceFilters>;
-  readonly telemetry?: Table<Telemetry>;
+  readonly telemetry?: Table<Telemetry> | undefined;
 };
 
 type Receiver = { readonly chain: FilterChain; readonly cluster: Cluster; readonly rule?: ReceivedRule };

@@ -33,7 +33,7 @@ export type Failover = {
 type Sources = {
   readonly grants: Grants;
   readonly readBackend: BackendReader;
-  readonly servicePolicies?: ServicePolicies;
+  readonly servicePolicies?: ServicePolicies | undefined;
   readonly serviceFilters: Table<ServiceFilters>;
 };
 

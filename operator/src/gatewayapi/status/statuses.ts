@@ -384,19 +384,20 @@ function createFilterStatuses(
   ancestors: Ancestors,
 ): Table<DesiredStatus> {
   const { HTTPFilter } = inputs.store.objects;
+  const { rules, attachments, listenerGroups, filters, telemetry, extensions } = sources;
   const targets = sources.filterTargets ?? createFilterTargets(graph, inputs.store);
-  const routes = createRouteReach(graph, inputs, sources);
+  const routes = createRouteReach(graph, inputs, { rules, attachments });
   const statusAt = createFilterStatus(graph, sources, {
     targets,
     routes,
     controllerName: inputs.settings.controllerName,
     service: (name) => asService(inputs.store, name),
     gatewaysOf: ancestors.requesting,
-    gapsOf: createGuardGaps(graph, inputs, { ...sources, targets, routes }, ancestors),
+    gapsOf: createGuardGaps(graph, inputs, { targets, routes, attachments, listenerGroups }, ancestors),
     meshGapsOf: createMeshGaps(inputs, sources, ancestors),
-    skipsOf: createSkips(graph, inputs, sources),
+    skipsOf: createSkips(graph, inputs, { rules, listenerGroups, filters, telemetry, extensions }),
     inputs,
-    reachOf: createReach(graph, inputs, sources.listenerGroups),
+    reachOf: createReach(graph, inputs, listenerGroups),
   });
   return deriveStatuses(graph, "HTTPFilter", {
     from: HTTPFilter,
