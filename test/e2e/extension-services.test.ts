@@ -19,6 +19,7 @@ const routes = httpRoute(
     { ...atPath("/guarded"), filters: [filterRef("guard")], backendRefs: [helper] },
   ),
 );
+const onWildcard = httpRoute("wildcard", "*.test", rules({ ...atPath("/helper"), backendRefs: [helper] }));
 const onHelper = (name: string, spec: object) =>
   extension(name, { targetRefs: [{ kind: "Service", name: "helper" }], atGateways: true, ...spec }, "team-a");
 const closing = { phase: "AUTHZ", ...onRequest('handle:respond({[":status"] = "418"}, "")') };
@@ -101,15 +102,17 @@ describe("a TrafficExtension of a Service, at a Gateway", function () {
     const moving = onRequest(`local headers = handle:headers()
       if headers:get("x-path") then headers:replace(":path", headers:get("x-path")) end
       if headers:get("x-method") then headers:replace(":method", headers:get("x-method")) end
+      if headers:get("x-host") then headers:replace(":authority", headers:get("x-host")) end
       headers:replace("x_original-url", "/admin")
       headers:replace("x-moved", "1")`);
-    const except = [{ path: { value: "/helper/public" } }, { methods: ["PUT"] }];
+    const except = [{ path: { value: "/helper/public" } }, { methods: ["PUT"] }, { hostnames: ["open.test"] }];
     const rbac = { policies: [{ name: "ok", permissions: [{ header: { name: "x-ok", value: "1" } }] }] };
-    const login = (kind: string, name: string) => typedFilter("login", { targetRefs: [{ kind, name }], rbac, except });
-    for (const target of [login("Gateway", "gw"), login("HTTPRoute", "helper")]) {
+    const login = (kind: string, ...names: string[]) =>
+      typedFilter("login", { targetRefs: names.map((name) => ({ kind, name })), rbac, except });
+    for (const target of [login("Gateway", "gw"), login("HTTPRoute", "helper", "wildcard")]) {
       await gateway.apply();
       await gateway.when(({ status, echo }) => status === 200 && !echo?.headers["x-moved"], "/helper");
-      await gateway.apply(target, extension("moving", moving, root));
+      await gateway.apply(target, onWildcard, extension("moving", moving, root));
       await gateway.answers(403, "/helper");
       const { echo } = await gateway.when((answer) => answer.echo?.headers["x-moved"] === "1", "/helper/public");
       assert.equal(echo?.headers["x_original-url"], undefined);
@@ -120,10 +123,12 @@ describe("a TrafficExtension of a Service, at a Gateway", function () {
         get("/helper/public", { "x-path": "/helper/public?a=1", "x-method": "DELETE" }),
         put({ "x-path": "/helper/admin" }),
         get("/helper", { "x-path": "/helper/admin", "x-ok": "1" }),
+        get("/helper", { host: "open.test", "x-host": "admin.test" }),
+        get("/helper", { host: "open.test", "x-path": "/helper/admin" }),
       ]);
       assert.deepEqual(
         answers.map(({ status }) => status),
-        [403, 403, 200, 200, 200],
+        [403, 403, 200, 200, 200, 403, 200],
       );
     }
   });

@@ -55,11 +55,11 @@ export function withExceptions(filter: RequestFilter, steps: readonly Step[]): r
 const isIdle = (steps: readonly Step[]): boolean => steps.every(({ filters }) => filters.length === 0);
 
 /**
- * A step that refuses a request which has skipped a guard, and whose path or method has since changed so that it is no
- * longer excepted. None if the guard's exceptions depend on neither.
+ * A step that refuses a request which has skipped a guard, and whose path, method or host has since changed so that it
+ * is no longer excepted. None if the guard's exceptions depend on none of them.
  */
 export function recheckOf(guard: RequestFilter): readonly Step[] {
-  if (!exceptionsToCheck(guard).some(({ path, methods, unless }) => path ?? methods ?? unless)) return [];
+  if (!exceptionsToCheck(guard).some((entry) => locks.some(({ dependsOn }) => dependsOn(entry)))) return [];
   const predicate = allOf([stateIsTrue(markOf(guard)), not(matchesExceptions(guard))]);
   const instead = [buildRespond({ status: 403 })];
   return [{ filters: [doNothing()], exception: { mark: `${markOf(guard)}/left`, predicate, instead } }];
@@ -76,27 +76,30 @@ function exceptionsToCheck(filter: RequestFilter): readonly FilterException[] {
 export const reroutingFilter = "gatewright.rerouting";
 
 const lockOf = (
-  part: keyof typeof overridingHeaders,
+  part: string,
   format: string,
   dependsOn: (entry: FilterException) => boolean,
+  headers: readonly string[] = [],
 ) => ({
   mark: `${reroutingFilter}.${part}`,
   /** The key of the filter state that has the part's value from before the last stage. */
   key: `gatewright.first-${part}`,
   format,
-  headers: overridingHeaders[part],
+  headers,
   dependsOn,
 });
 
 /** The parts of a request that extensions must not change if they have let the request skip a guard. */
 export const locks = [
-  lockOf("path", "%PATH(NQ:PATH)%", ({ path, unless }) => (path ?? unless) !== undefined),
-  lockOf("method", "%REQ(:METHOD)%", ({ methods }) => methods !== undefined),
+  lockOf("path", "%PATH(NQ:PATH)%", ({ path, unless }) => (path ?? unless) !== undefined, overridingHeaders.path),
+  lockOf("method", "%REQ(:METHOD)%", ({ methods }) => methods !== undefined, overridingHeaders.method),
+  // An entry has hostnames only on a wildcard host. A move to another virtual host has its own check.
+  lockOf("authority", "%REQ(:AUTHORITY)%", ({ hostnames }) => hostnames !== undefined),
 ];
 
 /**
- * The steps that mark a request which has skipped one of these guards only for its path or method, and record that
- * part. The last stage of extensions then checks it: unlike `recheckOf`, a stage does not know the exceptions.
+ * The steps that mark a request which has skipped one of these guards only for its path, method or host, and record
+ * that part. The last stage of extensions then checks it: unlike `recheckOf`, a stage does not know the exceptions.
  */
 export const lockingSteps = (guards: readonly RequestFilter[]): readonly Step[] =>
   locks.flatMap(({ mark, key, format, dependsOn }) => {

@@ -80,13 +80,13 @@ export const checkServiceExtensions = (): NamedFilter =>
   );
 
 /**
- * Denies a request that has skipped a guard for its path or method, if an extension has changed that part since. It also
- * removes the headers by which an extension could name another path or method.
+ * Denies a request that has skipped a guard for its path, method or host, if an extension has changed that part since. It
+ * also removes the headers by which an extension could name another path or method.
  */
 export const checkLocks = (): readonly NamedFilter[] =>
   locks.map(({ mark, key, format, headers }) =>
     forMarked(name, mark, [
-      removingHeaders(headers),
+      ...(headers.length > 0 ? [removingHeaders(headers)] : []),
       ...denyUnless([`filter_state['${key}'] == filter_state['${key}.now']`], { [`${key}.now`]: format }),
     ]),
   );
