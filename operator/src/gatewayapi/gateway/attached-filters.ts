@@ -1,5 +1,5 @@
 // HTTPFilters that target a Gateway, a ListenerSet or one listener. They run before the listener's own filters, and so before
-// a route is selected: docs/adr/0040-filters-of-gateways.md.
+// a route is selected: docs/adr/0119-routes-and-selectors-as-targets.md.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import { type FilterTargets, isMeantToGuard, parentTargetsOf } from "../filters/index.ts";

@@ -58,7 +58,7 @@ const stuck: ModuleFailure = {
 /**
  * Decides which modules one Envoy gets. It gets a dynamic module only after a probe has loaded it, which also starts
  * its download. If a module is late or fails, Envoy gets the last good revision that it can load, or else a filter that
- * allows or denies everything, as the extension's fail strategy says. docs/adr/0094-one-way-back.md
+ * allows or denies everything, as the extension's fail strategy says. docs/adr/0086-one-life-cycle-of-modules.md
  */
 export class EnvoyModules {
   readonly #supply: ModuleSupply;
