@@ -164,6 +164,7 @@ const packages: readonly Package[] = [
         "./text": entry("./src/text/index.ts", "./dist/text/index.js"),
         "./*": entry("./src/generated/api/*.ts", "./dist/generated/api/*.js"),
       },
+      dependencies: pick("re2js"),
       // Only who imports ./rules needs the first, ./proto/* the second.
       peerDependencies: { "@bufbuild/cel": "^0.6.1", "@bufbuild/protobuf": "^2.17.0" },
       peerDependenciesMeta: { "@bufbuild/cel": { optional: true }, "@bufbuild/protobuf": { optional: true } },
@@ -176,14 +177,14 @@ const packages: readonly Package[] = [
     format: "module",
     build: [
       `${compile} && esbuild src/anywhere/cel-rules.ts --bundle --outfile=dist/anywhere/cel-rules.js --log-level=warning`,
-      "--platform=node --format=esm --target=node22 --conditions=source '--external:@bufbuild/*'",
+      "--platform=node --format=esm --target=node22 --conditions=source '--external:@bufbuild/*' --external:re2js",
     ].join(" "),
     fields: {
       bin: { "gatewright-codegen": "./dist/cli.js" },
       exports: { "./package.json": "./package.json" },
       dependencies: {
         "@gatewright/crd-types": common.version,
-        ...pick("@bufbuild/cel", "@bufbuild/protobuf", "ts-morph", "yaml"),
+        ...pick("@bufbuild/cel", "@bufbuild/protobuf", "re2js", "ts-morph", "yaml"),
       },
       // For `npm run generate` alone: it brings a TypeScript of its own, of 32 MB.
       devDependencies: pick("@bufbuild/protoc-gen-es", "esbuild"),

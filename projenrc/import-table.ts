@@ -357,6 +357,7 @@ const ofConstructs = [
 /** The table as rules of the linter. */
 export const boundaries = [
   restrict("crd-types/src/**/*.ts", [forbidLibraries("crd-types", [])]),
+  restrict("crd-types/src/schema/**/*.ts", [forbidLibraries("crd-types/schema", ["re2js"])]),
   restrict("crd-types/src/protobuf/**/*.ts", [forbidLibraries("crd-types/protobuf", ["@bufbuild/protobuf"])]),
   restrict("crd-types/src/rules/**/*.ts", [forbidLibraries("crd-types/rules", ["@bufbuild/cel"])]),
   restrict("constructs/src/**/*.ts", [forbidLibraries("constructs", ofConstructs)]),

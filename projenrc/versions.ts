@@ -41,7 +41,7 @@ const versions = {
   preact: "11.3.0", // the dashboard's page
   "prom-client": "15.1.3", // metrics
   projen: "0.105.26", // writes package.json files and settings
-  re2js: "2.10.0", // matches as Envoy's RE2 does
+  re2js: "2.10.0", // matches as Envoy's RE2 and the API server do
   "reflect-metadata": "0.2.2", // required by @peculiar/x509
   "ts-morph": "28.0.0", // writes and verifies generated code
   typescript: "7.1.2", // compiler

@@ -1,6 +1,6 @@
 import { type CelEnv, celEnv, celFunc, celMethod, CelScalar, listType } from "@bufbuild/cel";
 import { strings } from "@bufbuild/cel/ext";
-import { compilePattern, type Matcher } from "../schema/index.ts";
+import { matcherOf } from "../schema/pattern.ts";
 import { addressFunctions } from "./addresses.ts";
 import { labelViolations, labelValueViolations, qualifiedNameViolations, subdomainViolations } from "../names.ts";
 
@@ -32,16 +32,5 @@ const functions = [
     return this.size > 0;
   }),
 ];
-
-const matchers = new Map<string, Matcher>();
-
-/** The matcher for a pattern. Each is compiled once, and matches in linear time. */
-function matcherOf(pattern: string): Matcher {
-  const known = matchers.get(pattern);
-  if (known !== undefined) return known;
-  const made = compilePattern(pattern);
-  matchers.set(pattern, made);
-  return made;
-}
 
 export const environment: CelEnv = celEnv({ funcs: [...strings, ...functions], re2: { compile: matcherOf } });

@@ -1,5 +1,5 @@
 import { isCidr, isIpv4, isIpv6, isMac } from "./addresses.ts";
-import { compilePattern } from "./regexp/index.ts";
+import { matcherOf } from "./pattern.ts";
 import type { Schema } from "./schema.ts";
 
 export type Format = (text: string) => boolean;
@@ -98,12 +98,10 @@ function isEmail(text: string): boolean {
 }
 
 // The API server's own expression, oddities included: a single label has at most one dash, in second place.
-const hostname = compilePattern(
-  String.raw`^([a-zA-Z0-9\p{S}\p{L}]((-?[a-zA-Z0-9\p{S}\p{L}]{0,62})?)|([a-zA-Z0-9\p{S}\p{L}](([a-zA-Z0-9-\p{S}\p{L}]{0,61}[a-zA-Z0-9\p{S}\p{L}])?)(\.)){1,}([a-zA-Z\p{L}]){2,63})$`,
-);
+const hostname = String.raw`^([a-zA-Z0-9\p{S}\p{L}]((-?[a-zA-Z0-9\p{S}\p{L}]{0,62})?)|([a-zA-Z0-9\p{S}\p{L}](([a-zA-Z0-9-\p{S}\p{L}]{0,61}[a-zA-Z0-9\p{S}\p{L}])?)(\.)){1,}([a-zA-Z\p{L}]){2,63})$`;
 
 function isHostname(text: string): boolean {
-  return text.length <= 255 && hostname.test(text) && text.split(".").every((label) => label.length <= 63);
+  return text.length <= 255 && matcherOf(hostname).test(text) && text.split(".").every((label) => label.length <= 63);
 }
 
 /** An absolute URI or an absolute path, as Go's `url.ParseRequestURI` accepts them. */

@@ -1,4 +1,4 @@
-export { compilePattern, type Matcher, PatternError } from "./regexp/index.ts";
+export { compilePattern, type Matcher, PatternError } from "./pattern.ts";
 export { labelValueViolations, qualifiedNameViolations } from "../names.ts";
 export { formatPath, type Path, type SchemaProblem, type SchemaProblemKind } from "./problem.ts";
 export type { Schema } from "./schema.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { fuzz, patternTokens, repeated, textOf } from "../../../test/support/fuzz.ts";
 import { applyDefaults, prune, type Schema, unknownFields, validate } from "./index.ts";
-import { compilePattern, PatternError } from "./regexp/index.ts";
+import { compilePattern, PatternError } from "./pattern.ts";
 
 const expressions = textOf(...patternTokens, "\\P{Greek}", "\\x{FFFFFF}", "()");
 

@@ -1,21 +1,9 @@
 import { formatOf, heededFormat } from "./formats.ts";
 
 import { reportInvalid, reportTooLong, reportType } from "./problem.ts";
-import { compilePattern, type Matcher } from "./regexp/index.ts";
+import { matcherOf } from "./pattern.ts";
 import type { Schema } from "./schema.ts";
 import type { Validator } from "./problem.ts";
-
-// The compiled patterns, cached because CRDs repeat the same few.
-const matchers = new Map<string, Matcher>();
-
-function matcherOf(pattern: string): Matcher {
-  let matcher = matchers.get(pattern);
-  if (matcher === undefined) {
-    matcher = compilePattern(pattern);
-    matchers.set(pattern, matcher);
-  }
-  return matcher;
-}
 
 export function compileString(schema: Schema): Validator | undefined {
   const { minLength = 0, maxLength = Number.POSITIVE_INFINITY, pattern = "" } = schema;

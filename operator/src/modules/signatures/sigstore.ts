@@ -10,7 +10,7 @@ export {
   bundleToJSON,
   toDSSEBundle,
 } from "@sigstore/bundle";
-export { ASN1Obj, crypto, dsse } from "@sigstore/core";
+export { crypto, dsse } from "@sigstore/core";
 export { TrustedRoot } from "@sigstore/protobuf-specs";
 export { toSignedEntity, toTrustMaterial, Verifier } from "@sigstore/verify";
 

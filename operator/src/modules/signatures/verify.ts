@@ -1,19 +1,10 @@
 import { constants, type KeyObject, verify } from "node:crypto";
-import { messageOf } from "../../core/lib/index.ts";
+import { derElements, messageOf } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import type { SignaturePolicy } from "../types.ts";
 import type { Found, Signature } from "./signature.ts";
 import { accepts, keySigner, keysOf, rootIdOf, type Signer } from "./signer.ts";
-import {
-  ASN1Obj,
-  crypto,
-  dsse,
-  publicRoot,
-  toSignedEntity,
-  toTrustMaterial,
-  TrustedRoot,
-  Verifier,
-} from "./sigstore.ts";
+import { crypto, dsse, publicRoot, toSignedEntity, toTrustMaterial, TrustedRoot, Verifier } from "./sigstore.ts";
 
 /** The signer, or why the signature does not count. */
 export type Verdict = Signer | string;
@@ -131,12 +122,13 @@ function certifiedSigner({ bundle, message }: Signature, policy: SignaturePolicy
     timestampThreshold: 1,
   });
   const { identity } = verifier.verify(toSignedEntity(bundle, message));
-  const repository = identity?.oids?.find(({ oid }) => oid?.id.join(".") === sourceRepositoryOid)?.value;
+  const extension = identity?.oids?.find(({ oid }) => oid?.id.join(".") === sourceRepositoryOid)?.value;
+  const [repository] = derElements(extension && Buffer.from(extension));
   return {
     kind: "identity",
     issuer: identity?.extensions?.issuer ?? "",
     subject: identity?.subjectAlternativeName ?? "",
-    ...(repository && { repository: ASN1Obj.parseBuffer(Buffer.from(repository)).value.toString() }),
+    ...(repository && { repository: repository.content.toString() }),
     root: rootIdOf(policy),
   };
 }

@@ -1,2 +1,0 @@
-export { compilePattern, type Matcher } from "./matcher.ts";
-export { PatternError } from "./syntax.ts";
