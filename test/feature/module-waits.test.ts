@@ -3,7 +3,7 @@ import { createGraph } from "../../operator/src/core/lib/index.ts";
 import type { ExtensionPlans } from "../../operator/src/gatewayapi/index.ts";
 import type { ModuleState, ModuleStore } from "../../operator/src/modules/index.ts";
 import { createManualClock } from "../../operator/src/serve/ads/testing/manual-clock.ts";
-import { createModuleFeed } from "../../operator/src/serve/reconcile/module-feed.ts";
+import { createModuleFeed } from "../../operator/src/serve/reconcile/slow-modules.ts";
 
 describe("the wait for the code of extensions", () => {
   const request = { kind: "wasm", use: "http", url: "", requester: "" } as const;

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { type Clock, type Logger, systemClock } from "../core/lib/index.ts";
+import { type Clock, createFetchStore, type Logger, systemClock } from "../core/lib/index.ts";
 import { createModuleCache, type ModuleCache } from "./cache/module-cache.ts";
 import { createFetcher, type FetcherOptions, type ModuleCounters } from "./fetcher.ts";
 import { Job } from "./job.ts";
@@ -42,35 +42,24 @@ export function createModuleStore(options: ModuleStoreOptions): RunningModuleSto
   const { logger, clock = systemClock } = options;
   const cache = createModuleCache(options.cacheFolder);
   const { obtain, counters } = createFetcher(cache, clock, options);
-  const jobs = new Map<string, Job>();
-  /** Jobs that are no longer needed and may still write to the cache. */
-  const stopping = new Set<Job>();
+  const store = createFetchStore<Job>(clock);
+  const { jobs } = store;
   let slots: ReadonlyMap<string, Slot> = new Map();
-  const listeners = new Set<(keys: readonly string[]) => void>();
 
-  function start(id: string, wanted: WantedModule): Job {
-    const job = new Job({
+  const createJob = ({ job, wanted }: Slot, stopped: AbortSignal): Job =>
+    new Job({
       wanted,
       clock,
       logger,
+      stopped,
       obtain: (signal, onFetch) => obtain(wanted, signal, onFetch),
-      onProgress: () => tell([...slots].flatMap(([key, slot]) => (slot.job === id ? [key] : []))),
+      onProgress: () => store.notify([...slots].flatMap(([key, slot]) => (slot.job === job ? [key] : []))),
     });
-    jobs.set(id, job);
-    job.start();
-    return job;
-  }
 
   function fileOf(sha256: string): string | undefined {
     const path = cache.intactPath(sha256);
-    if (path === undefined)
-      for (const job of jobs.values())
-        if (job.progress.kind === "ready" && job.progress.module.sha256 === sha256) job.start();
+    if (path === undefined) for (const [id, job] of jobs) if (job.has(sha256)) store.wake(id);
     return path;
-  }
-
-  function tell(keys: readonly string[]): void {
-    if (keys.length > 0) for (const listener of listeners) listener(keys);
   }
 
   function stateOf(slot: Slot): ModuleState {
@@ -123,28 +112,19 @@ export function createModuleStore(options: ModuleStoreOptions): RunningModuleSto
           return [key, stays ? { ...slot, previous } : slot];
         }),
       );
-      for (const { job, wanted } of slots.values()) if (!jobs.has(job)) start(job, wanted);
-      const needed = new Set([...slots.values()].map(({ job }) => job));
-      for (const [id, job] of jobs) {
-        if (needed.has(id)) continue;
-        jobs.delete(id);
-        stopping.add(job);
-        void job.stop().then(() => stopping.delete(job));
-      }
+      // Of the slots that share a job, the first creates it.
+      const byJob = new Map<string, Slot>();
+      for (const slot of slots.values()) if (!byJob.has(slot.job)) byJob.set(slot.job, slot);
+      store.want(byJob, createJob);
     },
     state: (key) => {
       const slot = slots.get(key);
       return slot && stateOf(slot);
     },
-    onChange: (listener) => {
-      listeners.add(listener);
-      return () => listeners.delete(listener);
-    },
-    close: async () => {
+    onChange: store.onChange,
+    close: () => {
       stopPurging();
-      listeners.clear();
-      await Promise.all([...jobs.values(), ...stopping].map((job) => job.stop()));
-      jobs.clear();
+      return store.close();
     },
   };
 }

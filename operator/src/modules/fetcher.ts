@@ -4,7 +4,7 @@ import type { PeerCache } from "./cache/peer-cache.ts";
 import { ModuleFault } from "./fault.ts";
 import { createHttpClient, type HttpClient } from "./http/index.ts";
 import type { ObtainedModule, Obtaining } from "./obtain-module.ts";
-import { Turnstile } from "./turnstile.ts";
+import { Semaphore } from "./semaphore.ts";
 import type { FetchPolicy, FileRequest, ModuleFailureReason, ModulePolicy } from "./types.ts";
 
 export type FetcherOptions = {
@@ -55,7 +55,7 @@ export const ownArchitecture: string = process.arch === "x64" ? "amd64" : proces
 /** Makes single attempts to get a module, and counts them. */
 export function createFetcher(cache: ModuleCache, clock: Clock, options: FetcherOptions): Fetcher {
   const counters: ModuleCounters = { hits: 0, fetches: 0, fetchSeconds: 0, results: new Map() };
-  const turnstiles = new Map<string, Turnstile>();
+  const semaphores = new Map<string, Semaphore>();
   let recent: { readonly key: string; readonly client: HttpClient } | undefined;
 
   /**
@@ -76,14 +76,14 @@ export function createFetcher(cache: ModuleCache, clock: Clock, options: Fetcher
   async function limited<T>({ url, requester }: FileRequest, download: () => Promise<T>): Promise<T> {
     const [host = ""] = url.replace(/^\w+:\/\//, "").split("/");
     const key = `${host} ${namespaceOf(requester)}`;
-    const turnstile = turnstiles.get(key) ?? new Turnstile(maxDownloads);
-    turnstiles.set(key, turnstile);
+    const semaphore = semaphores.get(key) ?? new Semaphore(maxDownloads);
+    semaphores.set(key, semaphore);
     const count = (result: "Success" | ModuleFailureReason) =>
       counters.results.set(result, (counters.results.get(result) ?? 0) + 1);
     const started = performance.now();
     counters.fetches++;
     try {
-      const result = await turnstile.through(download);
+      const result = await semaphore.run(download);
       count("Success");
       return result;
     } catch (error) {
@@ -91,7 +91,7 @@ export function createFetcher(cache: ModuleCache, clock: Clock, options: Fetcher
       throw error;
     } finally {
       counters.fetchSeconds += (performance.now() - started) / 1000;
-      if (turnstile.isIdle) turnstiles.delete(key);
+      if (semaphore.isIdle) semaphores.delete(key);
     }
   }
 

@@ -1,4 +1,4 @@
-import { type Clock, growingPause, type Logger, messageOf } from "../core/lib/index.ts";
+import { type Clock, type FetchJob, type Logger, messageOf, type NextAttempt } from "../core/lib/index.ts";
 import { isSignatureReason, ModuleFault } from "./fault.ts";
 import type { ObtainedModule, Obtaining } from "./obtain-module.ts";
 import type { ModuleFailureReason, WantedModule } from "./types.ts";
@@ -20,6 +20,7 @@ export type JobOptions = {
   readonly wanted: WantedModule;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly stopped: AbortSignal;
   readonly onProgress: () => void;
 };
 
@@ -34,14 +35,12 @@ const soon = { firstMs: 2_000, maxMs: 60_000 };
 /** The backoff for failures that a person has to fix. */
 const later = { firstMs: 30_000, maxMs: 600_000 };
 
-/** Gets one module, and tries again until it has it or is stopped. */
-export class Job {
+/** Gets one module, and asks for further attempts until it has it. */
+export class Job implements FetchJob {
   readonly #options: JobOptions;
-  readonly #stopped = new AbortController();
   #progress: Progress = { kind: "pending" };
   #isBusy = false;
   #cancelTimer: (() => void) | undefined;
-  #done: Promise<void> = Promise.resolve();
 
   constructor(options: JobOptions) {
     this.#options = options;
@@ -51,29 +50,24 @@ export class Job {
     return this.#progress;
   }
 
-  /** Starts an attempt, unless one is under way. */
-  start(failures = 0): void {
-    if (this.#isBusy) return;
-    this.#isBusy = true;
-    this.#done = this.#attempt(failures);
+  /** Whether the job has this file, and is not fetching it again. */
+  has(sha256: string): boolean {
+    return !this.#isBusy && this.#progress.kind === "ready" && this.#progress.module.sha256 === sha256;
   }
 
-  async stop(): Promise<void> {
-    this.#stopped.abort();
-    this.#cancelTimer?.();
-    await this.#done;
-  }
-
-  async #attempt(failures: number): Promise<void> {
-    const signal = AbortSignal.any([this.#stopped.signal, AbortSignal.timeout(attemptMs)]);
+  async attempt(): Promise<NextAttempt> {
+    const { obtain, stopped } = this.#options;
+    const signal = AbortSignal.any([stopped, AbortSignal.timeout(attemptMs)]);
     let cached: ObtainedModule | undefined;
+    this.#isBusy = true;
     try {
-      const module = await this.#options.obtain(signal, (earlier) => this.#awaitSource((cached = earlier)));
+      const module = await obtain(signal, (earlier) => this.#awaitSource((cached = earlier)));
       this.#rest();
-      if (!this.#stopped.signal.aborted) this.#succeed(module);
+      if (!stopped.aborted) this.#succeed(module);
+      return {};
     } catch (error) {
       this.#rest();
-      if (!this.#stopped.signal.aborted) this.#fail(error, failures, cached);
+      return stopped.aborted ? {} : this.#fail(error, cached);
     }
   }
 
@@ -86,7 +80,7 @@ export class Job {
     if (/^file:/i.test(this.#options.wanted.request.url)) return;
     const message = `the download has not finished after ${patienceMs / 1000} s and continues`;
     this.#cancelTimer = this.#options.clock.after(patienceMs, () => {
-      if (this.#progress.kind !== "pending") return;
+      if (this.#progress.kind !== "pending" || this.#options.stopped.aborted) return;
       if (earlier === undefined) this.#set({ kind: "failed", reason: "FetchFailed", message });
       else this.#succeed({ ...earlier, warning: `an earlier download is in use: ${message}` });
     });
@@ -105,8 +99,8 @@ export class Job {
     this.#set({ kind: "ready", module });
   }
 
-  #fail(error: unknown, failures: number, earlier: ObtainedModule | undefined): void {
-    const { clock, logger, wanted } = this.#options;
+  #fail(error: unknown, earlier: ObtainedModule | undefined): NextAttempt {
+    const { logger, wanted } = this.#options;
     const { requester, url } = wanted.request;
     const fault =
       error instanceof ModuleFault ? error : new ModuleFault("FetchFailed", messageOf(error), { isPassing: true });
@@ -114,13 +108,8 @@ export class Job {
     const isNews = this.#progress.kind !== "failed" || this.#progress.message !== message;
     if (isNews) logger.warn({ extension: requester, url, reason, problem: message }, "the module cannot be used");
     this.#set({ kind: "failed", reason, message, ...(earlier && isSignatureReason(reason) && { earlier }) });
-    // `#set` has called `onProgress`, which may have stopped the job.
-    if (fault.isFinal || this.#stopped.signal.aborted) return;
-    const pauseMs = Math.max(
-      growingPause(failures, fault.isPassing ? soon : later),
-      Math.min(fault.retryAfterMs, later.maxMs),
-    );
-    this.#cancelTimer = clock.after(pauseMs, () => this.start(failures + 1));
+    if (fault.isFinal) return {};
+    return { withinMs: later.maxMs, retry: { ...(fault.isPassing ? soon : later), minPauseMs: fault.retryAfterMs } };
   }
 
   #set(progress: Progress): void {

@@ -3,10 +3,12 @@ import { setImmediate as nextTick } from "node:timers/promises";
 import type { ProviderOrder, ProviderState } from "../core/ir/index.ts";
 import {
   type Clock,
-  createBackoff,
+  createFetchStore,
   deepEqual,
+  type FetchJob,
   type Logger,
   messageOf,
+  type NextAttempt,
   pause,
   printable,
   systemClock,
@@ -52,33 +54,32 @@ export type ProviderStore = {
   readonly close: () => void;
 };
 
-type Job = {
+type Job = FetchJob & {
   order: ProviderOrder;
   fetched: Fetched | undefined;
   savedAtMs: number;
   /** The result of the last attempt. Undefined before the first. */
   outcome?: { readonly failure?: string };
-  /** Ends the pause before the next attempt. */
-  wake: AbortController;
-  readonly stop: AbortController;
+  attempts: number;
+  readonly stopped: AbortSignal;
   readonly tried: PromiseWithResolvers<void>;
   /** The last fetch that a token has asked for. `done` is resolved by the next attempt that starts. */
   demand?: { readonly atMs: number; readonly done: PromiseWithResolvers<void> };
 };
 
 const timeoutMs = 10_000;
-const retryPauses = { firstMs: 500, maxMs: 10_000 };
+const retryPauses = { firstMs: 500, maxMs: 10_000, hasJitter: true } as const;
 /** Anybody can send a token with an unknown key, so such fetches are at least this far apart. */
 const demandPauseMs = 5_000;
 const patienceMs = 2_000;
 /** How often unchanged keys are saved again, so that the time of their last fetch stays current. */
 const saveMs = 60_000;
 
-/** Keeps the keys of providers fresh. Each has a loop of its own, so that none waits for another. */
+/** Keeps the keys of providers fresh. */
 export function createProviderStore(options: ProviderStoreOptions): ProviderStore {
   const { logger, memory, allowsLoopback = false, clock = systemClock, nowMs = Date.now } = options;
-  const jobs = new Map<string, Job>();
-  const listeners = new Set<() => void>();
+  const store = createFetchStore<Job>(clock);
+  const { jobs } = store;
   const counts = { Success: 0, Failure: 0 };
   let policies: readonly FetchPolicy[] = [];
   let lastTurn = Promise.resolve();
@@ -89,40 +90,28 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
    */
   const nextTurn = (): Promise<void> => (lastTurn = lastTurn.then(() => nextTick()));
 
-  async function run(job: Job): Promise<void> {
-    const backoff = createBackoff(retryPauses);
-    for (let turn = 0; ; turn++) {
-      await nextTurn();
-      if (job.stop.signal.aborted) return;
-      job.wake = new AbortController();
-      const before = [job.fetched?.provider, job.outcome];
-      const { demand } = job;
-      const result = await attempt(job, turn);
-      if (job.stop.signal.aborted) return;
-      let pauseMs = job.order.refreshMs;
-      if (result.kind === "fetched") {
-        noteSuccess(job, { provider: result.provider, atMs: nowMs() });
-        backoff.reset();
-      } else {
-        noteFailure(job, result.message);
-        pauseMs = Math.min(pauseMs, Math.max(backoff.next(), result.retryAfterMs, job.order.minPauseMs ?? 0));
-      }
-      // Also notify after each failure, even a repeated one, because the keys may have passed their maximum age by now.
-      if (result.kind === "failed" || !deepEqual(before, [job.fetched?.provider, job.outcome]))
-        for (const listener of listeners) listener();
-      job.tried.resolve();
-      demand?.done.resolve();
-      await pause(pauseMs, job.wake.signal, clock);
-      if (job.stop.signal.aborted) return;
-    }
+  async function attempt(job: Job): Promise<NextAttempt> {
+    const before = [job.fetched?.provider, job.outcome];
+    const { demand } = job;
+    const result = await fetchOnce(job, job.attempts++);
+    if (job.stopped.aborted) return {};
+    if (result.kind === "fetched") noteSuccess(job, { provider: result.provider, atMs: nowMs() });
+    else noteFailure(job, result.message);
+    // Also notify after each failure, even a repeated one, because the keys may have passed their maximum age by now.
+    if (result.kind === "failed" || !deepEqual(before, [job.fetched?.provider, job.outcome])) store.notify();
+    job.tried.resolve();
+    demand?.done.resolve();
+    const { refreshMs: withinMs, minPauseMs = 0 } = job.order;
+    if (result.kind === "fetched") return { withinMs };
+    return { withinMs, retry: { ...retryPauses, minPauseMs: Math.max(result.retryAfterMs, minPauseMs) } };
   }
 
-  async function attempt({ order, stop }: Job, turn: number) {
+  async function fetchOnce({ order, stopped }: Job, turn: number) {
     const late = new AbortController();
     const cancel = clock.after(timeoutMs, () => late.abort());
     try {
       const client = clientFor(order, { policies, allowsLoopback }, turn);
-      const provider = await fetchProvider(order, client, AbortSignal.any([stop.signal, late.signal]), nextTurn);
+      const provider = await fetchProvider(order, client, AbortSignal.any([stopped, late.signal]), nextTurn);
       return { kind: "fetched", provider } as const;
     } catch (error) {
       const message = late.signal.aborted
@@ -157,11 +146,11 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
 
   const recall = (id: string) => parseFetched(memory.read(id) ?? "");
 
-  function start(order: ProviderOrder): void {
-    const [wake, stop] = [new AbortController(), new AbortController()];
-    const job: Job = { order, fetched: recall(order.id), savedAtMs: 0, wake, stop, tried: Promise.withResolvers() };
-    jobs.set(order.id, job);
-    void run(job);
+  function createJob(order: ProviderOrder, stopped: AbortSignal): Job {
+    const state = { order, fetched: recall(order.id), savedAtMs: 0, attempts: 0, tried: Promise.withResolvers<void>() };
+    const job: Job = { ...state, stopped, turn: nextTurn, attempt: () => attempt(job) };
+    stopped.addEventListener("abort", () => job.demand?.done.resolve());
+    return job;
   }
 
   function want(orders: readonly ProviderOrder[], newPolicies: readonly FetchPolicy[]): void {
@@ -170,22 +159,14 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
     const wanted = new Map<string, ProviderOrder>();
     for (const order of orders) wanted.set(order.id, mostFrequent(order, wanted.get(order.id)));
     for (const [id, job] of jobs) {
-      if (wanted.has(id)) continue;
-      job.stop.abort();
-      job.demand?.done.resolve();
-      job.wake.abort();
-      jobs.delete(id);
+      const order = wanted.get(id);
+      if (order === undefined) continue;
+      // Fetch at once if the rules or the order have changed. `minPauseMs` does not count, because it changes whenever
+      // the namespace gains a provider.
+      if (hasNewRules || !deepEqual({ ...job.order, minPauseMs: 0 }, { ...order, minPauseMs: 0 })) store.wake(id);
+      job.order = order;
     }
-    for (const [id, order] of wanted) {
-      const job = jobs.get(id);
-      if (job === undefined) start(order);
-      else {
-        // Fetch at once if the rules or the order have changed. `minPauseMs` does not count, because it changes
-        // whenever the namespace gains a provider.
-        if (hasNewRules || !deepEqual({ ...job.order, minPauseMs: 0 }, { ...order, minPauseMs: 0 })) job.wake.abort();
-        job.order = order;
-      }
-    }
+    store.want(wanted, createJob);
   }
 
   async function fetchKeys(id: string): Promise<string | undefined> {
@@ -195,7 +176,7 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
     // A provider that fails needs no extra fetch, since it is already retried as often as it allows.
     if (job.outcome?.failure === undefined && Math.abs(nowMs() - (job.demand?.atMs ?? -Infinity)) >= pauseMs) {
       job.demand = { atMs: nowMs(), done: Promise.withResolvers() };
-      job.wake.abort();
+      store.wake(id);
     }
     await job.demand?.done.promise;
     // After a failure, no keys are returned: Envoy already has the old ones, for as long as each filter allows them.
@@ -215,10 +196,7 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
         ...(failure !== undefined && { failure, ...(fetched && { fetchedAtMs: fetched.atMs }) }),
       };
     },
-    onChange: (listener) => {
-      listeners.add(listener);
-      return () => listeners.delete(listener);
-    },
+    onChange: store.onChange,
     settled: async () => {
       const done = new AbortController();
       await Promise.race([
@@ -247,7 +225,7 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
         read: () => Object.entries(counts).map(([result, value]) => ({ labels: { result }, value })),
       },
     ],
-    close: () => want([], []),
+    close: () => void store.close(),
   };
 }
 

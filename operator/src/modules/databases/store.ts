@@ -2,10 +2,10 @@ import { hash } from "node:crypto";
 import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import {
+  createFetchStore,
   type DatabaseKind,
-  growingPause,
+  type FetchJob,
   messageOf,
-  pause,
   type Sensitive,
   systemClock,
 } from "../../core/lib/index.ts";
@@ -75,7 +75,6 @@ const unusedMs = 3_600_000;
 
 type Slot = {
   order: DatabaseOrder;
-  job?: AbortController;
   good?: StoredDatabase;
   failure?: string | undefined;
 };
@@ -92,8 +91,7 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
   const folder = join(options.cacheFolder, "databases");
   const cache = createModuleCache(folder);
   const { obtain } = createFetcher(cache, clock, options);
-  const listeners = new Set<() => void>();
-  const running = new Set<Promise<void>>();
+  const store = createFetchStore(clock);
   let slots: ReadonlyMap<string, Slot> = new Map();
   let byGateway: ReadonlyMap<string, Slot> = new Map();
 
@@ -102,7 +100,7 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
     if (failure !== undefined && failure !== slot.failure)
       logger.warn({ class: className, database: kind, problem: failure }, "the database cannot be fetched");
     slot.failure = failure;
-    for (const listener of listeners) listener();
+    store.notify();
   }
 
   async function keep(slot: Slot, { sha256, path }: ObtainedModule, fetchedAtMs: number, signal: AbortSignal) {
@@ -164,48 +162,39 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
     };
   }
 
-  async function follow(slot: Slot, source: DatabaseSource, signal: AbortSignal): Promise<void> {
-    const refresh = createRefresh(slot, source, signal);
-    for (let failures = 0; !signal.aborted; ) {
-      let pauseMs = source.refreshMs;
-      let failure: string | undefined;
-      try {
-        await refresh();
-        failures = 0;
-      } catch (error) {
-        const { isPassing = false, retryAfterMs = 0 } = error instanceof ModuleFault ? error : {};
-        const backoffMs = growingPause(failures++, isPassing && slot.good === undefined ? soon : later);
-        pauseMs = Math.min(pauseMs, Math.max(backoffMs, retryAfterMs));
-        failure = messageOf(error).replace(/^the module\b/, "it");
-      }
-      if (!signal.aborted) conclude(slot, failure);
-      await pause(pauseMs, signal, clock);
-    }
-  }
-
-  function start(slot: Slot): void {
+  function createJob(slot: Slot, stopped: AbortSignal): FetchJob {
     const { source } = slot.order;
-    slot.job?.abort();
-    slot.job = new AbortController();
-    if (typeof source === "string") return conclude(slot, source);
+    if (typeof source === "string") {
+      conclude(slot, source);
+      return { attempt: async () => ({}) };
+    }
     slot.failure = undefined;
-    const job = follow(slot, source, slot.job.signal).finally(() => running.delete(job));
-    running.add(job);
+    const refresh = createRefresh(slot, source, stopped);
+    return {
+      attempt: async () => {
+        try {
+          await refresh();
+          if (!stopped.aborted) conclude(slot, undefined);
+          return { withinMs: source.refreshMs };
+        } catch (error) {
+          if (!stopped.aborted) conclude(slot, messageOf(error).replace(/^the module\b/, "it"));
+          const { isPassing = false, retryAfterMs = 0 } = error instanceof ModuleFault ? error : {};
+          const pauses = isPassing && slot.good === undefined ? soon : later;
+          return { withinMs: source.refreshMs, retry: { ...pauses, minPauseMs: retryAfterMs } };
+        }
+      },
+    };
   }
 
+  /** A slot keeps its last good database when its source changes, and only gets a new job. */
   function want(orders: readonly DatabaseOrder[]): void {
     const before = slots;
-    slots = new Map(orders.map((order) => [databaseKey(order), before.get(databaseKey(order)) ?? { order }]));
-    for (const [key, { job }] of before) if (!slots.has(key)) job?.abort();
-    const uses = new Map<string, Slot>();
-    for (const order of orders) {
-      const slot = slots.get(databaseKey(order)) ?? { order };
-      const isSame = slot.job !== undefined && identityOf(slot.order) === identityOf(order);
-      slot.order = order;
-      if (!isSame) start(slot);
-      for (const gateway of order.gateways) uses.set(`${gateway} ${order.kind}`, slot);
-    }
-    byGateway = uses;
+    slots = new Map(
+      orders.map((order) => [databaseKey(order), Object.assign(before.get(databaseKey(order)) ?? {}, { order })]),
+    );
+    const all = [...slots.values()];
+    byGateway = new Map(all.flatMap((slot) => slot.order.gateways.map((each) => [`${each} ${slot.order.kind}`, slot])));
+    store.want(new Map(all.map((slot) => [identityOf(slot.order), slot])), createJob);
   }
 
   return {
@@ -217,21 +206,19 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
       const { good, failure } = slots.get(databaseKey(order)) ?? {};
       return { ...(good && { sha256: good.sha256 }), ...(failure !== undefined && { failure }) };
     },
-    onChange: (listener) => {
-      listeners.add(listener);
-      return () => listeners.delete(listener);
-    },
-    close: async () => {
-      listeners.clear();
+    onChange: store.onChange,
+    close: () => {
       want([]);
-      await Promise.all(running);
+      return store.close();
     },
   };
 }
 
 const anyEnvoy = { delivery: "Mirror", enforceEnvoyVersion: false, envoyVersion: "" } as const;
 
-const identityOf = ({ source }: DatabaseOrder): string =>
-  JSON.stringify(
+const identityOf = ({ className, kind, source }: DatabaseOrder): string =>
+  JSON.stringify([
+    className,
+    kind,
     typeof source === "string" ? source : [source, source.pullSecret?.reveal(), source.authorization?.reveal()],
-  );
+  ]);

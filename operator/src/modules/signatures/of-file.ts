@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { stat } from "node:fs/promises";
 import { extname } from "node:path";
 import { Worker } from "node:worker_threads";
-import { Turnstile } from "../turnstile.ts";
+import { Semaphore } from "../semaphore.ts";
 import { judgeFile, type SignedFile } from "./judge-file.ts";
 import type { Signed, Verdict } from "./verify.ts";
 
@@ -13,7 +13,7 @@ const suffixes = [".sigstore.json", ".sig"];
  */
 const maxInlineBytes = 1024 * 1024;
 /** At most two threads run at once, because each holds a whole file in the memory of this process. */
-const threads = new Turnstile(2);
+const threads = new Semaphore(2);
 
 /**
  * Describes where the signatures of a plain file can be. `readBeside` reads the file that has the module's name plus a
@@ -33,7 +33,7 @@ export const signedFile = (
         if (signature === undefined) return;
         const file = { path, signature, policy };
         const isSmall = (await stat(path)).size <= maxInlineBytes;
-        yield isSmall ? judgeFile(file) : threads.through(() => judgeInThread(file, signal));
+        yield isSmall ? judgeFile(file) : threads.run(() => judgeInThread(file, signal));
       },
   ),
   advice: `write it to ${name}${suffixes[0]} with cosign sign-blob --bundle`,

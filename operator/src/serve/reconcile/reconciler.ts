@@ -1,17 +1,16 @@
 import { createGraph, systemClock } from "../../core/lib/index.ts";
 import { meshSettingsOf, quarantineKeyIn } from "../../gatewayapi/index.ts";
 import { createAnswers } from "./answers.ts";
-import { createDatabaseFeed } from "./database-feed.ts";
 import { createEnrolmentSteps } from "./enrolment-steps.ts";
+import { createFeed, supplyOfDatabases, supplyOfProviders } from "./feeds.ts";
 import { createInbox } from "./inbox.ts";
 import { createLoop, type Lane } from "./loop.ts";
-import { createModuleFeed } from "./module-feed.ts";
-import { createProviderFeed } from "./provider-feed.ts";
 import { createPublications, type Publications } from "./publications.ts";
 import type { Reconciler, ReconcilerOptions } from "./reconciler-types.ts";
 import { createRemovedTables } from "./removed-tables.ts";
 import type { Round } from "./round.ts";
 import { createSetters } from "./setters.ts";
+import { createModuleFeed } from "./slow-modules.ts";
 import { createSources } from "./sources.ts";
 import { createTables } from "./tables.ts";
 import { createTime } from "./time.ts";
@@ -55,12 +54,12 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
   const moduleFeed =
     options.modules && createModuleFeed(options.modules, translation.extensionPlans, moduleInputs, clock, enqueue);
   const providerFeed =
-    options.providers && createProviderFeed(options.providers, translation, sources.providers, enqueue);
+    options.providers && createFeed(supplyOfProviders(options.providers, translation), sources.providers, enqueue);
   const { databases } = options.modules ?? {};
   const databaseFeed =
     databases &&
     translation.databaseOrders &&
-    createDatabaseFeed(databases, translation.databaseOrders, sources.databases, enqueue);
+    createFeed(supplyOfDatabases(databases, translation.databaseOrders), sources.databases, enqueue);
   const removedTables = createRemovedTables(graph, ir, xds, {
     subscriptions: publisher?.tableSubscriptions,
     clock,
@@ -93,8 +92,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
   /** Updates the sources that follow from results of translation. */
   async function feedBack(): Promise<void> {
     if (enrolmentSteps.sync()) await settle();
-    if (providerFeed?.sync()) await settle();
-    if (databaseFeed?.sync()) await settle();
+    for (const feed of [providerFeed, databaseFeed]) if (feed?.sync().size) await settle();
     const fetched = [...(moduleFeed?.sync() ?? [])];
     if (fetched.length > 0) {
       answers.retryModules(fetched);
@@ -182,9 +180,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     computations: graph.computations,
     close: async () => {
       stopAnswers?.();
-      moduleFeed?.close();
-      providerFeed?.close();
-      databaseFeed?.close();
+      for (const feed of [moduleFeed, providerFeed, databaseFeed]) feed?.close();
       transitions.close();
       enrolmentSteps.close();
       answers.close();

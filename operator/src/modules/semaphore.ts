@@ -1,25 +1,25 @@
 /** Limits concurrency; further callers wait in order. */
-export class Turnstile {
-  readonly #places: number;
+export class Semaphore {
+  readonly #permits: number;
   readonly #waiting: (() => void)[] = [];
-  #inside = 0;
+  #running = 0;
 
-  constructor(places: number) {
-    this.#places = places;
+  constructor(permits: number) {
+    this.#permits = permits;
   }
 
   get isIdle(): boolean {
-    return this.#inside === 0;
+    return this.#running === 0;
   }
 
-  async through<T>(action: () => Promise<T>): Promise<T> {
-    if (this.#inside < this.#places) this.#inside++;
+  async run<T>(action: () => Promise<T>): Promise<T> {
+    if (this.#running < this.#permits) this.#running++;
     else await new Promise<void>((enter) => this.#waiting.push(enter));
     try {
       return await action();
     } finally {
       const next = this.#waiting.shift();
-      if (next === undefined) this.#inside--;
+      if (next === undefined) this.#running--;
       else next();
     }
   }

@@ -1,16 +1,7 @@
 import type { ExtensionPlans } from "../../gatewayapi/index.ts";
 import { type Clock, namespaceOf, type Source } from "../../core/lib/index.ts";
 import type { ModuleState, ModuleStore } from "../../modules/index.ts";
-
-export type ModuleFeed = {
-  /**
-   * Orders the modules that translation wants, and copies their states to its input. Call it when the tables are
-   * settled. Returns the keys of the TrafficExtensions whose states have changed; if there are any, the tables must be
-   * settled again before anything is published.
-   */
-  readonly sync: () => ReadonlySet<string>;
-  readonly close: () => void;
-};
+import { createFeed, type Feed, supplyOfModules } from "./feeds.ts";
 
 /** How long a module's download may hold back a new listener, and the other changes of its configuration. */
 const patienceMs = 2_000;
@@ -24,15 +15,15 @@ const namespacePatienceMs = 30_000;
 
 type ModuleInputs = { readonly states: Source<ReadonlyMap<string, ModuleState>>; readonly slow: Source<true> };
 
+/** The feed of modules, which also marks an extension as `slow` once its module has been pending for too long. */
 export function createModuleFeed(
   store: ModuleStore,
   plans: ExtensionPlans,
   { states, slow }: ModuleInputs,
   clock: Clock,
   enqueue: (action: () => void) => void,
-): ModuleFeed {
-  const changedPlans = plans.watch();
-  const changedStates = states.watch();
+): Feed {
+  const feed = createFeed(supplyOfModules(store, plans), states, enqueue);
   /** For each pending extension, the function that cancels its timer. */
   const timers = new Map<string, () => void>();
   /**
@@ -40,19 +31,9 @@ export function createModuleFeed(
    * without waiting for it.
    */
   const namespaces = new Map<string, { readonly cancel: () => void; readonly isOver: boolean }>();
-  let hasNews = false;
 
-  const ordersOf = (key: string) =>
-    [...(plans.get(key) ?? [])].flatMap(([className, plan]) =>
-      plan.kind === "valid" && plan.wanted ? [{ id: `${className} ${key}`, className, wanted: plan.wanted }] : [],
-    );
-
-  function copyStates(key: string): void {
-    const entries = ordersOf(key).map(
-      ({ id, className }) => [className, store.state(id) ?? { kind: "pending" }] as const,
-    );
-    states.set(key, entries.length === 0 ? undefined : new Map<string, ModuleState>(entries));
-    if (entries.every(([, { kind }]) => kind !== "pending")) {
+  function follow(key: string): void {
+    if ([...(states.get(key)?.values() ?? [])].every(({ kind }) => kind !== "pending")) {
       timers.get(key)?.();
       timers.delete(key);
       slow.set(key, undefined);
@@ -89,23 +70,14 @@ export function createModuleFeed(
     timers.set(key, cancel);
   }
 
-  const unsubscribe = store.onChange(() =>
-    enqueue(() => {
-      hasNews = true;
-    }),
-  );
-
   return {
     sync: () => {
-      const edited = changedPlans.take();
-      if (edited.size > 0)
-        store.want(new Map([...plans.keys()].flatMap(ordersOf).map(({ id, wanted }) => [id, wanted])));
-      for (const key of [...edited, ...(hasNews ? states.keys() : [])]) copyStates(key);
-      hasNews = false;
-      return changedStates.take();
+      const changed = feed.sync();
+      for (const key of changed) follow(key);
+      return changed;
     },
     close: () => {
-      unsubscribe();
+      feed.close();
       for (const cancel of timers.values()) cancel();
       for (const { cancel } of namespaces.values()) cancel();
     },

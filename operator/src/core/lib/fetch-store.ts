@@ -1,0 +1,109 @@
+// Fetches things outside of the loop, retries, and keeps them fresh: docs/adr/0134-one-store-and-one-feed.md
+import type { Clock } from "./clock.ts";
+import { growingPause, pause } from "./retry.ts";
+
+/** What an attempt says about the next one. */
+export type NextAttempt = {
+  /** The longest pause before the next attempt. Undefined: none comes until the job is woken. */
+  readonly withinMs?: number;
+  /** Set after a failure. The pause then grows with each failure in a row, but is at least `minPauseMs`. */
+  readonly retry?: {
+    readonly firstMs: number;
+    readonly maxMs: number;
+    readonly minPauseMs: number;
+    readonly hasJitter?: true;
+  };
+};
+
+/** Fetches one thing, and holds what it has got. */
+export type FetchJob = {
+  /** Makes one attempt. It must not reject. */
+  readonly attempt: () => Promise<NextAttempt>;
+  /** If set, each attempt waits for it. */
+  readonly turn?: () => Promise<void>;
+};
+
+export type FetchStore<Job extends FetchJob> = {
+  readonly jobs: ReadonlyMap<string, Job>;
+  /** Stops the jobs whose ids are not among the orders, and starts a job for each new id. */
+  readonly want: <Order>(
+    orders: ReadonlyMap<string, Order>,
+    create: (order: Order, stopped: AbortSignal) => Job,
+  ) => void;
+  /** Ends the pause of a job. If an attempt is under way, another follows it at once. */
+  readonly wake: (id: string) => void;
+  /** Tells the listeners that states may have changed, and if known, those of which keys. */
+  readonly notify: (keys?: readonly string[]) => void;
+  /** Returns a function that unsubscribes. */
+  readonly onChange: (listener: (keys: readonly string[]) => void) => () => void;
+  /** Stops all jobs, and resolves when their attempts have ended. */
+  readonly close: () => Promise<void>;
+};
+
+type Control = { readonly stop: AbortController; wake: AbortController };
+
+/** Runs a loop of attempts for each wanted job, so that no job waits for another. */
+export function createFetchStore<Job extends FetchJob>(clock: Clock): FetchStore<Job> {
+  const jobs = new Map<string, Job>();
+  const controls = new Map<string, Control>();
+  const loops = new Set<Promise<void>>();
+  const listeners = new Set<(keys: readonly string[]) => void>();
+
+  async function run(job: Job, control: Control): Promise<void> {
+    const { signal } = control.stop;
+    for (let failures = 0; !signal.aborted; ) {
+      if (job.turn) await job.turn();
+      if (signal.aborted) return;
+      control.wake = new AbortController();
+      const next = await job.attempt();
+      const pauseMs = pauseBefore(next, failures);
+      failures = next.retry ? failures + 1 : 0;
+      await pause(pauseMs, control.wake.signal, pauseMs === Infinity ? timeless : clock);
+    }
+  }
+
+  function stop(id: string): void {
+    controls.get(id)?.stop.abort();
+    controls.get(id)?.wake.abort();
+    controls.delete(id);
+    jobs.delete(id);
+  }
+
+  return {
+    jobs,
+    want: (orders, create) => {
+      for (const id of jobs.keys()) if (!orders.has(id)) stop(id);
+      for (const [id, order] of orders) {
+        if (jobs.has(id)) continue;
+        const control = { stop: new AbortController(), wake: new AbortController() };
+        const job = create(order, control.stop.signal);
+        jobs.set(id, job);
+        controls.set(id, control);
+        const loop: Promise<void> = run(job, control).finally(() => loops.delete(loop));
+        loops.add(loop);
+      }
+    },
+    wake: (id) => controls.get(id)?.wake.abort(),
+    notify: (keys = []) => {
+      for (const listener of listeners) listener(keys);
+    },
+    onChange: (listener) => {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+    close: async () => {
+      listeners.clear();
+      for (const id of jobs.keys()) stop(id);
+      await Promise.all(loops);
+    },
+  };
+}
+
+function pauseBefore({ withinMs = Infinity, retry }: NextAttempt, failures: number): number {
+  if (retry === undefined) return withinMs;
+  const grownMs = growingPause(failures, retry) * (retry.hasJitter ? 0.5 + Math.random() / 2 : 1);
+  return Math.min(withinMs, Math.max(grownMs, retry.minPauseMs));
+}
+
+/** A clock whose timers never fire. */
+const timeless: Clock = { after: () => () => undefined };

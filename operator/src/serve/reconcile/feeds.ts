@@ -1,0 +1,111 @@
+// Connects the stores, which fetch outside of the loop, with translation: docs/adr/0134-one-store-and-one-feed.md
+import { type ProviderState, providerStateKey } from "../../core/ir/index.ts";
+import type { Source, Table } from "../../core/lib/index.ts";
+import type { ExtensionPlans, Translation } from "../../gatewayapi/index.ts";
+import {
+  databaseKey,
+  type DatabaseOrder,
+  type DatabaseState,
+  type DatabaseStore,
+  type ModuleState,
+  type ModuleStore,
+} from "../../modules/index.ts";
+import type { ProviderStore } from "../../providers/index.ts";
+
+export type Feed = {
+  /**
+   * Orders what translation wants, and copies the states to its input. Call it when the tables are settled. Returns the
+   * keys whose states have changed; if there are any, the tables must be settled again before anything is published.
+   */
+  readonly sync: () => ReadonlySet<string>;
+  readonly close: () => void;
+};
+
+/** How one kind of thing is ordered, and its states are read. */
+export type Supply<State> = {
+  /** The tables that `want` reads. */
+  readonly inputs: readonly Table<unknown>[];
+  readonly want: () => void;
+  readonly states: () => ReadonlyMap<string, State>;
+  readonly onChange: (listener: () => void) => () => void;
+};
+
+export function createFeed<State>(
+  supply: Supply<State>,
+  states: Source<State>,
+  enqueue: (action: () => void) => void,
+): Feed {
+  const edits = supply.inputs.map((table) => table.watch());
+  const changedStates = states.watch();
+  let hasNews = false;
+  return {
+    sync: () => {
+      const isEdited = edits.filter((changes) => changes.take().size > 0).length > 0;
+      if (isEdited) supply.want();
+      if (isEdited || hasNews) {
+        hasNews = false;
+        const now = supply.states();
+        for (const key of new Set([...states.keys(), ...now.keys()])) states.set(key, now.get(key));
+      }
+      return changedStates.take();
+    },
+    close: supply.onChange(() => enqueue(() => void (hasNews = true))),
+  };
+}
+
+const valuesOf = <V>(table: Table<V>): readonly V[] =>
+  [...table.keys()].map((key) => table.get(key)).filter((value) => value !== undefined);
+
+/** The states of an extension's module are keyed by the GatewayClass, since each class has its own rules. */
+export function supplyOfModules(store: ModuleStore, plans: ExtensionPlans): Supply<ReadonlyMap<string, ModuleState>> {
+  const orders = () =>
+    [...plans.keys()].flatMap((key) =>
+      [...(plans.get(key) ?? [])].flatMap(([className, plan]) =>
+        plan.kind === "valid" && plan.wanted
+          ? [{ id: `${className} ${key}`, key, className, wanted: plan.wanted }]
+          : [],
+      ),
+    );
+  return {
+    inputs: [plans],
+    want: () => store.want(new Map(orders().map(({ id, wanted }) => [id, wanted]))),
+    states: () =>
+      new Map(
+        [...Map.groupBy(orders(), ({ key }) => key)].map(([key, own]) => [
+          key,
+          new Map<string, ModuleState>(
+            own.map(({ id, className }) => [className, store.state(id) ?? { kind: "pending" }]),
+          ),
+        ]),
+      ),
+    onChange: (listener) => store.onChange(listener),
+  };
+}
+
+export function supplyOfDatabases(store: DatabaseStore, table: Table<readonly DatabaseOrder[]>): Supply<DatabaseState> {
+  const orders = () => valuesOf(table).flat();
+  return {
+    inputs: [table],
+    want: () => store.want(orders()),
+    states: () => new Map(orders().map((order) => [databaseKey(order), store.state(order)])),
+    onChange: (listener) => store.onChange(listener),
+  };
+}
+
+export function supplyOfProviders(
+  store: Omit<ProviderStore, "fetchKeys">,
+  { providerOrders, classes, mesh }: Translation,
+): Supply<ProviderState> {
+  const orders = () => valuesOf(providerOrders).flat();
+  /** An HTTPFilter belongs to no GatewayClass, so the rules for fetching of all classes and of the mesh apply. */
+  const policies = () =>
+    [...valuesOf(classes).map((view) => view.mesh), ...valuesOf(mesh).map(({ config }) => config)].flatMap(
+      (config) => config?.spec?.modules?.fetch ?? [],
+    );
+  return {
+    inputs: [providerOrders, classes, mesh],
+    want: () => store.want(orders(), policies()),
+    states: () => new Map(orders().map((order) => [providerStateKey(order), store.state(order)])),
+    onChange: (listener) => store.onChange(listener),
+  };
+}
