@@ -184,6 +184,11 @@ function describeDashboard(): void {
       ),
     );
     assert.equal(existing, missing);
+    assert.match(await fetchAs(bob, "/api/tables"), /^the tables need the right .*:bob lacks for .*HTTPRoute/);
+    assert.match(
+      await fetchAs(admin, "/api/tables"),
+      /^the tables need the right .*gatewright-viewer lacks for .*Secret/,
+    );
   });
 
   it("names the right that a user lacks", async () => {

@@ -81,9 +81,22 @@ describe("the dashboard's server in standalone mode", function () {
   };
   for (const [what, [status, options]] of Object.entries(refusals))
     it(`answers ${status} to ${what}`, async () => {
-      for (const path of ["/api/stream", "/x/../api/envoys", "/api/exposure", "/api/explain?line=gateway/web"])
+      for (const path of [
+        "/api/stream",
+        "/x/../api/envoys",
+        "/api/exposure",
+        "/api/tables",
+        "/api/explain?line=gateway/web",
+      ])
         assert.equal((await ask(path, options)).status, status, path);
     });
+
+  it("shows why a table has its value", async () => {
+    assert.match((await ask("/api/tables")).body, /{"name":"rules","kind":"derived","size":\d+}/);
+    assert.match((await ask("/api/tables?table=rules&contains=shop/store")).body, /"keys":\["shop\/store"]/);
+    const { body } = await ask("/api/tables?table=rules&key=shop/store");
+    assert.match(body, /"inputs":.*{"table":"HTTPRoute","key":"shop\/store","value":{/);
+  });
 
   it("has no path to files or to Envoy's admin interface, and answers HEAD", async () => {
     for (const path of ["/config_dump", "/api/config_dump", "/../package.json", "//api/envoys", "/replica/report"])

@@ -94,6 +94,19 @@ export type Graph = {
   readonly settleInSlices: (sliceMs: number, options?: { readonly defers?: boolean }) => Promise<void>;
   /** How often derived functions have run, as a measure of work. */
   readonly computations: () => number;
+  /** All tables in the order of their creation, for debugging. Call it while no update runs. */
+  readonly inspect: () => readonly InspectedTable[];
+};
+
+/** An entry of a table. `rank` is the table's position in the result of `inspect`. */
+export type EntryRef = { readonly rank: number; readonly key: string };
+
+export type InspectedTable = Pick<Table<unknown>, "name" | "get" | "keys" | "size"> & {
+  readonly kind: "source" | "derived" | "index";
+  /** The entries that gave the table this key, and those that the last computation of its value has read. */
+  readonly inputsOf: (key: string) => readonly EntryRef[];
+  /** The entries of derived tables whose last computation has read this one. */
+  readonly readersOf: (key: string) => readonly EntryRef[];
 };
 
 export type GraphOptions = {
@@ -127,6 +140,7 @@ const wanted = 4;
  */
 type InternalTable = {
   readonly name: string;
+  readonly kind: InspectedTable["kind"];
   readonly rank: number;
   readonly isDeferrable: boolean;
   /**
@@ -168,7 +182,6 @@ export function createGraph(options: GraphOptions = {}): Graph {
   const tables: InternalTable[] = [];
   const busy: boolean[] = [];
   const internals = new WeakMap<object, InternalTable>();
-  const isIndex = new Set<InternalTable>();
   let reader: Cell | undefined;
   let reads: Cell[] = [];
   let isDeferrable = false;
@@ -180,9 +193,10 @@ export function createGraph(options: GraphOptions = {}): Graph {
     return found;
   }
 
-  function makeTable(name: string, refresh: (cell: Cell) => void): InternalTable {
+  function makeTable(name: string, kind: InternalTable["kind"], refresh: (cell: Cell) => void): InternalTable {
     const table: InternalTable = {
       name,
+      kind,
       rank: tables.length,
       isDeferrable,
       busy,
@@ -217,9 +231,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
     const view: Table<V> = {
       name: table.name,
       get: (key) => read(table, key) as V | undefined,
-      keys: function* () {
-        for (const [key, cell] of table.cells) if (cell.value !== undefined) yield key;
-      },
+      keys: () => keysIn(table),
       size: () => table.size,
       watch: () => {
         let pending = new Set<string>();
@@ -244,7 +256,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
     equal: (left: V, right: V) => boolean = Object.is,
     { isMoot }: SourceOptions<V> = {},
   ): Source<V> {
-    const table = makeTable(name, () => undefined);
+    const table = makeTable(name, "source", () => undefined);
     const set = (key: string, value: V | undefined) => {
       const cell = table.cells.get(key);
       const before = cell?.value as V | undefined;
@@ -293,7 +305,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
       }
     }
 
-    const table = makeTable(name, refresh);
+    const table = makeTable(name, "derived", refresh);
     for (const upstream of followed) {
       upstream.followers.push(table);
       for (const { key, value } of upstream.cells.values()) if (value !== undefined) follow(table, key, wanted);
@@ -316,7 +328,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
     function refresh({ key, value: stored }: Cell): void {
       // Look the value up again if the queued cell is empty, since a new cell may have replaced it. Do so too if the
       // grouped table is an index, whose cells hold `Members` instead of sets.
-      const value = stored === undefined || isIndex.has(upstream) ? of.get(key) : (stored as V);
+      const value = stored === undefined || upstream.kind === "index" ? of.get(key) : (stored as V);
       const before = memberships.get(key);
       let after: Few<string>;
       if (value !== undefined) for (const bucket of bucketsOf(value, key)) after = withItem(after, bucket);
@@ -340,8 +352,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
       write(cell, members.size === 0 ? undefined : members);
     }
 
-    const table = makeTable(name, refresh);
-    isIndex.add(table);
+    const table = makeTable(name, "index", refresh);
     // An index depends on every change of a value, not only on added and removed keys.
     upstream.indexes.push(table);
     for (const cell of upstream.cells.values()) if (cell.value !== undefined) table.due.push(cell);
@@ -402,6 +413,34 @@ export function createGraph(options: GraphOptions = {}): Graph {
       }
     },
     computations: () => computations,
+    inspect: () => tables.map((table) => inspectTable(table, tables)),
+  };
+}
+
+function* keysIn({ cells }: InternalTable): Generator<string> {
+  for (const [key, cell] of cells) if (cell.value !== undefined) yield key;
+}
+
+/** Reads only what the graph keeps for its updates, so that the ability to debug costs no memory. */
+function inspectTable(table: InternalTable, all: readonly InternalTable[]): InspectedTable {
+  const { name, kind, cells } = table;
+  const membersAt = (key: string) => setOf((cells.get(key)?.value as Members | undefined) ?? new Set());
+  const refsOf = (found: Iterable<Cell>) =>
+    [...new Set(found)].map((cell) => ({ rank: cell.table.rank, key: cell.key }));
+  function inputsOf(key: string): readonly EntryRef[] {
+    const grouped = all.find(({ indexes }) => indexes.includes(table));
+    if (grouped !== undefined) return [...membersAt(key)].map((member) => ({ rank: grouped.rank, key: member }));
+    const origins = all.flatMap((other) => (other.followers.includes(table) ? (other.cells.get(key) ?? []) : []));
+    return refsOf([...origins.filter(({ value }) => value !== undefined), ...itemsOf(cells.get(key)?.dependencies)]);
+  }
+  return {
+    name,
+    kind,
+    get: (key) => (kind === "index" && cells.get(key)?.value !== undefined ? membersAt(key) : cells.get(key)?.value),
+    keys: () => keysIn(table),
+    size: () => table.size,
+    inputsOf,
+    readersOf: (key) => refsOf(itemsOf(cells.get(key)?.dependents)),
   };
 }
 

@@ -6,6 +6,7 @@ import { createModel, type ModelOptions } from "./model/model.ts";
 import { loadPage, pageFiles } from "./page.ts";
 import { redact } from "./redact.ts";
 import { updates } from "./stream.ts";
+import { answerTables } from "./tables.ts";
 import type { Authenticate } from "./viewer.ts";
 
 export type DashboardOptions = ModelOptions & { readonly authenticate: Authenticate; readonly version: string };
@@ -43,6 +44,8 @@ export async function createDashboard(options: DashboardOptions): Promise<Dashbo
         return sendJson(response, await answerQuestion(url.searchParams, viewer, options));
       case "/api/exposure":
         return sendJson(response, await exposureFor(viewer));
+      case "/api/tables":
+        return sendJson(response, await answerTables(url.searchParams, viewer, options.reconciler));
       case "/api/envoys": {
         const envoys = await model.envoys();
         return sendJson(response, await viewer.see((mayRead) => envoys.flatMap((item) => redact(item, mayRead) ?? [])));

@@ -11,7 +11,7 @@ import type {
   Unavailability,
 } from "../../gatewayapi/index.ts";
 import type { ConfigurationKey, GatewayKey, Ir, NodeReport } from "../../core/ir/index.ts";
-import type { Clock, Logger, Sensitive, Table } from "../../core/lib/index.ts";
+import type { Clock, InspectedTable, Logger, Sensitive, Table } from "../../core/lib/index.ts";
 import type { DatabaseStore, ModuleStore } from "../../modules/index.ts";
 import type { ProviderStore } from "../../providers/index.ts";
 import type { Change, OptionalField, Store, StoredKind } from "../../core/store/index.ts";
@@ -108,5 +108,7 @@ export type Reconciler = {
   readonly onRound: (listener: (round: Round) => void) => () => void;
   /** How often derived functions have run, as a measure of work. */
   readonly computations: () => number;
+  /** All tables, for debugging. Call it within `read`. Their values contain secrets. */
+  readonly inspectTables: () => readonly InspectedTable[];
   readonly close: () => Promise<void>;
 };

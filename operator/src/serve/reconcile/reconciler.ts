@@ -178,6 +178,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
       return () => listeners.delete(listener);
     },
     computations: graph.computations,
+    inspectTables: graph.inspect,
     close: async () => {
       stopAnswers?.();
       for (const feed of [moduleFeed, providerFeed, databaseFeed]) feed?.close();

@@ -1,0 +1,89 @@
+// Shows why a table has its value: docs/guides/troubleshooting.md#looking-at-the-operators-tables
+import { type EntryRef, type InspectedTable, nearestName } from "../../core/lib/index.ts";
+import { storedKinds } from "../../core/store/index.ts";
+import type { Reconciler } from "../../serve/reconcile/index.ts";
+import { HttpError } from "./http.ts";
+import { shortened, showValue } from "./table-values.ts";
+import type { Viewer } from "./viewer.ts";
+
+const maxKeys = 1_000;
+/** The most inputs, and the most readers, that the answer for one entry lists. */
+const maxRefs = 100;
+/** The lengths of JSON after which the entry's value, and the value of each input, is cut. */
+const maxLengths = { value: 256_000, input: 8_000 };
+
+/** Answers with all tables, with the keys of `table`, or with its entry at `key`. */
+export async function answerTables(
+  query: URLSearchParams,
+  viewer: Viewer,
+  { read, inspectTables }: Pick<Reconciler, "read" | "inspectTables">,
+): Promise<object> {
+  // Tables mix the objects of all namespaces, and their keys name Secrets.
+  const denied = await viewer.see((mayRead) => Object.keys(storedKinds).filter((kind) => !mayRead(kind, "")));
+  if (denied.length > 0)
+    throw new HttpError(
+      403,
+      `the tables need the right to list every kind in all namespaces, which ${viewer.user} lacks for ${denied.join(", ")}`,
+    );
+  const unknown = query.keys().find((name) => !["table", "key", "contains"].includes(name));
+  if (unknown !== undefined)
+    throw new HttpError(400, `unknown parameter ${shortened(unknown)}: use table, key or contains`);
+  const [name, key, part] = [query.get("table"), query.get("key"), query.get("contains")];
+  if (key !== null && (name === null || part !== null))
+    throw new HttpError(400, "the parameter key needs table, and does not go with contains");
+  return read(() => {
+    const tables = withUniqueNames(inspectTables());
+    if (name === null) return listTables(tables, part ?? "");
+    const table = tables.find((each) => each.name === name) ?? refuseTable(name, tables);
+    return key === null ? listKeys(table, part ?? "") : showEntry(table, key, tables);
+  });
+}
+
+/** A step that is used twice creates two tables of one name. */
+function withUniqueNames(tables: readonly InspectedTable[]): readonly InspectedTable[] {
+  const counts = new Map<string, number>();
+  return tables.map((table) => {
+    const count = (counts.get(table.name) ?? 0) + 1;
+    counts.set(table.name, count);
+    return count === 1 ? table : { ...table, name: `${table.name} ${count}` };
+  });
+}
+
+function refuseTable(name: string, tables: readonly InspectedTable[]): never {
+  const near = nearestName(
+    shortened(name),
+    tables.map((table) => table.name),
+  );
+  throw new HttpError(
+    404,
+    `there is no table ${shortened(name)}${near === undefined ? "" : `; did you mean ${near}?`}`,
+  );
+}
+
+const listTables = (tables: readonly InspectedTable[], part: string) => ({
+  tables: tables.flatMap(({ name, kind, size }) => (name.includes(part) ? { name, kind, size: size() } : [])),
+});
+
+function listKeys({ name, keys }: InspectedTable, part: string) {
+  const found = [...keys()].filter((key) => key.includes(part));
+  return { table: name, keys: found.slice(0, maxKeys).map(shortened), total: found.length };
+}
+
+/** Also answers for a key without a value, since the inputs then say why it has none. */
+function showEntry(table: InspectedTable, key: string, tables: readonly InspectedTable[]) {
+  const isKey = (text: string) => tables.some(({ get }) => get(text) !== undefined);
+  const nameOf = (ref: EntryRef) => ({ table: tables[ref.rank]?.name, key: shortened(ref.key) });
+  const [inputs, readers] = [table.inputsOf(key), table.readersOf(key)];
+  return {
+    table: table.name,
+    key: shortened(key),
+    value: showValue(table.get(key), { maxLength: maxLengths.value, isKey }),
+    inputs: inputs.slice(0, maxRefs).map((ref) => ({
+      ...nameOf(ref),
+      value: showValue(tables[ref.rank]?.get(ref.key), { maxLength: maxLengths.input, isKey }),
+    })),
+    totalInputs: inputs.length,
+    readers: readers.slice(0, maxRefs).map(nameOf),
+    totalReaders: readers.length,
+  };
+}
