@@ -384,7 +384,7 @@ describe("an Envoy that gets modules from the mirror", function () {
     const requests: Promise<Answer>[] = [];
     await use({ ...module, filterName: "reject" }, "module");
     for (let isLast = false; !isLast; ) {
-      isLast = operator.modules.sightings().some(({ failure }) => failure?.reason === "Rejected");
+      isLast = operator.modules.reports().some(({ failure }) => failure?.reason === "Rejected");
       requests.push(send(target, "/held", { timeoutMs: 60_000 }));
       await Promise.race([requests.at(-1), once(backend, "held")]);
     }

@@ -1,3 +1,7 @@
+import type { Relay, RelayClient, Relayed } from "../serve/ads/index.ts";
+import * as delivery from "../serve/delivery/index.ts";
+import { createConversionCounters, createModuleRelay, mayHavePlaceholders } from "../serve/relay/index.ts";
+
 export {
   /** @deprecated */ agentFeature,
   /** @deprecated */ type AgentOrders,
@@ -5,9 +9,7 @@ export {
   /** @deprecated */ cachePath,
   /** @deprecated */ type Candidate,
   /** @deprecated */ type Crash,
-  /** @deprecated */ createDelivery,
   /** @deprecated */ createLocalDatabases,
-  /** @deprecated */ type Delivery,
   /** @deprecated */ type DeliveryOptions,
   /** @deprecated */ encodeReport,
   /** @deprecated */ type EnvoyPod,
@@ -24,12 +26,11 @@ export {
   /** @deprecated */ readTrialRecord,
   /** @deprecated */ readWithdrawal,
   /** @deprecated */ type Runtime,
-  /** @deprecated */ type Sighting,
+  /** @deprecated */ type EnvoyReport as Sighting,
   /** @deprecated */ trialConfiguration,
   /** @deprecated */ trialPath,
   /** @deprecated */ type TrialRecord,
   /** @deprecated */ type TryModule,
-  /** @deprecated */ withDatabases,
 } from "../serve/delivery/index.ts";
 export {
   /** @deprecated */ buildOf,
@@ -48,3 +49,42 @@ export {
   /** @deprecated */ resolveModule,
   /** @deprecated */ withProbes,
 } from "../serve/relay/index.ts";
+
+/** @deprecated */
+export type Delivery = delivery.Delivery & {
+  readonly sightings: delivery.Delivery["reports"];
+  readonly onSightings: delivery.Delivery["onReports"];
+};
+
+/** @deprecated */
+export function createDelivery(options: delivery.DeliveryOptions): Delivery {
+  const made = delivery.createDelivery(options);
+  return { ...made, sightings: made.reports, onSightings: made.onReports };
+}
+
+/** @deprecated Adds GeoIP lookups to a relay that has resolved the modules. Use the option `databases` of `openEnvoyRelay`. */
+export function withDatabases<R extends Relay>(
+  relay: R,
+  client: Pick<RelayClient, "protocol" | "reconnect">,
+  databases: delivery.LocalDatabases,
+): R {
+  const second = createModuleRelay(client, () => ({ kind: "obsolete" }), createConversionCounters(), databases);
+  const unsubscribe = databases.onArrival(second.refresh);
+  function convert(relayed: Relayed): Relayed | Promise<Relayed> {
+    if (relayed.kind !== "forward" || !mayHavePlaceholders(relayed.framed)) return relayed;
+    // A copy, since the first relay may have cached what it makes of the original.
+    const framed = Buffer.from(relayed.framed);
+    return second.arrival(framed)?.then(() => second.pass(framed)) ?? second.pass(framed);
+  }
+  return {
+    ...relay,
+    pass: (framed) => {
+      const relayed = relay.pass(framed);
+      return relayed instanceof Promise ? relayed.then(convert) : convert(relayed);
+    },
+    close: () => {
+      unsubscribe();
+      relay.close();
+    },
+  };
+}

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import type { Sighting } from "../../serve/delivery/index.ts";
-import { withSightings } from "./module-delivery.ts";
+import type { EnvoyReport } from "../../serve/delivery/index.ts";
+import { withEnvoyReports } from "./module-delivery.ts";
 import { decodeRejections, encodeRejections } from "./rejection-document.ts";
 
-describe("withSightings()", () => {
+describe("withEnvoyReports()", () => {
   it("carries Envoy versions, agents' failures and withdrawn modules to other replicas, until the replica ends", () => {
     const failure = { order: "1", reason: "FetchFailed", message: "down", keepsPrevious: true } as const;
-    const sightings: Sighting[] = [
+    const reports: EnvoyReport[] = [
       { proxy: "a/b", envoyVersion: "1.40" },
       { proxy: "a/b", envoyVersion: "1.41", failure },
     ];
@@ -14,14 +14,14 @@ describe("withSightings()", () => {
     const withdrawal = { edit: "1", reason: "Crashed", message: "SIGSEGV", revisions: ["a"] } as const;
     const adopted: unknown[] = [];
     const adopt = (_: string, entries: unknown) => void adopted.push(entries);
-    const shared = withSightings(
+    const shared = withEnvoyReports(
       { refusals: () => refusals, adopt, inherit: () => undefined },
-      { sightings: () => sightings, adopt, trials: { withdrawals: () => [{ ...withdrawal, requester: "" }], adopt } },
+      { reports: () => reports, adopt, trials: { withdrawals: () => [{ ...withdrawal, requester: "" }], adopt } },
     );
     const reading = decodeRejections(encodeRejections(shared.refusals()));
     assert.ok(reading.kind === "refusals");
     shared.adopt("other", reading.refusals);
     shared.inherit("other");
-    assert.deepEqual(adopted, [refusals, sightings, [withdrawal], [], []]);
+    assert.deepEqual(adopted, [refusals, reports, [withdrawal], [], []]);
   });
 });

@@ -9,7 +9,7 @@ import {
   type OperatorAccess,
   parseFailure,
   readWithdrawal,
-  type Sighting,
+  type EnvoyReport,
   type TryModule,
 } from "../../serve/delivery/index.ts";
 import { authorizeProxy, type Identity, isReplica } from "../../cluster/identity/index.ts";
@@ -88,15 +88,15 @@ const peerAttempts = 12;
  * Wraps the reconciler, so that replicas share more than rejected resources: also the versions of their Envoys, the
  * failures of their agents, and withdrawn modules.
  */
-export const withSightings = (
+export const withEnvoyReports = (
   reconciler: Pick<Reconciler, "refusals" | "adopt" | "inherit">,
-  delivery: Pick<Delivery, "sightings" | "adopt"> & {
+  delivery: Pick<Delivery, "reports" | "adopt"> & {
     readonly trials: Pick<Delivery["trials"], "withdrawals" | "adopt">;
   },
 ): RejectionSharingOptions["reconciler"] => ({
   refusals: () => [
     ...reconciler.refusals(),
-    ...delivery.sightings().map(entryOf),
+    ...delivery.reports().map(entryOf),
     ...delivery.trials.withdrawals().map(withdrawalEntry),
   ],
   adopt: (replica, entries) => {
@@ -105,7 +105,7 @@ export const withSightings = (
       entries?.filter((entry) => entry.of !== "proxy"),
     );
     const own = entries?.filter(({ of }) => of === "proxy") ?? [];
-    delivery.adopt(replica, own.filter(({ key }) => key !== withdrawn).map(sightingOf));
+    delivery.adopt(replica, own.filter(({ key }) => key !== withdrawn).map(reportOf));
     delivery.trials.adopt(
       replica,
       own.flatMap(({ key, message }) => (key === withdrawn && readWithdrawal(parseJson(message))) || []),
@@ -131,14 +131,14 @@ const withdrawalEntry = (withdrawal: object): SharedEntry => ({
   message: JSON.stringify(withdrawal),
 });
 
-const entryOf = ({ proxy, envoyVersion, failure }: Sighting): SharedEntry => ({
+const entryOf = ({ proxy, envoyVersion, failure }: EnvoyReport): SharedEntry => ({
   of: "proxy",
   key: proxy,
   content: envoyVersion,
   message: failure === undefined ? "" : JSON.stringify(failure),
 });
 
-function sightingOf({ key, content, message }: SharedEntry): Sighting {
+function reportOf({ key, content, message }: SharedEntry): EnvoyReport {
   const failure = parseFailure(message);
   return { proxy: key, envoyVersion: content, ...(failure && { failure }) };
 }

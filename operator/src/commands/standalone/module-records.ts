@@ -13,7 +13,7 @@ export const moduleRecordsFile = (cacheFolder: string, identity: readonly string
  * before any module is wanted.
  */
 export function keepModuleRecords(
-  { trials, onSightings }: Pick<Delivery, "trials" | "onSightings">,
+  { trials, onReports }: Pick<Delivery, "trials" | "onReports">,
   file: string,
   logger: Logger,
 ): void {
@@ -21,7 +21,7 @@ export function keepModuleRecords(
   trials.restore(new Map(stored.map(([key, record]) => [key, readTrialRecord(record)])));
   // The file stays as it is until there are records, because the manifests may not have been read yet.
   let saved = "";
-  onSightings(() => {
+  onReports(() => {
     const records = [...trials.records()].map(([key, record]) => [key, lasting(record)]);
     const text = records.length === 0 ? "" : JSON.stringify(Object.fromEntries(records));
     if (text === saved) return;

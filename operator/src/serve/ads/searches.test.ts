@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Ground, Scripted, set, stepTimeoutMs } from "./testing/scripted.ts";
+import { ScriptedProxy, Scripted, set, stepTimeoutMs } from "./testing/scripted.ts";
 
 const sent = (client: Scripted, name: string): number =>
   client.take().filter((response) => response.split(" ").slice(1).includes(name)).length;
@@ -24,12 +24,12 @@ function answer(client: Scripted, bad: string): number {
 
 const clusters = Array.from({ length: 32 }, (_, index) => `c${index}`);
 
-function open(count: number): { readonly ground: Ground; readonly clients: readonly Scripted[] } {
-  const ground = new Ground();
-  ground.publish(...clusters.map((name) => set("cluster", name)));
-  const clients = Array.from({ length: count }, () => new Scripted("delta", ground));
+function open(count: number): { readonly proxy: ScriptedProxy; readonly clients: readonly Scripted[] } {
+  const proxy = new ScriptedProxy();
+  proxy.publish(...clusters.map((name) => set("cluster", name)));
+  const clients = Array.from({ length: count }, () => new Scripted("delta", proxy));
   for (const client of clients) client.ask("cluster");
-  return { ground, clients };
+  return { proxy, clients };
 }
 
 describe("several clients that reject the same response", () => {
@@ -55,12 +55,12 @@ describe("several clients that reject the same response", () => {
   });
 
   it("do not wait for a client that never answers", () => {
-    const { ground, clients } = open(2);
+    const { proxy, clients } = open(2);
     const [silent, other] = clients;
     assert.ok(silent && other);
     for (const client of clients) client.nack("cluster", "no name is given");
     for (const client of clients) client.take();
-    ground.clock.advance(stepTimeoutMs);
+    proxy.clock.advance(stepTimeoutMs);
     assert.equal(sent(other, "c7"), 1);
     other.nack("cluster", "no name is given");
     answer(other, "c7");
@@ -79,12 +79,12 @@ describe("several clients that reject the same response", () => {
   });
 
   it("get newer content after the search", () => {
-    const { ground, clients } = open(2);
+    const { proxy, clients } = open(2);
     const [searcher, other] = clients;
     assert.ok(searcher && other);
     for (const client of clients) client.nack("cluster", "no name is given");
     assert.deepEqual(other.take().slice(1), []);
-    ground.publish(set("cluster", "c7", { edition: 2 }), set("cluster", "new"));
+    proxy.publish(set("cluster", "c7", { edition: 2 }), set("cluster", "new"));
     answer(searcher, "c7");
     const responses = other.take();
     assert.equal(responses.length, 1);

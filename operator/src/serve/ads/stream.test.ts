@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { makeResource } from "./testing/content.ts";
-import { drop, graceMs, Ground, Scripted, set, stepTimeoutMs, versionOf } from "./testing/scripted.ts";
+import { drop, graceMs, ScriptedProxy, Scripted, set, stepTimeoutMs, versionOf } from "./testing/scripted.ts";
 
 // In these tests the test plays the client. stream.property.test.ts covers clients that do anything in any order.
 
@@ -141,7 +141,7 @@ describe("delta: a client that reconnects", () => {
     assert.deepEqual(client.take(), ["route t"]);
     client.ack("route");
     assert.deepEqual(client.take(), []);
-    client.ground.clock.advance(graceMs);
+    client.proxy.clock.advance(graceMs);
     assert.deepEqual(client.take(), ["cluster -gone"]);
   });
 
@@ -246,12 +246,12 @@ describe("make before break", () => {
     assert.deepEqual(client.take(), ["listener l"]);
     client.ack("listener");
     assert.deepEqual(client.take(), ["route t"]);
-    client.ground.clock.advance(graceMs);
+    client.proxy.clock.advance(graceMs);
     assert.deepEqual(client.take(), [], "the routes are not answered yet");
     client.ack("route");
-    client.ground.clock.advance(graceMs - 1);
+    client.proxy.clock.advance(graceMs - 1);
     assert.deepEqual(client.take(), []);
-    client.ground.clock.advance(1);
+    client.proxy.clock.advance(1);
     assert.deepEqual(client.take(), ["cluster -a"]);
   });
 
@@ -262,7 +262,7 @@ describe("make before break", () => {
     client.publish(set("cluster", "a"), set("endpoint", "a"), set("route", "t"));
     client.ack("route");
     assert.deepEqual(client.take(), ["route t", "route t"]);
-    client.ground.clock.advance(10 * graceMs);
+    client.proxy.clock.advance(10 * graceMs);
     assert.deepEqual(client.take(), []);
   });
 
@@ -272,7 +272,7 @@ describe("make before break", () => {
     client.ack("route");
     client.publish(set("listener", "l", { edition: 2 }), set("route", "t", { edition: 3 }));
     client.take();
-    client.ground.clock.advance(graceMs);
+    client.proxy.clock.advance(graceMs);
     assert.deepEqual(client.take(), []);
     client.ack("listener");
     assert.deepEqual(client.take(), ["route t"]);
@@ -345,7 +345,7 @@ describe("make before break", () => {
     assert.deepEqual(client.take(), ["listener -l"]);
     client.ack("listener");
     assert.deepEqual(client.take(), []);
-    client.ground.clock.advance(graceMs);
+    client.proxy.clock.advance(graceMs);
     assert.deepEqual(client.take(), ["cluster -a"]);
   });
 
@@ -370,9 +370,9 @@ describe("make before break", () => {
   it("continues after a timeout if a client does not answer", () => {
     const client = settled();
     client.publish(set("cluster", "b"), set("route", "t", { edition: 2 }), drop("cluster", "a"), drop("endpoint", "a"));
-    client.ground.clock.advance(stepTimeoutMs - 1);
+    client.proxy.clock.advance(stepTimeoutMs - 1);
     assert.deepEqual(client.take(), ["cluster b"]);
-    client.ground.clock.advance(1);
+    client.proxy.clock.advance(1);
     assert.deepEqual(client.take(), ["route t"]);
     assert.match(client.reasons.join(), /has not answered in time/);
   });
@@ -380,10 +380,10 @@ describe("make before break", () => {
   it("removes no cluster before the client has answered the routes, however long that takes", () => {
     const client = settled();
     client.publish(set("route", "t", { edition: 2 }), drop("cluster", "a"), drop("endpoint", "a"));
-    client.ground.clock.advance(20 * stepTimeoutMs);
+    client.proxy.clock.advance(20 * stepTimeoutMs);
     assert.deepEqual(client.take(), ["route t"]);
     client.ack("route");
-    client.ground.clock.advance(graceMs);
+    client.proxy.clock.advance(graceMs);
     assert.deepEqual(client.take(), ["cluster -a"]);
   });
 });
@@ -397,7 +397,7 @@ describe("rejected content", () => {
     assert.deepEqual(client.rejected, ["route t"]);
     client.publish(set("cluster", "b"));
     client.ack("cluster");
-    client.ground.clock.advance(10 * graceMs);
+    client.proxy.clock.advance(10 * graceMs);
     assert.deepEqual(client.take(), ["cluster b"]);
     client.publish(set("route", "t", { edition: 3 }));
     assert.deepEqual(client.take(), ["route t"]);
@@ -446,11 +446,11 @@ describe("rejected content", () => {
     client.nack("route");
     client.take();
 
-    const again = new Scripted("delta", client.ground);
+    const again = new Scripted("delta", client.proxy);
     again.ask("route", { subscribe: ["t"], has: { t: versionOf("route", "t") } });
     assert.deepEqual(again.take(), []);
 
-    const anew = new Scripted("delta", client.ground);
+    const anew = new Scripted("delta", client.proxy);
     anew.ask("route", { subscribe: ["t"] });
     assert.deepEqual(anew.take(), ["route t"]);
     anew.ack("route");
@@ -471,7 +471,7 @@ describe("rejected content", () => {
     client.nack("route");
     assert.deepEqual(client.rejected, ["endpoint e", "route r"]);
 
-    const anew = new Scripted("delta", client.ground);
+    const anew = new Scripted("delta", client.proxy);
     anew.ask("endpoint", { subscribe: ["e", "fine"] });
     assert.deepEqual(anew.take(), ["endpoint fine -e"], "the removal ends Envoy's waiting");
     anew.ack("endpoint");
@@ -489,39 +489,39 @@ describe("rejected content", () => {
     const client = settled();
     client.publish(set("listener", "l", { bad: true, route: "u" }));
     client.nack("listener");
-    const anew = new Scripted("delta", client.ground);
+    const anew = new Scripted("delta", client.proxy);
     anew.ask("listener");
     assert.deepEqual(anew.take(), ["listener"], "the route table of the old listener may be gone");
   });
 
   it("is not sent to the other clients of the proxy", () => {
-    const ground = new Ground();
-    ground.publish(set("route", "t"));
-    const [first, second] = [new Scripted("delta", ground), new Scripted("delta", ground)];
+    const proxy = new ScriptedProxy();
+    proxy.publish(set("route", "t"));
+    const [first, second] = [new Scripted("delta", proxy), new Scripted("delta", proxy)];
     for (const client of [first, second]) {
       client.ask("route", { subscribe: ["t"] });
       client.take();
     }
     first.ack("route");
-    ground.publish(set("route", "t", { bad: true }));
+    proxy.publish(set("route", "t", { bad: true }));
     first.nack("route");
     second.ack("route");
     assert.deepEqual(second.take(), []);
   });
 
   it("does not set back another client that accepted it", () => {
-    const ground = new Ground();
-    ground.publish(set("route", "t"));
-    const [first, second] = [new Scripted("delta", ground), new Scripted("delta", ground)];
+    const proxy = new ScriptedProxy();
+    proxy.publish(set("route", "t"));
+    const [first, second] = [new Scripted("delta", proxy), new Scripted("delta", proxy)];
     for (const client of [first, second]) {
       client.ask("route", { subscribe: ["t"] });
       client.ack("route");
     }
-    ground.publish(set("route", "t", { edition: 2 }));
+    proxy.publish(set("route", "t", { edition: 2 }));
     second.ack("route");
     first.nack("route");
     for (const client of [first, second]) assert.deepEqual(client.take(), ["route t", "route t"]);
-    ground.publish(set("route", "t"));
+    proxy.publish(set("route", "t"));
     assert.deepEqual(first.take(), [], "it already has this version");
     assert.deepEqual(second.take(), ["route t"]);
   });
@@ -530,11 +530,11 @@ describe("rejected content", () => {
     const client = settled();
     client.publish(set("route", "t", { bad: true }), drop("cluster", "a"), drop("endpoint", "a"));
     client.nack("route");
-    client.ground.clock.advance(10 * graceMs);
+    client.proxy.clock.advance(10 * graceMs);
     assert.deepEqual(client.take(), ["route t"]);
     client.publish(set("route", "t", { edition: 2 }));
     client.ack("route");
-    client.ground.clock.advance(2 * graceMs);
+    client.proxy.clock.advance(2 * graceMs);
     assert.deepEqual(client.take(), ["route t", "cluster -a"]);
   });
 
@@ -549,7 +549,7 @@ describe("rejected content", () => {
     const client = settled();
     client.publish(set("listener", "l", { edition: 2 }));
     client.nack("listener", "cannot bind: address in use");
-    client.ground.retry("listener", "l");
+    client.proxy.retry("listener", "l");
     assert.deepEqual(client.take(), ["listener l", "listener l"]);
   });
 });
@@ -626,7 +626,7 @@ describe("VHDS", () => {
     client.ack("virtualHost");
     client.take();
     client.publish(drop("route", "t/80"), drop("virtualHost", "t/80/a"));
-    client.ground.clock.advance(10 * graceMs);
+    client.proxy.clock.advance(10 * graceMs);
     assert.deepEqual(client.take(), []);
     client.ask("route", { unsubscribe: ["t/80"] });
     assert.deepEqual(client.take(), ["virtualHost -t/80/a"]);
@@ -634,7 +634,7 @@ describe("VHDS", () => {
 
   it("does not send virtual hosts again to a client that reconnects with them", () => {
     const client = withTable("t/80/a", "t/80/b");
-    const again = new Scripted("delta", client.ground);
+    const again = new Scripted("delta", client.proxy);
     again.ask("route", { subscribe: ["t/80"], has: { "t/80": versionOf("route", "t/80", { vhds: true }) } });
     again.ask("virtualHost", { has: { "t/80/a": versionOf("virtualHost", "t/80/a"), "t/80/b": "old" } });
     assert.deepEqual(again.take(), ["virtualHost t/80/b"]);
@@ -642,7 +642,7 @@ describe("VHDS", () => {
 
   it("removes virtual hosts that the client claims of a table that it does not have", () => {
     const client = withTable("t/80/a");
-    const again = new Scripted("delta", client.ground);
+    const again = new Scripted("delta", client.proxy);
     again.ask("route", { subscribe: ["t/80"] });
     again.ask("virtualHost", { has: { "t/80/a": versionOf("virtualHost", "t/80/a"), "gone/x": "v" } });
     assert.deepEqual(again.take(), ["route t/80"]);
@@ -652,7 +652,7 @@ describe("VHDS", () => {
 
   it("works whichever type the client subscribes to first after a reconnect", () => {
     const client = withTable("t/80/a");
-    const again = new Scripted("delta", client.ground);
+    const again = new Scripted("delta", client.proxy);
     again.ask("virtualHost", { has: { "t/80/a": versionOf("virtualHost", "t/80/a"), "gone/x": "v" } });
     assert.deepEqual(again.take(), []);
     again.ask("route", { subscribe: ["t/80"], has: { "t/80": versionOf("route", "t/80", { vhds: true }) } });
@@ -703,7 +703,7 @@ describe("state of the world", () => {
     client.ack("cluster");
     client.ack("route", undefined, ["t"]);
     assert.deepEqual(client.take(), ["route t"]);
-    client.ground.clock.advance(graceMs);
+    client.proxy.clock.advance(graceMs);
     assert.deepEqual(client.take(), ["cluster b c"]);
   });
 
@@ -778,7 +778,7 @@ describe("a closed stream", () => {
     client.stream.close();
     client.take();
     client.publish(set("endpoint", "a", { edition: 2 }));
-    assert.equal(client.ground.clock.waiting(), 0);
+    assert.equal(client.proxy.clock.waiting(), 0);
     assert.deepEqual(client.take(), []);
   });
 });

@@ -21,7 +21,6 @@ import {
   type OperatorAccess,
   ordersMethod,
   parseOrders,
-  withDatabases,
 } from "../delivery/index.ts";
 import { type Logger, messageOf, systemClock } from "../../core/lib/index.ts";
 import { type ConversionCounters, openEnvoyRelay, type OrderFailure } from "../relay/index.ts";
@@ -47,11 +46,10 @@ export function openSession(
 ): CallHandlers {
   const reconnect = (reason: string) => call.end(status.unavailable, reason);
   const send = (framed: Buffer) => call.send(framed, () => undefined);
-  const ofModules = openEnvoyRelay(
+  const relay = openEnvoyRelay(
     { protocol, reconnect, send },
-    { supply: modules, conversions, clock: systemClock, report: (failures) => report?.(failures) },
+    { supply: modules, databases, conversions, clock: systemClock, report: (failures) => report?.(failures) },
   );
-  const relay = withDatabases(ofModules, { protocol, reconnect }, databases);
   let report: ((failures: readonly OrderFailure[]) => void) | undefined;
   let operator: OperatorClient | undefined;
   let xds: ByteStream | undefined;

@@ -11,12 +11,12 @@ import { ownArchitecture, type RunningModuleStore } from "../../modules/index.ts
 import { formatReference, type Order, usableOf } from "../relay/index.ts";
 import { type AgentOrder, encodeOrders, parseReport } from "./agent-protocol.ts";
 import { buildKey, type Orders, ordersFor } from "./orders.ts";
-import type { Roster, Sighting } from "./roster.ts";
+import type { ConnectedEnvoys, EnvoyReport } from "./connected-envoys.ts";
 
 export type DeliveryParts = {
   readonly store: RunningModuleStore;
   readonly orders: Orders;
-  readonly roster: Roster;
+  readonly envoys: ConnectedEnvoys;
   readonly authorize: (request: AuthorizeRequest) => Authorization;
   readonly isReplica: (subjectAltName: string | undefined) => boolean;
   /** The functions to call when orders or their states have changed. */
@@ -24,11 +24,11 @@ export type DeliveryParts = {
 };
 
 /** Sends an agent the orders of its configuration, and records what it cannot get. */
-export function serveAgent(call: Call, { store, orders, roster, authorize, watchers }: DeliveryParts): CallHandlers {
-  let agent: Sighting | undefined;
+export function serveAgent(call: Call, { store, orders, envoys, authorize, watchers }: DeliveryParts): CallHandlers {
+  let agent: EnvoyReport | undefined;
   let nodeId = "";
   let sent: Buffer | undefined;
-  const failures = roster.open();
+  const failures = envoys.open();
 
   function sendOrders(): void {
     if (agent === undefined) return;

@@ -12,6 +12,8 @@ import {
 import type { MetricDefinition } from "../../core/telemetry/index.ts";
 import {
   createConversionCounters,
+  type EnvoyDatabases,
+  mayHavePlaceholders,
   type ModuleSupply,
   openEnvoyRelay,
   type Order,
@@ -26,7 +28,7 @@ import { lifeMetrics, moduleMetrics } from "./metrics.ts";
 import { findMirrored } from "./mirror.ts";
 import { createModuleOrder } from "./module-order.ts";
 import { buildKey, Orders, ordersFor } from "./orders.ts";
-import { envoyVersionOf, Roster, type Sighting } from "./roster.ts";
+import { envoyVersionOf, ConnectedEnvoys, type EnvoyReport } from "./connected-envoys.ts";
 import { Trials, type TrialsOptions } from "./trials.ts";
 
 export type DeliveryOptions = ModuleStoreOptions &
@@ -54,10 +56,10 @@ export type Delivery = ModuleStore & {
   readonly settled: () => Promise<void>;
   readonly trials: Pick<Trials, "crashed" | "records" | "restore" | "withdrawals" | "adopt" | "heldBack">;
   /** The Envoys with modules that are connected to this replica. */
-  readonly sightings: () => readonly Sighting[];
-  /** Calls `listener` when `sightings`, `records` or `trials` may have changed. */
-  readonly onSightings: (listener: () => void) => void;
-  readonly adopt: Roster["adopt"];
+  readonly reports: () => readonly EnvoyReport[];
+  /** Calls `listener` when `reports`, `records` or `trials` may have changed. */
+  readonly onReports: (listener: () => void) => void;
+  readonly adopt: ConnectedEnvoys["adopt"];
   readonly records: Orders["records"];
   readonly restore: Orders["restore"];
 };
@@ -65,15 +67,19 @@ export type Delivery = ModuleStore & {
 const noOrders: ReadonlyMap<string, Order> = new Map();
 
 export const createDelivery = (options: DeliveryOptions): Delivery =>
-  servingDatabases(deliverFrom(createModuleStore(options), options), options);
+  servingDatabases((databasesOf) => deliverFrom(createModuleStore(options), options, databasesOf), options);
 
-export function deliverFrom(store: RunningModuleStore, options: DeliveryOptions): Delivery {
+export function deliverFrom(
+  store: RunningModuleStore,
+  options: DeliveryOptions,
+  databasesOf?: (proxy: string) => EnvoyDatabases,
+): Delivery {
   const { clock = systemClock, authorize = ({ nodeCluster }) => ({ kind: "proxy", key: nodeCluster }) } = options;
   const { isReplica = () => false } = options;
-  const roster = new Roster(clock, (proxies) => {
+  const envoys = new ConnectedEnvoys(clock, (proxies) => {
     if (proxies.some((proxy) => orders.byProxy.has(proxy))) update();
   });
-  const orders: Orders = new Orders(store, roster, (delayMs, action) =>
+  const orders: Orders = new Orders(store, envoys, (delayMs, action) =>
     clock.after(delayMs, () => {
       action();
       update();
@@ -81,7 +87,7 @@ export function deliverFrom(store: RunningModuleStore, options: DeliveryOptions)
   );
   const trials = new Trials(options, orders, store.fileOf, update);
   const watchers = new Set<() => void>();
-  const parts: DeliveryParts = { store, orders, roster, authorize, watchers, isReplica };
+  const parts: DeliveryParts = { store, orders, envoys, authorize, watchers, isReplica };
   const conversions = createConversionCounters();
   const listeners = new Set<(keys: readonly string[]) => void>();
   let announced: ReadonlyMap<string, ModuleState | undefined> = new Map();
@@ -105,7 +111,7 @@ export function deliverFrom(store: RunningModuleStore, options: DeliveryOptions)
   }
 
   function supplyFor(
-    { proxy, envoyVersion }: Sighting,
+    { proxy, envoyVersion }: EnvoyReport,
     nodeId: string,
     downloadFolder: string | undefined,
   ): ModuleSupply {
@@ -133,17 +139,18 @@ export function deliverFrom(store: RunningModuleStore, options: DeliveryOptions)
     const { atMs, message } = fieldsOf(node.metadata?.["lastCrash"]);
     if (atMs !== undefined && (options.cluster === undefined || configurationTraits(proxy).isInstalled))
       trials.crashed({ proxy, atMs: Number(atMs), message: textOf(message).slice(0, 512) });
-    const disconnect = trials.witnesses.connected(proxy, node.id);
-    const sightings = roster.open();
-    sightings.set([envoy]);
+    const disconnect = trials.attribution.connected(proxy, node.id);
+    const reports = envoys.open();
+    reports.set([envoy]);
     const downloadFolder = options.sharesDisk ? undefined : textOf(node.metadata?.["TMPDIR"]) || "/tmp";
     const relay = node.clientFeatures.includes(agentFeature)
       ? undefined
       : openEnvoyRelay(client, {
           supply: supplyFor(envoy, node.id, downloadFolder),
+          databases: databasesOf?.(proxy),
           conversions,
           clock,
-          report: (failures) => sightings.set([envoy, ...failures.map((failure) => ({ ...envoy, failure }))]),
+          report: (failures) => reports.set([envoy, ...failures.map((failure) => ({ ...envoy, failure }))]),
         });
     relay?.start();
     // A module may have failed for the other Envoy versions, and not be checked for this one yet. The published
@@ -160,12 +167,13 @@ export function deliverFrom(store: RunningModuleStore, options: DeliveryOptions)
       observe: (request) => (isUsed || client.protocol === "sotw" ? relay?.observe(request) : undefined),
       pass: (framed) => {
         if (isEarly) return { kind: "drop" };
-        return isUsed && relay ? relay.pass(framed) : { kind: "forward", framed };
+        const mayNameFiles = isUsed || (databasesOf !== undefined && mayHavePlaceholders(framed));
+        return mayNameFiles && relay ? relay.pass(framed) : { kind: "forward", framed };
       },
       close: () => {
         watchers.delete(refresh);
         relay?.close();
-        sightings.close();
+        reports.close();
         disconnect();
       },
     };
@@ -214,8 +222,8 @@ export function deliverFrom(store: RunningModuleStore, options: DeliveryOptions)
       orders.restore(records);
       update();
     },
-    sightings: () => [...orders.byProxy.keys()].flatMap((proxy) => roster.own(proxy)),
-    onSightings: (listener) => void watchers.add(listener),
-    adopt: (replica, sightings) => roster.adopt(replica, sightings),
+    reports: () => [...orders.byProxy.keys()].flatMap((proxy) => envoys.own(proxy)),
+    onReports: (listener) => void watchers.add(listener),
+    adopt: (replica, reports) => envoys.adopt(replica, reports),
   };
 }

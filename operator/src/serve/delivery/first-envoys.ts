@@ -2,7 +2,7 @@
 // docs/adr/0087-one-envoy-first.md
 import { compareText, namespaceOf } from "../../core/lib/index.ts";
 import type { ModuleFailure } from "../../modules/index.ts";
-import { isSameRuntime, type Runtime } from "./witnesses.ts";
+import { isSameRuntime, type Runtime } from "./crash-attribution.ts";
 
 /** How many requests an Envoy has answered since it started, and how many of them with 5xx. */
 export type Answers = { readonly all: number; readonly errors: number };

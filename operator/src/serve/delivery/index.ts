@@ -8,7 +8,6 @@ export {
 } from "./agent-protocol.ts";
 export { createLocalDatabases, type LocalDatabases } from "./databases/local-databases.ts";
 export { mirrorSupply } from "./databases/mirror.ts";
-export { withDatabases } from "./databases/relay.ts";
 export { createDelivery, type Delivery, type DeliveryOptions } from "./delivery.ts";
 export { moduleMetrics } from "./metrics.ts";
 export { cachePath, trialConfiguration, trialPath } from "./mirror.ts";
@@ -17,5 +16,5 @@ export type { ModuleRecord } from "./orders.ts";
 export { readTrialRecord, readWithdrawal, type TrialRecord } from "./trial-record.ts";
 export type { Candidate, TryModule } from "./candidate.ts";
 export type { Answers, EnvoyPod } from "./first-envoys.ts";
-export type { Crash, Runtime } from "./witnesses.ts";
-export { envoyVersionOf, type Sighting } from "./roster.ts";
+export type { Crash, Runtime } from "./crash-attribution.ts";
+export { envoyVersionOf, type EnvoyReport } from "./connected-envoys.ts";

@@ -162,17 +162,17 @@ function createWorld() {
   /** What the API server gets arrives late, but in order. */
   function share(): void {
     const records = JSON.stringify([...(replicas[world.leader]?.trials.records() ?? [])]);
-    const told = replicas.map(({ trials, sightings }) => [trials.withdrawals(), sightings()] as const);
+    const told = replicas.map(({ trials, reports }) => [trials.withdrawals(), reports()] as const);
     savedMs = Math.max(savedMs, world.nowMs + world.lagMs);
     clock.after(savedMs - world.nowMs, () => {
       const entries: readonly [string, unknown][] = JSON.parse(records);
       const next = new Map(entries.map(([key, record]) => [key, readTrialRecord(record)]));
       if (!world.isDown && JSON.stringify([...next]) !== JSON.stringify([...saved])) saved = next;
       for (const [at, { trials, adopt }] of replicas.entries()) {
-        const [withdrawals = [], sightings = []] = told[1 - at] ?? [];
+        const [withdrawals = [], reports = []] = told[1 - at] ?? [];
         trials.restore(saved);
         trials.adopt("other", withdrawals);
-        adopt("other", sightings);
+        adopt("other", reports);
       }
     });
   }

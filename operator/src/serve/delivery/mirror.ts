@@ -18,7 +18,7 @@ export const trialPath = (sha256: string): string => `/trial/${sha256}`;
 export async function findMirrored(
   path: string,
   peer: Peer,
-  { store, orders, roster, authorize, isReplica }: DeliveryParts,
+  { store, orders, envoys, authorize, isReplica }: DeliveryParts,
 ): Promise<string | undefined> {
   const isPeer = (nodeCluster: string) => authorize({ nodeId: "", nodeCluster, peer }).kind === "proxy";
   const [, key, part] = /^\/cache\/([a-f0-9]{64})\/(record|file)$/.exec(path) ?? [];
@@ -34,6 +34,6 @@ export async function findMirrored(
   const isBuild = (version: string) => usableOf(store.state(buildKey(order, version)))?.sha256 === sha256;
   const isAllowed = orders.byProxy
     .entries()
-    .some(([proxy, own]) => own.has(order) && isPeer(proxy) && roster.versions(proxy).some(isBuild));
+    .some(([proxy, own]) => own.has(order) && isPeer(proxy) && envoys.versions(proxy).some(isBuild));
   return isAllowed ? store.fileOf(sha256) : undefined;
 }

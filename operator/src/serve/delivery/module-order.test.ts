@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { downloadError, type Resource, type ResourceChange, type ResourceType } from "../../core/lib/index.ts";
-import { Ground, Scripted, set } from "../ads/testing/index.ts";
+import { ScriptedProxy, Scripted, set } from "../ads/testing/index.ts";
 import { createModuleOrder } from "./module-order.ts";
 
 const missing = `Error adding/updating: Remote ${downloadError("1".repeat(64))}`;
@@ -23,7 +23,7 @@ const filter = (name: string, ...modules: string[]) => withFacts("extension", na
 const table = (...modules: string[]) => withFacts("route", "r", { modules });
 
 function subscribed(...names: string[]): Scripted {
-  const client = new Scripted("delta", new Ground(), createModuleOrder);
+  const client = new Scripted("delta", new ScriptedProxy(), createModuleOrder);
   client.publish(...names.map((name) => filter(name, "m@1")), set("listener", "l"), table());
   client.ask("extension", { subscribe: names });
   assert.deepEqual(client.take(), ["extension a"]);
@@ -45,13 +45,13 @@ describe("A filter that is rejected for a download", () => {
     for (const pauseMs of pausesMs) {
       client.nack("extension", missing);
       assert.deepEqual(client.take(), []);
-      client.ground.clock.advance(pauseMs - 1);
+      client.proxy.clock.advance(pauseMs - 1);
       assert.deepEqual(client.take(), []);
-      client.ground.clock.advance(1);
+      client.proxy.clock.advance(1);
       assert.deepEqual(client.take(), ["extension a"]);
     }
     client.ack("extension");
-    client.ground.clock.advance(60_000);
+    client.proxy.clock.advance(60_000);
     assert.deepEqual([client.take(), client.rejected], [[], []]);
   });
 
@@ -69,7 +69,7 @@ describe("A filter that is rejected for a download", () => {
     client.nack("extension", missing);
     client.publish(filter("a", "two"));
     assert.deepEqual(acceptAll(client), ["extension a"]);
-    client.ground.clock.advance(60_000);
+    client.proxy.clock.advance(60_000);
     assert.deepEqual(client.take(), []);
   });
 
@@ -77,13 +77,13 @@ describe("A filter that is rejected for a download", () => {
     const client = subscribed("a");
     client.nack("extension", missing);
     client.stream.close();
-    assert.equal(client.ground.clock.waiting(), 0);
+    assert.equal(client.proxy.clock.waiting(), 0);
   });
 
   it("is rejected like any other for another reason", () => {
     const client = subscribed("a");
     client.nack("extension", "no");
-    client.ground.clock.advance(60_000);
+    client.proxy.clock.advance(60_000);
     assert.deepEqual([client.take(), client.rejected], [[], ["extension a"]]);
   });
 });
@@ -113,7 +113,7 @@ describe("The order of modules and routes", () => {
       client.nack("route");
       assert.deepEqual(client.take(), []);
       if (isRepaired) client.publish(table("m@2"));
-      else client.ground.clock.advance(3_000);
+      else client.proxy.clock.advance(3_000);
       assert.deepEqual(acceptAll(client), [...(isRepaired ? ["route r"] : []), "extension a"]);
     }
   });
@@ -125,7 +125,7 @@ describe("The order of modules and routes", () => {
   });
 
   it("puts a new build after its routes when the client reconnects", () => {
-    const client = new Scripted("delta", new Ground(), createModuleOrder);
+    const client = new Scripted("delta", new ScriptedProxy(), createModuleOrder);
     client.publish(filter("a", "m@2"), table("m@2"));
     client.ask("extension", { subscribe: ["a"], has: { a: "old" } });
     client.ask("route", { subscribe: ["r"], has: { r: "old" } });

@@ -7,7 +7,7 @@ import type {
   WantedModule,
 } from "../../modules/index.ts";
 import { formatReference, mirrorCluster, type Order, ownerOf, usableOf } from "../relay/index.ts";
-import type { Roster } from "./roster.ts";
+import type { ConnectedEnvoys } from "./connected-envoys.ts";
 import { idOf } from "./trial-record.ts";
 
 /**
@@ -93,7 +93,7 @@ export const buildKey = (order: string, envoyVersion: string): string => `${owne
 /** Turns what extensions want into one build for each version of Envoy that their proxies report. */
 export class Orders {
   readonly #store: RunningModuleStore;
-  readonly #roster: Roster;
+  readonly #envoys: ConnectedEnvoys;
   readonly #after: Clock["after"];
   #slots = new Map<string, Slot>();
   /**
@@ -105,10 +105,10 @@ export class Orders {
   #records: ReadonlyMap<string, ModuleRecord> = new Map();
 
   /** `after` must run an action after a delay, and then call `sync`. */
-  constructor(store: RunningModuleStore, roster: Roster, after: Clock["after"]) {
+  constructor(store: RunningModuleStore, envoys: ConnectedEnvoys, after: Clock["after"]) {
     this.#after = after;
     this.#store = store;
-    this.#roster = roster;
+    this.#envoys = envoys;
   }
 
   /** Sets the wanted modules. The caller must then call `sync`. */
@@ -200,7 +200,7 @@ export class Orders {
 
   #buildsOf(slot: Slot): readonly (readonly [string, WantedModule])[] {
     const { proxies = [], policy } = slot.current.wanted;
-    const reported = new Set(proxies.flatMap((proxy) => this.#roster.versions(proxy)));
+    const reported = new Set(proxies.flatMap((proxy) => this.#envoys.versions(proxy)));
     // Old versions stay until the new ones are checked, so that a ready module does not become pending in between.
     const isChecked = reported.size > 0 && !this.#isPending(slot.current, [...reported]);
     slot.versions = [...(isChecked ? reported : reported.union(new Set(slot.versions)))].toSorted(compareText);
@@ -248,8 +248,8 @@ export class Orders {
   /** Whether some Envoy runs a replaced build because it cannot get a later one. */
   #isStuck(slot: Slot): boolean {
     const ids = new Set(ordersOf(slot).map(({ id }) => id));
-    const sightings = (slot.current.wanted.proxies ?? []).flatMap((proxy) => this.#roster.all(proxy));
-    return sightings.some(({ failure }) => failure?.keepsPrevious === true && ids.has(failure.order));
+    const reports = (slot.current.wanted.proxies ?? []).flatMap((proxy) => this.#envoys.all(proxy));
+    return reports.some(({ failure }) => failure?.keepsPrevious === true && ids.has(failure.order));
   }
 
   /** The verified file of each order that Envoys are to run. */
@@ -351,10 +351,10 @@ export class Orders {
 
   #compatibility(order: Order): readonly ProxyCompatibility[] {
     return (order.wanted.proxies ?? []).flatMap((proxy) =>
-      this.#roster.versions(proxy).flatMap((envoyVersion) => {
+      this.#envoys.versions(proxy).flatMap((envoyVersion) => {
         const build = this.#build(order, envoyVersion);
         if (build.kind === "pending" && build.previous === undefined) return [];
-        const ofAgent = this.#roster
+        const ofAgent = this.#envoys
           .all(proxy)
           .find((seen) => seen.envoyVersion === envoyVersion && seen.failure?.order === order.id);
         const failure = build.kind === "failed" ? { reason: build.reason, message: build.message } : ofAgent?.failure;

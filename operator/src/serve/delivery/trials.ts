@@ -23,7 +23,7 @@ import {
 import type { LastGood, Orders } from "./orders.ts";
 import { judgeOverrides, pairsOf, untriedPairs, verdictsFor } from "./override-trials.ts";
 import { idOf, type Served, type TrialRecord, type Verdict, type Withdrawal } from "./trial-record.ts";
-import { type Crash, isSameRuntime, type Runtime, Witnesses } from "./witnesses.ts";
+import { type Crash, isSameRuntime, type Runtime, CrashAttribution } from "./crash-attribution.ts";
 
 export type TrialsOptions = {
   /** Runs the trial of a module. If undefined, Envoys get modules at once, and none is withdrawn. */
@@ -82,7 +82,7 @@ function blame(revision: Served, { reason, message: cause }: ModuleFailure): Lif
  * states into orders and trials.
  */
 export class Trials {
-  readonly witnesses: Witnesses;
+  readonly attribution: CrashAttribution;
   readonly #options: TrialsOptions;
   readonly #orders: Orders;
   readonly #fileOf: (sha256: string) => string | undefined;
@@ -109,7 +109,7 @@ export class Trials {
     this.#fileOf = fileOf;
     this.#onChange = onChange;
     this.#nowMs = options.nowMs ?? Date.now;
-    this.witnesses = new Witnesses(this.#nowMs);
+    this.attribution = new CrashAttribution(this.#nowMs);
   }
 
   want(modules: ReadonlyMap<string, WantedModule>): void {
@@ -152,7 +152,7 @@ export class Trials {
       logger.info({ extension, envoys: served[0].first }, "the module runs on one Envoy first");
     const news = withdrawal === before.withdrawal ? undefined : withdrawal;
     const isAbandoned = before.served[0]?.first && served.length < before.served.length;
-    if (isAbandoned || news?.reason.endsWith("InTraffic")) this.witnesses.withdrawn(wanted.proxies ?? []);
+    if (isAbandoned || news?.reason.endsWith("InTraffic")) this.attribution.withdrawn(wanted.proxies ?? []);
     if (news) logger.warn({ extension, reason: news.reason, problem: news.message }, "the module is withdrawn");
   }
 
@@ -329,7 +329,7 @@ export class Trials {
         return own ? [{ ...own, entry, proxies, runtime: this.#runtimeOf(entry.life.wanted) }] : [];
       })
       .toSorted((left, right) => right.sinceMs - left.sinceMs);
-    const counts = this.witnesses.accuses(crash, suspect);
+    const counts = this.attribution.countsAgainst(crash, suspect);
     if (suspect === undefined) return;
     const { entry } = suspect;
     const message = `an Envoy of ${proxy} crashed ${Math.ceil((atMs - suspect.sinceMs) / 1000)} s after it arrived: ${crash.message}`;

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { createSearch } from "./search.ts";
 
 /**
- * Plays an Envoy that rejects everything with a bad suspect. Returns who is held back at the end and how many trials
+ * Plays an Envoy that rejects everything with a bad suspect. Returns who is held back at the end and how many attempts
  * failed.
  */
 function play(suspects: readonly string[], culprits: ReadonlySet<string>) {
@@ -21,11 +21,11 @@ function play(suspects: readonly string[], culprits: ReadonlySet<string>) {
 }
 
 describe("createSearch()", () => {
-  it("holds back a single suspect without a trial", () => {
+  it("holds back a single suspect without an attempt", () => {
     assert.deepEqual(play(["a"], new Set(["a"])), { held: new Set(["a"]), firstHeld: new Set(["a"]), rejections: 0 });
   });
 
-  it("holds back everything before the first trial", () => {
+  it("holds back everything before the first attempt", () => {
     assert.deepEqual(play(["a", "b", "c"], new Set(["b"])).firstHeld, new Set(["a", "b", "c"]));
   });
 

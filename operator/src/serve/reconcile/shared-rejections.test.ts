@@ -61,7 +61,7 @@ function createReplica() {
 
 const route = (name: string, host = name) =>
   httpRoute(name, `${host}.example.com`, "  rules: [{backendRefs: [{name: one, port: 80}]}]");
-const ground = joinDocuments(gatewayClass, httpGateway(8080), service("one", []), route("good"));
+const baseline = joinDocuments(gatewayClass, httpGateway(8080), service("one", []), route("good"));
 
 describe("createReconciler(): replicas", () => {
   let leader: ReturnType<typeof createReplica>;
@@ -80,7 +80,7 @@ describe("createReconciler(): replicas", () => {
   beforeEach(async () => {
     leader = createReplica();
     follower = createReplica();
-    await toBoth(ground, 1);
+    await toBoth(baseline, 1);
     for (const replica of [leader, follower]) await replica.say("accepted", "virtualHost");
   });
   afterEach(async () => {

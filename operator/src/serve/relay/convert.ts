@@ -7,13 +7,17 @@ import {
   DiscoveryResponseSchema,
 } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import { frameMessage, type Protocol, status, substitutedSuffix, unframeMessage } from "../ads/index.ts";
-import { downloadError, messageOf } from "../../core/lib/index.ts";
+import { type DatabaseKind, downloadError, messageOf } from "../../core/lib/index.ts";
+import { mayHavePlaceholders } from "./geoip.ts";
 import type { ModuleReference } from "./reference.ts";
 import type { Resolution } from "./resolution.ts";
 import { mayHaveModules, typeUrls } from "./response.ts";
-import { type Resolve, rewriteModules } from "./rewrite.ts";
+import { type Files, type Resolve, rewrite } from "./rewrite.ts";
 
 export type Lookup = { readonly reference: ModuleReference; readonly resolution: Resolution };
+
+/** `path` is undefined if Envoy lacks the database. */
+export type DatabaseLookup = { readonly kind: DatabaseKind; readonly path: string | undefined };
 
 export type Rejection = {
   readonly kind: "pending" | "invalid";
@@ -23,7 +27,7 @@ export type Rejection = {
 };
 
 /** What a response becomes, and the lookups that this depends on. */
-export type Conversion = { readonly lookups: readonly Lookup[] } & (
+export type Conversion = { readonly lookups: readonly Lookup[]; readonly databases: readonly DatabaseLookup[] } & (
   | {
       readonly kind: "converted";
       readonly framed: Buffer;
@@ -40,24 +44,36 @@ export type Conversion = { readonly lookups: readonly Lookup[] } & (
 export const deviates = ({ reference, resolution }: Lookup): boolean =>
   resolution.kind !== "ready" || resolution.sha256 !== reference.sha256;
 
-/** Resolves the modules of a response. Throws if the bytes are no response. */
-export function convertResponse(protocol: Protocol, framed: Buffer, resolve: Resolve): Conversion {
+/** Resolves the modules and databases of a response. Throws if the bytes are no response. */
+export function convertResponse(protocol: Protocol, framed: Buffer, { resolve, pathOf }: Files): Conversion {
   const lookups: Lookup[] = [];
+  const databases: DatabaseLookup[] = [];
   const { typeUrl, nonce, resources, encode } = decodeResponse(protocol, unframeMessage(framed));
   const lookUp: Resolve = (reference) => {
     const resolution = resolve(reference);
     lookups.push({ reference, resolution });
     return resolution;
   };
+  const locate = (kind: DatabaseKind) => {
+    const path = pathOf?.(kind);
+    databases.push({ kind, path });
+    return path;
+  };
   let isChanged = false;
   try {
     for (const entry of resources) {
-      const before = lookups.length;
-      if (entry.resource === undefined || !mayHaveModules(entry.resource)) continue;
-      if (rewriteModules(entry.resource, lookUp) === "changed") isChanged = true;
+      if (entry.resource === undefined) continue;
+      // Only routes have placeholders. A filter that comes by itself may have the code of users.
+      const hasPlaceholders =
+        pathOf !== undefined && typeUrl !== typeUrls.extension && mayHavePlaceholders(entry.resource.value);
+      if (!hasPlaceholders && !mayHaveModules(entry.resource)) continue;
+      const [modulesBefore, databasesBefore] = [lookups.length, databases.length];
+      if (rewrite(entry.resource, { resolve: lookUp, pathOf: hasPlaceholders ? locate : undefined }) === "changed")
+        isChanged = true;
+      const lacksDatabase = databases.slice(databasesBefore).some(({ path }) => path === undefined);
       // Mark the version of a resource with a substitute. When Envoy reconnects and states that version, the server
       // sends the resource again.
-      if (lookups.slice(before).some(deviates)) entry.version += substitutedSuffix;
+      if (lacksDatabase || lookups.slice(modulesBefore).some(deviates)) entry.version += substitutedSuffix;
     }
   } catch (error) {
     return {
@@ -65,6 +81,7 @@ export function convertResponse(protocol: Protocol, framed: Buffer, resolve: Res
       typeUrl,
       nonce,
       lookups,
+      databases,
       message: `the resource cannot be converted: ${messageOf(error)}`,
     };
   }
@@ -80,6 +97,7 @@ export function convertResponse(protocol: Protocol, framed: Buffer, resolve: Res
   return {
     kind: "converted",
     lookups,
+    databases,
     ...(pending && { pending }),
     framed: isChanged ? frameMessage(encode()) : framed,
   };

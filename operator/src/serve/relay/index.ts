@@ -1,6 +1,6 @@
 export { buildOf, filterOf } from "./build.ts";
-export { decodeResponse } from "./convert.ts";
 export type { ModuleSupply } from "./envoy-modules.ts";
+export { type EnvoyDatabases, mayHavePlaceholders } from "./geoip.ts";
 export type { Order, OrderFailure } from "./order.ts";
 export { Probes } from "./probes.ts";
 export { openEnvoyRelay, withProbes } from "./probing-relay.ts";

@@ -4,6 +4,7 @@ import { DeltaDiscoveryRequestSchema } from "@gatewright/crd-types/proto/envoy/s
 import type { Clock } from "../../core/lib/index.ts";
 import type { Relay, RelayClient } from "../ads/index.ts";
 import { EnvoyModules, type ModuleSupply } from "./envoy-modules.ts";
+import type { EnvoyDatabases } from "./geoip.ts";
 import { NetworkFilters } from "./network-filters.ts";
 import type { OrderFailure } from "./order.ts";
 import { Probes } from "./probes.ts";
@@ -15,6 +16,8 @@ export type EnvoyRelay = Relay & Pick<EnvoyModules, "start" | "refresh">;
 
 type EnvoyRelayOptions = {
   readonly supply: ModuleSupply;
+  /** Without it, the placeholders of GeoIP lookups stay. */
+  readonly databases?: EnvoyDatabases | undefined;
   readonly conversions: ConversionCounters;
   readonly clock: Clock;
   /** Called whenever the failures may have changed. */
@@ -24,7 +27,7 @@ type EnvoyRelayOptions = {
 /** The relay between the xDS server and one Envoy, in the operator or in an agent. */
 export function openEnvoyRelay(
   client: Pick<RelayClient, "protocol" | "send" | "reconnect">,
-  { supply, conversions, clock, report }: EnvoyRelayOptions,
+  { supply, databases, conversions, clock, report }: EnvoyRelayOptions,
 ): EnvoyRelay {
   const probes = new Probes(client.send);
   const modules = new EnvoyModules(supply, probes, clock, onChange);
@@ -35,7 +38,9 @@ export function openEnvoyRelay(
     const resolution = supply.resolve(order);
     return resolution.kind === "ready" ? { ...resolution, variant: randomInt(1_000_000_000) } : resolution;
   };
-  const relay = createModuleRelay(client, canProbe ? modules.resolve : untried, conversions);
+  const relay = createModuleRelay(client, canProbe ? modules.resolve : untried, conversions, databases);
+  const inner = canProbe ? withProbes(relay, probes, modules) : relay;
+  const unsubscribe = databases?.onArrival(relay.refresh);
   let isClosed = false;
   function onChange(): void {
     if (isClosed) return;
@@ -43,7 +48,8 @@ export function openEnvoyRelay(
     relay.refresh();
   }
   return {
-    ...(canProbe ? withProbes(relay, probes, modules) : relay),
+    observe: inner.observe,
+    pass: (framed) => relay.arrival(framed)?.then(() => inner.pass(framed)) ?? inner.pass(framed),
     start: () => modules.start(),
     refresh: () => {
       modules.refresh();
@@ -51,6 +57,7 @@ export function openEnvoyRelay(
     },
     close: () => {
       isClosed = true;
+      unsubscribe?.();
       modules.close();
     },
   };

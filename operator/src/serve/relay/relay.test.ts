@@ -7,6 +7,8 @@ import {
   DynamicModuleFilterPerRouteSchema,
   DynamicModuleFilterSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/dynamic_modules/v3/dynamic_modules_pb";
+import { FilterChainConfigPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
+import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import {
   DeltaDiscoveryRequestSchema,
@@ -16,6 +18,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import { extensionName } from "../../core/ir/index.ts";
 import { frameMessage, type Protocol, type Relayed, unframeMessage } from "../ads/index.ts";
+import { placeholderName } from "./geoip.ts";
 import { formatReference } from "./reference.ts";
 import { createConversionCounters, createModuleRelay, type ModuleRelay } from "./relay.ts";
 import type { Resolution } from "./resolution.ts";
@@ -59,6 +62,32 @@ for (const protocol of ["delta", "sotw"] as const satisfies readonly Protocol[])
           : pack(DiscoveryResponseSchema, { ...head, resources: [resource] });
       return frameMessage(message.value);
     }
+
+    it("names a module and a database in one host, and makes Envoy reconnect when a missing database arrives", async () => {
+      let path: string | undefined;
+      const late = Promise.withResolvers<void>();
+      const databases = { pathOf: () => path, arrival: () => late.promise, onArrival: () => () => undefined };
+      const client = { protocol, reconnect: () => reconnects++ };
+      relay = createModuleRelay(client, () => resolution, createConversionCounters(), databases);
+      const typedConfig = pack(LuaSchema, { filterContext: { headers: { country: "x-country" } } });
+      const typedPerFilterConfig = {
+        list: pack(FilterChainConfigPerRouteSchema, {
+          filterChain: { filters: [{ name: placeholderName, typedConfig }] },
+        }),
+        module: pack(DynamicModuleFilterPerRouteSchema, remote()),
+      };
+      const framed = response(pack(VirtualHostSchema, { routes: [{ typedPerFilterConfig }] }));
+      const named = () => [local.path, "/country.mmdb"].map((file) => forwarded(relay.pass(framed)).includes(file));
+      const arrival = relay.arrival(framed) ?? assert.fail("the response does not wait");
+      late.resolve();
+      await arrival;
+      assert.deepEqual(named(), [true, false]);
+      relay.refresh();
+      assert.equal(reconnects, 0);
+      path = "/country.mmdb";
+      relay.refresh();
+      assert.deepEqual([reconnects, relay.arrival(framed), named()], [1, undefined, [true, true]]);
+    });
 
     function forwarded(relayed: Relayed): Buffer {
       assert.ok(relayed.kind === "forward");

@@ -1,5 +1,5 @@
 import type { RelayClient, Relayed } from "../ads/index.ts";
-import { deepEqual } from "../../core/lib/index.ts";
+import { type DatabaseKind, deepEqual } from "../../core/lib/index.ts";
 import {
   type Conversion,
   convertResponse,
@@ -10,6 +10,7 @@ import {
   type Subscription,
   subscriptionOf,
 } from "./convert.ts";
+import { type EnvoyDatabases, mayHavePlaceholders } from "./geoip.ts";
 import type { ModuleReference } from "./reference.ts";
 import { readHead, typeUrls } from "./response.ts";
 import type { Resolve } from "./rewrite.ts";
@@ -23,8 +24,10 @@ export type ModuleRelay = {
   readonly pass: (framed: Buffer) => Relayed;
   /** The modules that a response names. */
   readonly references: (framed: Buffer) => readonly ModuleReference[];
+  /** Resolves when the databases that a response needs have arrived or are late. Undefined if there is nothing to wait for. */
+  readonly arrival: (framed: Buffer) => Promise<unknown> | undefined;
   readonly observe: (request: Buffer) => void;
-  /** Call it when modules have changed: Envoy reconnects if it runs a substitute that no longer applies. */
+  /** Call it when modules or databases have changed: Envoy reconnects if it runs a substitute that no longer applies. */
   readonly refresh: () => void;
 };
 
@@ -37,13 +40,15 @@ const conversions = new WeakMap<Buffer, readonly Conversion[]>();
  */
 const maxPostponements = 6;
 
-/** Gives one Envoy the modules that it can load, and the fail strategy in place of the others. */
+/** Gives one Envoy the modules that it can load, and the fail strategy in place of the others; and the databases that it has. */
 export function createModuleRelay(
   { protocol, reconnect }: Pick<RelayClient, "protocol" | "reconnect">,
   resolve: Resolve,
   counters: ConversionCounters,
+  databases?: EnvoyDatabases,
 ): ModuleRelay {
   const substitutes = new Map<string, Lookup>();
+  const lacking = new Set<DatabaseKind>();
   /** How often in a row the responses of each type have been postponed. */
   const postponements = new Map<string, number>();
   let subscription: Subscription | undefined;
@@ -56,9 +61,12 @@ export function createModuleRelay(
 
   function convert(framed: Buffer): Conversion {
     const known = conversions.get(framed) ?? [];
-    const shared = known.find(({ lookups }) => lookups.every(isCurrent));
+    const shared = known.find(
+      (each) =>
+        each.lookups.every(isCurrent) && each.databases.every(({ kind, path }) => databases?.pathOf(kind) === path),
+    );
     if (shared !== undefined) return shared;
-    const conversion = convertResponse(protocol, framed, resolve);
+    const conversion = convertResponse(protocol, framed, { resolve, pathOf: databases?.pathOf });
     conversions.set(framed, [...known, conversion]);
     return conversion;
   }
@@ -68,6 +76,11 @@ export function createModuleRelay(
       if (protocol === "sotw") subscription = subscriptionOf(request) ?? subscription;
     },
     references: (framed) => convert(framed).lookups.map(({ reference }) => reference),
+    arrival: (framed) => {
+      if (databases === undefined || !mayHavePlaceholders(framed)) return undefined;
+      const arrivals = missingIn(convert(framed)).flatMap((kind) => databases.arrival(kind) ?? []);
+      return arrivals.length > 0 ? Promise.all(arrivals) : undefined;
+    },
     pass: (framed) => {
       const conversion = convert(framed);
       if (conversion.kind !== "converted") return reject(conversion);
@@ -78,6 +91,7 @@ export function createModuleRelay(
       else if (lookups.length > 0 || typeUrl === typeUrls.extension) postponements.delete(typeUrl);
       if (pending !== undefined && count < maxPostponements) return reject(pending);
       for (const lookup of lookups.filter(deviates)) substitutes.set(lookup.reference.order, lookup);
+      for (const kind of missingIn(conversion)) lacking.add(kind);
       if (lookups.length > 0)
         counters[lookups.some(({ resolution }) => resolution.kind === "failed") ? "fallback" : "success"]++;
       return { kind: "forward", framed: conversion.framed };
@@ -91,6 +105,10 @@ export function createModuleRelay(
         return closes || (isFinal && !isCurrent(lookup));
       };
       if (substitutes.values().some(isOutdated)) reconnect("a module has become available, or overdue");
+      else if (lacking.values().some((kind) => databases?.pathOf(kind))) reconnect("a database has become available");
     },
   };
 }
+
+const missingIn = ({ databases }: Conversion): readonly DatabaseKind[] =>
+  databases.flatMap(({ kind, path }) => (path === undefined ? [kind] : []));

@@ -18,6 +18,7 @@ import {
   DynamicModuleFilterSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/dynamic_modules/v3/dynamic_modules_pb";
 import {
+  CompositePerRouteSchema,
   CompositeSchema,
   ExecuteFilterActionSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/composite/v3/composite_pb";
@@ -35,12 +36,19 @@ import type { PluginConfig } from "@gatewright/crd-types/proto/envoy/extensions/
 import { buildSuffix, calloutsVariable } from "../../core/ir/index.ts";
 import { restrictCalls } from "../../modules/index.ts";
 import { type Build, filterOf } from "./build.ts";
+import { buildGeoip, mayHavePlaceholders, type PathOf, placeholderName } from "./geoip.ts";
 import { downloadName, formatReference, type ModuleReference, parseReference } from "./reference.ts";
 import type { ReadyFile, Resolution } from "./resolution.ts";
 
 export type Resolve = (reference: ModuleReference) => Resolution;
 
-/** The messages that name a module, and those that can contain one. */
+/** Finds the files of one Envoy. Without `pathOf`, the placeholders of GeoIP lookups stay. */
+export type Files = { readonly resolve: Resolve; readonly pathOf?: PathOf | undefined };
+
+/**
+ * The messages that name a module, and those that can contain a module or a placeholder. Users cannot name a filter in
+ * any of them, so they cannot forge a placeholder.
+ */
 const registry = createRegistry(
   DynamicModuleFilterSchema,
   DynamicModuleFilterPerRouteSchema,
@@ -50,6 +58,7 @@ const registry = createRegistry(
   TypedExtensionConfigSchema,
   ExtensionWithMatcherSchema,
   CompositeSchema,
+  CompositePerRouteSchema,
   ExecuteFilterActionSchema,
   FilterChainConfigSchema,
   FilterChainConfigPerRouteSchema,
@@ -64,18 +73,23 @@ const registry = createRegistry(
  */
 type Outcome = "same" | "changed" | "unusable";
 
-/** Rewrites all modules in a resource, in place. Throws if it cannot be decoded, or names code that nobody has verified. */
-export function rewriteModules(any: Any, resolve: Resolve, isInRoutes = false): Outcome {
+/**
+ * Rewrites a resource in place, so that it names the modules and databases of one Envoy. Throws if it cannot be decoded,
+ * or names code that nobody has verified.
+ */
+export function rewrite(any: Any, files: Files, isInRoutes = false): Outcome {
   const schema = registry.getMessage(any.typeUrl.slice(any.typeUrl.lastIndexOf("/") + 1));
   if (schema === undefined) return "same";
+  // Slots are many, and hold no modules.
+  if (schema === CompositePerRouteSchema && !mayHavePlaceholders(any.value)) return "same";
   const message = fromBinary(schema, any.value);
   if (isMessage(message, TypedExtensionConfigSchema) && message.typedConfig === undefined)
     throw new Error(`${message.name} has no typed_config`);
   const use = useOf(message);
   const outcome =
     use === undefined
-      ? rewriteFields(message, resolve, isInRoutes || isMessage(message, FilterChainConfigPerRouteSchema))
-      : rewriteUse(isInRoutes ? { ...use, place: use.place === "route" ? "route" : "table" } : use, resolve);
+      ? rewriteFields(message, files, isInRoutes || isMessage(message, FilterChainConfigPerRouteSchema))
+      : rewriteUse(isInRoutes ? { ...use, place: use.place === "route" ? "route" : "table" } : use, files.resolve);
   if (typeof outcome === "object") {
     Object.assign(any, outcome);
     return "changed";
@@ -84,10 +98,15 @@ export function rewriteModules(any: Any, resolve: Resolve, isInRoutes = false): 
   return outcome;
 }
 
-function rewriteFields(value: unknown, resolve: Resolve, isInRoutes: boolean): Outcome {
+function rewriteFields(value: unknown, files: Files, isInRoutes: boolean): Outcome {
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return "same";
-  if (isMessage(value, AnySchema)) return rewriteModules(value, resolve, isInRoutes);
-  const inner = isMessage(value, TypedExtensionConfigSchema) ? renaming(value, resolve) : resolve;
+  if (isMessage(value, AnySchema)) return rewrite(value, files, isInRoutes);
+  const filter = isMessage(value, TypedExtensionConfigSchema) ? value : undefined;
+  if (filter?.name === placeholderName && filter.typedConfig && files.pathOf) {
+    filter.typedConfig = buildGeoip(filter.typedConfig, files.pathOf);
+    return "changed";
+  }
+  const inner = filter ? { ...files, resolve: renaming(filter, files.resolve) } : files;
   let result: Outcome = "same";
   for (const [name, field] of Object.entries(value)) {
     const outcome = rewriteFields(field, inner, isInRoutes);
@@ -184,7 +203,7 @@ const isOfRoutes = (place: Use["place"]): boolean => place === "route" || place 
 
 export function rewritten(build: Build, resolve: Resolve, isInRoutes = false): Any {
   const filter = filterOf(build);
-  rewriteModules(filter, resolve, isInRoutes);
+  rewrite(filter, { resolve }, isInRoutes);
   return filter;
 }
 

@@ -1,6 +1,6 @@
 import { systemClock } from "../../../core/lib/index.ts";
 import { instanceOf } from "../election.ts";
-import { withSightings } from "../module-delivery.ts";
+import { withEnvoyReports } from "../module-delivery.ts";
 import { createModuleRecords, type ModuleRecords } from "../module-records.ts";
 import type { OperatorOptions } from "../options.ts";
 import { createRejectionSharing, type RejectionSharing } from "../rejection-sharing.ts";
@@ -19,7 +19,7 @@ export function createSharedState(options: OperatorOptions, replica: Replica, { 
     podUid: options.env["POD_UID"],
     controllerName: options.controllerName,
     version: options.version,
-    reconciler: withSightings(reconciler, modules),
+    reconciler: withEnvoyReports(reconciler, modules),
     isLeader: election.isLeader,
     logger: options.logger,
     clock: systemClock,

@@ -1,2 +1,2 @@
 export { createManualClock } from "./manual-clock.ts";
-export { Ground, Scripted, set } from "./scripted.ts";
+export { ScriptedProxy, Scripted, set } from "./scripted.ts";

@@ -16,7 +16,7 @@ export const stepTimeoutMs = 10_000;
 type Asking = { readonly subscribe?: string[]; readonly unsubscribe?: string[]; readonly has?: Record<string, string> };
 
 /** The state that the streams of one proxy share. */
-export class Ground {
+export class ScriptedProxy {
   readonly snapshot = new Snapshot();
   readonly rejections = new Rejections();
   readonly clock = createManualClock();
@@ -55,16 +55,16 @@ export class Scripted {
   #sent: string[] = [];
   readonly reasons: string[] = [];
   readonly rejected: string[] = [];
-  readonly ground: Ground;
+  readonly proxy: ScriptedProxy;
   readonly stream: Stream;
   readonly #protocol: Protocol;
   readonly #nonces = new Map<ResourceType, string>();
   #serial = 0;
 
-  constructor(protocol: Protocol = "delta", ground = new Ground(), openPolicy?: StreamOptions["openPolicy"]) {
-    this.ground = ground;
+  constructor(protocol: Protocol = "delta", proxy = new ScriptedProxy(), openPolicy?: StreamOptions["openPolicy"]) {
+    this.proxy = proxy;
     this.#protocol = protocol;
-    const { snapshot, rejections, searches, publications, clock } = ground;
+    const { snapshot, rejections, searches, publications, clock } = proxy;
     this.stream = new Stream({
       protocol,
       snapshot,
@@ -80,10 +80,10 @@ export class Scripted {
       onAccepted: () => undefined,
       onNack: () => undefined,
       onRejected: (type, resource, message) => {
-        if (ground.reject(type, resource, message)) this.rejected.push(`${type} ${resource.name}`);
+        if (proxy.reject(type, resource, message)) this.rejected.push(`${type} ${resource.name}`);
       },
     });
-    ground.streams.push(this);
+    proxy.streams.push(this);
   }
 
   /** Returns the responses since the last call. */
@@ -94,7 +94,7 @@ export class Scripted {
   }
 
   publish(...changes: readonly ResourceChange[]): void {
-    this.ground.publish(...changes);
+    this.proxy.publish(...changes);
   }
 
   ask(type: ResourceType, { subscribe = [], unsubscribe = [], has = {} }: Asking = {}): string {

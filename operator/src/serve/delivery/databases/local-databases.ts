@@ -3,6 +3,7 @@ import { mkdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type DatabaseKind, type Logger, messageOf, pause } from "../../../core/lib/index.ts";
 import type { DatabaseOffer } from "../../../modules/index.ts";
+import type { EnvoyDatabases } from "../../relay/index.ts";
 
 /** Gets the databases of one Gateway from the operator. */
 export type DatabaseSupply = {
@@ -17,18 +18,7 @@ export type DatabaseSupply = {
   readonly save: (kind: DatabaseKind, offer: DatabaseOffer, path: string, signal: AbortSignal) => Promise<void>;
 };
 
-export type LocalDatabases = {
-  /**
-   * The path of a database, or undefined while there is no such file. From the first call on, the database is fetched
-   * and kept up to date.
-   */
-  readonly pathOf: (kind: DatabaseKind) => string | undefined;
-  /** Resolves when the file has arrived or is late. Undefined if there is nothing to wait for. */
-  readonly arrival: (kind: DatabaseKind) => Promise<unknown> | undefined;
-  /** Calls `listener` when a database has its first file. Returns a function that unsubscribes. */
-  readonly onArrival: (listener: () => void) => () => void;
-  readonly close: () => Promise<void>;
-};
+export type LocalDatabases = EnvoyDatabases & { readonly close: () => Promise<void> };
 
 /** How long routes wait for the first download. */
 const lateMs = 10_000;

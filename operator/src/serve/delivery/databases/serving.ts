@@ -5,12 +5,12 @@ import { join } from "node:path";
 import { gatewayOf } from "../../../core/ir/index.ts";
 import { createDatabaseStore, type DatabaseStore, type ModuleStoreOptions } from "../../../modules/index.ts";
 import type { AdsServerOptions } from "../../ads/index.ts";
+import type { EnvoyDatabases } from "../../relay/index.ts";
 import { createLocalDatabases, type DatabaseSupply, type LocalDatabases } from "./local-databases.ts";
 import { type Access, findDatabase } from "./mirror.ts";
-import { withDatabases } from "./relay.ts";
 
 type Base = {
-  readonly serving: Required<Pick<AdsServerOptions, "findFile" | "openRelay">>;
+  readonly serving: Required<Pick<AdsServerOptions, "findFile">>;
   readonly close: () => Promise<void>;
 };
 
@@ -19,15 +19,15 @@ type Base = {
  * an agent would.
  */
 export function servingDatabases<D extends Base>(
-  delivery: D,
+  deliver: (databasesOf?: (proxy: string) => EnvoyDatabases) => D,
   options: ModuleStoreOptions & Access & { readonly sharesDisk?: boolean },
 ): D & { readonly databases: DatabaseStore } {
   const store = createDatabaseStore(options);
-  const { findFile, openRelay } = delivery.serving;
   const folder = join(options.cacheFolder, `in-use-${randomUUID()}`);
   const byGateway = new Map<string, LocalDatabases>();
 
-  function localFor(gateway: string): LocalDatabases {
+  function localFor(proxy: string): LocalDatabases {
+    const gateway = gatewayOf(proxy);
     const supply: DatabaseSupply = {
       // With a shared disk there are no other replicas to compare with. So date each offer now, and it always replaces
       // the local file, even if the Gateway has moved to a class with an older database.
@@ -48,17 +48,13 @@ export function servingDatabases<D extends Base>(
     return local;
   }
 
-  const serving: Base["serving"] = {
-    findFile: async (path, peer) => (await findFile(path, peer)) ?? findDatabase(path, peer, store, options),
-    openRelay: (client) => {
-      const relay = openRelay(client);
-      return relay && options.sharesDisk ? withDatabases(relay, client, localFor(gatewayOf(client.proxy))) : relay;
-    },
-  };
+  const delivery = deliver(options.sharesDisk ? localFor : undefined);
+  const findFile: Base["serving"]["findFile"] = async (path, peer) =>
+    (await delivery.serving.findFile(path, peer)) ?? findDatabase(path, peer, store, options);
   return {
     ...delivery,
     databases: store,
-    serving: { ...delivery.serving, ...serving },
+    serving: { ...delivery.serving, findFile },
     close: async () => {
       await Promise.all([delivery.close(), store.close(), ...byGateway.values().map((local) => local.close())]);
       // Even with `force`, `rm` would throw if the cache's path is not a folder.

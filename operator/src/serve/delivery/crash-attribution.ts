@@ -49,7 +49,7 @@ type History = { streams: readonly Stream[]; crashesMs: readonly number[] };
  * Decides whether an Envoy's crash counts against a module. Not every crash does, because the owner of a Gateway
  * controls its pods, and must not be able to withdraw a guard from other Gateways.
  */
-export class Witnesses {
+export class CrashAttribution {
   readonly #nowMs: () => number;
   readonly #histories = new Map<string, History>();
   /** For each configuration, when a revision that may crash its Envoys was last withdrawn. */
@@ -78,7 +78,7 @@ export class Witnesses {
    * Whether a crash counts against the suspect. Call it for every crash, since it also records them. For a pod, only
    * the replica that served its Envoy can return true: only that one knows that the Envoy had received the module.
    */
-  accuses({ proxy, atMs, pod }: Crash, suspect: Suspect | undefined): boolean {
+  countsAgainst({ proxy, atMs, pod }: Crash, suspect: Suspect | undefined): boolean {
     const withdrawnMs = this.#withdrawnMs.get(proxy) ?? -Infinity;
     const explainedMs = Math.max(this.#startMs, withdrawnMs + graceMs);
     if (atMs <= explainedMs || pod === undefined) return atMs > explainedMs;

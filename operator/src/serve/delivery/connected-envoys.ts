@@ -7,7 +7,7 @@ import type { OrderFailure } from "../relay/index.ts";
  * A note that Envoys of this configuration and version are connected. With `failure`, one of them or its agent cannot
  * get a module.
  */
-export type Sighting = {
+export type EnvoyReport = {
   readonly proxy: string;
   readonly envoyVersion: string;
   readonly failure?: OrderFailure;
@@ -28,15 +28,15 @@ export function envoyVersionOf({ userAgentVersionType: agent }: Node): string {
  */
 const lingerMs = 3_000;
 
-type Entry = { readonly sighting: Sighting; readonly count: number };
+type Entry = { readonly report: EnvoyReport; readonly count: number };
 
 /** Which Envoys are connected, to this replica and to others. */
-export class Roster {
+export class ConnectedEnvoys {
   readonly #clock: Clock;
   readonly #onChange: (proxies: readonly string[]) => void;
-  /** The sightings on this replica's own streams, by configuration and then by their JSON. */
+  /** The reports on this replica's own streams, by configuration and then by their JSON. */
   readonly #own = new Map<string, Map<string, Entry>>();
-  readonly #byReplica = new Map<string, ReadonlyMap<string, readonly Sighting[]>>();
+  readonly #byReplica = new Map<string, ReadonlyMap<string, readonly EnvoyReport[]>>();
 
   constructor(clock: Clock, onChange: (proxies: readonly string[]) => void) {
     this.#clock = clock;
@@ -45,41 +45,41 @@ export class Roster {
 
   /** Starts to track what one Envoy, or its agent, reports on its stream. */
   open() {
-    let reported: readonly Sighting[] = [];
-    const set = (sightings: readonly Sighting[]): void => {
+    let reported: readonly EnvoyReport[] = [];
+    const set = (reports: readonly EnvoyReport[]): void => {
       const before = reported;
-      reported = sightings;
-      for (const sighting of sightings) this.#count(sighting, 1);
-      for (const sighting of before) this.#count(sighting, -1);
+      reported = reports;
+      for (const report of reports) this.#count(report, 1);
+      for (const report of before) this.#count(report, -1);
     };
     return { set, close: () => void this.#clock.after(lingerMs, () => set([])) };
   }
 
-  /** Counts the streams that report a sighting. Calls `onChange` only when the first begins or the last ends. */
-  #count(sighting: Sighting, change: 1 | -1): void {
-    const [{ proxy }, key] = [sighting, JSON.stringify(sighting)];
+  /** Counts the streams that make a report. Calls `onChange` only when the first begins or the last ends. */
+  #count(report: EnvoyReport, change: 1 | -1): void {
+    const [{ proxy }, key] = [report, JSON.stringify(report)];
     const entries = this.#own.get(proxy) ?? new Map<string, Entry>();
     const before = entries.get(key)?.count ?? 0;
-    this.#own.set(proxy, entries.set(key, { sighting, count: before + change }));
+    this.#own.set(proxy, entries.set(key, { report, count: before + change }));
     if (before + change === 0) entries.delete(key);
     if (entries.size === 0) this.#own.delete(proxy);
     if (before === 0 || before + change === 0) this.#onChange([proxy]);
   }
 
   /** Replaces all that another replica has reported. */
-  adopt(replica: string, sightings: readonly Sighting[]): void {
+  adopt(replica: string, reports: readonly EnvoyReport[]): void {
     const before = this.#byReplica.get(replica)?.keys() ?? [];
-    const byProxy = Map.groupBy(sightings, ({ proxy }) => proxy);
+    const byProxy = Map.groupBy(reports, ({ proxy }) => proxy);
     if (byProxy.size === 0) this.#byReplica.delete(replica);
     else this.#byReplica.set(replica, byProxy);
     this.#onChange([...before, ...byProxy.keys()]);
   }
 
-  own(proxy: string): readonly Sighting[] {
-    return [...(this.#own.get(proxy)?.values() ?? [])].map(({ sighting }) => sighting);
+  own(proxy: string): readonly EnvoyReport[] {
+    return [...(this.#own.get(proxy)?.values() ?? [])].map(({ report }) => report);
   }
 
-  all(proxy: string): readonly Sighting[] {
+  all(proxy: string): readonly EnvoyReport[] {
     return [...this.own(proxy), ...this.#byReplica.values().flatMap((byProxy) => byProxy.get(proxy) ?? [])];
   }
 
