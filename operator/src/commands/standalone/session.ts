@@ -5,9 +5,9 @@ import { createDelivery } from "../../serve/delivery/index.ts";
 import { shortNameOf } from "../../filters/index.ts";
 import { type ListenerView, parentKey, type Settings } from "../../gatewayapi/index.ts";
 import { configurationOf } from "../../core/ir/index.ts";
-import { type Logger, userCacheFolder } from "../../core/lib/index.ts";
+import { createFileMemory, type Logger, userCacheFolder } from "../../core/lib/index.ts";
 import { userStoreOptions } from "../../modules/index.ts";
-import { createFileMemory, createProviderStore } from "../../providers/index.ts";
+import { createProviderStore } from "../../providers/index.ts";
 import { listenersOf, type RowContext } from "../../inspect/overview/index.ts";
 import { createReconciler, type Reconciler } from "../../serve/reconcile/index.ts";
 import { buildBootstrap, checkExtension } from "../../xds/index.ts";
@@ -18,7 +18,7 @@ import type { Display } from "./display.ts";
 import { createFleet, type Fleet } from "./fleet.ts";
 import { tryModule, type Watchdog } from "../../serve/envoy/index.ts";
 import { inspectHost } from "./host.ts";
-import { keepModuleRecords, moduleRecordsFile } from "./module-records.ts";
+import { keepModuleRecords } from "./module-records.ts";
 import type { Want } from "./placement.ts";
 import { createFolderKeeper, type FolderKeeper } from "./run-folder.ts";
 import { findSessionKey } from "./session-key.ts";
@@ -82,9 +82,9 @@ export async function startSession(options: SessionOptions): Promise<Session> {
     if (!existsSync(adsPath)) await ads.listen(`unix:${adsPath}`);
   });
   const cache = userCacheFolder(options.env ?? process.env);
-  if (options.identity) keepModuleRecords(modules, moduleRecordsFile(cache, options.identity), logger);
+  if (options.identity) keepModuleRecords(modules, cache, options.identity, logger);
   const sessionKey = findSessionKey(cache, logger);
-  const memory = createFileMemory(join(cache, "keys"), logger);
+  const memory = createFileMemory(join(cache, "keys"), logger, "keys cannot be saved");
   const providers = createProviderStore({ logger: quietly(logger), memory, allowsLoopback: true });
   const reconciler = createReconciler({
     logger,

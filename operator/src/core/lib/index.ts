@@ -24,6 +24,7 @@ export { createFetchStore, type FetchJob, type NextAttempt } from "./fetch-store
 export { fieldOf, type Fields, fieldsOf, isFields, listOf, parseJson, textOf } from "./fields.ts";
 export { controlHeaders, framingHeaders, isFraming, isHeaderValue, isToken, whyLeftOut } from "./header-syntax.ts";
 export { type Backoff, type BackoffOptions, createBackoff, growingPause, pause, retry } from "./retry.ts";
+export { createFileMemory } from "./file-memory.ts";
 export { halves } from "./halves.ts";
 export { GrowingBuffer } from "./growing-buffer.ts";
 export {
