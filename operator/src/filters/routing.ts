@@ -1,5 +1,5 @@
 // How the filters of a listener affect the choice of a request's route.
-import type { RequestFilter, VirtualHost } from "../core/ir/index.ts";
+import { hasValueConditions, type RequestFilter, type VirtualHost } from "../core/ir/index.ts";
 import { isRateLimit } from "./kit/index.ts";
 import { traitsOf } from "./lookup.ts";
 
@@ -31,4 +31,4 @@ export const mayReroute = ({ rerouting, filters, routes }: VirtualHost): boolean
   (filters !== undefined &&
     (limitsBeforeLogin(filters).length > 0 ||
       filters.some((filter) => !keepsPath(filter) || treatsUpgradesApart(filter)) ||
-      routes.some(({ match }) => match.headers.length + match.queryParams.length > 0)));
+      routes.some(({ match }) => hasValueConditions(match))));

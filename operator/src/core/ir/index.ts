@@ -92,7 +92,13 @@ export type {
   RouteAction,
   WeightedBackend,
 } from "./route-action.ts";
-export type { PathMatch, RouteMatch, ValueMatch } from "./route-match.ts";
+export {
+  hasValueConditions,
+  matchesByPathAlone,
+  type PathMatch,
+  type RouteMatch,
+  type ValueMatch,
+} from "./route-match.ts";
 export {
   type BackendFilters,
   type KeySource,

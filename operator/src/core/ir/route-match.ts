@@ -1,10 +1,18 @@
 export type RouteMatch = {
   readonly path: PathMatch;
   readonly method?: string;
-  /** A route with `skips` also has their marks here. No header has such a name, and Envoy looks for them in the filter state. */
   readonly headers: readonly ValueMatch[];
   readonly queryParams: readonly ValueMatch[];
+  /** Keys of the request's filter state that must be `true`: the marks of the route's `skips`. Never empty. */
+  readonly marks?: readonly string[];
 };
+
+/** Whether a match has conditions besides its path and its method. */
+export const hasValueConditions = ({ headers, queryParams, marks }: RouteMatch): boolean =>
+  headers.length + queryParams.length > 0 || marks !== undefined;
+
+export const matchesByPathAlone = (match: RouteMatch): boolean =>
+  match.method === undefined && !hasValueConditions(match);
 
 /**
  * The values of `exact` and `prefix` percent-encode only the characters that need it, in uppercase hex. A request with

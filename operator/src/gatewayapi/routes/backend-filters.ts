@@ -2,6 +2,7 @@ import type {
   BackendFilters,
   ForwardAction,
   RequestFilter,
+  Route,
   SessionPersistence,
   WeightedBackend,
 } from "../../core/ir/index.ts";
@@ -113,4 +114,22 @@ export function mapLists(
 ): { readonly filters?: BackendFilters } {
   const filters = { first: map(first), last: map(last) };
   return filters.first.length + filters.last.length === 0 ? {} : { filters };
+}
+
+/** Maps each list of filters in a route, those of its backends too. An optional list that becomes empty is left out. */
+export function mapRouteLists(
+  { filters: own = [], extensions, action, ...route }: Route,
+  map: <F extends RequestFilter>(list: readonly F[]) => readonly F[],
+): Route {
+  const first = map(own);
+  const inBackend = ({ filters, ...backend }: WeightedBackend) => ({
+    ...backend,
+    ...(filters && mapLists(filters, map)),
+  });
+  return {
+    ...route,
+    ...(first.length > 0 && { filters: first }),
+    extensions: map(extensions),
+    action: action.kind === "forward" ? { ...action, backends: action.backends.map(inBackend) } : action,
+  };
 }

@@ -4,6 +4,7 @@ import {
   configurationTraits,
   type FilterException,
   filtersOfRoute,
+  matchesByPathAlone,
   type PathChange,
   type PathMatch,
   type RequestFilter,
@@ -22,6 +23,7 @@ import {
 import { covers as coversHost, intersectHostnames } from "../attach/index.ts";
 import { backendOfCluster } from "../backends/index.ts";
 import { backendsOf, filtersOfService, writesOf } from "./additions.ts";
+import { mapRouteLists } from "./backend-filters.ts";
 import { withCorsCopies } from "./skipped-settings.ts";
 
 const hasExceptions = ({ except }: RequestFilter): boolean => except !== undefined;
@@ -53,20 +55,8 @@ export function withGates(host: VirtualHost): VirtualHost {
   return { ...host, routes, ...(gates.size > 0 && { filters: [...first, ...filters, ...last] }) };
 }
 
-function inRoute(route: Route, host: VirtualHost): Route {
-  const { action, filters, extensions } = route;
-  const fit = <F extends RequestFilter>(list: readonly F[]) => list.map((filter) => fitted(filter, host, route));
-  const backends = backendsOf(route).map(({ filters: own, ...backend }) => ({
-    ...backend,
-    ...(own && { filters: { first: fit(own.first), last: fit(own.last) } }),
-  }));
-  return {
-    ...route,
-    ...(filters && { filters: fit(filters) }),
-    extensions: fit(extensions),
-    action: action.kind === "forward" ? { ...action, backends } : action,
-  };
-}
+const inRoute = (route: Route, host: VirtualHost): Route =>
+  mapRouteLists(route, (list) => list.map((filter) => fitted(filter, host, route)));
 
 /** The filter with the exceptions that can apply on this host, and on this route if it is not the listener's. */
 function fitted<F extends RequestFilter>(filter: F, host: VirtualHost, route?: Route): F {
@@ -98,12 +88,7 @@ function atHost(entry: FilterException, { host, proxy }: VirtualHost): FilterExc
 
 /** The routes that may get a request of the exception. */
 function routesReachedBy({ path }: FilterException, { routes }: VirtualHost): readonly Route[] {
-  const end = routes.findIndex(
-    ({ match }) =>
-      match.method === undefined &&
-      match.headers.length + match.queryParams.length === 0 &&
-      covers(match.path, path ?? everyPath),
-  );
+  const end = routes.findIndex(({ match }) => matchesByPathAlone(match) && covers(match.path, path ?? everyPath));
   return routes.slice(0, end === -1 ? undefined : end + 1).filter(({ match }) => overlap(path, match.path));
 }
 

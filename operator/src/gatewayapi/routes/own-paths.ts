@@ -1,6 +1,12 @@
 // A login answers some paths itself, such as its callback. Requests for these paths must reach the login even if its
 // rule does not match them.
-import { filtersOfRoute, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
+import {
+  filtersOfRoute,
+  matchesByPathAlone,
+  type RequestFilter,
+  type Route,
+  type VirtualHost,
+} from "../../core/ir/index.ts";
 import { compareText } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
 import { pathsOf } from "../../filters/index.ts";
@@ -15,16 +21,13 @@ const sharedPrefix = "/oauth2/";
 
 const keyOf = ({ origin }: RequestFilter): string => objectKey(origin?.namespace ?? "", origin?.name ?? "");
 
-const isUnconditional = ({ match }: Route): boolean =>
-  match.method === undefined && match.headers.length + match.queryParams.length === 0;
-
 const takesExactly = (route: Route, path: string): boolean =>
-  isUnconditional(route) && route.match.path.kind === "exact" && route.match.path.value === path;
+  matchesByPathAlone(route.match) && route.match.path.kind === "exact" && route.match.path.value === path;
 
 const takes = (route: Route, path: string): boolean => {
   const { path: own } = route.match;
   const isBelow = own.kind === "prefix" && `${path}/`.startsWith(own.value.replace(/\/?$/, "/"));
-  return takesExactly(route, path) || (isBelow && isUnconditional(route));
+  return takesExactly(route, path) || (isBelow && matchesByPathAlone(route.match));
 };
 
 /**

@@ -1,4 +1,4 @@
-import type { Route } from "../../core/ir/index.ts";
+import { matchesByPathAlone, type Route } from "../../core/ir/index.ts";
 import { compareText } from "../../core/lib/index.ts";
 import { compareSpecificity } from "../attach/index.ts";
 import type { MatchRank, RankedRoute } from "../views.ts";
@@ -74,8 +74,4 @@ const onlyForCalls = (route: Route): Route => ({
 
 /** Whether a route matches every request. */
 export const takesAll = ({ route: { match } }: Contender): boolean =>
-  match.path.kind === "prefix" &&
-  match.path.value === "/" &&
-  match.method === undefined &&
-  match.headers.length === 0 &&
-  match.queryParams.length === 0;
+  match.path.kind === "prefix" && match.path.value === "/" && matchesByPathAlone(match);

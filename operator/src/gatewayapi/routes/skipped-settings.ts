@@ -2,8 +2,7 @@
 // requests that skip such a setting: docs/adr/0120-exceptions.md
 import { defaultIdleMs, filtersOfRoute, type RequestFilter, type Route } from "../../core/ir/index.ts";
 import { gateOf, markOf, maxExceptedSettings, traitsOf } from "../../filters/index.ts";
-import { backendsOf } from "./additions.ts";
-import { mapLists } from "./backend-filters.ts";
+import { mapRouteLists } from "./backend-filters.ts";
 
 type Gates = readonly RequestFilter[];
 
@@ -18,13 +17,7 @@ export const combinationsOf = (gates: Gates): readonly Gates[] =>
 export const skipping = (skips: Gates, route: Route): Route => ({
   ...route,
   name: `${route.name} without ${skips.map(({ origin }) => origin?.name).join(" and ")}`,
-  match: {
-    ...route.match,
-    headers: [
-      ...route.match.headers,
-      ...skips.map((gate) => ({ name: markOf(gate), kind: "exact", value: "true" }) as const),
-    ],
-  },
+  match: { ...route.match, marks: [...(route.match.marks ?? []), ...skips.map(markOf)] },
   skips: [...(route.skips ?? []), ...skips],
 });
 
@@ -68,16 +61,5 @@ function withoutCors(skips: Gates, route: Route): Route {
       delete copy.except;
       return skips.some((each) => markOf(each) === markOf(gate)) ? [] : [copy];
     });
-  const { filters = [], extensions, action, ...rest } = route;
-  const first = kept(filters);
-  const backends = backendsOf(route).map(({ filters: own, ...backend }) => ({
-    ...backend,
-    ...(own && mapLists(own, kept)),
-  }));
-  return {
-    ...rest,
-    ...(first.length > 0 && { filters: first }),
-    extensions: kept(extensions),
-    action: action.kind === "forward" ? { ...action, backends } : action,
-  };
+  return mapRouteLists(route, kept);
 }

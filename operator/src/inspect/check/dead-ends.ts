@@ -87,7 +87,7 @@ function redirectLoops(
 function matchesAgain({ path, query, status }: RedirectAction, match: RouteMatch): boolean {
   // The redirected request may not match again: except after 307 and 308, clients switch to GET, and headers such as
   // x-forwarded-proto may differ the second time.
-  if ((status < 307 && (match.method ?? "GET") !== "GET") || match.headers.length > 0) return false;
+  if ((status < 307 && (match.method ?? "GET") !== "GET") || match.headers.length > 0 || match.marks) return false;
   if (query !== undefined && match.queryParams.length > 0) return false;
   return path === undefined || (match.path.kind !== "regex" && "value" in path && path.value === match.path.value);
 }

@@ -105,6 +105,7 @@ const everything: ReadonlySet<string> = new Set([".*", "/.*", ".+", "/.*$", "^/.
 function shadows(wider: Match, match: Match): boolean {
   if (match.path.kind !== "prefix") return false;
   if (wider.method !== undefined && wider.method !== match.method) return false;
+  if (wider.marks?.some((mark) => !match.marks?.includes(mark))) return false;
   const has = (all: Match["headers"]) => {
     const texts = new Set(all.map((each) => JSON.stringify(each)));
     return (each: Match["headers"][number]) => texts.has(JSON.stringify(each));
@@ -112,8 +113,8 @@ function shadows(wider: Match, match: Match): boolean {
   return wider.headers.every(has(match.headers)) && wider.queryParams.every(has(match.queryParams));
 }
 
-const identityOf = ({ path, method = "", headers, queryParams }: Match): string =>
-  JSON.stringify([path, method, inOrder(headers), inOrder(queryParams)]);
+const identityOf = ({ path, method = "", headers, queryParams, marks = [] }: Match): string =>
+  JSON.stringify([path, method, inOrder(headers), inOrder(queryParams), marks.toSorted()]);
 
 const inOrder = (values: Match["headers"]): readonly string[] =>
   values.map(({ name, kind, value }) => JSON.stringify([name, kind, value])).toSorted();

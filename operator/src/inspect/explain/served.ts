@@ -8,6 +8,7 @@ import {
   type ValueMatch,
   type VirtualHost,
 } from "../../core/ir/index.ts";
+import { markPrefix } from "../../filters/index.ts";
 import { compareText } from "../../core/lib/index.ts";
 import { clusterTitle } from "./backends.ts";
 import { type Context, isSame, isVisible, parseRef, type Ref, refOf, sentTo, sourceOf } from "./context.ts";
@@ -136,10 +137,17 @@ function connectionItems(
   return ref === undefined ? [] : [{ ref, host, route: ref.key, text, isShadowed: false }];
 }
 
-function describeMatch({ path, method, headers, queryParams }: RouteMatch): string {
+function describeMatch({ path, method, headers, queryParams, marks = [] }: RouteMatch): string {
   const values = (what: string, matches: readonly ValueMatch[]) =>
     matches.map(({ name, kind, value }) => `${what} ${name}${kind === "exact" ? "=" : "~"}${value}`).toSorted();
-  return [method, `${path.kind} ${path.value}`, ...values("header", headers), ...values("query", queryParams)]
+  const exceptions = marks.map((mark) => `an exception of HTTPFilter ${mark.slice(markPrefix.length)}`).toSorted();
+  return [
+    method,
+    `${path.kind} ${path.value}`,
+    ...values("header", headers),
+    ...values("query", queryParams),
+    ...exceptions,
+  ]
     .filter(Boolean)
     .join(", ");
 }

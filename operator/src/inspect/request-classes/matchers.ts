@@ -8,7 +8,6 @@ import type { StringMatcher } from "@gatewright/crd-types/proto/envoy/type/match
 import type { PathMatch, RouteMatch as RuleMatch } from "../../core/ir/index.ts";
 import { escapeRegex } from "../../core/lib/index.ts";
 import { CannotSay, known } from "../../core/replay/index.ts";
-import { markPrefix } from "../../filters/index.ts";
 import { all, type Condition, not, type Subject, type Test, test } from "./condition.ts";
 
 export function conditionOfString(on: Subject, matcher: StringMatcher | undefined): Test {
@@ -63,9 +62,7 @@ export const conditionOfRule = ({ path, method, headers, queryParams }: RuleMatc
   all([
     conditionOfPath(path),
     ...(method === undefined ? [] : [test("method", "exact", method)]),
-    ...headers
-      .filter(({ name }) => !name.startsWith(markPrefix))
-      .map(({ name, kind, value }) => test(`header ${name.toLowerCase()}`, kind, value)),
+    ...headers.map(({ name, kind, value }) => test(`header ${name.toLowerCase()}`, kind, value)),
     ...queryParams.map(({ name, kind, value }) => test(`query ${name}`, kind, value)),
   ]);
 

@@ -11,38 +11,33 @@ import {
   type ValueMatch,
 } from "../../core/ir/index.ts";
 import { regexProblem } from "../../core/lib/index.ts";
-import { markPrefix, type MatchInit } from "../../filters/index.ts";
+import type { MatchInit } from "../../filters/index.ts";
 import type { ProblemDetail } from "../resource.ts";
 import type { Init } from "../../core/proto/index.ts";
 import { hasLetteredCode, wholePathPattern } from "./regex.ts";
 
 type HeaderInit = Init<typeof HeaderMatcherSchema>;
 
-export function buildMatch({ path, method, headers, queryParams }: RouteMatch): MatchInit {
-  const matchers = headers.filter((each) => !isMark(each)).map(headerMatch);
+export function buildMatch({ path, method, headers, queryParams, marks }: RouteMatch): MatchInit {
+  const matchers = headers.map(headerMatch);
   if (method !== undefined) matchers.unshift(headerMatch({ name: ":method", kind: "exact", value: method }));
-  const filterState = headers
-    .filter(isMark)
-    .map((mark) => ({ key: mark.name, matcher: { case: "stringMatch", value: valueMatch(mark) } }) as const);
   return {
     pathSpecifier: pathMatch(path),
     headers: matchers,
     queryParameters: queryParams.map(queryParamMatch),
-    ...(filterState.length > 0 && { filterState }),
+    ...(marks && { filterState: marks.map((key) => ({ key, matcher: exact("true") })) }),
   };
 }
-
-const isMark = ({ name }: ValueMatch): boolean => name.startsWith(markPrefix);
 
 /**
  * Matches the preflights of requests that `match` matches. A preflight has another method and lacks the request's
  * headers, so a route that matches on either would never see it, and CORS on that route would never work.
  * https://fetch.spec.whatwg.org/#cors-preflight-request
  */
-export function buildPreflightMatch({ path, method, headers, queryParams }: RouteMatch): MatchInit {
+export function buildPreflightMatch({ method, ...match }: RouteMatch): MatchInit {
   const asked = method === undefined ? present : exact(method);
   return {
-    ...buildMatch({ path, method: "OPTIONS", headers: headers.filter(isMark), queryParams }),
+    ...buildMatch(match),
     headers: [
       headerMatch({ name: ":method", kind: "exact", value: "OPTIONS" }),
       { name: "origin", headerMatchSpecifier: present },

@@ -119,8 +119,8 @@ function buildAction(route: Route, ofShare: ShareConfigs): NonNullable<RouteInit
   }
 }
 
-const needsPreflightRoute = ({ match: { method, headers } }: Route) =>
-  (method !== undefined && method !== "OPTIONS") || headers.length > 0;
+const needsPreflightRoute = ({ match: { method, headers, marks } }: Route) =>
+  (method !== undefined && method !== "OPTIONS") || headers.length > 0 || marks !== undefined;
 
 const lacksCredentials = (route: Route): boolean =>
   route.cors?.allowCredentials === false || filtersOfRoute(route).some(forbidsCredentials);
