@@ -3,7 +3,6 @@
 import { hash } from "node:crypto";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { CredentialInjectorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/credential_injector/v3/credential_injector_pb";
-import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
 import { GenericSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/injected_credentials/generic/v3/generic_pb";
 import {
@@ -19,7 +18,7 @@ import {
   luaFiles,
   type NamedFilter,
   providerCalls,
-  removeSpellings,
+  removingHeaders,
   serverOf,
   viaProviderCalls,
 } from "../kit/index.ts";
@@ -73,11 +72,6 @@ const injectorOf = (filter: RequestFilter<Credential>): NamedFilter => ({
 
 const holderOf = (filter: RequestFilter<Credential>): string => viaProviderCalls(secretNameOf(filter));
 
-const removal = (header: string): NamedFilter => ({
-  name: "envoy.filters.http.header_mutation",
-  typedConfig: packAny(HeaderMutationSchema, { mutations: { requestMutations: [removeSpellings(header)] } }),
-});
-
 const tokenAnswer = luaFiles("backend-credential/token-answer.lua");
 const handOutToken = luaFiles("backend-credential/hand-out-token.lua");
 const addToken = luaFiles("backend-credential/add-token.lua");
@@ -100,7 +94,7 @@ export const backendCredential: Filter<Credential> = {
   form,
   // Removes what the client sent in the credential's header. If the credential is for a standby, the header stays,
   // since the primary may need the client's value.
-  build: ({ config, isOfStandby }) => ({ filters: isOfStandby ? [] : [removal(config.header)] }),
+  build: ({ config, isOfStandby }) => ({ filters: isOfStandby ? [] : [removingHeaders([config.header])] }),
   buildInCluster: (filter) =>
     filter.config.tokens === undefined
       ? injectorOf(filter)

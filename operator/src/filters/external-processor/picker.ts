@@ -6,11 +6,9 @@ import {
   ProcessingMode_BodySendMode as BodyMode,
   ProcessingMode_HeaderSendMode as HeaderMode,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/processing_mode_pb";
-import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import { StatusCode } from "@gatewright/crd-types/proto/envoy/type/v3/http_status_pb";
-import { packAny } from "../../core/proto/index.ts";
 import { passes } from "../../core/replay/index.ts";
-import { type Filter, fixedHeadersOf, grpcServiceAt, removeSpellings, serverOf } from "../kit/index.ts";
+import { type Filter, fixedHeadersOf, grpcServiceAt, removingHeaders, serverOf } from "../kit/index.ts";
 import { buildProcessor } from "./build.ts";
 import { type Rewritten, showing } from "./rewritten-target.ts";
 
@@ -64,8 +62,6 @@ export const pickerHeaderFilter = "gatewright.picker.header";
  * it.
  */
 const withoutClientsChoice = () => ({
+  ...removingHeaders([pickedEndpoint.key]),
   name: pickerHeaderFilter,
-  typedConfig: packAny(HeaderMutationSchema, {
-    mutations: { requestMutations: [removeSpellings(pickedEndpoint.key)] },
-  }),
 });

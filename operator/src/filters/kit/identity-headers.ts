@@ -1,10 +1,8 @@
 // Guards tell the backend in headers who the client is. A client must not be able to send these itself.
-import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import { framingHeaders } from "../../core/lib/index.ts";
-import { packAny } from "../../core/proto/index.ts";
 import type { NamedFilter } from "./filter.ts";
 import type { IdentityHeaders } from "./prepared.ts";
-import { removeOtherSpellings, spellingsOf } from "./spellings.ts";
+import { mutatingRequest, removeOtherSpellings, spellingsOf } from "./spellings.ts";
 
 /**
  * Builds a filter that runs before a guard, and removes what the client has sent in the headers that the guard sets. It
@@ -15,7 +13,5 @@ export function removeForgedHeaders({ sets, reads }: IdentityHeaders): readonly 
   const requestMutations = sets
     .filter((name) => !kept.has(spellingsOf(name)))
     .flatMap((name) => removeOtherSpellings(name, reads));
-  if (requestMutations.length === 0) return [];
-  const typedConfig = packAny(HeaderMutationSchema, { mutations: { requestMutations } });
-  return [{ name: "envoy.filters.http.header_mutation", typedConfig }];
+  return requestMutations.length === 0 ? [] : [mutatingRequest(requestMutations)];
 }

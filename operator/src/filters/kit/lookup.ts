@@ -1,25 +1,18 @@
 // Envoy rejects a whole route table that names a missing GeoIP database. So routes have a placeholder script, which is
 // replaced with the real lookup only for an Envoy that has the database:
 // docs/adr/0102-databases-are-named-only-where-they-are.md
-import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import { databaseKinds, type DatabaseKind, fieldsOf, type Lookup, lookupScript, textOf } from "../../core/lib/index.ts";
-import { packAny } from "../../core/proto/index.ts";
 import type { FilterReplay } from "../../core/replay/index.ts";
 import type { NamedFilter } from "./filter.ts";
 import { buildScript, contextOf, luaFiles } from "./script.ts";
-import { removeSpellings } from "./spellings.ts";
+import { removingHeaders } from "./spellings.ts";
 
 const source = luaFiles("kit/lookup.lua");
 
 export const databasesIn = (headers: Lookup["headers"]): readonly DatabaseKind[] =>
   databaseKinds.filter((kind) => headers[kind] !== undefined);
 
-export const removeResults = (headers: Lookup["headers"]): NamedFilter => ({
-  name: "envoy.filters.http.header_mutation",
-  typedConfig: packAny(HeaderMutationSchema, {
-    mutations: { requestMutations: Object.values(headers).map(removeSpellings) },
-  }),
-});
+export const removeResults = (headers: Lookup["headers"]): NamedFilter => removingHeaders(Object.values(headers));
 
 /**
  * The filters that look up the client's address. They first remove the headers for the results, because Envoy leaves a

@@ -1,5 +1,9 @@
 // Many backends read `_` in the name of a header as `-`, as CGI does. PHP also reads `.` as `-`.
+import type { HeaderMutationSchema as MutationSchema } from "@gatewright/crd-types/proto/envoy/config/common/mutation_rules/v3/mutation_rules_pb";
+import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import { escapeRegex, framingHeaders } from "../../core/lib/index.ts";
+import { type Init, packAny } from "../../core/proto/index.ts";
+import type { NamedFilter } from "./filter.ts";
 
 /** A pattern that matches all spellings of a header's name. Every spelling gives the same pattern. */
 export const spellingsOf = (name: string): string => escapeRegex(name.toLowerCase()).replaceAll(/[-_]|\\\./g, "[-_.]");
@@ -44,3 +48,12 @@ export function removeSpellings(name: string) {
       : ({ matchPattern: { case: "safeRegex", value: { regex } } } as const);
   return { action: { case: "removeOnMatch", value: { keyMatcher } } } as const;
 }
+
+/** The filter that applies these mutations to the headers of a request. */
+export const mutatingRequest = (requestMutations: Init<typeof MutationSchema>[]): NamedFilter => ({
+  name: "envoy.filters.http.header_mutation",
+  typedConfig: packAny(HeaderMutationSchema, { mutations: { requestMutations } }),
+});
+
+/** The filter that removes these request headers in every spelling. */
+export const removingHeaders = (names: readonly string[]): NamedFilter => mutatingRequest(names.map(removeSpellings));

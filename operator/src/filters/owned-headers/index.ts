@@ -1,12 +1,18 @@
 // A login or a Service owns the request headers that it sets. Translation puts the filters of this file around the
 // filters of other teams, so that those cannot change such headers: docs/adr/0075.
 import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
-import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import type { Header, HeaderChange, RequestFilter } from "../../core/ir/index.ts";
 import { fieldsOf, textOf } from "../../core/lib/index.ts";
-import { packAny } from "../../core/proto/index.ts";
 import type { FilterReplay, Headers, Request } from "../../core/replay/index.ts";
-import { buildScript, contextOf, type Filter, luaFiles, normalName, removeSpellings } from "../kit/index.ts";
+import {
+  buildScript,
+  contextOf,
+  type Filter,
+  luaFiles,
+  mutatingRequest,
+  normalName,
+  removeSpellings,
+} from "../kit/index.ts";
 
 /** The prefix of the keys, in filter state or metadata, under which noted headers are kept. */
 export const notesKey = "gatewright.route.fixed";
@@ -100,8 +106,7 @@ export const headerModifier: Filter<HeaderChange> = {
       ...set.map((header) => append(header, Action.OVERWRITE_IF_EXISTS_OR_ADD)),
       ...add.map((header) => append(header, Action.APPEND_IF_EXISTS_OR_ADD)),
     ];
-    const typedConfig = packAny(HeaderMutationSchema, { mutations: { requestMutations } });
-    return { filters: [{ name: "envoy.filters.http.header_mutation", typedConfig }] };
+    return { filters: [mutatingRequest(requestMutations)] };
   },
   headersOf: ({ set, add, remove }) => ({
     writes: [...[...set, ...add].map(({ name }) => name), ...remove],

@@ -1,9 +1,7 @@
 // Lets requests skip the steps of a filter. Envoy's matchers decide once, at the filter's first step, and leave a mark
 // that its other steps follow: docs/adr/0120-exceptions.md
-import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import type { FilterException, PathMatch, RequestFilter } from "../../core/ir/index.ts";
 import { escapeRegex } from "../../core/lib/index.ts";
-import { packAny } from "../../core/proto/index.ts";
 import {
   buildRespond,
   cookiePrefixOf,
@@ -17,7 +15,7 @@ import {
   overridingHeadersOf,
   pathsOf,
   removeCookies,
-  removeSpellings,
+  removingHeaders,
   setFilterState,
   traitsOf,
   unambiguousPath,
@@ -113,12 +111,6 @@ export const lockingSteps = (guards: readonly RequestFilter[]): readonly Step[] 
     const instead = [{ ...formatFilterState({ [key]: format }), name: reroutingFilter }];
     return { filters: [doNothing()], exception: { mark, predicate: anyOf(skipping), instead } };
   });
-
-/** The filter that removes these request headers in every spelling. */
-export const removingHeaders = (names: readonly string[]): NamedFilter => ({
-  name: "envoy.filters.http.header_mutation",
-  typedConfig: packAny(HeaderMutationSchema, { mutations: { requestMutations: names.map(removeSpellings) } }),
-});
 
 /** Whether a request skips the filter. */
 export function matchesExceptions(filter: RequestFilter): Predicate {

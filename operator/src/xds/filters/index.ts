@@ -1,6 +1,6 @@
 export { type FilterConfigs, switchedOff, switchedOn } from "./chain.ts";
 export { dotSegments, dotSegmentsFilter } from "./dot-segments.ts";
-export { locks, matchesExceptions, removingHeaders, reroutingFilter } from "./exceptions.ts";
+export { locks, matchesExceptions, reroutingFilter } from "./exceptions.ts";
 export { formatFilterState, setFilterState } from "../../filters/index.ts";
 export { type Limit, tableLimits } from "./limits.ts";
 export { corsFilter, routerFilter, skippableCors } from "./names.ts";

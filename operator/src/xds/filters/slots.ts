@@ -8,10 +8,10 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/composite/v3/composite_pb";
 import { packAny } from "../../core/proto/index.ts";
 import { doNothing, type Placed, switchedOn } from "./chain.ts";
-import { recordKey, recordOf, whenRecorded } from "./early.ts";
+import { recordKey, recordOf } from "./early.ts";
 import { type NamedFilter, setFilterState } from "../../filters/index.ts";
 import { marking } from "./exceptions.ts";
-import { action, type MatcherInit, nestedMatcher, when } from "./predicates.ts";
+import { action, type MatcherInit, nestedMatcher, stateMatcher, when } from "./predicates.ts";
 import type { Step } from "./step.ts";
 import { forUpgrades } from "./upgrades.ts";
 
@@ -106,7 +106,8 @@ function earlyMatcher([step, ...rest]: readonly Step[], chosen: readonly NamedFi
 function variantsOf(group: Group, record: string) {
   if (group[0]?.forUpgrades) return forUpgrades(execute(group[0].forUpgrades));
   const rest = group.filter(({ early }) => !early);
-  return rest.length === group.length ? undefined : whenRecorded(record, execute(filtersIn(rest)));
+  if (rest.length === group.length) return undefined;
+  return stateMatcher(recordKey, [record], action("rest", execute(filtersIn(rest)))).matcherType;
 }
 
 /**

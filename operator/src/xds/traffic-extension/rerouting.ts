@@ -9,11 +9,10 @@ import {
   locks,
   type NamedFilter,
   needsEarlyPlace,
-  removingHeaders,
   reroutingFilter,
 } from "../filters/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { anyMarkKey } from "../../filters/index.ts";
+import { anyMarkKey, removingHeaders } from "../../filters/index.ts";
 import { forMarked } from "./marked.ts";
 
 /** The name of all filters of the check, and the namespace of its metadata. */
