@@ -235,6 +235,24 @@ describeWithHttp3("credentials", function (protocol) {
   const provider = { name: "id", issuer: "id", keysFrom: { kind: "ConfigMap", name: "keys", key: "jwks" } };
   filtered("token", { jwt: { providers: [provider] } });
 
+  const tokenFrom = { headers: [{ name: "X-Token", prefix: "Token " }], cookies: ["id"], queryParameters: ["t"] };
+  filtered("elsewhere", { jwt: { providers: [{ ...provider, tokenFrom }] } });
+  it("a token counts only in the places that its provider names", async () => {
+    const answersTo = (token: string) =>
+      Promise.all([
+        ask("elsewhere", "/", { headers: { "x-token": `Token ${token}` } }),
+        ask("elsewhere", "/", { headers: { cookie: `a=b; id=${token}` } }),
+        ask("elsewhere", `/?a=b&t=${token}`),
+        ask("elsewhere", `/?access_token=${token}`, { headers: { authorization: `Bearer ${token}` } }),
+      ]);
+    const [valid, forged] = [await answersTo(tokenOf({})), await answersTo(`${tokenOf({}).slice(0, -8)}AAAAAAAA`)];
+    assert.deepEqual(
+      [...valid, ...forged].map((answer) => answer.status),
+      [200, 200, 200, 401, 401, 401, 401, 401],
+    );
+    assert.deepEqual([valid[0].echo?.headers["x-token"], valid[2].echo?.path], [undefined, "/?a=b"]);
+  });
+
   describe("claims", () => {
     const cases = [
       ["blocked", "true", [true, "true", [true]], [false, 1]],

@@ -1,9 +1,11 @@
 // Client addresses with and without proxies, and idle timeouts.
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { Agent } from "node:http";
 import { connect as connectHttp2 } from "node:http2";
 import { connect, createServer, type Server } from "node:net";
 import { connect as connectTls } from "node:tls";
+import { until } from "../../operator/src/cluster/kubernetes/testing/index.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
@@ -20,6 +22,10 @@ const policies = {
   usual: undefined,
   addresses: `{trustedProxies: {addresses: [127.0.0.3, 198.51.100.0/24, "198.51.100.7/24", "2001:db8::/32"]}}`,
   hops: `{trustedProxies: {hops: 2}}`,
+  header: `{trustedProxies: {addresses: [127.0.0.3], header: CF-Connecting-IP}}`,
+  strict: `{trustedProxies: {addresses: [127.0.0.3], header: X-Real-IP, requireHeader: true}}`,
+  brief: `{maxConnectionAge: 200ms, tcpMaxConnectionAge: 200ms, bufferSize: 1Mi,
+    http2: {streamWindowSize: 1.5Mi, connectionWindowSize: 8Mi, maxConcurrentStreams: 7}}`,
   required: `{proxyProtocol: Required}`,
   optional: `{proxyProtocol: Optional}`,
   hasty: `{idleTimeout: 200ms, streamIdleTimeout: 400ms, tcpIdleTimeout: 200ms}`,
@@ -80,6 +86,13 @@ metadata: {name: banned, namespace: team-a}
 spec:
   rbac: {action: DENY, policies: [{name: banned, principals: [{cidr: 203.0.113.0/24}, {cidr: "2001:db9::/32"}]}]}
 ---
+apiVersion: config.aether.io/v1
+kind: HTTPFilter
+metadata: {name: limited, namespace: team-a}
+spec:
+  localRateLimit: {requests: 1, per: 1h, perClient: {}}
+  except: [{clientCIDRs: [198.51.100.0/24]}]
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata: {name: http, namespace: team-a}
@@ -92,6 +105,9 @@ spec:
     backendRefs: [{name: echo, port: 80}]
   - matches: [{path: {value: /banned}}]
     filters: [{type: ExtensionRef, extensionRef: {group: config.aether.io, kind: HTTPFilter, name: banned}}]
+    backendRefs: [{name: echo, port: 80}]
+  - matches: [{path: {value: /limited}}]
+    filters: [{type: ExtensionRef, extensionRef: {group: config.aether.io, kind: HTTPFilter, name: limited}}]
     backendRefs: [{name: echo, port: 80}]
   - matches: [{path: {value: /moved}}]
     filters: [{type: RequestRedirect, requestRedirect: {hostname: other.example, port: 8443}}]
@@ -169,6 +185,7 @@ describe("Clients, with real traffic", function () {
       ports.set(name, { http: await freePort(), https: await freePort(), tcp: await freePort() });
     const { port } = silent.address() as { readonly port: number };
     gateway = await startStandalone({
+      args: ["--access-log"],
       files: {
         "all.yaml": joinDocuments(
           shared,
@@ -229,6 +246,47 @@ describe("Clients, with real traffic", function () {
     const one = (address: string) => send(at("hops"), "/one", { headers: { "x-forwarded-for": address } });
     assert.equal((await one("192.0.2.66, 203.0.113.9, 198.51.100.4")).status, 200);
     assert.equal((await one("203.0.113.9, 192.0.2.66, 198.51.100.4")).status, 403);
+  });
+
+  const naming = (client: string | string[], path: string, from = "127.0.0.3") =>
+    send(at("header", from), path, {
+      headers: { "cf-connecting-ip": client, cf_connecting_ip: "203.0.113.9", "x-forwarded-for": "203.0.113.9" },
+    });
+
+  it("are identified by the header that a trusted proxy sets, for guards, backends and logs", async () => {
+    const own = ["203.0.113.9", "203.0.113.9:80", "::ffff:203.0.113.9", "192.0.2.1, 203.0.113.9", ["x", "203.0.113.9"]];
+    for (const client of own) assert.equal((await naming(client, "/one")).status, 200, String(client));
+    for (const client of ["192.0.2.1", "203.0.113.9, 127.0.0.3", ["203.0.113.9", "192.0.2.1"], ""])
+      assert.equal((await naming(client, "/one")).status, 403, String(client));
+    assert.equal((await naming("[2001:db9::1]:80", "/banned")).status, 403);
+    assert.equal((await naming("unknown", "/")).status, 403);
+    const { headers } = (await naming("192.0.2.77", "/")).echo ?? {};
+    assert.deepEqual(
+      [headers?.["x-forwarded-for"], headers?.["cf_connecting_ip"]],
+      ["192.0.2.77,127.0.0.3", undefined],
+    );
+    await until(() => gateway.output().includes("192.0.2.77"));
+  });
+
+  it("are counted and excepted by that header", async () => {
+    const statuses = [];
+    for (const client of ["192.0.2.1", "192.0.2.1", "192.0.2.2", "198.51.100.1", "198.51.100.1"])
+      statuses.push((await naming(client, "/limited")).status);
+    assert.deepEqual(statuses, [200, 429, 200, 200, 200]);
+  });
+
+  it("cannot send that header themselves", async () => {
+    assert.equal((await naming("203.0.113.9", "/one", "127.0.0.2")).status, 403);
+    const { echo: seen } = await naming("203.0.113.9", "/", "127.0.0.2");
+    assert.doesNotMatch(JSON.stringify(seen?.headers), /203\.0\.113/);
+  });
+
+  it("are refused if their proxy omits a required header", async () => {
+    const statusOf = async (name: Name, headers = {}) => (await send(at(name, "127.0.0.3"), "/", { headers })).status;
+    assert.equal(await statusOf("header"), 200);
+    assert.equal(await statusOf("strict"), 403);
+    assert.equal(await statusOf("strict", { "x-real-ip": "", "x-forwarded-for": "192.0.2.1" }), 403);
+    assert.equal(await statusOf("strict", { "x-real-ip": "192.0.2.1" }), 200);
   });
 
   it("have the first scheme and host that a chain of proxies names", async () => {
@@ -323,6 +381,32 @@ describe("Clients, with real traffic", function () {
     const request = `GET / HTTP/1.1\r\nhost: ${host}\r\n\r\n`;
     assert.match(await exchange(portOf("hasty", "tcp"), request), /^HTTP\/1.1 200/, "and then the end");
     assert.equal((await send(at("hasty"), "/silent")).status, 504);
+  });
+
+  it("are asked to reconnect at the maximum age, and keep their running requests", async () => {
+    const session = connectHttp2(`http://127.0.0.1:${portOf("brief", "http")}`);
+    const running = session.request({ ":authority": host, ":method": "POST" });
+    await once(session, "goaway");
+    const [headers] = await once(running.end("late"), "response");
+    assert.equal(headers[":status"], 200);
+    session.destroy();
+    const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+    await eventually(at("brief"), "/", (answer) => answer.status === 200 && answer.headers["connection"] === "close", {
+      agent,
+    });
+    agent.destroy();
+    assert.equal(await exchange(portOf("brief", "tcp"), ""), "", "the end of a TCP connection");
+  });
+
+  it("get the Gateway's limits for HTTP/2", async () => {
+    const session = connectHttp2(`http://127.0.0.1:${portOf("brief", "http")}`);
+    await once(session.request({ ":authority": host }), "response");
+    assert.partialDeepStrictEqual(session.remoteSettings, {
+      initialWindowSize: 1.5 * 2 ** 20,
+      maxConcurrentStreams: 7,
+    });
+    assert.equal(session.state.remoteWindowSize, 8 * 2 ** 20);
+    session.destroy();
   });
 
   it("are identified by the new settings after an edit", async () => {

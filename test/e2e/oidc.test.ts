@@ -22,7 +22,7 @@ import { hasCondition, type Standalone, startStandalone } from "./support/standa
 const group = "gateway.networking.k8s.io";
 const filter = (name: string, spec: object) => manifestText("config.aether.io/v1", "HTTPFilter", name, { spec });
 const secret = (value: string) =>
-  manifestText("v1", "Secret", "client", { stringData: { "client-secret": `${value}\n` } });
+  manifestText("v1", "Secret", "client", { stringData: { "client-id": "app\n", "client-secret": `${value}\n` } });
 const rule = (path: string, filters: readonly string[], backend = "app") => ({
   matches: [{ path: { value: path } }],
   filters: filters.map((name) => ({
@@ -174,7 +174,13 @@ describe("an HTTPFilter with oidc, in a browser", function () {
           ...Object.entries(ports).map(([name, port]) => httpGateway(port, name)),
           service("app", [app]),
           login("sso", { claimsToHeaders: [{ claim: "email", header: "x-email" }] }),
-          login("other", { callbackPath: "/back", forwardAccessToken: true, forwardIDToken: true }),
+          login("other", {
+            clientID: undefined,
+            clientIDFrom: { name: "client" },
+            callbackPath: "/back",
+            forwardAccessToken: true,
+            forwardIDToken: true,
+          }),
           login("whole", {}, { targetRefs: [{ group, kind: "Gateway", name: "whole" }] }),
           filter("admins", admins),
           // An extension that may choose another route puts the filters of Gateway b into slots.

@@ -1,7 +1,9 @@
 // Retries after resets, refusals and timeouts. An unsafe request that may have been processed is never repeated.
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { createServer, type Server } from "node:http";
-import type { AddressInfo } from "node:net";
+import { createServer as createHttp2Server, type Http2Server } from "node:http2";
+import { type AddressInfo, connect } from "node:net";
 import { type AuthServer, startGrpcAuth, startHttpAuth } from "../support/auth-server.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
@@ -55,16 +57,68 @@ const routes = httpRoute(
     backendRefs: [{name: echo, port: 80}]`,
 );
 
+/** A second Gateway, which has defaults. It shares a route with the first. */
+const withDefaults = (port: number) => `
+apiVersion: config.aether.io/v1
+kind: MeshConfig
+metadata: {name: defaults, namespace: team-a}
+spec:
+  routeDefaults:
+    http: {timeouts: {request: 1s}, retry: {codes: [502], attempts: 1, backoff: 1ms}}
+    grpc: {retry: {codes: [500]}}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: defaults, namespace: team-a}
+spec:
+  gatewayClassName: gatewright
+  infrastructure: {parametersRef: {group: config.aether.io, kind: MeshConfig, name: defaults}}
+  listeners: [{name: http, port: ${port}, protocol: HTTP}]
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: shared, namespace: team-a}
+spec:
+  parentRefs: [{name: gw}, {name: defaults}]
+  hostnames: [shared.example.com]
+  rules:
+  - backendRefs: [{name: echo, port: 80}]
+  - matches: [{path: {value: /own}}]
+    timeouts: {backendRequest: 20s}
+    retry: {codes: [503]}
+    backendRefs: [{name: echo, port: 80}]
+  - matches: [{path: {value: /drip}}]
+    backendRefs: [{name: drip, port: 80}]
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: GRPCRoute
+metadata: {name: calls, namespace: team-a}
+spec:
+  parentRefs: [{name: defaults}]
+  hostnames: [calls.example.com]
+  rules: [{backendRefs: [{name: h2, port: 80}]}]
+---
+apiVersion: config.aether.io/v1
+kind: ServicePolicy
+metadata: {name: h2, namespace: team-a}
+spec:
+  targetRefs: [{name: h2}]
+  bufferSize: 1Mi
+  http2: {streamWindowSize: 2Mi}`;
+
 describe("Requests that fail on their way, with real traffic", function () {
   this.timeout(60_000);
   let gateway: Standalone;
   let port: number;
+  let defaultsPort: number;
+  let h2: Http2Server;
   let rude: RudeBackend;
   let echo: EchoBackend;
   let drip: Server;
   let authServers: readonly AuthServer[];
 
   const ask = (path: string, options: SendOptions = {}) => send({ port, host: "tries.example.com" }, path, options);
+  const shared = (at: number) => ({ port: at, host: "shared.example.com" });
   const takenBy = async (path: string, options: SendOptions) => {
     const before = rude.taken();
     const { status } = await ask(path, options);
@@ -78,6 +132,20 @@ describe("Requests that fail on their way, with real traffic", function () {
       const timer = setInterval(() => response.write("."), 20);
       response.on("close", () => clearInterval(timer));
     });
+    drip.on("upgrade", (_, socket) => {
+      socket.write("HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n");
+      socket.on("error", () => undefined).pipe(socket);
+    });
+    let calls = 0;
+    // Every other call fails, and the others get the window that Envoy has offered.
+    h2 = createHttp2Server(({ url, stream }, response) => {
+      const answer = () => response.end(String(stream.session?.remoteSettings.initialWindowSize));
+      if (url === "/slow") setTimeout(answer, 1_200);
+      else if (calls++ % 2 === 0) response.writeHead(500).end();
+      else answer();
+    });
+    await once(h2.listen(0, "127.0.0.1"), "listening");
+    defaultsPort = await freePort();
     await new Promise<void>((resolve) => drip.listen(0, "127.0.0.1", resolve));
     authServers = [await startHttpAuth({}), await startGrpcAuth({})];
     const [httpAuth, grpcAuth] = await Promise.all(authServers.map(async (each) => [each, await freeEndpoint()]));
@@ -88,6 +156,8 @@ describe("Requests that fail on their way, with real traffic", function () {
           gatewayClass,
           httpGateway(port),
           routes,
+          withDefaults(defaultsPort),
+          service("h2", [h2.address() as AddressInfo]),
           service("rude", [rude]),
           service("echo", [echo]),
           service("drip", [drip.address() as AddressInfo]),
@@ -101,6 +171,7 @@ describe("Requests that fail on their way, with real traffic", function () {
     await eventually({ port, host: "tries.example.com" }, "/codes", ({ status }) => status === 200, {
       withinMs: 40_000,
     });
+    await eventually(shared(defaultsPort), "/", ({ status }) => status === 200, { withinMs: 40_000 });
   });
 
   after(async () => {
@@ -108,6 +179,7 @@ describe("Requests that fail on their way, with real traffic", function () {
     await Promise.all([rude, echo, ...(authServers ?? [])].map((each) => each?.close()));
     drip?.closeAllConnections();
     drip?.close();
+    h2?.close();
   });
 
   for (const path of ["silent", "retry", "weighted", "none"])
@@ -170,6 +242,37 @@ describe("Requests that fail on their way, with real traffic", function () {
 
   it("ends a response that is not complete when backendRequest is over", async () => {
     await assert.rejects(ask("/drip"), /aborted|ECONNRESET/);
+  });
+
+  it("gives a Gateway's default retry to the rules that have none, and only at that Gateway", async () => {
+    const failingOnce = async (at: number, path: string, status: number) =>
+      (await send(shared(at), `${path}?fail=1&status=${status}&id=${at}${path}${status}`)).status;
+    assert.deepEqual([await failingOnce(defaultsPort, "/", 502), await failingOnce(port, "/", 502)], [200, 502]);
+    assert.deepEqual(
+      [await failingOnce(defaultsPort, "/own", 502), await failingOnce(defaultsPort, "/own", 503)],
+      [502, 200],
+    );
+    const call = await send({ port: defaultsPort, host: "calls.example.com" }, "/");
+    assert.deepEqual([call.status, call.body], [200, String(2 * 2 ** 20)]);
+  });
+
+  it("ends requests at a default timeout, but not those of other rules, Gateways and kinds, nor a WebSocket", async () => {
+    const socket = connect(defaultsPort, "127.0.0.1");
+    socket.write("GET /drip HTTP/1.1\r\nhost: shared.example.com\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n");
+    assert.match(String(await once(socket, "data")), /^HTTP\/1.1 101/);
+    const answers = await Promise.all([
+      send(shared(defaultsPort), "/?delay=3000"),
+      send(shared(defaultsPort), "/own?delay=1200"),
+      send(shared(port), "/?delay=1200"),
+      send({ port: defaultsPort, host: "calls.example.com" }, "/slow"),
+    ]);
+    assert.deepEqual(
+      answers.map(({ status }) => status),
+      [504, 200, 200, 200],
+    );
+    socket.write("still open");
+    assert.equal(String(await once(socket, "data")), "still open");
+    socket.destroy();
   });
 
   it("does not reveal retry settings to backends", async () => {

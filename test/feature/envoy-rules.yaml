@@ -8,10 +8,15 @@ spec:
     idleTimeout: 60s
     streamIdleTimeout: 60s
     tcpIdleTimeout: 60s
+    maxConnectionAge: 60s
+    bufferSize: 65536
+    http2: { streamWindowSize: 65536, connectionWindowSize: 65536, maxConcurrentStreams: 10 }
     maxRequestHeadersKiB: 64
     tcpKeepalive: 60s
     upgrades: [DERP]
     defaultHost: a.example
+  routeDefaults:
+    http: { timeouts: { request: 60s, backendRequest: 5s }, retry: { attempts: 2, codes: [503], backoff: 1s } }
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: GatewayClass
@@ -52,6 +57,9 @@ kind: ServicePolicy
 metadata: { name: app, namespace: shop }
 spec:
   targetRefs: [{ group: "", kind: Service, name: app }]
+  bufferSize: 65536
+  protocol: HTTP2
+  http2: { streamWindowSize: 65536, connectionWindowSize: 65536, maxConcurrentStreams: 10 }
   circuitBreaker: { maxConnections: 10, maxPendingRequests: 10 }
   healthCheck:
     port: 8081

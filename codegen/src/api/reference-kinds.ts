@@ -3,6 +3,7 @@
 import { CodegenError } from "../step.ts";
 
 const backends = ["Service", "ServiceImport", "XBackend"];
+const routes = ["HTTPRoute", "GRPCRoute", "TCPRoute", "TLSRoute", "UDPRoute"];
 const allBackends = [...backends, "InferencePool"];
 
 /**
@@ -21,7 +22,7 @@ const rows: readonly (readonly [RegExp, readonly string[]])[] = [
   [/\.extensionRef$/, ["HTTPFilter"]],
   [/\.parametersRef$/, ["MeshConfig"]],
   [/\.moduleOverride$/, ["TrafficExtension"]],
-  [/^HTTPFilterSpec\.targetRefs$/, [...allBackends, "Gateway", "ListenerSet", "HTTPRoute", "GRPCRoute"]],
+  [/^HTTPFilterSpec\.targetRefs$/, [...allBackends, "Gateway", "ListenerSet", ...routes]],
   [/^(ServicePolicy|BackendTLSPolicy|BackendTrafficPolicy)Spec\.targetRefs$/, allBackends],
   [/^(TrafficExtension|EnvoyFilter)Spec\.targetRefs$/, ["Gateway", "GatewayClass", "Service"]],
   [/^TelemetryPolicySpec\.targetRefs$/, ["Gateway"]],

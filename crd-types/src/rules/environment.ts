@@ -2,6 +2,7 @@ import { type CelEnv, celEnv, celFunc, celMethod, CelScalar, listType } from "@b
 import { strings } from "@bufbuild/cel/ext";
 import { matcherOf } from "../schema/pattern.ts";
 import { addressFunctions } from "./addresses.ts";
+import { quantityFunctions } from "./quantities.ts";
 import { labelViolations, labelValueViolations, qualifiedNameViolations, subdomainViolations } from "../names.ts";
 
 const { BOOL, DYN, STRING } = CelScalar;
@@ -22,6 +23,7 @@ const isFormat = (name: unknown): name is keyof typeof formats => typeof name ==
 
 const functions = [
   ...addressFunctions,
+  ...quantityFunctions,
   ...Object.keys(formats).map((name) => celFunc(`format.${name}`, [], STRING, () => name)),
   celMethod("validate", STRING, [STRING], texts, function validate(text) {
     if (!isFormat(this)) throw new Error(`no such format: ${this}`);

@@ -50,6 +50,7 @@ import {
   createFailover,
   createLiveTables,
   createRouteClusters,
+  createRouteDefaults,
   createRouteTables,
   createRules,
   createVirtualHosts,
@@ -172,8 +173,9 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
     filters,
     serviceFilters,
   });
+  const routeDefaults = createRouteDefaults(graph, gatewaySide.clientSettings);
   // Clusters come after rules: a Gateway's client certificate creates a variant of a cluster.
-  const routeClusters = createRouteClusters(graph, { attachments, clientCertificates }, rules);
+  const routeClusters = createRouteClusters(graph, { attachments, clientCertificates }, rules, routeDefaults);
   const { clusters, endpoints } = createClusters(
     graph,
     store,
@@ -205,6 +207,7 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
       clientSettings: gatewaySide.clientSettings,
       clientCertificates,
       serviceFilters,
+      routeDefaults,
       receivedRules: receivers.rules,
     },
     live,

@@ -35,6 +35,24 @@ export const bareAddress: Init<typeof HeaderMutationSchema> = {
   },
 };
 
+/** Matches the last value of a list, as its only group. */
+export const lastOfList = String.raw`([^, \t]+)[, \t]*$`;
+
+/** The value of `X-Forwarded-For` if a required header is missing. It is no address, so `refuseUnreadable` refuses the request. */
+export const missingAddress = "missing";
+
+/**
+ * An early header mutation that sets `X-Forwarded-For` to the last value of the header in which trusted proxies name
+ * the client. Envoy's own extension for such a header reads neither ports nor lists, and would leave a client's
+ * `X-Forwarded-For` for backends to believe.
+ */
+export function copyAddress(name: string, isRequired: boolean): Init<typeof HeaderMutationSchema> {
+  const named = `request.headers["${name}"]`;
+  const last = `(${named}.contains(",") ? re.extract(${named}, r"${lastOfList}", r"\\1") : ${named})`;
+  const value = `%CEL("${name}" in request.headers && ${named} != "" ? ${last} : "${isRequired ? missingAddress : ""}")%`;
+  return { action: { case: "append", value: { header: { key: header, value }, appendAction: Append.ADD_IF_ABSENT } } };
+}
+
 export const unreadableAddress = "gatewright.unreadable-address";
 
 /**

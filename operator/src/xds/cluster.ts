@@ -108,6 +108,7 @@ function sharedPart(cluster: Cluster): Uint8Array {
   if (part === undefined) {
     const settings = create(ClusterSchema, {
       ...common,
+      perConnectionBufferLimitBytes: cluster.traffic?.buffers?.connectionBytes ?? defaultBufferBytes,
       ...trafficSettings(cluster),
       commonLbConfig: lbConfigOf(cluster),
       ...(endpoints.kind === "eds" ? { edsClusterConfig: { edsConfig: adsConfigSource() } } : {}),
@@ -133,10 +134,13 @@ const lbConfigOf = ({ keepsSessions, hasSessions, label, priorities }: Cluster) 
   ...((label ?? priorities) !== undefined && { updateMergeWindow: durationFromMs(0) }),
 });
 
+/**
+ * Envoy's recommendation for an edge: without it a slow peer may make it buffer a megabyte a connection.
+ * https://www.envoyproxy.io/docs/envoy/latest/configuration/best_practices/edge
+ */
+const defaultBufferBytes = 32_768;
+
 const common = {
-  // Envoy's recommendation for an edge: without it a slow peer may make it buffer a megabyte a connection.
-  // https://www.envoyproxy.io/docs/envoy/latest/configuration/best_practices/edge
-  perConnectionBufferLimitBytes: 32_768,
   // Drop an endpoint as soon as Kubernetes removes it, even if it passes Envoy's health check.
   ignoreHealthOnHostRemoval: true,
 } satisfies ClusterInit;
@@ -159,6 +163,7 @@ function protocolOptions(
   { idleTimeoutMs = idleTimeoutOf(cluster), keepsHeaderCase }: BackendSettings,
 ): Init<typeof HttpProtocolOptionsSchema> {
   const { protocol, ruleRetries, traffic, endpoints } = cluster;
+  const http2 = { ...defaultHttp2, ...traffic?.buffers?.http2 };
   const protocolConfig =
     protocol === "http2"
       ? ({ case: "http2ProtocolOptions", value: http2 } as const)
@@ -211,7 +216,7 @@ const defaultIdleTimeoutMs = 900;
  */
 const perClientIdleTimeoutMs = 30_000;
 
-const http2 = {
+const defaultHttp2 = {
   // Envoy's default lets each stream of a slow client buffer megabytes.
   initialStreamWindowSize: 512 * 1024,
   // The window is large because clients share the connection, and each one that stops reading blocks a stream's worth

@@ -4,7 +4,8 @@ import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensio
 import { XffConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/original_ip_detection/xff/v3/xff_pb";
 import type { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { type AddressRange, type ClientSettings, withMappedRanges } from "../core/ir/index.ts";
-import { bareAddress } from "./client-address.ts";
+import { removeOtherSpellings, removeSpellings } from "../filters/index.ts";
+import { bareAddress, copyAddress } from "./client-address.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 
 type Settings = Init<typeof HttpConnectionManagerSchema>;
@@ -87,8 +88,17 @@ export function forwarding(
       xffNumTrustedHops: trusted.count,
       ...mutating([madeUp, ...forged, ...firstValues, ...bareAddresses(trusted.count)]),
     };
-  if (trusted === undefined || !isFromTrusted) return { useRemoteAddress: true, ...mutating(forwardingHeaders) };
-  return trusting(withMappedRanges(trusted.ranges), [...forged, ...firstValues, ...bareAddresses(maxDecorated)]);
+  const header = trusted?.header;
+  if (trusted === undefined || !isFromTrusted)
+    return {
+      useRemoteAddress: true,
+      ...mutating([...forwardingHeaders, ...(header ? [removeSpellings(header.name)] : [])]),
+    };
+  const ranges = withMappedRanges(trusted.ranges);
+  if (header === undefined) return trusting(ranges, [...forged, ...firstValues, ...bareAddresses(maxDecorated)]);
+  const { name, isRequired } = header;
+  const copying = [...removeOtherSpellings(name, [name]), remove("x-forwarded-for"), copyAddress(name, isRequired)];
+  return trusting(ranges, [...forged, ...firstValues, bareAddress], copying);
 }
 
 /**
@@ -99,7 +109,12 @@ const maxDecorated = 4;
 
 const bareAddresses = (count: number): readonly Mutation[] => Array.from({ length: count }, () => bareAddress);
 
-function trusting(ranges: readonly AddressRange[], mutations: readonly Mutation[]): Settings {
+/** `first` runs before any header is removed. */
+function trusting(
+  ranges: readonly AddressRange[],
+  mutations: readonly Mutation[],
+  first: readonly Mutation[] = [],
+): Settings {
   return {
     originalIpDetectionExtensions: [
       {
@@ -111,7 +126,7 @@ function trusting(ranges: readonly AddressRange[], mutations: readonly Mutation[
       },
     ],
     // Envoy overwrites `x-envoy-external-address` only for untrusted peers, so here a client's value must be removed.
-    ...mutating([madeUp, remove("x-envoy-external-address"), ...mutations]),
+    ...mutating([...first, madeUp, remove("x-envoy-external-address"), ...mutations]),
   };
 }
 

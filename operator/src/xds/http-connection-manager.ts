@@ -19,6 +19,7 @@ import {
 import { buildAccessLog } from "./access-log.ts";
 import { refuseUnreadable } from "./client-address.ts";
 import { clientCertificateHeader } from "./client-certificate-header.ts";
+import { ageJitter } from "./connection-age.ts";
 import { forwarding } from "./forwarding.ts";
 import { keepingHeaderCase } from "./header-case.ts";
 import { refuseAmbiguous } from "./ambiguous-requests.ts";
@@ -96,11 +97,17 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
     streamIdleTimeout: durationFromMs(clients.streamIdleTimeoutMs ?? defaultIdleMs),
     commonHttpProtocolOptions: {
       idleTimeout: durationFromMs(clients.idleTimeoutMs ?? defaultIdleMs),
+      ...(clients.maxAgeMs !== undefined && {
+        maxConnectionDuration: durationFromMs(clients.maxAgeMs),
+        maxConnectionDurationJitter: ageJitter,
+      }),
       maxHeadersCount: maxHeaders.count,
       // Envoy recommends rejecting headers with `_` in their names. We allow them by default, since routes may match
       // them.
       headersWithUnderscoresAction: underscoreActions[clients.underscores ?? "allow"],
     },
+    // An old HTTP/1 connection ends with its next response. To close it while it is idle could lose a request on its way.
+    http1SafeMaxConnectionDuration: clients.maxAgeMs !== undefined,
     preserveExternalRequestId: clients.keepsRequestId === true,
     maxRequestHeadersKb: maxHeadersKibibytes,
     httpProtocolOptions: {
@@ -119,6 +126,7 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
       // An upload advances by a window in each round trip. The windows also bound what Envoy buffers for a client.
       initialStreamWindowSize: 512 * 1024,
       initialConnectionWindowSize: 4 * 1024 * 1024,
+      ...clients.buffers?.http2,
       // A larger header closes the connection. Envoy accepts values from 64 KiB, its default, to 256 KiB.
       ...(maxHeadersKibibytes > 64 && { maxHeaderFieldSizeKb: Math.min(maxHeadersKibibytes, 256) }),
     },

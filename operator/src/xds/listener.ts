@@ -39,7 +39,7 @@ export function buildListener(listener: Listener, chainOf: (name: string) => Cha
       ...proxyProtocol(listener.clients?.proxyProtocol),
       ...(listener.receives || listener.filterChains.some(isEncrypted) ? [tlsInspector] : []),
     ],
-    perConnectionBufferLimitBytes: connectionBufferBytes,
+    perConnectionBufferLimitBytes: listener.clients?.buffers?.connectionBytes ?? connectionBufferBytes,
     // Keepalive is for TCP sockets: a listener for captured connections has no socket, and that of QUIC is not TCP.
     tcpKeepalive: isHandedOver(listener) || listener.quic ? undefined : tcpKeepalive(listener.clients?.keepaliveMs),
     ...capturing(listener),

@@ -12,6 +12,7 @@ import {
   type TcpProxy,
 } from "../core/ir/index.ts";
 import { buildAccessLog } from "./access-log.ts";
+import { ageJitter } from "./connection-age.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 
 type ProxyInit = Init<typeof TcpProxySchema>;
@@ -61,6 +62,10 @@ export function buildTcpProxy(
     // go to a standby.
     ...(tcp.backends.some(({ members }) => members) && { backoffOptions }),
     idleTimeout: durationFromMs(bypassesRoutes ? bypassing.idleMs : (clients?.tcpIdleTimeoutMs ?? defaultIdleMs)),
+    ...(clients?.tcpMaxAgeMs !== undefined && {
+      maxDownstreamConnectionDuration: durationFromMs(clients.tcpMaxAgeMs),
+      maxDownstreamConnectionDurationJitterPercentage: ageJitter,
+    }),
     ...(bypassesRoutes && { maxDownstreamConnectionDuration: durationFromMs(bypassing.patienceMs) }),
     ...(isReceiver && afterHandshake),
     accessLog: accessLog === undefined ? [] : [buildAccessLog(accessLog)],

@@ -41,6 +41,8 @@ const serverFor = (feature: string) =>
 const samples: readonly (readonly [path: RegExp, values: readonly unknown[]])[] = [
   [/\.(?:group|kind|namespace|port|grpc|caFrom|keysURL|claims?|apiKeyClient|principals|signInURL)$/, []],
   [/\.(?:absoluteTimeout|maxKeyAge|refreshInterval|publicPaths|asnHeader)$/, []],
+  [/\.(?:tokenFrom|clientIDFrom)$/, []],
+  [/WindowSize$/, ["64Ki", "4Mi"]],
   [/\.add\.name$/, ["x-added"]],
   [/\.remove$/, [["x-removed"]]],
   [/^failover$/, [[to("standby")], [to("standby")], [{ ...to("standby"), host: "standby.test" }]]],
@@ -109,7 +111,8 @@ function valueOf(schema: Schema, path: string, dice: Dice): unknown {
 }
 
 /** Without these fields, a filter would call its server by URL, or give it too little time. */
-const wanted = /^(?:oidc\.backendRef|backendCredential\.oauth2\.backendRef|jwt\.providers\.keysFrom|.*\.timeout)$/;
+const wanted =
+  /^(?:oidc\.(?:backendRef|clientID)|backendCredential\.oauth2\.backendRef|jwt\.providers\.keysFrom|.*\.timeout)$/;
 
 const objectOf = ({ properties = {}, required = [] }: Schema, path: string, dice: Dice): Fields =>
   Object.fromEntries(

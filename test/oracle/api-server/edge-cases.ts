@@ -36,6 +36,20 @@ export const edgeCases: readonly Case[] = [
     { loadShedding: { successRate: {}, window: "25h" } },
     { failover: [{ name: "b" }, { name: "c", port: 80 }, { kind: "XBackend", name: "d" }] },
   ].map((spec) => object("ServicePolicy", { targetRefs: [{ name: "a" }], ...spec })),
+  ...[1, 65_536, "65535", "31Ki", "1.5Mi", "2M", "1e6", "70000000m", "2Gi"].flatMap((size) => {
+    const sizes = { bufferSize: size, http2: { streamWindowSize: size, connectionWindowSize: size } };
+    return [
+      object("MeshConfig", { clients: sizes }),
+      object("ServicePolicy", { targetRefs: [{ name: "a" }], ...sizes }),
+    ];
+  }),
+  ...["0s", "1s", "2s"].map((request) => {
+    const timeouts = { request, backendRequest: "2s" };
+    return object("MeshConfig", { routeDefaults: { http: { timeouts }, grpc: { timeouts } } });
+  }),
+  ...[{}, { clientIDFrom: entry }, { clientID: "a", clientIDFrom: entry }].map((id) =>
+    object("HTTPFilter", { oidc: { ...identity, ...id } }),
+  ),
   ...[{ minVersion: "1.3" }, { maxVersion: "1.1" }].map((tls) => object("MeshConfig", { clients: { tls } })),
   object("HTTPFilter", { localRateLimit: { requests: 1, perClient: { exempt: ["10.0.0.0/8", "10.0.0"] } } }),
   ...[

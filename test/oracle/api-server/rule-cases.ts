@@ -313,6 +313,10 @@ export const writtenRuleCases: readonly Case[] = [
     { addresses: ["10.0.0.0/33"] },
     { hops: 1 },
     { hops: 1, addresses: ["192.0.2.10"] },
+    { hops: 1, header: "X-Real-IP" },
+    { hops: 1, requireHeader: true },
+    { addresses: ["192.0.2.10"], header: "X-Real-IP", requireHeader: true },
+    { addresses: ["192.0.2.10"], header: "X-Forwarded-For" },
     {},
   ].map((trustedProxies) => object("MeshConfig", "config.aether.io/v1", { clients: { trustedProxies } })),
   ...[{ name: "a" }, xBackend].map((reference) =>

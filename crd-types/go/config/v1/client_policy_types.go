@@ -1,5 +1,7 @@
 package v1
 
+import "k8s.io/apimachinery/pkg/api/resource"
+
 // ClientPolicy configures how the client's address is determined, and what clients can send.
 type ClientPolicy struct {
 	// TrustedProxies are the proxies in front of the Gateway whose forwarding headers are used. The client's address
@@ -38,6 +40,30 @@ type ClientPolicy struct {
 	//
 	// +optional
 	TCPIdleTimeout *Duration `json:"tcpIdleTimeout,omitempty"`
+
+	// MaxConnectionAge asks an HTTP client to open a new connection after this time, plus up to 10% at random. Requests
+	// in progress go on. 0s disables it. Default: 0s.
+	//
+	// +optional
+	MaxConnectionAge *Duration `json:"maxConnectionAge,omitempty"`
+
+	// TCPMaxConnectionAge closes a connection of a TCPRoute or TLSRoute after this time, plus up to 10% at random, even
+	// if it is busy. 0s disables it. Default: 0s.
+	//
+	// +optional
+	TCPMaxConnectionAge *Duration `json:"tcpMaxConnectionAge,omitempty"`
+
+	// BufferSize is how much Envoy buffers for a client's connection in each direction, from `32Ki` to `64Mi`. Default:
+	// `32Ki`.
+	//
+	// +optional
+	// +kubebuilder:validation:XValidation:message="must be a size such as 1Mi, from 32Ki to 64Mi",rule="[type(self) == int ? double(self) : self.matches('^[0-9.]{1,12}[A-Za-z]{0,2}$') ? quantity(self).asApproximateFloat() : 0.0].all(bytes, bytes >= 32768.0 && bytes <= 67108864.0)"
+	BufferSize *resource.Quantity `json:"bufferSize,omitempty"`
+
+	// HTTP2 says how much a client can send at once over HTTP/2.
+	//
+	// +optional
+	HTTP2 *HTTP2Settings `json:"http2,omitempty"`
 
 	// HeadersWithUnderscores says what happens to request headers with `_` in their name. `Drop` removes them, and
 	// `Reject` answers 400. Default: Allow.
@@ -201,6 +227,8 @@ type TLSCipher string
 // TrustedProxies says which proxies in front of the Gateway are trusted.
 //
 // +kubebuilder:validation:XValidation:message="exactly one of addresses and hops must be given",rule="has(self.addresses) != has(self.hops)"
+// +kubebuilder:validation:XValidation:message="header needs addresses, or any client could send it",rule="!has(self.header) || has(self.addresses)"
+// +kubebuilder:validation:XValidation:message="requireHeader needs header",rule="!has(self.requireHeader) || has(self.header)"
 type TrustedProxies struct {
 	// Addresses are the addresses of the proxies or ranges of them: `192.0.2.10`, `10.0.0.0/8`. The client's address is
 	// the last one in `X-Forwarded-For` that is not one of these. The header is ignored on connections from other
@@ -219,6 +247,21 @@ type TrustedProxies struct {
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=16
 	Hops *int32 `json:"hops,omitempty"`
+
+	// Header is the header in which the proxies name the client, such as `CF-Connecting-IP`. Its last value replaces
+	// `X-Forwarded-For`. It is removed from the requests of all other senders.
+	//
+	// +optional
+	// +kubebuilder:validation:MaxLength=256
+	// +kubebuilder:validation:Pattern=`^[A-Za-z0-9][-A-Za-z0-9]*$`
+	// +kubebuilder:validation:XValidation:message="must be a header with only an address; X-Forwarded-For is read without this field",rule="!(self.lowerAscii() in ['x-forwarded-for', 'forwarded', 'host'])"
+	Header string `json:"header,omitempty"`
+
+	// RequireHeader answers 403 if one of the proxies sends a request without `header`. Default: the proxy itself is
+	// then the client, as in its health checks.
+	//
+	// +optional
+	RequireHeader bool `json:"requireHeader,omitempty"`
 }
 
 // AddressRange is an IP address, or a range of them in CIDR notation.

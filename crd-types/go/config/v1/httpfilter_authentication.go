@@ -41,7 +41,7 @@ type APIKeyAuth struct {
 	ForwardClientHeader *HeaderName `json:"forwardClientHeader,omitempty"`
 }
 
-// JWT requires a valid JSON Web Token of one of the providers. It is read from the header `Authorization`.
+// JWT requires a valid JSON Web Token of one of the providers.
 type JWT struct {
 	// Providers are who issues tokens.
 	//
@@ -97,6 +97,12 @@ type JWTProvider struct {
 
 	KeySource `json:",inline"`
 
+	// TokenFrom says where requests have the token. Default: after `Bearer ` in the header `Authorization`, or in the
+	// query parameter `access_token`.
+	//
+	// +optional
+	TokenFrom *TokenSources `json:"tokenFrom,omitempty"`
+
 	// ClaimsToHeaders are headers in which the backend gets claims. Clients cannot set them.
 	//
 	// +optional
@@ -104,10 +110,56 @@ type JWTProvider struct {
 	// +kubebuilder:validation:MaxItems=16
 	ClaimsToHeaders []ClaimToHeader `json:"claimsToHeaders,omitempty"`
 
-	// ForwardToken also sends the token to the backend.
+	// ForwardToken also sends the token to the backend. A token in a cookie is sent even without it.
 	//
 	// +optional
 	ForwardToken bool `json:"forwardToken,omitempty"`
+}
+
+// TokenSources are the places in which a request can have a token.
+//
+// +kubebuilder:validation:MinProperties=1
+type TokenSources struct {
+	// Headers are request headers.
+	//
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=8
+	Headers []TokenHeader `json:"headers,omitempty"`
+
+	// Cookies are the names of cookies.
+	//
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=8
+	Cookies []HeaderName `json:"cookies,omitempty"`
+
+	// QueryParameters are the names of query parameters.
+	//
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=8
+	// +kubebuilder:validation:items:MaxLength=256
+	// +kubebuilder:validation:items:Pattern=`^[-A-Za-z0-9._~]+$`
+	QueryParameters []string `json:"queryParameters,omitempty"`
+}
+
+// TokenHeader is a header with a token.
+type TokenHeader struct {
+	// Name is the name of the header.
+	//
+	// +required
+	Name HeaderName `json:"name"`
+
+	// Prefix is the text before the token, with its space: `Bearer `. Default: none.
+	//
+	// +optional
+	// +kubebuilder:validation:MaxLength=64
+	// +kubebuilder:validation:Pattern=`^[ -~]*$`
+	Prefix string `json:"prefix,omitempty"`
 }
 
 // ClaimToHeader copies a claim to a request header.

@@ -1,6 +1,8 @@
 package v1
 
 // OIDC makes browsers log in at an OpenID Connect provider, and keeps their sessions in cookies.
+//
+// +kubebuilder:validation:XValidation:message="exactly one of clientID and clientIDFrom must be given",rule="has(self.clientID) != has(self.clientIDFrom)"
 type OIDC struct {
 	// Issuer is the URL of the provider, exactly as in the claim `iss` of its tokens.
 	//
@@ -22,10 +24,15 @@ type OIDC struct {
 
 	// ClientID is the name of the application at the provider.
 	//
-	// +required
+	// +optional
 	// +kubebuilder:validation:MaxLength=256
 	// +kubebuilder:validation:Pattern=`^[!-~]+$`
-	ClientID string `json:"clientID"`
+	ClientID string `json:"clientID,omitempty"`
+
+	// ClientIDFrom is the Secret with the client ID, in place of `clientID`. The ID is no secret: each browser gets it.
+	//
+	// +optional
+	ClientIDFrom *ClientIDSecretReference `json:"clientIDFrom,omitempty"`
 
 	// ClientSecretFrom is the Secret with the application's password at the provider. Without it, or with an empty entry,
 	// the application is a public client, which proves itself by PKCE alone.
@@ -152,6 +159,17 @@ type BearerTokens struct {
 	// +kubebuilder:validation:items:MinLength=1
 	// +kubebuilder:validation:items:MaxLength=2048
 	Audiences []string `json:"audiences"`
+}
+
+// ClientIDSecretReference refers to the entry of a Secret with a client ID.
+type ClientIDSecretReference struct {
+	SecretReference `json:",inline"`
+
+	// Key is the entry.
+	//
+	// +optional
+	// +kubebuilder:default="client-id"
+	Key DataKey `json:"key,omitempty"`
 }
 
 // ClientSecretReference refers to the entry of a Secret with a client secret.

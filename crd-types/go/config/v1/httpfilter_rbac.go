@@ -1,6 +1,7 @@
 package v1
 
-// RBAC allows or denies requests by who sends them and what they ask for.
+// RBAC allows or denies requests by who sends them and what they ask for. If its policies have nothing but
+// principals with `cidr`, it also guards TCP, TLS and UDP.
 type RBAC struct {
 	// Action is `ALLOW` to allow only requests that match a policy, or `DENY` to deny them. The prefix `ACTION_`
 	// changes nothing; `ACTION_UNSPECIFIED` means `ALLOW`.

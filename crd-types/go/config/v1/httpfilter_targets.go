@@ -13,7 +13,7 @@ type TargetSelector struct {
 	// Kind is the kind of the objects.
 	//
 	// +required
-	// +kubebuilder:validation:Enum=Gateway;ListenerSet;HTTPRoute;GRPCRoute;Service
+	// +kubebuilder:validation:Enum=Gateway;ListenerSet;HTTPRoute;GRPCRoute;TCPRoute;TLSRoute;UDPRoute;Service
 	Kind string `json:"kind"`
 
 	// MatchLabels are labels that an object must have, with these values.

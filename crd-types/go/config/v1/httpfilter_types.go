@@ -301,7 +301,7 @@ type TargetRef struct {
 	Group string `json:"group"`
 
 	// Kind is the kind of the object: that of a backend, such as `Service`. An HTTPFilter can also target a `Gateway`,
-	// `ListenerSet`, `HTTPRoute` or `GRPCRoute`.
+	// a `ListenerSet`, or a route of any kind.
 	//
 	// +optional
 	// +kubebuilder:default=Service

@@ -8,8 +8,8 @@ import (
 
 // MeshConfig has the settings of a GatewayClass or of a Gateway. The `parametersRef` of a class refers to a MeshConfig
 // in the operator's namespace. The `infrastructure.parametersRef` of a Gateway refers to one in the Gateway's
-// namespace, which can only have the fields `proxy`, `clients`, `paths` and `telemetry`. These override those of the
-// class. All defaults are safe.
+// namespace, which can only have the fields `proxy`, `clients`, `paths`, `routeDefaults` and `telemetry`. These
+// override those of the class. All defaults are safe.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -105,6 +105,11 @@ type MeshConfigSpec struct {
 	//
 	// +optional
 	Clients *ClientPolicy `json:"clients,omitempty"`
+
+	// RouteDefaults has the timeouts and retries of the rules that state none. It does not apply in the mesh.
+	//
+	// +optional
+	RouteDefaults *RouteDefaults `json:"routeDefaults,omitempty"`
 
 	// Backends says which backends routes may have, and how Envoys connect to them.
 	//

@@ -1,6 +1,7 @@
 package v1
 
 import (
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 )
@@ -108,6 +109,18 @@ type ServicePolicySpec struct {
 	//
 	// +optional
 	TCPKeepalive *KeepaliveTime `json:"tcpKeepalive,omitempty"`
+
+	// BufferSize is how much Envoy buffers for a connection to an endpoint in each direction, from `32Ki` to `64Mi`.
+	// Default: `32Ki`.
+	//
+	// +optional
+	// +kubebuilder:validation:XValidation:message="must be a size such as 1Mi, from 32Ki to 64Mi",rule="[type(self) == int ? double(self) : self.matches('^[0-9.]{1,12}[A-Za-z]{0,2}$') ? quantity(self).asApproximateFloat() : 0.0].all(bytes, bytes >= 32768.0 && bytes <= 67108864.0)"
+	BufferSize *resource.Quantity `json:"bufferSize,omitempty"`
+
+	// HTTP2 says how much an endpoint can send at once, if Envoy speaks HTTP/2 to it.
+	//
+	// +optional
+	HTTP2 *HTTP2Settings `json:"http2,omitempty"`
 
 	// ConnectionPerClient gives each connection of a client its own connections to the Service, as NTLM and Negotiate
 	// need. Without `loadBalancing`, the client's address then chooses the endpoint.

@@ -1,12 +1,19 @@
 import type { AddressRange } from "./address-ranges.ts";
+import type { Buffers } from "./buffers.ts";
 import type { KeptSlashes } from "./http-connection-manager.ts";
+import type { ForwardAction, RetryPolicy } from "./route-action.ts";
 import type { TlsParameters } from "./tls-parameters.ts";
 
 /** How a Gateway treats its clients. Omitted fields have their defaults. */
 export type ClientSettings = {
   /** The proxies in front of Envoy whose forwarding headers are used. Undefined: the client's address is that of the connection. */
   readonly trustedProxies?:
-    | { readonly kind: "addresses"; readonly ranges: readonly AddressRange[] }
+    | {
+        readonly kind: "addresses";
+        readonly ranges: readonly AddressRange[];
+        /** The header that names the client in place of `X-Forwarded-For`, in lower case. */
+        readonly header?: { readonly name: string; readonly isRequired: boolean };
+      }
     /** A fixed number of proxies with any address. */
     | { readonly kind: "hops"; readonly count: number }
     /**
@@ -23,6 +30,11 @@ export type ClientSettings = {
   readonly streamIdleTimeoutMs?: number;
   /** The timeout of a proxied TCP connection. */
   readonly tcpIdleTimeoutMs?: number;
+  /** The age at which an HTTP connection is drained. Never 0. */
+  readonly maxAgeMs?: number;
+  /** The age at which a proxied TCP connection is closed. Never 0. */
+  readonly tcpMaxAgeMs?: number;
+  readonly buffers?: Buffers;
   /** What happens to headers with `_` in their name. If undefined, they are allowed. */
   readonly underscores?: "drop" | "reject";
   readonly keepsRequestId?: true;
@@ -44,6 +56,16 @@ export type ClientSettings = {
   readonly keepsHeaderCase?: true;
   readonly paths?: KeptSlashes;
   readonly sessionCookies?: SessionCookies;
+  /** Translation has already applied these to the Gateway's routes. */
+  readonly routeDefaults?: RouteDefaults;
+};
+
+/** The timeouts and retries of the rules that have none, by the kind of their route. */
+export type RouteDefaults = Partial<Readonly<Record<string, RuleDefaults>>>;
+
+export type RuleDefaults = {
+  readonly timeouts?: Pick<ForwardAction, "requestTimeoutMs" | "backendTimeoutMs">;
+  readonly retry?: RetryPolicy;
 };
 
 export type SessionCookies = {

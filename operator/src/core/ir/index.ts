@@ -1,4 +1,11 @@
-export { type ClientSettings, defaultIdleMs, type SessionCookies } from "./client-settings.ts";
+export type { Buffers } from "./buffers.ts";
+export {
+  type ClientSettings,
+  defaultIdleMs,
+  type RouteDefaults,
+  type RuleDefaults,
+  type SessionCookies,
+} from "./client-settings.ts";
 export { type AddressRange, mappedRange, parseRanges, unmappedRange, withMappedRanges } from "./address-ranges.ts";
 export { configText, sizeProblem } from "./config-text.ts";
 export type { CorsPolicy } from "./cors.ts";

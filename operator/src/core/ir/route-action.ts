@@ -48,6 +48,8 @@ export type ForwardAction = {
   readonly listenerIdleTimeoutMs?: number;
   /** The rule's retries. If undefined, only requests that reached no endpoint are retried, on another one. */
   readonly retry?: RetryPolicy;
+  /** The settings that the rule has from the defaults of its Gateway. Never empty. */
+  readonly inherited?: readonly ("timeouts" | "retry")[];
 };
 
 export type WeightedBackend = {

@@ -1,3 +1,5 @@
+import type { Buffers } from "./buffers.ts";
+
 /** How a cluster chooses among its endpoints, and protects them. */
 export type TrafficPolicy = {
   /** The algorithm of load balancing. If undefined, it is least requests. */
@@ -9,6 +11,7 @@ export type TrafficPolicy = {
   readonly outliers?: { readonly errors: number; readonly ejectionMs: number; readonly maxPercent: number };
   readonly shedding?: Shedding;
   readonly retryBudget?: RetryBudget;
+  readonly buffers?: Buffers;
   readonly limits?: {
     readonly maxConnections?: number;
     readonly maxPendingRequests?: number;

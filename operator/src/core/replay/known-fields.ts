@@ -18,7 +18,7 @@ const table: Readonly<Record<string, string>> = {
     "name filter_chain_match filters transport_socket transport_socket_connect_timeout metadata",
   "config.listener.v3.FilterChainMatch": "server_names transport_protocol source_prefix_ranges",
   "extensions.filters.network.tcp_proxy.v3.TcpProxy": `stat_prefix cluster weighted_clusters max_connect_attempts backoff_options idle_timeout
-    max_downstream_connection_duration access_log upstream_connect_mode max_early_data_bytes`,
+    max_downstream_connection_duration max_downstream_connection_duration_jitter_percentage access_log upstream_connect_mode max_early_data_bytes`,
   "extensions.filters.network.rbac.v3.RBAC": "stat_prefix rules",
   "extensions.filters.udp.udp_proxy.v3.UdpProxyConfig": "stat_prefix matcher upstream_socket_config access_log",
   "extensions.filters.network.http_connection_manager.v3.HttpConnectionManager": `stat_prefix rds route_config http_filters access_log tracing
@@ -26,8 +26,9 @@ const table: Readonly<Record<string, string>> = {
     merge_slashes strip_trailing_host_dot path_with_escaped_slashes_action server_header_transformation upgrade_configs
     request_headers_timeout stream_idle_timeout common_http_protocol_options max_request_headers_kb http_protocol_options
     http2_protocol_options preserve_external_request_id request_id_extension scheme_header_transformation
-    forward_client_cert_details set_current_client_cert_details skip_xff_append local_reply_config`,
-  "config.core.v3.HttpProtocolOptions": "idle_timeout max_headers_count headers_with_underscores_action",
+    forward_client_cert_details set_current_client_cert_details skip_xff_append local_reply_config http1_safe_max_connection_duration`,
+  "config.core.v3.HttpProtocolOptions":
+    "idle_timeout max_connection_duration max_connection_duration_jitter max_headers_count headers_with_underscores_action",
   "config.core.v3.Http1ProtocolOptions":
     "accept_http_10 default_host_for_http_10 allow_custom_methods header_key_format ignore_http_11_upgrade",
   "config.core.v3.SchemeHeaderTransformation": "match_upstream",

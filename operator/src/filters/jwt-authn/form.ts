@@ -1,4 +1,4 @@
-import type { JWTProvider } from "@gatewright/crd-types/config/v1";
+import type { JWTProvider, TokenSources } from "@gatewright/crd-types/config/v1";
 import { claimsKey, fetchFieldOf, type FormProblem, providerProblem, type TypedForm } from "../kit/index.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/jwt_authn_filter */
@@ -57,8 +57,15 @@ const providerConfig = (provider: JWTProvider, inlineString: string) => ({
   ...(provider.audiences && { audiences: provider.audiences }),
   localJwks: { inlineString },
   payloadInMetadata: claimsKey,
+  ...(provider.tokenFrom && sourcesConfig(provider.tokenFrom)),
   ...(provider.forwardToken === true && { forward: true }),
   ...(provider.claimsToHeaders && {
     claimToHeaders: provider.claimsToHeaders.map(({ claim, header }) => ({ headerName: header, claimName: claim })),
   }),
+});
+
+const sourcesConfig = ({ headers = [], cookies = [], queryParameters = [] }: TokenSources) => ({
+  fromHeaders: headers.map(({ name, prefix = "" }) => ({ name, valuePrefix: prefix })),
+  fromCookies: cookies,
+  fromParams: queryParameters,
 });

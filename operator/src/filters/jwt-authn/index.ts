@@ -5,7 +5,7 @@ import { answers, type FilterReplay, headerOf, unpack } from "../../core/replay/
 import { envoyFilter } from "../kit/index.ts";
 import { jwtChecks } from "./checks.ts";
 import { form } from "./form.ts";
-import { lacksToken } from "./missing-token.ts";
+import { lacksToken, tokenHeadersOf } from "./missing-token.ts";
 import { askingForKeys } from "./new-keys.ts";
 import { prepareJwt } from "./prepare.ts";
 
@@ -19,8 +19,8 @@ const replay: FilterReplay = (config, request) => {
   if (lacksToken(message, request)) return answers(401, "jwt_authn_access_denied", "the request has no token");
   for (const provider of Object.values(providers)) {
     const names = [provider.forwardPayloadHeader, ...provider.claimToHeaders.map(({ headerName }) => headerName)];
-    for (const name of provider.forward ? names : [...names, "authorization"])
-      request.unsettled.add(name.toLowerCase());
+    const removed = provider.forward ? [] : tokenHeadersOf(provider);
+    for (const name of [...names, ...removed]) request.unsettled.add(name.toLowerCase());
   }
   return {
     branches: [

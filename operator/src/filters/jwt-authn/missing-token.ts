@@ -4,6 +4,7 @@ import type {
   JwtRequirement,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
 import { lacks, type Request } from "../../core/replay/index.ts";
+import { hasDefaultSources } from "./prepare.ts";
 
 /** Whether the filter requires a token of all requests, and this one surely has none. */
 export function lacksToken({ rules: [rule], providers }: JwtAuthentication, request: Request): boolean {
@@ -18,13 +19,15 @@ const needsToken = ({ requiresType: type }: JwtRequirement): boolean =>
     ? type.value.requirements.every(needsToken)
     : type.case === "providerName" || type.case === "providerAndAudiences";
 
-function findsNoToken({ fromHeaders, fromParams, fromCookies }: JwtProvider, request: Request): boolean {
-  const isDefault = fromHeaders.length + fromParams.length + fromCookies.length === 0;
-  const headers = isDefault ? ["authorization"] : fromHeaders.map(({ name }) => name.toLowerCase());
+export const tokenHeadersOf = (provider: JwtProvider): readonly string[] =>
+  hasDefaultSources(provider) ? ["authorization"] : provider.fromHeaders.map(({ name }) => name.toLowerCase());
+
+function findsNoToken(provider: JwtProvider, request: Request): boolean {
+  const { fromParams, fromCookies } = provider;
   const query = new URLSearchParams(/\?(.*)/s.exec(request.path)?.[1]);
   return (
-    headers.every((name) => lacks(request, name)) &&
-    (isDefault ? ["access_token"] : fromParams).every((name) => !query.has(name)) &&
+    tokenHeadersOf(provider).every((name) => lacks(request, name)) &&
+    (hasDefaultSources(provider) ? ["access_token"] : fromParams).every((name) => !query.has(name)) &&
     (fromCookies.length === 0 || lacks(request, "cookie"))
   );
 }

@@ -44,7 +44,7 @@ function inEachReading(copy: JwtClaimToHeader): readonly JwtClaimToHeader[] {
   );
 }
 
-const hasDefaultSources = ({ fromHeaders, fromParams, fromCookies }: JwtProvider): boolean =>
+export const hasDefaultSources = ({ fromHeaders, fromParams, fromCookies }: JwtProvider): boolean =>
   fromHeaders.length + fromParams.length + fromCookies.length === 0;
 
 const schemesOf = (provider: JwtProvider): readonly AuthScheme[] =>

@@ -1,7 +1,14 @@
 import type { OIDC, PublicPath } from "@gatewright/crd-types/config/v1";
 import { type Provider, tenantPlaceholder } from "../../core/ir/index.ts";
 import { Sensitive } from "../../core/lib/index.ts";
-import { type FormProblem, nameProblems, providerProblem, spellingsOf, typedForm } from "../kit/index.ts";
+import {
+  type FormProblem,
+  nameProblems,
+  providerProblem,
+  spellingsOf,
+  typedForm,
+  type ValueReader,
+} from "../kit/index.ts";
 
 export type Login = Pick<OIDC, "issuer" | "callbackPath" | "logoutPath" | "cookieDomain"> & {
   readonly clientId: string;
@@ -94,6 +101,15 @@ function methodOf({ clientAuthentication }: OIDC, { needsBasicAuth }: Provider, 
     : ({ usesBasicAuth: false, triesBasicAuth: true } as const);
 }
 
+function clientIdOf({ clientID = "", clientIDFrom }: OIDC, values: ValueReader): string {
+  if (clientIDFrom === undefined) return clientID;
+  const [ref, field] = [{ key: "client-id", ...clientIDFrom }, "spec.oidc.clientIDFrom"];
+  const id = values.text(ref, field).trim();
+  if (!/^[!-~]{1,256}$/.test(id))
+    values.reject?.(field, `the entry ${JSON.stringify(ref.key)} must be 1 to 256 ASCII characters without spaces`);
+  return id;
+}
+
 export const form = typedForm({
   field: "oidc",
   problem: (oidc) => problemsOf(oidc)[0],
@@ -111,7 +127,7 @@ export const form = typedForm({
       ...(callbackPath !== undefined && { callbackPath }),
       ...(logoutPath !== undefined && { logoutPath }),
       ...(cookieDomain !== undefined && { cookieDomain }),
-      clientId: oidc.clientID,
+      clientId: clientIdOf(oidc, values),
       clientSecret: secret === "" ? undefined : new Sensitive(secret),
       rootKey: values.sessionKey ?? new Sensitive(secret),
       ...methodOf(oidc, provider, secret),

@@ -3,12 +3,15 @@ import {
   type PathPolicy,
   ProxyProtocolDisabled,
   ProxyProtocolRequired,
+  type RouteDefaults,
   type TrustedProxies,
 } from "@gatewright/crd-types/config/v1";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import { type ClientSettings, type KeptSlashes, parseRanges } from "../../core/ir/index.ts";
 import { type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
+import { translateBuffers } from "../buffers.ts";
 import type { Inputs } from "../inputs.ts";
+import { translateRouteDefaults } from "../routes/index.ts";
 import type { ClassView } from "../views.ts";
 import type { GatewayParameters } from "./parameters.ts";
 
@@ -31,12 +34,20 @@ export const createClientSettings = (
       const stated = parameters.get(key);
       return stated?.kind === "invalid"
         ? inEffect?.clients.get(key)
-        : clientSettings({ ...ofClass?.clients, ...stated?.clients }, { ...ofClass?.paths, ...stated?.paths });
+        : clientSettings(
+            { ...ofClass?.clients, ...stated?.clients },
+            { ...ofClass?.paths, ...stated?.paths },
+            { ...ofClass?.routeDefaults, ...stated?.routeDefaults },
+          );
     },
   });
 
 /** Translates the settings for clients. Returns undefined if all have their defaults. */
-export function clientSettings(policy: ClientPolicy, pathPolicy?: PathPolicy): ClientSettings | undefined {
+export function clientSettings(
+  policy: ClientPolicy,
+  pathPolicy?: PathPolicy,
+  defaults: RouteDefaults = {},
+): ClientSettings | undefined {
   const { trustedProxies, proxyProtocol = ProxyProtocolDisabled } = policy;
   const { enabled: isHttp3Enabled = false, ...http3 } = policy.http3 ?? {};
   const idleTimeoutMs = milliseconds(policy.idleTimeout);
@@ -52,12 +63,20 @@ export function clientSettings(policy: ClientPolicy, pathPolicy?: PathPolicy): C
     ...(idleTimeoutMs !== undefined && { idleTimeoutMs }),
     ...(streamIdleTimeoutMs !== undefined && { streamIdleTimeoutMs }),
     ...(tcpIdleTimeoutMs !== undefined && { tcpIdleTimeoutMs }),
+    ...maxAges(policy),
+    ...translateBuffers(policy),
     ...headerSettings(policy),
     ...protocolSettings(policy),
     ...(Object.keys(paths).length > 0 && { paths }),
     ...(policy.tls && { tls: policy.tls }),
+    ...(Object.keys(defaults).length > 0 && { routeDefaults: translateRouteDefaults(defaults) }),
   };
   return Object.keys(settings).length === 0 ? undefined : settings;
+}
+
+function maxAges({ maxConnectionAge, tcpMaxConnectionAge }: ClientPolicy): ClientSettings {
+  const [maxAgeMs = 0, tcpMaxAgeMs = 0] = [maxConnectionAge, tcpMaxConnectionAge].map(milliseconds);
+  return { ...(maxAgeMs > 0 && { maxAgeMs }), ...(tcpMaxAgeMs > 0 && { tcpMaxAgeMs }) };
 }
 
 const headerSettings = ({
@@ -94,5 +113,16 @@ export const keptSlashes = ({ escapedSlashes, repeatedSlashes }: PathPolicy = {}
 const milliseconds = (text: string | undefined): number | undefined =>
   text === undefined ? undefined : parseDurationMs(text);
 
-const trusted = ({ addresses = [], hops }: TrustedProxies): NonNullable<ClientSettings["trustedProxies"]> =>
-  hops === undefined ? { kind: "addresses", ranges: parseRanges(addresses) } : { kind: "hops", count: hops };
+const trusted = ({
+  addresses = [],
+  hops,
+  header,
+  requireHeader = false,
+}: TrustedProxies): NonNullable<ClientSettings["trustedProxies"]> =>
+  hops === undefined
+    ? {
+        kind: "addresses",
+        ranges: parseRanges(addresses),
+        ...(header !== undefined && { header: { name: header.toLowerCase(), isRequired: requireHeader } }),
+      }
+    : { kind: "hops", count: hops };

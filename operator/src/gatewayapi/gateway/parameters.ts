@@ -1,4 +1,4 @@
-import type { ClientPolicy, MeshConfig, PathPolicy } from "@gatewright/crd-types/config/v1";
+import type { ClientPolicy, MeshConfig, PathPolicy, RouteDefaults } from "@gatewright/crd-types/config/v1";
 import { type Gateway, GatewayReasonInvalidParameters } from "@gatewright/crd-types/gateway/v1";
 import type { ProxyDeployment } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
@@ -17,6 +17,7 @@ export type GatewayParameters =
       readonly deployment: ProxyDeployment;
       readonly clients?: ClientPolicy;
       readonly paths?: PathPolicy;
+      readonly routeDefaults?: RouteDefaults;
       /** The MeshConfig, with only the telemetry that a Gateway may choose. */
       readonly telemetry?: MeshConfig;
       readonly surplus?: Surplus;
@@ -68,7 +69,7 @@ function resolveParameters(
   const problem = meshConfigProblem(mesh, rootNamespace);
   if (problem !== undefined)
     return invalid(`MeshConfig ${key}: ${describeProblem(problem)}`, { kind: "MeshConfig", key, trouble: "invalid" });
-  const { clients, paths } = mesh.spec ?? {};
+  const { clients, paths, routeDefaults } = mesh.spec ?? {};
   const deployment = deploymentOf(mesh);
   const ofClass = classes.get(spec.gatewayClassName)?.mesh;
   const merged = mergeDeployments(deploymentOf(ofClass), deployment);
@@ -88,6 +89,7 @@ function resolveParameters(
     deployment,
     ...(clients && { clients }),
     ...(paths && { paths }),
+    ...(routeDefaults && { routeDefaults }),
     ...(mesh.spec?.telemetry && { telemetry: gatewaysTelemetry(mesh) }),
     ...(fields.length > 0 && { surplus: { key, fields } }),
   };

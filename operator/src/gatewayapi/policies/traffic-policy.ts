@@ -1,6 +1,7 @@
 import type * as api from "@gatewright/crd-types/config/v1";
 import type { Cluster, HashSource, HealthCheck, Shedding, TrafficPolicy } from "../../core/ir/index.ts";
 import { parseDurationMs } from "../../core/lib/index.ts";
+import { translateBuffers } from "../buffers.ts";
 
 /** Parses a duration, which the schema has already validated. */
 const milliseconds = (text: string): number => parseDurationMs(text) ?? 0;
@@ -17,6 +18,7 @@ export function clusterSettings(
     ...(outlierDetection && translateOutliers(outlierDetection)),
     ...(loadShedding && { shedding: translateShedding(loadShedding) }),
     ...(circuitBreaker && { limits: circuitBreaker }),
+    ...translateBuffers(spec),
   };
   return {
     ...(connectTimeout !== undefined && { connectTimeoutMs: milliseconds(connectTimeout) }),

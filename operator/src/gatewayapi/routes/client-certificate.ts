@@ -1,10 +1,11 @@
-import type { RequestFilter, Route, WeightedBackend } from "../../core/ir/index.ts";
+import type { RequestFilter, Route, RouteDefaults, WeightedBackend } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { traitsOf } from "../../filters/index.ts";
 import { type NamedClusters, presenting } from "../backends/index.ts";
 import type { GatewaySide, RulesView } from "../views.ts";
 import { mapLists } from "./backend-filters.ts";
-import { clustersWithSessions } from "./clusters-of.ts";
+import { clusterNamesOf, clustersWithSessions } from "./clusters-of.ts";
+import { withDefaults } from "./defaults.ts";
 
 // A Gateway may present a client certificate to backends, which needs a separate cluster. Rules are translated without
 // regard to Gateways, so they name the plain cluster. This file replaces that name when a rule is attached to a
@@ -57,6 +58,7 @@ export const createRouteClusters = (
   graph: Graph,
   { attachments, clientCertificates }: Pick<GatewaySide, "attachments" | "clientCertificates">,
   rules: Table<RulesView>,
+  defaults?: Table<RouteDefaults>,
 ): Table<NamedClusters> =>
   graph.map("routeClusters", {
     sharesParts: true,
@@ -67,9 +69,15 @@ export const createRouteClusters = (
       const variantsOf = (names: readonly string[]) => [
         ...new Set(names.flatMap((name) => [...certificates].map((each) => presenting(name, each)))),
       ];
-      const sticky = view.rules.flatMap(({ routes }) => routes.flatMap(({ route }) => clustersWithSessions(route)));
+      const stated = view.rules.flatMap(({ routes }) => routes.map(({ route }) => route));
+      // A default retry makes a rule use another variant of its clusters.
+      const inheriting = parents.flatMap(({ gateway }) => {
+        const ofGateway = defaults?.get(gateway);
+        return ofGateway ? stated.map((route) => withDefaults(route, ofGateway)) : [];
+      });
+      const sticky = [...stated, ...inheriting].flatMap(clustersWithSessions);
       return {
-        clusters: variantsOf(view.clusters.map(({ name }) => name)),
+        clusters: variantsOf([...view.clusters.map(({ name }) => name), ...inheriting.flatMap(clusterNamesOf)]),
         ...(sticky.length > 0 && { withSessions: variantsOf(sticky) }),
         ...(view.weighted && { weighted: view.weighted }),
       };

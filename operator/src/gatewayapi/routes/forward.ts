@@ -193,7 +193,7 @@ function standbysIn({ endpoints, priorities }: Cluster): Pick<WeightedBackend, "
 const unlikeStandby =
   "a standby takes no requests with sessions, because it is an external name, has a host, or differs from this backend in policies, protocol or credentials";
 
-const retriedByRule = (backend: WeightedBackend): WeightedBackend => ({
+export const retriedByRule = (backend: WeightedBackend): WeightedBackend => ({
   ...backend,
   cluster: withRuleRetries(backend.cluster),
 });

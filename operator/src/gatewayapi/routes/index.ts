@@ -22,3 +22,4 @@ export { type ReceivedRule, receivedRule } from "./received-rule.ts";
 export { asListsOfRoute, inRunningOrder } from "./running-order.ts";
 export { misordersAt, misordersOf, overtakingIn, swapsOf, withMisorders } from "./written-order.ts";
 export { delaysFailover, missedStandby } from "./slow-failover.ts";
+export { createRouteDefaults, translateRouteDefaults } from "./defaults.ts";

@@ -7,6 +7,7 @@ import {
   parseRouteTableKey,
   parseVirtualHostKey,
   type Route,
+  type RouteDefaults,
   type VirtualHost,
   virtualHostKey,
 } from "../../core/ir/index.ts";
@@ -18,6 +19,7 @@ import { parseRouteKey } from "../route-objects.ts";
 import type { AttachmentView, GatewaySide, RulesView } from "../views.ts";
 import { dependsOnClass, routeWhere } from "./allowance.ts";
 import { createCertificateForwarders } from "./certificate-header.ts";
+import { withDefaults } from "./defaults.ts";
 import { withFittedExceptions, withGates } from "./exceptions.ts";
 import { withFilterSettings } from "./filter-settings.ts";
 import { withGuardedHeaders } from "./guarded-headers.ts";
@@ -50,6 +52,8 @@ export function createVirtualHosts(
     | "reservedHosts"
   > & {
     readonly serviceFilters: Table<ServiceFilters>;
+    /** Keyed by Gateway key. */
+    readonly routeDefaults?: Table<RouteDefaults>;
     /** Keyed by the key of a route table. */
     readonly receivedRules?: Table<ReceivedRule>;
   },
@@ -130,8 +134,12 @@ export function createVirtualHosts(
       const certificate = clientCertificates.get(gatewayOf(proxy));
       const cookies = sessionCookies.get(gatewayOf(proxy));
       const idleMs = () => gatewaySide.clientSettings.get(gatewayOf(proxy))?.streamIdleTimeoutMs;
+      const defaults = gatewaySide.routeDefaults?.get(gatewayOf(proxy));
       const settle = (route: Route) =>
-        presentingRoute(settleCookie(settleRedirect(route, listener), listener.scheme, cookies), certificate);
+        presentingRoute(
+          settleCookie(settleRedirect(withDefaults(route, defaults), listener), listener.scheme, cookies),
+          certificate,
+        );
       const filters = filtersOf(routeTable, host);
       const received = isReceivedTable(routeTable) ? receivedRules?.get(routeTable) : undefined;
       const contenders = received ? contendersIn(received, proxy) : contendersAt(routeTable, host);

@@ -7,6 +7,7 @@ import {
   tlsUseOf,
   withoutCertificate,
 } from "../../gatewayapi/index.ts";
+import { describeBuffers } from "./connections.ts";
 import { type Context, isSame, isUnread, isVisible, nameOf, type Ref, refOf, sourceOf } from "./context.ts";
 import { addBranch, type Draft } from "./draft.ts";
 import type { Backend } from "./explanation.ts";
@@ -160,16 +161,18 @@ function tellCredential(context: Context, draft: Draft, credential: RequestFilte
 function tellTraffic(context: Context, draft: Draft, name: string): void {
   const { traffic, origin } = context.ir.clusters.get(name) ?? {};
   if (traffic === undefined || origin === undefined) return;
-  const { retryBudget: budget, ...ofPolicy } = traffic;
+  const { retryBudget: budget, buffers, ...ofPolicy } = traffic;
   const { algorithm = "least-request", hashBy, healthCheck, outliers, limits } = ofPolicy;
   const title = clusterTitle(context, name);
   if (budget && isVisible(context, { ...refOf(origin), kind: "XBackendTrafficPolicy" })) {
     const most = `${budget.percent}% of its requests, or ${budget.minRetries} at once`;
     draft.steps.push({ label: "policy", text: `${title} has a retry budget of ${most}` });
   }
+  const isPolicyShown = isVisible(context, { ...refOf(origin), kind: "ServicePolicy" });
+  if (buffers && isPolicyShown) draft.steps.push({ label: "policy", text: `${title} has ${describeBuffers(buffers)}` });
   if (Object.keys(ofPolicy).length === 0) return;
   const keys = hashBy?.map((source) => ("name" in source ? `${source.kind} ${source.name}` : source.kind)).join(", ");
-  if (isVisible(context, { ...refOf(origin), kind: "ServicePolicy" }))
+  if (isPolicyShown)
     draft.steps.push({ label: "policy", text: `${title} is balanced by ${algorithm}${keys ? ` of ${keys}` : ""}` });
   const causes = [
     (healthCheck ?? outliers) && "has no healthy endpoint",

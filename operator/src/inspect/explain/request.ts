@@ -2,6 +2,7 @@ import { compareSpecificity, covers, meshSettingsOf, ownerOfHost, problemsIn } f
 import { routeTableKeyOf, secretOfCertificate } from "../../core/ir/index.ts";
 import { describeCluster, shareLabel } from "./backends.ts";
 import { findMalformed } from "./codec.ts";
+import { tellConnection } from "./connections.ts";
 import { type Context, isVisible, nameOf, type Ref, sentTo, sourceOf } from "./context.ts";
 import { addBranch, createDraft, type Draft, type Position } from "./draft.ts";
 import { capturedTableOf, type Entry, gatewayEntries, refOfListener, serviceEntry } from "./entry.ts";
@@ -259,6 +260,7 @@ function tellEntry(at: Attempt, entry: Entry, accepted: Accepted | undefined): R
       text: `terminated${isShown ? ` with Secret ${accepted.certificates.map(secretOfCertificate).join(" or ")}` : ""}`,
     });
   if (listener?.passthrough) draft.steps.push({ label: "tls", text: "passed through" });
+  if (isShown) tellConnection(draft, entry.listener, accepted);
   for (const event of accepted?.events ?? []) traceFilters(context, [], holder).tell(draft, event);
   tellBrokenListeners(at, entry);
   return holder;

@@ -2,7 +2,7 @@ import { type Duration, durationMs } from "@bufbuild/protobuf/wkt";
 import type { Route, RouteAction } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { Route as Rule } from "../../core/ir/index.ts";
 
-const formatMs = (ms: number): string => (ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`);
+export const formatMs = (ms: number): string => (ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`);
 const msOf = (duration: Duration | undefined): number => (duration === undefined ? 0 : durationMs(duration));
 
 /** The timeouts and retries of a route. */
@@ -24,11 +24,13 @@ export function describeTries(
     action.kind === "forward" && action.retry === undefined
       ? "retries only if no endpoint saw the request"
       : "no retries";
+  const inherited = action.kind === "forward" && action.inherited?.join(" and ");
   return [
     msOf(timeout) > 0 ? `${formatMs(msOf(timeout))} in all` : "no request timeout",
     tryMs > 0 && `${formatMs(tryMs)} a try`,
     msOf(idleTimeout) > 0 && `${formatMs(msOf(idleTimeout))} idle`,
     count === undefined ? byDefault : `${count} ${count === 1 ? "retry" : "retries"} (${causes.join(", ")})`,
+    inherited && `with the Gateway's default ${inherited}`,
   ]
     .filter(Boolean)
     .join(", ");

@@ -182,6 +182,8 @@ function settingsOf({ configuration, listener }: Entrance) {
   );
   return {
     ...listener?.clients,
+    // The classes have the defaults, as the timeouts and retries of their rules.
+    routeDefaults: undefined,
     "TLS parameters": distinct(ofChains).toSorted(),
     addresses,
     "the Gateway's Service": deployment?.service,

@@ -38,7 +38,12 @@ describe("doctor: logins", () => {
       gateways: { kind: "Gateway", metadata: metadata("web"), spec: { listeners } },
       deployments: { metadata: { ...metadata("web"), ownerReferences: [{ name: "web" }] }, spec: { replicas } },
       meshconfigs: { spec: { modules: { fetch } } },
-      secrets: { data: { "client-secret": btoa(given.secret ?? `${provider.settings.clientSecret}\n`) } },
+      secrets: {
+        data: {
+          "client-id": btoa("app\n"),
+          "client-secret": btoa(given.secret ?? `${provider.settings.clientSecret}\n`),
+        },
+      },
     };
     const reader = {
       list: async ({ plural }: { plural: string }) => [objects[plural] ?? []].flat(),
@@ -58,6 +63,7 @@ describe("doctor: logins", () => {
     const fine =
       /^ok HTTPFilter a\/sso: .*does not reject the client; it knows https:\/\/shop\.example\.com\/oauth2\/sso\/callback \| $/;
     assert.match(await examine(), fine);
+    assert.match(await examine({ oidc: { clientID: undefined, clientIDFrom: { name: "client" } } }), fine);
     assert.match(await examine({ oidc: { clientID: "basic", clientAuthentication: "Basic" } }), fine);
   });
 

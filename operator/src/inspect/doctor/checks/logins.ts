@@ -71,16 +71,16 @@ async function countEnvoys(reader: Reader): Promise<ReadonlyMap<string, number>>
 async function tryLogin(
   reader: Reader,
   filter: HTTPFilter,
-  trial: Omit<Trial, "secret" | "authorities">,
+  trial: Pick<Trial, "policies" | "callbacks"> & { readonly oidc: OIDC },
 ): Promise<readonly Result[]> {
-  const { clientSecretFrom, caFrom, backendRef } = trial.oidc;
+  const { clientID = "", clientIDFrom, clientSecretFrom, caFrom, backendRef } = trial.oidc;
   const { namespace: own = "", generation } = filter.metadata;
   const accepted = filter.status?.conditions?.find(({ type }) => type === "Accepted");
   const isAccepted = accepted?.status === "True" && accepted.observedGeneration === generation;
   // `doctor` reads the Secret with its user's rights, and sends it to the provider that the filter names. A filter's
   // author could thus steal another namespace's Secret. So we use such a Secret only if the operator, which checks
   // ReferenceGrants, has accepted the filter.
-  if ((clientSecretFrom?.namespace ?? own) !== own && !isAccepted)
+  if ([clientIDFrom, clientSecretFrom].some((ref) => (ref?.namespace ?? own) !== own) && !isAccepted)
     return [
       error(
         `it is not accepted, and was not tried: ${accepted?.message ?? "it has no status"}`,
@@ -97,11 +97,12 @@ async function tryLogin(
     return kind === "Secret" ? Buffer.from(value, "base64").toString() : value;
   }
 
-  let values: Pick<Trial, "secret" | "authorities">;
+  let values: Pick<Trial, "oidc" | "secret" | "authorities">;
   try {
     const secret = clientSecretFrom && (await read("Secret", { key: "client-secret", ...clientSecretFrom })).trim();
     const authorities = caFrom && (await read(caFrom.kind === "Secret" ? "Secret" : "ConfigMap", caFrom));
-    values = { secret: secret ? new Sensitive(secret) : undefined, authorities };
+    const id = clientIDFrom ? (await read("Secret", { key: "client-id", ...clientIDFrom })).trim() : clientID;
+    values = { oidc: { ...trial.oidc, clientID: id }, secret: secret ? new Sensitive(secret) : undefined, authorities };
   } catch (failure) {
     if (failure instanceof MissingError) return [error(failure.message, "create it")];
     if (failure instanceof UnreadableError) return [{ verdict: "unknown", message: failure.message }];

@@ -10,7 +10,8 @@ import { clientFor, fetchProvider } from "../../../providers/index.ts";
 import { error, ok, type Result } from "../result.ts";
 
 export type Trial = {
-  readonly oidc: OIDC;
+  /** The login, with the client ID also if a Secret has it. */
+  readonly oidc: OIDC & { readonly clientID: string };
   /** The client secret; undefined for a public client. */
   readonly secret: Sensitive | undefined;
   readonly authorities: string | undefined;
@@ -117,7 +118,12 @@ function adviceFor({ oidc, secret }: Trial, isBasic: boolean): string {
 
 type Answer = { readonly uri: string; readonly isKnown: boolean; readonly problem?: Result };
 
-async function tryHost(client: HttpClient, endpoint: string, oidc: OIDC, uris: readonly string[]): Promise<Answer> {
+async function tryHost(
+  client: HttpClient,
+  endpoint: string,
+  oidc: Trial["oidc"],
+  uris: readonly string[],
+): Promise<Answer> {
   const [uri = "", ...others] = uris;
   const answer = await tryRedirect(client, endpoint, oidc, uri);
   if (answer.isKnown || others.length === 0) return answer;
@@ -129,7 +135,7 @@ async function tryHost(client: HttpClient, endpoint: string, oidc: OIDC, uris: r
  * Tests whether the provider knows a redirect URI. It redirects only to one that it knows, even to report an error:
  * https://www.rfc-editor.org/rfc/rfc6749#section-4.1.2.1
  */
-async function tryRedirect(client: HttpClient, endpoint: string, oidc: OIDC, uri: string): Promise<Answer> {
+async function tryRedirect(client: HttpClient, endpoint: string, oidc: Trial["oidc"], uri: string): Promise<Answer> {
   const url = new URL(endpoint);
   const query = {
     client_id: oidc.clientID,

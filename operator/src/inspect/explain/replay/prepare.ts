@@ -8,7 +8,14 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/early_header_mutation/header_mutation/v3/header_mutation_pb";
 import { XffConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/original_ip_detection/xff/v3/xff_pb";
-import { decoratedAddress, firstOfList, parentDecision, unreadableAddress } from "../../../xds/index.ts";
+import {
+  decoratedAddress,
+  firstOfList,
+  lastOfList,
+  missingAddress,
+  parentDecision,
+  unreadableAddress,
+} from "../../../xds/index.ts";
 import type { LocalResponse } from "../explanation.ts";
 import {
   addHeader,
@@ -66,7 +73,7 @@ export function prepareRequest(
   if (client === "unreadable") {
     events.push({
       label: "arrival",
-      text: "x-forwarded-for has no address where the trusted proxies must name the client",
+      text: "the request has no address where the trusted proxies must name the client",
     });
     return { status: 403, details: "rbac_access_denied_matched_policy" };
   }
@@ -78,13 +85,15 @@ export function prepareRequest(
 
 /**
  * Evaluates the format strings of early header mutations, including the expressions that reduce an entry of
- * `x-forwarded-for` to its address, and a list to its first value.
+ * `x-forwarded-for` to its address, and a list to its first or last value.
  */
 const earlyFormatterOf =
   (request: Request): Formatter =>
   (format) => {
     const list = headerOf(request, /request\.headers\["([\w-]+)"\]/.exec(format)?.[1] ?? "");
     if (format.includes(decoratedAddress)) return list.replace(new RegExp(decoratedAddress), "$1$2$3$4$5");
+    if (format.includes(lastOfList))
+      return new RegExp(lastOfList).exec(list)?.[1] ?? (format.includes(`: "${missingAddress}"`) ? missingAddress : "");
     return format.includes(firstOfList)
       ? (new RegExp(firstOfList).exec(list)?.[1] ?? "")
       : formatterOf(request)(format);

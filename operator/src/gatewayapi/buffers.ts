@@ -1,0 +1,23 @@
+import type { ClientPolicy } from "@gatewright/crd-types/config/v1";
+import type { Buffers } from "../core/ir/index.ts";
+import { bytesOfSize } from "../filters/index.ts";
+
+const wholeBytes = (size: string | number): number => Math.ceil(bytesOfSize(size));
+
+/** Translates the sizes that MeshConfig has for clients, and ServicePolicy for backends. The schemas have checked their ranges. */
+export function translateBuffers({ bufferSize, http2 }: Pick<ClientPolicy, "bufferSize" | "http2">): {
+  readonly buffers?: Buffers;
+} {
+  const { streamWindowSize, connectionWindowSize, maxConcurrentStreams } = http2 ?? {};
+  const buffers: Buffers = {
+    ...(bufferSize !== undefined && { connectionBytes: wholeBytes(bufferSize) }),
+    ...(http2 && {
+      http2: {
+        ...(streamWindowSize !== undefined && { initialStreamWindowSize: wholeBytes(streamWindowSize) }),
+        ...(connectionWindowSize !== undefined && { initialConnectionWindowSize: wholeBytes(connectionWindowSize) }),
+        ...(maxConcurrentStreams !== undefined && { maxConcurrentStreams }),
+      },
+    }),
+  };
+  return Object.keys(buffers).length === 0 ? {} : { buffers };
+}

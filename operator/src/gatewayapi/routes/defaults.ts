@@ -1,0 +1,39 @@
+// Rules are translated without regard to Gateways. A rule gets a Gateway's default timeouts and retry when it is attached there.
+import type * as api from "@gatewright/crd-types/config/v1";
+import type { ClientSettings, Route, RouteDefaults, RuleDefaults } from "../../core/ir/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { retriedByRule } from "./forward.ts";
+import { createRuleReport } from "./report.ts";
+import { translateRetry, translateTimeouts } from "./timeouts.ts";
+
+export const translateRouteDefaults = ({ http, grpc }: api.RouteDefaults): RouteDefaults => ({
+  ...(http && { HTTPRoute: translateRuleDefaults(http) }),
+  ...(grpc && { GRPCRoute: translateRuleDefaults(grpc) }),
+});
+
+function translateRuleDefaults(stated: api.RuleDefaults): RuleDefaults {
+  // The schema refuses all that this report could get.
+  const report = createRuleReport(0);
+  const timeouts = translateTimeouts(stated.timeouts, report);
+  const retry = translateRetry(stated.retry, report);
+  return { ...(Object.keys(timeouts).length > 0 && { timeouts }), ...(retry && { retry }) };
+}
+
+/** A table of this one setting, by Gateway key, so that edits of other settings do not recompute all routes. */
+export const createRouteDefaults = (graph: Graph, settings: Table<ClientSettings>): Table<RouteDefaults> =>
+  graph.map("routeDefaults", { from: settings, compute: ({ routeDefaults }) => routeDefaults });
+
+/** Gives a route the defaults for which it has nothing of its own. Apply it before `presentingRoute`. */
+export function withDefaults(route: Route, defaults: RouteDefaults | undefined): Route {
+  const { action, origin } = route;
+  const ofKind = defaults?.[origin.kind];
+  if (ofKind === undefined || action.kind !== "forward") return route;
+  // An idle timeout counts too: it marks a rule for streams, and is the only timeout that a GRPCRoute can state.
+  const hasTimeouts = (action.requestTimeoutMs ?? action.backendTimeoutMs ?? action.idleTimeoutMs) !== undefined;
+  const timeouts = hasTimeouts ? undefined : ofKind.timeouts;
+  const retry = action.retry ? undefined : ofKind.retry;
+  const inherited = [timeouts ? ("timeouts" as const) : [], retry ? ("retry" as const) : []].flat();
+  if (inherited.length === 0) return route;
+  const retried = retry && { retry, backends: action.backends.map(retriedByRule) };
+  return { ...route, action: { ...action, ...timeouts, ...retried, inherited } };
+}

@@ -1,0 +1,33 @@
+// The settings of connections in words.
+import type { Buffers, Listener } from "../../core/ir/index.ts";
+import type { Draft } from "./draft.ts";
+import type { Accepted } from "./replay/index.ts";
+import { formatMs } from "./tries.ts";
+
+function formatBytes(bytes: number): string {
+  if (bytes % 1024 !== 0) return `${bytes} bytes`;
+  return bytes % 2 ** 20 === 0 ? `${bytes / 2 ** 20}Mi` : `${bytes / 1024}Ki`;
+}
+
+export const describeBuffers = ({ connectionBytes, http2 = {} }: Buffers): string =>
+  [
+    connectionBytes && `a buffer of ${formatBytes(connectionBytes)}`,
+    http2.initialStreamWindowSize && `an HTTP/2 window of ${formatBytes(http2.initialStreamWindowSize)} a stream`,
+    http2.initialConnectionWindowSize && `an HTTP/2 window of ${formatBytes(http2.initialConnectionWindowSize)} in all`,
+    http2.maxConcurrentStreams && `at most ${http2.maxConcurrentStreams} HTTP/2 streams`,
+  ]
+    .filter(Boolean)
+    .join(", ") || "the default buffers";
+
+/** Adds the age and the buffers of a client's connection, unless they have their defaults. */
+export function tellConnection(draft: Draft, listener: Listener | undefined, accepted: Accepted | undefined): void {
+  if (listener?.clients === undefined || listener.udp || accepted === undefined) return;
+  const { maxAgeMs, tcpMaxAgeMs, buffers } = listener.clients;
+  const isHttp = accepted.handler.kind === "http";
+  const ageMs = isHttp ? maxAgeMs : tcpMaxAgeMs;
+  const parts = [
+    ageMs && `is ${isHttp ? "drained" : "closed"} after ${formatMs(ageMs)}`,
+    buffers && `has ${describeBuffers(isHttp ? buffers : { ...buffers, http2: {} })}`,
+  ].filter(Boolean);
+  if (parts.length > 0) draft.steps.push({ label: "time", text: `the connection ${parts.join(", and ")}` });
+}
