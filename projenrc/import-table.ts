@@ -257,6 +257,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
       "overview",
       "source",
       "standalone",
+      "xds",
     ],
     libraries: ["@gatewright/crd-types", "js-yaml", "re2js"],
   },

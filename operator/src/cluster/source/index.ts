@@ -34,6 +34,7 @@ export {
   type PlacedRemark,
   type PolicyTarget,
   readCustom,
+  readForeignPolicy,
   readObjects,
   type ServedKinds,
   type SourceProblem,

@@ -5,15 +5,22 @@ import type { ImportCommandOptions } from "./run-import.ts";
 
 export function importCommand(io: Io, finish: Finish): Command {
   return new Command("import")
-    .description("Convert Ingresses of ingress-nginx to the Gateway API, report what differs, and prove it with Envoy.")
+    .description("Convert Ingresses of ingress-nginx or the policies of Envoy Gateway, and report what differs.")
     .argument("[file...]", "files or folders to read; - is standard input")
+    .addOption(
+      new Option("--from <source>", "what to convert (default: the Ingresses, if the input has any)").choices([
+        "ingress-nginx",
+        "envoy-gateway",
+      ]),
+    )
+    .option("--in-place", "replace the Gateways of Envoy Gateway, instead of adding new ones beside them")
     .option("--context <name>", "read the cluster of this kubeconfig context instead; nothing in it is changed")
     .option("--kubeconfig <file>", "the kubeconfig for --context; also KUBECONFIG")
     .option(
       "--out <dir>",
       "write or update this folder (default: objects to standard output, report to standard error)",
     )
-    .option("--class <name>", "import only this IngressClass (default: all of ingress-nginx)")
+    .option("--class <name>", "import only this IngressClass or GatewayClass (default: all of the source)")
     .option(
       "--host <host>",
       "import only this host, and those already in the folder; can be repeated",
@@ -57,6 +64,7 @@ const examples = `
 Examples:
   gatewright import --context prod --out gateway --prove
   gatewright import ./manifests --out gateway --host shop.example.com
+  gatewright import --context prod --from envoy-gateway --out gateway
   helm template ./chart | gatewright import - > routes.yaml
   gatewright import --out gateway --prove    # replays the probes of the last proof
 

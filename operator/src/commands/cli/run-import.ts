@@ -1,10 +1,12 @@
 import { collectInputs } from "../../inspect/check/index.ts";
 import {
   formatReport,
+  hasIngress,
   ImportError,
   needsAttention,
   parseInputs,
   readCluster,
+  readGateways,
   type Report,
   type ReportFormat,
   runImport,
@@ -64,7 +66,8 @@ async function run(paths: readonly string[], stated: ImportCommandOptions, io: I
 async function fromCluster(options: ImportCommandOptions, io: Io): Promise<Sources> {
   const { api } = await connectCommand(options, io);
   try {
-    return await readCluster(api);
+    const ofNginx = options.from === "envoy-gateway" ? undefined : await readCluster(api);
+    return ofNginx && (options.from !== undefined || hasIngress(ofNginx)) ? ofNginx : await readGateways(api);
   } finally {
     api.close();
   }

@@ -9,7 +9,7 @@ import { textsOf } from "./input/objects.ts";
 import type { FileChange } from "./report/report.ts";
 
 const indexFile = ".gatewright-import";
-const ownFile = /^(?:[a-z0-9-]+\/)?\w[\w.-]*\.yaml$/;
+const ownFile = /^(?:[a-z0-9-]+\/)?\w[\w.-]*\.(?:yaml|sh)$/;
 
 export type Index = { readonly hosts: readonly string[]; readonly hashes: ReadonlyMap<string, string> };
 

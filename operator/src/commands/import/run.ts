@@ -3,6 +3,8 @@ import { join } from "node:path";
 import { collectInputs, type Input } from "../../inspect/check/index.ts";
 import { resolveEnvoy } from "../../serve/envoy/index.ts";
 import { ownNamespace } from "./convert/gateway.ts";
+import { hasEnvoyGateway, importEnvoyGateway } from "./envoy-gateway/import.ts";
+import { attachFile } from "./envoy-gateway/routes.ts";
 import { readIfPresent, readIndex, replaceFile, updateFolder } from "./folder.ts";
 import { ImportError } from "./import-error.ts";
 import {
@@ -13,14 +15,17 @@ import {
   lacksIngresses,
   streamsHost,
 } from "./import.ts";
-import { parseInputs, type Sources } from "./input/objects.ts";
+import { parseInputs, type Sources, type Unreadable } from "./input/objects.ts";
 import { formatPlan, parsePlan } from "./prove/kept-probes.ts";
 import { type Plan, planProof } from "./prove/trials.ts";
 import { parseDecisions, withQuestions } from "./report/decisions.ts";
-import { unusedDecisions } from "./report/notes.ts";
-import { entriesOf, hostStates, type Report } from "./report/report.ts";
+import { type Decisions, type Note, unusedDecisions } from "./report/notes.ts";
+import { entriesOf, hostStates, objectStates, type Report } from "./report/report.ts";
 
 export type RunOptions = Pick<ImportOptions, "channel" | "tidy" | "controllerName" | "rootNamespace"> & {
+  /** Default: ingress-nginx, unless the input has objects of Envoy Gateway and no Ingress. */
+  readonly from?: "ingress-nginx" | "envoy-gateway";
+  readonly inPlace?: boolean;
   readonly out?: string;
   readonly class?: string;
   readonly host?: readonly string[];
@@ -40,22 +45,105 @@ export type RunOptions = Pick<ImportOptions, "channel" | "tidy" | "controllerNam
 
 const probesFile = "probes.jsonl";
 
+const decisionsFileOf = ({ decisions, out }: RunOptions) => decisions ?? (out && join(out, "decisions.txt"));
+const formatUnreadable = ({ file, line, message }: Unreadable) => `${file}:${line}: ${message}`;
+
 export async function runImport(sources: Sources, options: RunOptions): Promise<Report> {
+  const hasPolicies = hasEnvoyGateway(sources.objects);
+  const { from = hasPolicies && !hasIngress(sources) ? "envoy-gateway" : "ingress-nginx" } = options;
+  if (from === "envoy-gateway") return fromEnvoyGateway(sources, options);
+  if (options.inPlace) throw new ImportError("--in-place is only for --from envoy-gateway");
+  if (hasPolicies && options.from === undefined)
+    options.tell("warning: the objects of Envoy Gateway are not imported without --from envoy-gateway");
+  return fromIngresses(sources, options);
+}
+
+export const hasIngress = ({ objects }: Sources): boolean => objects.some(({ kind }) => kind === "Ingress");
+
+/** Converts with the user's answers, and adds the open questions to their file. `lack` is the error for no input. */
+function withDecisions<T extends { readonly notes: readonly Note[] }>(
+  { unreadable }: Sources,
+  options: RunOptions,
+  lack: string,
+  convert: (decisions: Decisions) => T,
+): T {
+  const file = decisionsFileOf(options) ?? "";
+  const text = readIfPresent(file) ?? "";
+  const decisions = parseDecisions(file, text);
+  const imported = convert(decisions);
+  if (imported.notes.length === 0) throw new ImportError([lack, ...unreadable.map(formatUnreadable)].join("\n"));
+  for (const line of options.host ? [] : unusedDecisions(decisions, imported.notes))
+    options.tell(`warning: ${file}: "${line}" answers no question`);
+  const extended = withQuestions(text, imported.notes);
+  if (file !== "" && !options.check && extended !== text) replaceFile(file, extended);
+  return imported;
+}
+
+/** Updates the folder, or else prints the manifests. */
+function write(
+  files: ReadonlyMap<string, string>,
+  hosts: readonly string[],
+  isIncomplete: boolean,
+  options: RunOptions,
+) {
+  const { out, check, print } = options;
+  if (out !== undefined)
+    return updateFolder(out, { files, hosts, mode: check ? "check" : isIncomplete ? "add" : "update" });
+  print([...files].flatMap(([name, text]) => (name.endsWith(".yaml") ? text : [])).join("---\n"));
+  return [];
+}
+
+function fromEnvoyGateway(sources: Sources, options: RunOptions): Report {
+  const { objects, unreadable } = sources;
+  const { out, check, inPlace: isInPlace = false } = options;
+  const unfit = Object.entries({
+    "--host": options.host,
+    "--prove": options.prove,
+    "--tidy": options.tidy,
+    "--gateway-namespace": options.gatewayNamespace,
+  }).find(([, value]) => value);
+  if (unfit !== undefined) throw new ImportError(`${unfit[0]} is only for Ingresses`);
+  // A policy that cannot be read may be a guard, and nothing tells its targets.
+  const lost = unreadable.filter(({ isOfEnvoyGateway }) => isOfEnvoyGateway).map(formatUnreadable);
+  if (lost.length > 0) throw new ImportError([...lost, "nothing is imported"].join("\n"));
+  const imported = withDecisions(sources, options, "the input has no Gateway or policy of Envoy Gateway", (decisions) =>
+    importEnvoyGateway(objects, { ...options, className: options.class, isInPlace, decisions }),
+  );
+  const files = write(imported.files, [], unreadable.length > 0, options);
+  const notes = entriesOf(imported.notes);
+  const script = out !== undefined && imported.files.has(attachFile) ? `: sh ${join(out, attachFile)}` : "";
+  const steps = isInPlace
+    ? [
+        `Replace the Gateways, whose addresses may change: ${applying(options)}`,
+        "To go back, apply the old Gateways and routes.",
+      ]
+    : [
+        `Run both side by side: ${applying(options)}`,
+        `Add the new Gateway to the parentRefs of each route${script}`,
+        ...switching(imported.gateways, "Envoy Gateway again. Its objects have not changed."),
+      ];
+  const nextSteps = check ? [] : [...deciding(imported.notes, options), ...steps];
+  return { hosts: [], objects: objectStates(notes), notes, unreadable, files, nextSteps };
+}
+
+async function fromIngresses(sources: Sources, options: RunOptions): Promise<Report> {
   const { objects, unreadable } = sources;
   const { out, check } = options;
-  const decisionsFile = options.decisions ?? (out && join(out, "decisions.txt"));
-  const imported = convert(sources, options, decisionsFile);
+  const imported = withDecisions(
+    sources,
+    options,
+    "the input has no Ingress, and no object of Envoy Gateway",
+    (decisions) => convertIngresses(sources, options, decisions),
+  );
   const isIncomplete = unreadable.length > 0 || lacksIngresses(imported.notes);
-  const mode = check ? "check" : isIncomplete ? "add" : "update";
-  const files = out === undefined ? [] : updateFolder(out, { files: imported.files, hosts: hostsOf(imported), mode });
-  if (out === undefined) options.print([...imported.files.values()].join("---\n"));
+  const files = write(imported.files, hostsOf(imported), isIncomplete, options);
   const inputs = async () =>
     out === undefined
       ? [...imported.files].map(([name, text]) => ({ name, bytes: Buffer.from(text) }))
       : readFolder(out);
   const plan = options.prove && imported.sites.length > 0 ? await planProof(imported, objects, options.log) : undefined;
   const { proof, kept = [] } = plan ? await runProof(await inputs(), plan, options) : {};
-  if (plan && out !== undefined && mode === "update")
+  if (plan && out !== undefined && !check && !isIncomplete)
     replaceFile(join(out, probesFile), formatPlan({ ...plan, trials: kept }));
   const notes = entriesOf(imported.notes);
   const hosts = hostStates(
@@ -69,33 +157,21 @@ export async function runImport(sources: Sources, options: RunOptions): Promise<
     unreadable,
     files,
     ...(proof && { proof }),
-    nextSteps: check ? [] : nextSteps(imported, options, decisionsFile),
+    nextSteps: check ? [] : stepsFromNginx(imported, options),
   };
 }
 
 const hostsOf = ({ sites }: Imported): readonly string[] =>
   sites.flatMap(({ chosen, hasStreams }) => [...chosen.map(({ host }) => host), ...(hasStreams ? [streamsHost] : [])]);
 
-function convert({ objects, unreadable }: Sources, options: RunOptions, decisionsFile = ""): Imported {
+function convertIngresses({ objects }: Sources, options: RunOptions, decisions: Decisions): Imported {
   const { out, host, gatewayNamespace = ownNamespace } = options;
-  const text = readIfPresent(decisionsFile) ?? "";
-  const decisions = parseDecisions(decisionsFile, text);
   // `--host` adds to the hosts that earlier runs have imported into the folder.
   const hosts = host && new Set([...host, ...(out === undefined ? [] : readIndex(out).hosts)]);
   const imported = importObjects(objects, { ...options, className: options.class, gatewayNamespace, hosts, decisions });
   const known = new Set([...hostsOf(imported), ...imported.notes.flatMap((note) => note.hosts ?? [])]);
   const unknown = host?.find((each) => !known.has(each));
   if (unknown !== undefined) throw new ImportError(`--host ${unknown}: no Ingress has this host`);
-  if (imported.notes.length === 0)
-    throw new ImportError(
-      ["the input has no Ingress", ...unreadable.map(({ file, line, message }) => `${file}:${line}: ${message}`)].join(
-        "\n",
-      ),
-    );
-  for (const line of host ? [] : unusedDecisions(decisions, imported.notes))
-    options.tell(`warning: ${decisionsFile}: "${line}" answers no question`);
-  const extended = withQuestions(text, imported.notes);
-  if (decisionsFile !== "" && !options.check && extended !== text) replaceFile(decisionsFile, extended);
   return imported;
 }
 
@@ -135,31 +211,33 @@ async function runProof(inputs: readonly Input[], plan: Plan, options: RunOption
     kept,
     proof: {
       ...proof,
-      problems: [...unreadable.map(({ file, line, message }) => `${file}:${line}: ${message}`), ...proof.problems],
+      problems: [...unreadable.map(formatUnreadable), ...proof.problems],
     },
   };
 }
 
-function nextSteps(
-  { sites: [site], notes }: Imported,
-  { out, channel }: RunOptions,
-  decisionsFile: string | undefined,
-): readonly string[] {
-  const isOpen = notes.some(({ question, verdict }) => question && verdict !== "decided");
-  const deciding = isOpen
-    ? [`Answer the open decisions in ${decisionsFile ?? "a file for --decisions"}, and import again.`]
+const deciding = (notes: readonly Note[], options: RunOptions): readonly string[] =>
+  notes.some(({ question, verdict }) => question && verdict !== "decided")
+    ? [`Answer the open decisions in ${decisionsFileOf(options) ?? "a file for --decisions"}, and import again.`]
     : [];
-  if (site === undefined) return deciding;
-  const [namespace, name] = site.gateway.split("/");
+
+const applying = ({ out }: RunOptions): string => `kubectl apply ${out === undefined ? "-f -" : `-R -f ${out}`}`;
+
+const switching = (gateways: readonly string[], back: string): readonly string[] => [
+  ...gateways.map((gateway) => `Find the new address: kubectl get gateway -n ${gateway.replace("/", " ")}`),
+  "Try a host: curl --connect-to ::ADDRESS: https://HOST/",
+  "Shift traffic: lower the TTL of the host's DNS record, then point it to the new address.",
+  `To go back, point it to ${back}`,
+];
+
+function stepsFromNginx({ sites: [site], notes }: Imported, options: RunOptions): readonly string[] {
+  if (site === undefined) return deciding(notes, options);
   return [
-    ...deciding,
-    ...(channel === "experimental"
+    ...deciding(notes, options),
+    ...(options.channel === "experimental"
       ? ["Install the Gateway API's experimental CRDs, or import with --channel standard."]
       : []),
-    `Run both side by side: kubectl apply ${out === undefined ? "-f -" : `-R -f ${out}`}`,
-    `Find the new address: kubectl get gateway -n ${namespace} ${name}`,
-    "Try a host: curl --connect-to ::ADDRESS: https://HOST/",
-    "Shift traffic: lower the TTL of the host's DNS record, then point it to the new address.",
-    "To go back, point it to ingress-nginx again. No Ingress has changed.",
+    `Run both side by side: ${applying(options)}`,
+    ...switching([site.gateway], "ingress-nginx again. No Ingress has changed."),
   ];
 }

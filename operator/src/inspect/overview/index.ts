@@ -3,7 +3,7 @@ export { withDefaultClass } from "./default-class.ts";
 export { listenersOf } from "./listeners-of.ts";
 export { createLooseEnds, type LooseEnds } from "./loose-ends.ts";
 export { invalidObjects, placeIn, problemsOfFiles } from "./manifests.ts";
-export { withOpenRoutes } from "./open-routes.ts";
+export { labelSelectorOf, withOpenRoutes } from "./open-routes.ts";
 export {
   allReferences,
   impliedReferences,

@@ -44,7 +44,7 @@ function isTarget(target: PolicyTarget, { kind, key, listener }: Place, { object
 }
 
 /** Reads a policy's selector defensively, since nothing has validated the policy. */
-const labelSelectorOf = ({ matchLabels, matchExpressions }: Fields) => ({
+export const labelSelectorOf = ({ matchLabels, matchExpressions }: Fields) => ({
   matchLabels: Object.fromEntries(Object.entries(fieldsOf(matchLabels)).map(([key, value]) => [key, textOf(value)])),
   matchExpressions: listOf(matchExpressions)
     .map(fieldsOf)

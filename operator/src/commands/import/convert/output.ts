@@ -18,12 +18,14 @@ type Metadata = {
 export type Manifest = Fields & { readonly apiVersion: string; readonly kind: string; readonly metadata: Metadata };
 
 function groupOf(kind: string): string {
-  if (["Namespace", "Secret", "Service"].includes(kind)) return "";
+  if (["ConfigMap", "Namespace", "Secret", "Service"].includes(kind)) return "";
+  if (kind === "EndpointSlice") return "discovery.k8s.io";
+  if (kind === "TrafficExtension") return "extensions.istio.io";
   return ["HTTPFilter", "MeshConfig", "ServicePolicy"].includes(kind) ? configGroup : gatewayGroup;
 }
 
 export const manifest = (kind: string, metadata: Metadata, spec?: object): Manifest => ({
-  apiVersion: groupOf(kind) === "" ? "v1" : `${groupOf(kind)}/v1`,
+  apiVersion: groupOf(kind) === "" ? "v1" : `${groupOf(kind)}/${kind === "TrafficExtension" ? "v1alpha1" : "v1"}`,
   kind,
   metadata,
   ...(spec && { spec }),

@@ -3,7 +3,7 @@ import type { HTTPRouteFilter, HTTPRouteRule } from "@gatewright/crd-types/gatew
 import type { DatabaseKind } from "../../../core/lib/index.ts";
 import type { Channel } from "../../../inspect/check/index.ts";
 import { firstWith, type Location, type Server, type Site } from "../nginx/servers.ts";
-import type { Difference, Notes, Subject } from "../report/notes.ts";
+import { blockedChoices, denial, type Difference, type Notes, type Subject } from "../report/notes.ts";
 import type { Output } from "./output.ts";
 
 export type ConvertOptions = {
@@ -56,10 +56,10 @@ export function block(
   scope: Scope,
   topic: string,
   why: string,
-  choices: Readonly<Record<string, string>> = { open: "serve the requests without it" },
+  choices: Readonly<Record<string, string>> = blockedChoices,
 ): string | undefined {
   const { notes, closed, location } = scope;
-  const answer = notes.ask(about(scope, topic), why, { deny: "keep answering 403", ...choices }, "blocked");
+  const answer = notes.ask(about(scope, topic), why, { ...denial, ...choices }, "blocked");
   if (answer === "open") notes.add(about(scope, topic, "left-out"), "differs", "requests are served without it");
   if (answer !== undefined && answer !== "deny") return answer;
   closed.add(location);

@@ -21,24 +21,75 @@ export async function readCluster(api: ApiServer): Promise<Sources> {
   const objects = (await Promise.all(Object.entries(listed).map(([kind, path]) => list(api, kind, path)))).flat();
   const labelled = await list(api, "ConfigMap", "/api/v1/configmaps", "app.kubernetes.io/name=ingress-nginx");
   objects.push(...labelled.filter(isControllerConfig));
-  const seen = new Set<string>();
+  const get = createGetter(api);
   // The loop also visits what it appends: the controller's ConfigMap refers to others.
   for (const object of objects)
     for (const [setting, value] of settingsOf(object)) {
       const kind = kindNamedBy(setting);
       const { namespace, name } = qualified(value, object.namespace);
-      if (kind === undefined || !/^[a-z0-9][a-z0-9.-]*\/[a-z0-9][a-z0-9.-]*$/.test(`${namespace}/${name}`)) continue;
-      const path = resourcePath({ group: "", version: "v1", plural: `${kind.toLowerCase()}s`, namespace, name });
-      if (seen.has(path)) continue;
-      seen.add(path);
-      const response = await api.request({ method: "GET", path });
-      // A missing or forbidden Secret does not stop the import: the report names it, and the rules that need it answer
-      // 403.
-      const isMissing = response.status === 404 || (kind === "Secret" && response.status === 403);
-      if (isSuccess(response)) objects.push(sourceObject(fieldsOf(response.body), kind));
-      else if (!isMissing) throw new ImportError(`cannot read ${kind} ${namespace}/${name}: ${apiFailure(response)}`);
+      if (kind !== undefined) objects.push(...(await get(kind, namespace, name)));
     }
   return { objects, unreadable: [] };
+}
+
+/** The kinds for an import from Envoy Gateway by their group, with the versions that a cluster may serve. */
+const gatewayKinds = [
+  [
+    "gateway.networking.k8s.io",
+    "v1 v1beta1 v1alpha3 v1alpha2",
+    "GatewayClass Gateway ListenerSet HTTPRoute GRPCRoute TLSRoute TCPRoute UDPRoute ReferenceGrant BackendTLSPolicy",
+  ],
+  [
+    "gateway.envoyproxy.io",
+    "v1alpha1",
+    "SecurityPolicy BackendTrafficPolicy ClientTrafficPolicy EnvoyExtensionPolicy EnvoyPatchPolicy EnvoyProxy HTTPRouteFilter Backend",
+  ],
+] as const;
+
+/** Reads what an import from Envoy Gateway needs. Of Secrets, it reads only those with API keys, for the names of their entries. */
+export async function readGateways(api: ApiServer): Promise<Sources> {
+  async function listServed(group: string, versions: string, kind: string): Promise<readonly SourceObject[]> {
+    const plural = `${kind.toLowerCase().replace(/s$/, "se").replace(/cy$/, "cie")}s`;
+    for (const version of versions.split(" ")) {
+      const path = `/apis/${group}/${version}/${plural}`;
+      const { status } = await api.request({ method: "GET", path, query: { limit: 1 } });
+      if (status !== 404) return list(api, kind, path);
+    }
+    return [];
+  }
+  const lists = gatewayKinds.flatMap(([group, versions, kinds]) =>
+    kinds.split(" ").map((kind) => listServed(group, versions, kind)),
+  );
+  const objects = (await Promise.all([...lists, list(api, "Namespace", "/api/v1/namespaces")])).flat();
+  const get = createGetter(api);
+  const named: SourceObject[] = [];
+  for (const { namespace, value } of objects) {
+    for (const name of configMapsIn(value["spec"])) named.push(...(await get("ConfigMap", namespace, name)));
+    for (const ref of listOf(dig(value, "spec", "apiKeyAuth", "credentialRefs")))
+      named.push(...(await get("Secret", textOf(dig(ref, "namespace")) || namespace, textOf(dig(ref, "name")))));
+  }
+  return { objects: [...objects, ...named], unreadable: [] };
+}
+
+function configMapsIn(value: unknown): readonly string[] {
+  if (dig(value, "valueRef", "kind") === "ConfigMap") return [textOf(dig(value, "valueRef", "name"))];
+  return typeof value === "object" && value !== null ? Object.values(value).flatMap(configMapsIn) : [];
+}
+
+/** Returns a function that reads a ConfigMap or Secret, unless it has read that one before. */
+function createGetter(api: ApiServer) {
+  const seen = new Set<string>();
+  return async (kind: string, namespace: string, name: string): Promise<readonly SourceObject[]> => {
+    if (!/^[a-z0-9][a-z0-9.-]*\/[a-z0-9][a-z0-9.-]*$/.test(`${namespace}/${name}`)) return [];
+    const path = resourcePath({ group: "", version: "v1", plural: `${kind.toLowerCase()}s`, namespace, name });
+    if (seen.has(path)) return [];
+    seen.add(path);
+    const response = await api.request({ method: "GET", path });
+    if (isSuccess(response)) return [sourceObject(fieldsOf(response.body), kind)];
+    // A missing or forbidden Secret does not stop the import: the report names it, and the rules that need it answer 403.
+    if (response.status === 404 || (kind === "Secret" && response.status === 403)) return [];
+    throw new ImportError(`cannot read ${kind} ${namespace}/${name}: ${apiFailure(response)}`);
+  };
 }
 
 function settingsOf(object: SourceObject): ReadonlyMap<string, string> {

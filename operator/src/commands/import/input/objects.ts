@@ -17,7 +17,11 @@ export type SourceObject = {
   readonly locate?: (path: Path) => Place;
 };
 
-export type Unreadable = Place & { readonly message: string };
+export type Unreadable = Place & {
+  readonly message: string;
+  /** Set if the text seems to be an object of Envoy Gateway. */
+  readonly isOfEnvoyGateway?: true;
+};
 export type Sources = { readonly objects: readonly SourceObject[]; readonly unreadable: readonly Unreadable[] };
 
 export const keyOf = ({ namespace, name }: { readonly namespace: string; readonly name: string }): string =>
@@ -74,7 +78,13 @@ export function parseInputs(inputs: readonly Input[]): Sources {
       const parsed = parseDocument(part);
       if (parsed.kind === "problem") {
         const message = templateAction.test(part.text) ? renderFirst : parsed.message;
-        unreadable.push({ file, line: part.linesBefore + parsed.line, message });
+        const isOfEnvoyGateway = /apiVersion\W+gateway\.envoyproxy\.io/.test(part.text);
+        unreadable.push({
+          file,
+          line: part.linesBefore + parsed.line,
+          message,
+          ...(isOfEnvoyGateway && { isOfEnvoyGateway }),
+        });
         continue;
       }
       const document = createDocument(file, part.text, part.linesBefore);

@@ -14,17 +14,30 @@ type Section = {
 export function formatReport(report: Report, format: ReportFormat, isVerbose: boolean): string {
   if (format === "json") return `${JSON.stringify(report, undefined, 2)}\n`;
   const notes = report.notes.filter(({ difference }) => isVerbose || difference !== "large-headers");
-  const known = new Set(report.hosts.map(({ host }) => host));
-  const rest = notes.filter(({ hosts }) => !hosts.some((host) => known.has(host)));
+  const { objects } = report;
+  const states = objects?.map(({ object, state }) => ({ host: object, state })) ?? report.hosts;
+  const unit = objects ? "object" : "host";
+  const known = new Set(states.map(({ host }) => host));
+  const unitsOf = ({ object = "", hosts }: Entry) => (objects ? [object] : hosts);
+  const rest = notes.filter((note) => !unitsOf(note).some((each) => known.has(each)));
+  // An object has a note for each field, and its row already has its name.
+  const ofUnits = objects
+    ? notes.flatMap(({ object = "", ...note }) =>
+        isVerbose || note.verdict !== "same" ? { ...note, hosts: [object] } : [],
+      )
+    : notes;
   const sections: readonly Section[] = [
     ...[
-      hostSection(report, notes),
+      stateSection(unit, states, ofUnits),
       list(
         "Not read",
         report.unreadable.map(({ file, line, message }) => `${file}:${line}: ${message}`),
       ),
       list("Not imported", rest.filter(({ verdict }) => verdict === "not served").map(describe)),
-      list("All hosts", rest.filter(({ verdict }) => verdict !== "not served").map(describe)),
+      list(
+        objects ? "All Gateways" : "All hosts",
+        rest.filter(({ verdict }) => verdict !== "not served").map(describe),
+      ),
       list("Open decisions", [...new Set(notes.flatMap(openQuestion))]),
       fileSection(report),
     ].filter(({ rows }) => rows.length > 0),
@@ -46,7 +59,7 @@ const openQuestion = ({ verdict, question }: Entry): readonly string[] =>
     ? []
     : [`${question.id}: ${Object.keys(question.choices).join(" | ")}`];
 
-function hostSection({ hosts }: Report, notes: readonly Entry[]): Section {
+function stateSection(unit: string, hosts: Report["hosts"], notes: readonly Entry[]): Section {
   const count = (wanted: HostState) => hosts.filter(({ state }) => state === wanted).length;
   const [ready, open, blocked] = [count("ready"), count("decide"), count("blocked")];
   const byHost = Map.groupBy(
@@ -57,18 +70,18 @@ function hostSection({ hosts }: Report, notes: readonly Entry[]): Section {
   const partial = ["rules", "server-alias", "from-to-www-redirect"];
   const left = new Set(
     notes.flatMap(({ verdict, topic, object }) =>
-      verdict === "not served" && !partial.includes(topic) ? [object] : [],
+      unit === "host" && verdict === "not served" && !partial.includes(topic) ? [object] : [],
     ),
   ).size;
   const rest = left === 0 ? "" : `; ${left} ${left === 1 ? "Ingress is" : "Ingresses are"} not imported`;
   return {
     title:
       [
-        `${ready} of ${hosts.length} ${hosts.length === 1 ? "host is" : "hosts are"} ready`,
+        `${ready} of ${hosts.length} ${unit}${hosts.length === 1 ? " is" : "s are"} ready`,
         ...(open > 0 ? [`${open} ${open === 1 ? "needs" : "need"} a decision`] : []),
         ...(blocked > 0 ? [`${blocked} ${blocked === 1 ? "is" : "are"} blocked`] : []),
       ].join(", ") + rest,
-    columns: ["host", "state", "notes"],
+    columns: [unit, "state", "notes"],
     rows: hosts.flatMap(({ host, state }) =>
       (byHost.get(host)?.map(({ note }) => describe(note)) ?? [""]).map((text, index) =>
         index === 0 ? [host, state, text] : ["", "", text],

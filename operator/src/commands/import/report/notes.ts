@@ -1,3 +1,5 @@
+import type { Path } from "@gatewright/crd-types/schema";
+import { textOf } from "../../../core/lib/index.ts";
 import { ImportError } from "../import-error.ts";
 import { keyOf, type SourceObject } from "../input/objects.ts";
 
@@ -34,6 +36,8 @@ export type Subject = {
   readonly source?: SourceObject | undefined;
   /** An annotation without its prefix, a key of the ConfigMap, or a field of the spec. */
   readonly topic: string;
+  /** The path of the field in the object, if the topic does not tell it. */
+  readonly path?: Path;
   /** The hosts that the note is about. Empty or undefined if it is about all. */
   readonly hosts?: readonly string[];
   readonly difference?: Difference;
@@ -44,6 +48,10 @@ export type Subject = {
  * a placeholder for a value.
  */
 export type Choices = Readonly<Record<string, string>>;
+
+export const denial: Choices = { deny: "keep answering 403" };
+/** The answers for a guard that cannot be imported. */
+export const blockedChoices: Choices = { ...denial, open: "serve the requests without it" };
 
 export type Note = Subject & {
   readonly verdict: Verdict;
@@ -74,13 +82,19 @@ export type Decisions = ReadonlyMap<string, readonly string[]>;
 
 const placeholders: ReadonlyMap<string, RegExp> = new Map([
   ["NAMESPACE/NAME", /^[a-z0-9][a-z0-9-]*\/[a-z0-9][a-z0-9.-]*$/],
+  ["ISSUER", /[:@.]/],
   ["PORT", /^[1-9]\d{0,4}$/],
 ]);
 
 const isChoice = (answer: string, choices: Choices): boolean =>
   Object.keys(choices).some((choice) => placeholders.get(choice)?.test(answer) ?? choice === answer);
 
-const idOf = ({ source, topic }: Subject): string => (source === undefined ? topic : `${keyOf(source)}/${topic}`);
+/** Policies of several kinds often share a name, so their ids have the kind. */
+function idOf({ source, topic }: Subject): string {
+  if (source === undefined) return topic;
+  const kind = textOf(source.value["apiVersion"]).startsWith("gateway.") ? `${source.kind}/` : "";
+  return `${kind}${keyOf(source)}/${topic}`;
+}
 
 export function createNotes(decisions: Decisions): Notes {
   const notes = new Map<string, Map<string, { readonly note: Note; readonly hosts: Set<string> }>>();

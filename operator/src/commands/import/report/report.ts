@@ -5,7 +5,7 @@ import { type Note, verdicts } from "./notes.ts";
 
 export type HostState = "ready" | "decide" | "blocked";
 
-export type Entry = Omit<Note, "source" | "hosts"> &
+export type Entry = Omit<Note, "source" | "hosts" | "path"> &
   Partial<Place> & { readonly object?: string; readonly hosts: readonly string[] };
 
 /** `outdated`: the file is not as an import would leave it. */
@@ -13,6 +13,8 @@ export type FileChange = { readonly file: string; readonly change: "written" | "
 
 export type Report = {
   readonly hosts: readonly { readonly host: string; readonly state: HostState }[];
+  /** An import from Envoy Gateway has these in place of hosts. */
+  readonly objects?: readonly { readonly object: string; readonly state: HostState }[];
   readonly notes: readonly Entry[];
   readonly unreadable: readonly Unreadable[];
   readonly files: readonly FileChange[];
@@ -25,7 +27,7 @@ export function entriesOf(notes: readonly Note[]): readonly Entry[] {
   return [...Map.groupBy(notes, ({ source }) => source).values()]
     .flat()
     .map((note): Entry => {
-      const { source, hosts = [], ...rest } = note;
+      const { source, hosts = [], path: _, ...rest } = note;
       return {
         ...rest,
         hosts: hosts.toSorted(compareText),
@@ -41,7 +43,8 @@ export function entriesOf(notes: readonly Note[]): readonly Entry[] {
     );
 }
 
-function placeOf({ source, topic }: Note): Place | undefined {
+function placeOf({ source, topic, path }: Note): Place | undefined {
+  if (path !== undefined) return source?.locate?.(path);
   if (source?.kind === "ConfigMap") return source.locate?.(["data", topic]);
   const annotation = textsOf(dig(source?.value, "metadata", "annotations"))
     .keys()
@@ -63,6 +66,13 @@ export function hostStates(
   return [...new Set([...hosts, ...blocked, ...undecided])]
     .toSorted(compareText)
     .map((host) => ({ host, state: blocked.has(host) ? "blocked" : undecided.has(host) ? "decide" : "ready" }));
+}
+
+/** The state of each object that has notes. */
+export function objectStates(notes: readonly Entry[]): NonNullable<Report["objects"]> {
+  const asHosts = notes.map((note) => ({ ...note, hosts: note.object === undefined ? [] : [note.object] }));
+  const objects = asHosts.flatMap(({ hosts, verdict }) => (verdict === "not served" ? [] : hosts));
+  return hostStates(objects, asHosts, []).map(({ host, state }) => ({ object: host, state }));
 }
 
 export const needsAttention = ({ notes, unreadable, files, proof }: Report): boolean =>

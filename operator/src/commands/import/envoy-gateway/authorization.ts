@@ -1,0 +1,150 @@
+// In `authorization`, the first rule that matches a request decides. `rbac` has no order, so each of its policies
+// excludes the earlier rules that decide otherwise.
+import { escapeRegex } from "../../../core/lib/index.ts";
+import { type Conversion, type Filter, filterOf, opaque } from "./conversion.ts";
+import { type Field, specOf, unlessEmpty } from "./field.ts";
+import type { Features } from "./policies.ts";
+import { chunks } from "../convert/scope.ts";
+
+const allows = (rule: Field): boolean => rule.at("action").text === "Allow";
+const rangesOf = (rule: Field): readonly string[] => rule.at("principal.clientCIDRs").texts;
+
+const join =
+  (operator: string) =>
+  (ids: readonly object[]): readonly object[] =>
+    ids.length > 1 ? [{ [operator]: { ids } }] : ids;
+/** These return no principal for an empty list, and otherwise one. */
+const [anyOf, allOf] = [join("orIds"), join("andIds")];
+const noneOf = (ids: readonly object[]) => anyOf(ids).map((notId) => ({ notId }));
+const never = { notId: { any: true } };
+
+export function cidrRange(cidr: string) {
+  const [addressPrefix, length] = cidr.split("/");
+  return { addressPrefix, prefixLen: length === undefined ? undefined : Number(length) };
+}
+
+const hasHeader = (name: string, values: readonly string[]) =>
+  anyOf(values.map((exact) => ({ header: { name, stringMatch: { exact } } })));
+
+function hasPath(field: Field): readonly object[] {
+  if (!field.isSet) return [];
+  const [type, value] = [field.at("type").text, field.at("value").text ?? "/"];
+  const prefix = value.replace(/\/$/, "");
+  const matchers =
+    type === "Exact" ? [{ exact: value }] : [{ prefix: `${prefix}/` }, ...(prefix ? [{ exact: prefix }] : [])];
+  // Envoy Gateway matches an expression against the path with its query.
+  const ids =
+    type === "RegularExpression"
+      ? [{ header: { name: ":path", stringMatch: { safeRegex: { regex: value } } } }]
+      : anyOf(matchers.map((path) => ({ urlPath: { path } })));
+  return field.at("invert").isTrue ? noneOf(ids) : ids;
+}
+
+function hasClaim(names: readonly string[], value: object): object {
+  const path = ["claims", ...names].map((key) => ({ key }));
+  return { sourcedMetadata: { metadataMatcher: { filter: "envoy.filters.http.jwt_authn", path, value } } };
+}
+
+function hasClaims({ verdicts }: Conversion, field: Field, features: Features): readonly object[] {
+  if (!field.isSet) return [];
+  const text = (exact: string) => ({ stringMatch: { exact } });
+  const inList = (exact: string) => ({ listMatch: { oneOf: text(exact) } });
+  const asWord = (word: string) => ({ stringMatch: { safeRegex: { regex: `(?:.* )?${escapeRegex(word)}(?: .*)?` } } });
+  const hasWord = (name: string, word: string) => [inList(word), asWord(word)].map((value) => hasClaim([name], value));
+  // All providers store their claims in one place, so the issuer tells them apart.
+  const providers = features("jwt").at("providers").items;
+  const issuerOf = (provider: Field | undefined) => provider?.at("issuer").text ?? "";
+  const issuer = issuerOf(providers.find((each) => each.at("name").text === field.at("provider").text));
+  const namesakes = providers.filter((each) => issuerOf(each) === issuer);
+  if (namesakes.length !== 1 || (issuer === "" && providers.length > 1))
+    verdicts.refuse(
+      field.at("provider"),
+      "it must name a provider of jwt with an issuer of its own, in a policy of the input",
+    );
+  return [
+    ...(providers.length > 1 ? [hasClaim(["iss"], text(issuer))] : []),
+    ...field.at("scopes").texts.flatMap((scope) => anyOf([...hasWord("scope", scope), ...hasWord("scp", scope)])),
+    ...field.at("claims").items.flatMap((claim) => {
+      const name = claim.at("name").text ?? "";
+      const matcher = claim.at("valueType").text === "StringArray" ? inList : text;
+      const has = (value: string) =>
+        /^(scope|scp)$/.test(name) && matcher === inList
+          ? hasWord(name, value)
+          : [hasClaim(name.split("."), matcher(value))];
+      return anyOf(claim.at("values").texts.flatMap(has));
+    }),
+  ];
+}
+
+/** Envoy Gateway runs these before `authorization`. Here they run after it, so it would see the client's headers. */
+const mayChangeHeaders = ({ all }: Conversion): boolean =>
+  all("EnvoyExtensionPolicy").length > 0 ||
+  all("ClientTrafficPolicy").some((policy) => specOf(policy).at("headers.earlyRequestHeaders").isSet);
+
+function conditionsOf(conversion: Conversion, rule: Field, features: Features): readonly object[] {
+  const headers = rule.at("principal.headers");
+  if (headers.items.length > 0 && mayChangeHeaders(conversion))
+    conversion.verdicts.refuse(
+      headers,
+      "rbac runs before extensions and earlyRequestHeaders, so it sees what the client has sent",
+      {
+        ignore: "none of them sets or removes these headers",
+      },
+    );
+  return [
+    ...anyOf(rangesOf(rule).map((cidr) => ({ remoteIp: cidrRange(cidr) }))),
+    ...hasHeader(":method", rule.at("operation.methods").texts),
+    ...hasPath(rule.at("operation.path")),
+    ...headers.items.flatMap((header) => hasHeader(header.at("name").text ?? "", header.at("values").texts)),
+    ...hasClaims(conversion, rule.at("principal.jwt"), features),
+  ];
+}
+
+const maxPrincipals = 32;
+
+/** The typed form, which also works for TCP, TLS and UDP. */
+function addressLists(field: Field, rules: readonly Field[], isOpen: boolean): readonly Filter[] {
+  const listOf = (action: string, ranges: readonly string[]) => ({
+    action,
+    policies: chunks(ranges, maxPrincipals).map((some, index) => ({
+      name: `${action.toLowerCase()}-${index + 1}`,
+      principals: some.map((cidr) => ({ cidr })),
+    })),
+  });
+  const denials = rules.flatMap((rule, index) => {
+    const allowed = unlessEmpty(rules.slice(0, index).filter(allows).flatMap(rangesOf));
+    const spec = { rbac: listOf("DENY", rangesOf(rule)), except: allowed && [{ clientCIDRs: allowed }] };
+    return allows(rule) ? [] : filterOf(field, `deny-${index + 1}`, spec);
+  });
+  if (isOpen) return denials;
+  const allowed = rules.filter(allows).flatMap(rangesOf);
+  const rbac = allowed.length > 0 ? listOf("ALLOW", allowed) : listOf("DENY", ["0.0.0.0/0", "::/0"]);
+  return [...denials, filterOf(field, "allow", { rbac })];
+}
+
+export function authorization(conversion: Conversion, field: Field, features: Features): readonly Filter[] {
+  const rules = field.at("rules").items;
+  const isOpen = field.at("defaultAction").text === "Allow";
+  const conditions = rules.map((rule) => conditionsOf(conversion, rule, features));
+  if (rules.every((rule, index) => rangesOf(rule).length > 0 && conditions[index]?.length === 1))
+    return addressLists(field, rules, isOpen);
+  // A rule without a condition that is converted lets nobody in, or refuses everybody.
+  const matches = rules.map(
+    (rule, index) => allOf(conditions[index] ?? [])[0] ?? (allows(rule) ? never : { any: true }),
+  );
+  const unlessDenied = (ids: readonly object[], end: number) => {
+    const denied = matches.filter((_, index) => index < end && !allows(rules[index] ?? field));
+    return {
+      permissions: [{ any: true }],
+      principals: unlessEmpty(allOf([...ids, ...noneOf(denied)])) ?? [{ any: true }],
+    };
+  };
+  const policies = [
+    ...rules.flatMap((rule, index) =>
+      allows(rule) ? [[`rule-${index + 1}`, unlessDenied(matches.slice(index, index + 1), index)]] : [],
+    ),
+    ...(isOpen ? [["default", unlessDenied([], rules.length)]] : []),
+  ];
+  const rbac = { rules: { action: "ALLOW", policies: Object.fromEntries(policies) } };
+  return [filterOf(field, "authorization", opaque("rbac", "RBACPerRoute", { rbac }))];
+}

@@ -1,0 +1,178 @@
+// Backends become Services, and the settings of connections to backends become ServicePolicies.
+import { isIP } from "node:net";
+import { deepEqual, type Fields, fieldsOf } from "../../../core/lib/index.ts";
+import { manifest, nameOf } from "../convert/output.ts";
+import { keyOf, type SourceObject } from "../input/objects.ts";
+import { addObject, type Conversion, describe, metadataFor, referenceIn, withoutRejected } from "./conversion.ts";
+import { type Field, merged, specOf } from "./field.ts";
+import type { Policies } from "./policies.ts";
+import { isOfEnvoyGateway, type Route } from "./topology.ts";
+
+export type Service = {
+  readonly name: string;
+  readonly namespace: string;
+  readonly port: unknown;
+  /** The DNS name, if the Backend has just one. */
+  readonly host?: string | undefined;
+};
+
+const portName = "backend";
+
+/** The validation of a Backend's certificate: that of a BackendTLSPolicy for it, or else its own. */
+function validationOf({ all }: Conversion, backend: SourceObject, host: string | undefined): unknown {
+  const tls = specOf(backend).at("tls");
+  const isTarget = (ref: Field) => isOfEnvoyGateway(ref) && ref.at("name").text === backend.name;
+  const policy = all("BackendTLSPolicy").find(
+    (each) => each.namespace === backend.namespace && specOf(each).at("targetRefs").items.some(isTarget),
+  );
+  const sni = tls.at("sni").text;
+  if (policy !== undefined) return merged(specOf(policy).at("validation").value, { hostname: sni });
+  const [caCertificateRefs, wellKnownCACertificates] = [
+    tls.at("caCertificateRefs").value,
+    tls.at("wellKnownCACertificates").value,
+  ];
+  return tls.isSet ? { hostname: sni ?? host, caCertificateRefs, wellKnownCACertificates } : undefined;
+}
+
+/** The Service of the cluster that a Backend stands for, if any. */
+function clusterServiceOf(backend: SourceObject, host: string | undefined, port: unknown): Service | undefined {
+  const named = specOf(backend).at("kubernetesService");
+  if (named.isSet)
+    return { name: named.at("name").text ?? "", namespace: backend.namespace, port: named.at("port").value };
+  const [, name, namespace] = /^([^.]+)\.([^.]+)\.svc(?:\.|$)/.exec(host ?? "") ?? [];
+  return name === undefined || namespace === undefined ? undefined : { name, namespace, port, host };
+}
+
+/** Writes the Service for a Backend. Returns undefined if it cannot be converted. */
+function serviceFor(conversion: Conversion, backend: SourceObject): Service | undefined {
+  const { verdicts } = conversion;
+  const spec = specOf(backend);
+  const endpoints = spec.at("endpoints").items.map((each) => {
+    const address = each.at("ip.address").text ?? each.at("fqdn.hostname").text ?? "";
+    const addressType = isIP(address) === 0 ? "FQDN" : `IPv${isIP(address)}`;
+    return { address, addressType, port: each.at("ip.port").value ?? each.at("fqdn.port").value };
+  });
+  const [first] = endpoints;
+  const host = endpoints.length === 1 && first?.addressType === "FQDN" ? first.address : undefined;
+  const validation = validationOf(conversion, backend, host);
+  const existing = clusterServiceOf(backend, host, first?.port);
+  if (existing !== undefined && validation !== undefined)
+    verdicts.refuse(
+      spec.at("tls"),
+      `give Service ${keyOf(existing)} a BackendTLSPolicy, which applies to all its routes`,
+      {
+        ignore: "the Service has one",
+      },
+    );
+  if (verdicts.isClosed(backend)) return undefined;
+  if (existing !== undefined) return existing;
+  const name = nameOf(backend.name.replaceAll(".", "-"), "backend").replace(/^\d/, "b$&");
+  const metadata = metadataFor(backend, name);
+  const isH2c = spec.at("appProtocols").texts.some((each) => each.endsWith("/h2c"));
+  const ports = [{ name: portName, port: first?.port, appProtocol: isH2c ? "kubernetes.io/h2c" : undefined }];
+  const slices = (host === undefined ? endpoints : []).map(({ address, addressType, port }, index) => {
+    const labelled = { ...metadata, name: `${name}-${index + 1}`, labels: { "kubernetes.io/service-name": name } };
+    return {
+      ...manifest("EndpointSlice", labelled),
+      addressType,
+      ports: [{ name: portName, port }],
+      endpoints: [{ addresses: [address] }],
+    };
+  });
+  const skips = spec.at("tls.insecureSkipVerify").isTrue;
+  const targetRefs = [{ group: "", kind: "Service", name }];
+  const objects = [
+    manifest(
+      "Service",
+      metadata,
+      host === undefined ? { clusterIP: "None", ports } : { type: "ExternalName", externalName: host, ports },
+    ),
+    ...slices,
+    ...(validation === undefined || skips ? [] : [manifest("BackendTLSPolicy", metadata, { targetRefs, validation })]),
+  ];
+  if (!objects.every((object) => addObject(conversion, backend, object))) return undefined;
+  const service = { name, namespace: backend.namespace, port: first?.port, host };
+  if (skips && !conversion.servicePolicies.has(keyOf(service))) {
+    conversion.needs.push(["unverifiedTLS", "Allow"]);
+    const unverifiedTLS = { hostname: spec.at("tls.sni").text ?? host };
+    conversion.servicePolicies.set(keyOf(service), { source: backend, spec: { unverifiedTLS } });
+  }
+  return service;
+}
+
+/** The Service to which a reference to a Backend leads, or why there is none. */
+export function resolveBackend(conversion: Conversion, ref: Field): (Service & { isFallback: boolean }) | string {
+  const key = keyOf({ namespace: ref.at("namespace").text ?? ref.source.namespace, name: ref.at("name").text ?? "" });
+  const backend = conversion.lookup("Backend", key);
+  if (backend === undefined) return `Backend ${key} is not in the input`;
+  const service = serviceFor(conversion, backend);
+  return service
+    ? { ...service, isFallback: specOf(backend).at("fallback").isTrue }
+    : `Backend ${key} is not converted`;
+}
+
+/** The server that a filter calls. `field` has a `backendRef` or `backendRefs`. */
+export function serverIn(conversion: Conversion, field: Field): Fields | undefined {
+  const [ref = field.at("backendRef"), ...others] = field.at("backendRefs").items;
+  if (!ref.isSet) return undefined;
+  if (others.length > 0) conversion.notes.confirm(field.at("backendRefs").subject, "only the first server is called");
+  const { kind, name, namespace } = referenceIn(conversion, ref, "Service");
+  if (!isOfEnvoyGateway(ref))
+    return {
+      ...(kind !== "Service" && { group: ref.at("group").text, kind }),
+      name,
+      namespace,
+      port: ref.at("port").value,
+    };
+  const service = resolveBackend(conversion, ref);
+  if (typeof service !== "string") return { name: service.name, namespace: service.namespace, port: service.port };
+  conversion.verdicts.refuse(ref.at("name"), service);
+  return undefined;
+}
+
+/** Gives the Services of routes the settings of their BackendTrafficPolicies. A Service has one for all its routes. */
+export function addServicePolicies(conversion: Conversion, routes: readonly Route[], policies: Policies): void {
+  const { notes, verdicts, output, servicePolicies } = conversion;
+  const uses = routes.flatMap((route) =>
+    route.rules.flatMap((rule) => {
+      const chain = policies.chain(route, rule, route.listeners[0]);
+      const spec = fieldsOf(chain.map((policy): unknown => verdicts.settingsOf(policy)).reduce(merged, {}));
+      return rule.at("backendRefs").items.flatMap((ref) => {
+        const stated = {
+          namespace: ref.at("namespace").text ?? route.source.namespace,
+          name: ref.at("name").text ?? "",
+        };
+        const service = isOfEnvoyGateway(ref) ? resolveBackend(conversion, ref) : stated;
+        const isService = typeof service !== "string" && /^(Service|Backend)$/.test(ref.at("kind").text ?? "Service");
+        return isService ? { key: keyOf(service), source: chain.at(-1), spec } : [];
+      });
+    }),
+  );
+  for (const [key, all] of Map.groupBy(uses, (use) => use.key)) {
+    const { source, spec } = all.find((use) => Object.keys(use.spec).length > 0) ?? {};
+    if (source === undefined || spec === undefined) continue;
+    const subject = { source, topic: "backends" };
+    notes.add(
+      subject,
+      "differs",
+      "the Services of the routes in the input get a ServicePolicy: import again when you add a route",
+    );
+    if (all.some((use) => !deepEqual(use.spec, spec)))
+      notes.confirm(subject, `Service ${key} gets these settings for all its routes, although some had others`);
+    servicePolicies.set(key, { source, spec: { ...spec, ...servicePolicies.get(key)?.spec } });
+  }
+  for (const [key, { source, spec: stated }] of servicePolicies) {
+    const [namespace = "", name = ""] = key.split("/");
+    const spec = withoutRejected("ServicePolicy", { targetRefs: [{ name }], ...stated }, (path, why) =>
+      notes.confirm(
+        { source, topic: "backends" },
+        `${path} is left out of the ServicePolicies for ${describe(source)}: ${why}`,
+      ),
+    );
+    if (Object.keys(spec).length > 1 && /^[a-z0-9-]+\/[a-z0-9-]+$/.test(key))
+      output.add(
+        `${namespace}/_services.yaml`,
+        manifest("ServicePolicy", metadataFor(source, nameOf(name, "imported"), namespace), spec),
+      );
+  }
+}

@@ -1,0 +1,30 @@
+import { backend, envoyProxy, httpRouteFilter } from "./others.ts";
+import type { Catalog } from "./rulings.ts";
+import { envoyExtensionPolicy, securityPolicy } from "./security.ts";
+import { backendTrafficPolicy, clientTrafficPolicy } from "./traffic.ts";
+
+export { type Catalog, fieldsIn, type Ruling, settingsOf } from "./rulings.ts";
+
+/** The kinds of Envoy Gateway 1.10 that are converted. */
+export const catalogs: ReadonlyMap<string, Catalog> = new Map([
+  ["SecurityPolicy", securityPolicy],
+  ["BackendTrafficPolicy", backendTrafficPolicy],
+  ["ClientTrafficPolicy", clientTrafficPolicy],
+  ["EnvoyExtensionPolicy", envoyExtensionPolicy],
+  ["EnvoyProxy", envoyProxy],
+  ["HTTPRouteFilter", httpRouteFilter],
+  ["Backend", backend],
+]);
+
+/** How all Gateways differ from those of Envoy Gateway, whatever their policies. */
+export const generalDifferences = {
+  "forwarding-headers":
+    "unless a proxy is trusted, Envoy removes the client's X-Forwarded-* and Forwarded headers; Envoy Gateway passes them on",
+  "unmatched-requests": "the guards of a Gateway also refuse requests that match no rule; Envoy Gateway answers 404",
+  "ambiguous-paths": "a path with parameters, such as /admin;x, must pass the guards of /admin too",
+  "backend-connections":
+    "connecting may take 5 s, not 10 s; a failed connection is retried on another pod; no limit of 1,024 requests applies",
+  "idle-streams": "a stream may be silent for an hour, not for 5 minutes",
+  "grpc-web": "a GRPCRoute serves gRPC-Web only with the filter grpc_web; Envoy Gateway adds that by itself",
+  "http-1.0": "HTTP/1.0 is served; Envoy Gateway answers 426",
+};

@@ -1,0 +1,176 @@
+import { listOf, parseDurationMs } from "../../../../core/lib/index.ts";
+import { dig, textsOf } from "../../input/objects.ts";
+import type { Field } from "../field.ts";
+import { createCatalog, differs, leftOut, noEffect, oneOf, refused, same, setting } from "./rulings.ts";
+import { reference } from "./security.ts";
+
+const kubernetes = "provider.kubernetes";
+const workload = `${kubernetes}.{envoyDeployment,envoyDaemonSet}`;
+const service = `${kubernetes}.envoyService`;
+
+function utilization({ value }: Field): unknown {
+  const of = (name: string) =>
+    dig(
+      listOf(value).find((metric) => dig(metric, "resource", "name") === name),
+      "resource",
+      "target",
+      "averageUtilization",
+    );
+  return { targetCPUPercent: of("cpu"), targetMemoryPercent: of("memory") };
+}
+
+/** Only the MeshConfig of a class may log the environment, metadata or filter state. */
+const withoutInternals = (format: string): string =>
+  format.replaceAll(/%(ENVIRONMENT|\w*METADATA|\w*FILTER_STATE)\([^)]*\)(:\d+)?%/g, "-");
+
+/** A Gateway has one log, so the first setting counts. */
+function accessLog({ items: [first] }: Field): unknown {
+  const { text } = first?.at("format.text") ?? {};
+  if (text !== undefined) return { format: withoutInternals(text.trimEnd()) };
+  const members = [...textsOf(first?.at("format.json").value)].map(([name, format]) => [
+    name,
+    withoutInternals(format),
+  ]);
+  return members.length === 0 ? undefined : { json: Object.fromEntries(members) };
+}
+
+/** `provider` counts as a guard, since its fields can keep the load balancer private. */
+export const envoyProxy = createCatalog(/^(provider|preserveRouteOrder|filterOrder)$/, [
+  same("mergeType=Replace|StrategicMerge|JSONMerge provider.type=Kubernetes", "the Gateway's MeshConfig"),
+  noEffect("provider.{type=Host,host.*}", "gatewright standalone runs Envoy without a cluster"),
+  setting(`${kubernetes}.envoyDeployment.replicas concurrency`, "proxy."),
+  setting(`${workload}.container.resources.*`, "proxy."),
+  setting(`${workload}.pod.annotations.*`, "proxy.podAnnotations"),
+  setting(`${workload}.pod.labels.*`, "proxy.podLabels"),
+  setting(
+    `${workload}.pod.{affinity,nodeSelector,tolerations,topologySpreadConstraints,priorityClassName}.*`,
+    "proxy.scheduling.",
+    undefined,
+    "selectors for the labels of Envoy Gateway's pods do not match the new pods",
+  ),
+  setting(`${workload}.strategy.rollingUpdate.*`, "proxy."),
+  noEffect(
+    `${workload}.{name,strategy.type=RollingUpdate} ${kubernetes}.{envoyService,envoyHpa,envoyPDB}.name`,
+    "Gatewright's default applies",
+  ),
+  differs(
+    `${workload}.{container.{image,imageRepository},pod.imagePullSecrets.*}`,
+    "the image is the one that Gatewright is tested with",
+  ),
+  differs(`${workload}.{container,pod}.securityContext.*`, "the pods meet the Pod Security level restricted"),
+  leftOut(
+    `${workload}.{container.{env,volumeMounts}.*,pod.volumes.*,initContainers.*,patch.*,strategy.type} ${kubernetes}.{envoyServiceAccount.*,useListenerPortAsContainerPort}`,
+    "set the like in proxy of the class's MeshConfig",
+  ),
+  setting(`${kubernetes}.envoyHpa.{minReplicas,maxReplicas,behavior.*}`, "proxy.autoscaling."),
+  setting(
+    `${kubernetes}.envoyHpa.metrics.*`,
+    "proxy.autoscaling",
+    utilization,
+    "only the utilization of CPU and memory counts",
+  ),
+  setting(`${kubernetes}.envoyPDB.maxUnavailable`, "proxy.disruption."),
+  differs(`${kubernetes}.envoyPDB.minAvailable`, "one Envoy may be unavailable at a time"),
+  leftOut(
+    `${kubernetes}.{envoyHpa,envoyPDB}.patch.* ${service}.allocateLoadBalancerNodePorts`,
+    "the default of Kubernetes applies",
+  ),
+  setting(
+    `${service}.{type,externalTrafficPolicy,loadBalancerClass,{annotations,labels,loadBalancerSourceRanges}.*}`,
+    "proxy.service.",
+  ),
+  leftOut(`${service}.loadBalancerIP`, "the old load balancer has this address; name one in the Gateway's addresses"),
+  refused(`${service}.patch.*`, "the patch may keep the load balancer private: set the like in proxy.service"),
+  setting(
+    "ipFamily",
+    "proxy.service",
+    oneOf({
+      IPv4: { ipFamilyPolicy: "SingleStack", ipFamilies: ["IPv4"] },
+      IPv6: { ipFamilyPolicy: "SingleStack", ipFamilies: ["IPv6"] },
+      DualStack: { ipFamilyPolicy: "RequireDualStack" },
+      PreferDualStack: { ipFamilyPolicy: "PreferDualStack" },
+    }),
+  ),
+  setting(
+    "logging.level.*",
+    "proxy.logLevel",
+    (level) => level.at("default").text,
+    "all components have the default level",
+  ),
+  setting("shutdown.drainTimeout", "proxy.drainSeconds", ({ text = "" }) =>
+    Math.ceil((parseDurationMs(text) ?? 0) / 1000),
+  ),
+  differs("shutdown.{minDrainDuration,healthCheckFailureDelay}", "proxy.drainSeconds is the only time of a shutdown"),
+  same("telemetry.accessLog.disable", "no access log"),
+  setting(
+    "telemetry.accessLog.settings.*",
+    "telemetry.accessLog",
+    accessLog,
+    "all requests go to the standard output, in the first format, without metadata",
+  ),
+  leftOut("telemetry.tracing.*", "name the collector in telemetry.tracing of the MeshConfig"),
+  differs(
+    "telemetry.{metrics,healthCheckLog,requestID}.*",
+    "Envoys serve metrics for Prometheus, with other names of clusters",
+  ),
+  same(`backendTLS.clientCertificateRef.${reference}`, "tls.backend of the Gateway"),
+  leftOut(
+    "backendTLS.{minVersion,maxVersion,{alpnProtocols,ciphers,ecdhCurves,fingerprints,signatureAlgorithms}.*}",
+    "Envoy uses TLS 1.2 or 1.3 with its default ciphers",
+  ),
+  refused(
+    "preserveRouteOrder",
+    "rules have the Gateway API's precedence, so a request may reach a rule with other guards",
+  ),
+  refused("filterOrder.*", "the filters keep their order, so a guard may see other headers"),
+  leftOut("bootstrap.* extraArgs.*", "Gatewright writes Envoy's bootstrap and arguments itself"),
+  leftOut("mergeGateways", "each Gateway has its own Envoys and address; ListenerSets can share a Gateway"),
+  leftOut("geoIP.* dynamicModules.* wasmModules.*", "name the URLs of the files in the class's MeshConfig"),
+  noEffect("routingType=Endpoint lua.* luaValidation mergeBackends.*", "it concerns only Envoy Gateway itself"),
+  leftOut("routingType", "Envoy connects to the pods, not to the address of the Service"),
+]);
+
+export const httpRouteFilter = createCatalog(/^/, [
+  same("directResponse.{statusCode,contentType,header.{set,add}[].{name,value}}", "directResponse"),
+  differs(
+    "directResponse.body.{type=Inline|ValueRef,inline,valueRef.{group,kind,name}}",
+    "directResponse; commands such as %REQ()% stay text",
+  ),
+  differs(
+    "urlRewrite.path.{type=ReplaceRegexMatch,replaceRegexMatch.{pattern,substitution}}",
+    "pathRewrite; only the first match in a path is replaced",
+  ),
+  same("urlRewrite.hostname.type=Backend", "URLRewrite, if the rule's backend is a Backend with one name"),
+  refused("urlRewrite.hostname.{type,header,pathRegex.*}", "a rule can only set a fixed host"),
+  differs("urlRewrite.appendXForwardedHost", "the backend gets X-Forwarded-Host if the host is rewritten"),
+  differs(
+    `credentialInjection.{header,overwrite,credential.valueRef.${reference}}`,
+    "header_mutation; write each % in the Secret as %%, or use backendCredential",
+  ),
+  refused("matches.*", "a rule cannot match cookies: match the header Cookie by a regular expression"),
+  refused("grpcJSONTranscoder.*", "write the opaque form of grpc_json_transcoder"),
+  leftOut("requestMirror.*", "the mirror gets the host of the request"),
+  leftOut("backendPriority", "name the standby in failover of a ServicePolicy"),
+]);
+
+export const backend = createCatalog(/^/, [
+  same(
+    "type=Endpoints|KubernetesService kubernetesService.{name,port} endpoints[].{ip.{address,port},fqdn.{hostname,port}}",
+    "a Service",
+  ),
+  same("appProtocols[]", "appProtocol of the Service's port"),
+  refused("type=DynamicResolver", "Gatewright does not forward to the host that a client names"),
+  refused("endpoints[].unix.*", "Envoy does not connect to Unix sockets"),
+  differs("endpoints[].{hostname,zone}", "all endpoints are alike"),
+  leftOut("fallback", "its backendRefs get the weight 0: name its Service in failover of a ServicePolicy"),
+  same(
+    "tls.{sni,autoSNIFromEndpointHostname,wellKnownCACertificates,caCertificateRefs[].{group,kind,name}}",
+    "a BackendTLSPolicy",
+  ),
+  same("tls.insecureSkipVerify", "unverifiedTLS of a ServicePolicy"),
+  leftOut("tls.clientCertificateRef.*", "name the certificate in tls.backend of the Gateway, for all its backends"),
+  leftOut(
+    "tls.{minVersion,maxVersion,{alpnProtocols,ciphers,ecdhCurves,fingerprints,signatureAlgorithms}.*}",
+    "Envoy uses TLS 1.2 or 1.3 with its default ciphers",
+  ),
+]);

@@ -1,0 +1,107 @@
+// The rows of the tables that give each field of Envoy Gateway's kinds a verdict.
+import { type Fields, fieldsOf, isFields } from "../../../../core/lib/index.ts";
+import { type Field, merged } from "../field.ts";
+
+export type Ruling = {
+  /**
+   * The fields, separated by spaces. `a.{b,c}` is short for `a.b a.c`, `a[]` is each item of a list, `a.*` is `a` with
+   * all that it has, and `a=x|y` is `a` with one of these values. The first row that fits a field applies.
+   */
+  readonly fields: string;
+  /** `refused` closes the targets of a guard, and leaves another feature out. `left out` concerns only the field. */
+  readonly verdict: "same" | "differs" | "no effect" | "left out" | "refused";
+  readonly message: string;
+  /** For a plain setting: its path in the spec that it becomes. A final dot stands for the field's own name. */
+  readonly to?: string;
+  readonly convert?: (field: Field) => unknown;
+};
+
+const row =
+  (verdict: Ruling["verdict"]) =>
+  (fields: string, message: string): Ruling => ({ fields, verdict, message });
+
+export const same = row("same");
+export const differs = row("differs");
+export const noEffect = row("no effect");
+export const leftOut = row("left out");
+export const refused = row("refused");
+
+/** A row for plain settings, which become fields of a MeshConfig or a ServicePolicy. */
+export function setting(fields: string, to: string, convert?: Ruling["convert"], difference?: string): Ruling {
+  const message = [to.replace(/\.$/, ""), difference ?? []].flat().join("; ");
+  return { fields, verdict: difference === undefined ? "same" : "differs", message, to, ...(convert && { convert }) };
+}
+
+/** Converts a value by a table. */
+export const oneOf =
+  (values: Fields) =>
+  ({ text = "" }: Field): unknown =>
+    Object.hasOwn(values, text) ? values[text] : undefined;
+
+export const targetRulings: readonly Ruling[] = [
+  same("{targetRef,targetRefs[]}.{group,kind,name,sectionName}", "targetRefs"),
+  same(
+    "targetSelectors[].{group,kind,matchLabels.*,matchExpressions[].{key,operator,values[]}}",
+    "targetSelectors for routes, and targetRefs for the Gateways and ListenerSets of the input",
+  ),
+  differs(
+    "targetSelectors[].namespaces.{from=Same|All|Selector,selector.*}",
+    "the filters are written for each namespace whose ReferenceGrant is in the input; import again when you add one",
+  ),
+  same("mergeType=StrategicMerge|JSONMerge", "the routes in the input get the result of the merge"),
+];
+
+export type Catalog = {
+  readonly rulings: readonly Ruling[];
+  /** Matches the features that are guards. */
+  readonly guards: RegExp;
+  /** Each field that is set, with its ruling. A field that the catalog lacks has none. */
+  readonly judge: (field: Field) => readonly { readonly field: Field; readonly ruling?: Ruling }[];
+};
+
+function expand(pattern: string): readonly string[] {
+  const [whole, choices] = /\{([^{}]*)\}/.exec(pattern) ?? [];
+  if (whole === undefined || choices === undefined) return [pattern];
+  return [...new Set(choices.split(",").flatMap((choice) => expand(pattern.replace(whole, choice))))];
+}
+
+export const fieldsIn = ({ fields }: Ruling): readonly string[] => fields.split(" ").flatMap(expand);
+
+export function createCatalog(guards: RegExp, rulings: readonly Ruling[]): Catalog {
+  const entries = rulings.flatMap((ruling) =>
+    fieldsIn(ruling).map((pattern) => {
+      const [topic = "", values] = pattern.split("=");
+      return { topic, values: values?.split("|"), ruling };
+    }),
+  );
+  const byTopic = Map.groupBy(entries, ({ topic }) => topic);
+  // Each has the character that follows it: `a.` is an object, and `a[` is a list.
+  const parents = new Set(
+    entries.flatMap(({ topic }) => [...topic.matchAll(/[.[]/g)].map(({ index }) => topic.slice(0, index + 1))),
+  );
+
+  const judge: Catalog["judge"] = (field) => {
+    const { topic, value, text } = field;
+    if (!field.isSet) return [];
+    const whole = byTopic.get(`${topic}.*`)?.[0];
+    if (whole !== undefined) return [{ field, ruling: whole.ruling }];
+    if (Array.isArray(value) && parents.has(`${topic}[`)) return field.items.flatMap(judge);
+    if (isFields(value) && (field.path.length === 0 || parents.has(`${topic}.`)))
+      return Object.keys(value).flatMap((name) => judge(field.member(name)));
+    const entry =
+      text === undefined ? undefined : byTopic.get(topic)?.find(({ values }) => values?.includes(text) ?? true);
+    return [{ field, ...(entry && { ruling: entry.ruling }) }];
+  };
+  return { rulings, guards, judge };
+}
+
+/** The spec that the plain settings of an object become. */
+export function settingsOf({ judge }: Catalog, spec: Field): Fields {
+  const parts = judge(spec).flatMap(({ field, ruling }) => {
+    if (ruling?.to === undefined) return [];
+    const value = ruling.convert ? ruling.convert(field) : field.value;
+    const names = ruling.to.split(".").map((name) => name || String(field.path.at(-1)));
+    return value === undefined ? [] : [names.reduceRight((inner: unknown, name) => ({ [name]: inner }), value)];
+  });
+  return fieldsOf(parts.reduce(merged, {}));
+}

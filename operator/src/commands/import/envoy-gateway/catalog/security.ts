@@ -1,0 +1,101 @@
+import { createCatalog, differs, leftOut, noEffect, refused, type Ruling, same, targetRulings } from "./rulings.ts";
+
+export const reference = "{group,kind,name,namespace}";
+
+/** The rows for the fields below `parent` that name a server. */
+export const serverRulings = (parent: string): readonly Ruling[] => [
+  same(`${parent}.{backendRef,backendRefs[]}.{group,kind,name,namespace,port}`, "backendRef"),
+  noEffect(`${parent}.backendRefs[].{weight,fallback}`, "a filter has one server"),
+  leftOut(`${parent}.backendSettings.*`, "give the server's Service a ServicePolicy"),
+];
+
+const [provider, rule] = ["jwt.providers[]", "authorization.rules[]"];
+
+export const securityPolicy = createCatalog(/^(?!cors$)/, [
+  ...targetRulings,
+  differs(
+    "cors.{allowOrigins[],allowOriginRegexes[]}",
+    "cors; responses get Vary: Origin, and lose the backend's Access-Control-Allow-Credentials unless allowCredentials is set",
+  ),
+  same("cors.{allowMethods[],allowHeaders[],exposeHeaders[],maxAge,allowCredentials}", "cors"),
+  same("csrf.{additionalOrigins[],shadowFraction.{numerator,denominator}}", "csrf"),
+  same(`basicAuth.{users.${reference},forwardUsernameHeader}`, "basicAuth"),
+  same(
+    `apiKeyAuth.{credentialRefs[].${reference},extractFrom[].{headers[],params[],cookies[]},forwardClientIDHeader,sanitize}`,
+    "apiKeyAuth",
+  ),
+
+  same(`jwt.optional ${provider}.{name,issuer,audiences[],claimToHeaders[].{claim,claimPath[],header}}`, "jwt"),
+  same(`${provider}.extractFrom.{headers[].{name,valuePrefix},cookies[],params[]}`, "tokenFrom"),
+  same(`${provider}.localJWKS.{type=Inline|ValueRef,inline,valueRef.{group,kind,name}}`, "keysFrom"),
+  differs(`${provider}.remoteJWKS.uri`, "keysURL; the operator fetches the keys, so it must reach the provider"),
+  same(`${provider}.remoteJWKS.cacheDuration`, "refreshInterval"),
+  noEffect(`${provider}.remoteJWKS.failedRefetchDuration`, "a failed fetch is repeated within 10 s"),
+  ...serverRulings(`${provider}.remoteJWKS`),
+  leftOut("jwt.failOpen", "requests without a valid token get 401; with optional, those without any token pass"),
+  refused(
+    `${provider}.recomputeRoute extAuth.recomputeRoute`,
+    "a request keeps its rule; only a login that targets a Gateway runs before the rule is chosen",
+  ),
+
+  differs("oidc.provider.issuer", "oidc; users log in again once, and clients other than browsers get 401, not 302"),
+  same("oidc.provider.{authorizationEndpoint,tokenEndpoint,endSessionEndpoint}", "oidc"),
+  ...serverRulings("oidc.provider"),
+  same(
+    `oidc.{clientID,{clientIDRef,clientSecret}.${reference},scopes[],logoutPath,cookieDomain,forwardAccessToken,refreshToken}`,
+    "oidc",
+  ),
+  differs("oidc.redirectURL", "callbackPath; the scheme and the host are those that the browser has used"),
+  same("oidc.passThroughAuthHeader", "bearerTokens"),
+  same("oidc.forwardIDToken.header=X-ID-Token|X-Id-Token|x-id-token", "forwardIDToken"),
+  leftOut("oidc.forwardIDToken.header", "the ID token is sent in X-ID-Token"),
+  leftOut("oidc.{cookieNames.*,disableTokenEncryption}", "backends get no cookies of the login; use forwardIDToken"),
+  leftOut("oidc.resources[]", "put the parameter into the query of authorizationEndpoint"),
+  leftOut("oidc.postLogoutRedirect.*", "after a logout, the browser goes to / of the host"),
+  differs("oidc.denyRedirect.*", "all requests get 401 but those of a browser that opens a page"),
+  differs(
+    "oidc.{cookieConfig.*,defaultTokenTTL,defaultRefreshTokenTTL,csrfTokenTTL,codeVerifierTTL}",
+    "the cookies have Gatewright's attributes and lifetimes",
+  ),
+
+  same("extAuth.{headersToExtAuth[],failOpen,timeout,statusOnError,http.{path,pathOverride}}", "ext_authz"),
+  same("extAuth.bodyToExtAuth.{maxRequestBytes,packAsBytes}", "ext_authz"),
+  differs("extAuth.http.headersToBackend[]", "ext_authz; the backend never gets the client's own value"),
+  ...serverRulings("extAuth.{http,grpc}"),
+  refused("extAuth.{contextExtensions.*,includeRouteMetadata}", "the server does not get it, and may decide by it"),
+
+  same(`authorization.defaultAction=Allow|Deny ${rule}.{name,action=Allow|Deny}`, "rbac"),
+  same(`${rule}.operation.{methods[],path.{type=Exact|PathPrefix|RegularExpression,value,invert}}`, "rbac"),
+  same(`${rule}.principal.{clientCIDRs[],headers[].{name,values[]}}`, "rbac"),
+  same(`${rule}.principal.jwt.{provider,scopes[],claims[].{name,valueType=String|StringArray,values[]}}`, "rbac"),
+  refused(`${rule}.cel`, "rbac has no CEL conditions"),
+  refused(`${rule}.principal.clientIPGeoLocations.*`, "write an rbac with countries or asns, and name the databases"),
+]);
+
+export const envoyExtensionPolicy = createCatalog(/^/, [
+  ...targetRulings,
+  differs(
+    "lua[].{type=Inline|ValueRef,inline,valueRef.{group,kind,name}}",
+    "lua; the script is copied, runs in a sandbox after all guards, and answers 500 if it raises an error",
+  ),
+  refused("lua[].filterContext.*", "the script gets no context: write the values into it"),
+  ...serverRulings("extProc[]"),
+  same(
+    "extProc[].{failOpen,messageTimeout,shadowMode,statusOnError,metadata.{accessible,writable}Namespaces[]}",
+    "ext_proc",
+  ),
+  differs(
+    "extProc[].processingMode.{allowModeOverride,{request,response}.{attributes[],body=Streamed|Buffered|FullDuplexStreamed}}",
+    "ext_proc; it runs after all guards, and cannot change the host, the path or forwarding headers",
+  ),
+  differs(
+    "wasm[].code.{type=HTTP|Image,{http,image}.url}",
+    "a TrafficExtension, which runs for all routes of the Gateway, also for those with a policy of their own",
+  ),
+  same("wasm[].{name,rootID,config.*,failOpen,code.{pullPolicy,{http,image}.sha256}}", "a TrafficExtension"),
+  same("wasm[].code.image.pullSecretRef.{group,kind,name}", "imagePullSecret"),
+  noEffect("wasm[].vmSharingScope", "each extension has its own virtual machine"),
+  refused("wasm[].{env.*,code.{http,image}.tls.*}", "write a TrafficExtension with vmConfig.env, or set modules.fetch"),
+  refused("dynamicModule.*", "write a TrafficExtension with a dynamicModule that is built for Gatewright's Envoy"),
+  refused("backends.*", "name the Services in backendRefs of the script or TrafficExtension, and call them by name"),
+]);

@@ -1,0 +1,286 @@
+import { parseDurationMs, parseQuantity } from "../../../../core/lib/index.ts";
+import type { Field } from "../field.ts";
+import { createCatalog, differs, leftOut, noEffect, oneOf, refused, same, setting, targetRulings } from "./rulings.ts";
+import { reference } from "./security.ts";
+
+const http2 = (parent: string) => [
+  setting("http2.initialStreamWindowSize", `${parent}http2.streamWindowSize`),
+  setting("http2.initialConnectionWindowSize", `${parent}http2.connectionWindowSize`),
+  setting("http2.maxConcurrentStreams", `${parent}http2.`),
+  setting("connection.bufferLimit", `${parent}bufferSize`),
+  setting("tcpKeepalive.idleTime", `${parent}tcpKeepalive`),
+  differs("tcpKeepalive.{interval,probes}", "Envoy sends up to nine probes, 30 s apart"),
+  differs("http2.{connectionKeepalive.*,onInvalidMessage} connection.socketBufferLimit", "Envoy's default applies"),
+  leftOut("http1.enableTrailers", "trailers of HTTP/1.1 are dropped"),
+];
+
+function hashBy(hash: Field): unknown {
+  const named = (type: string, ...fields: readonly Field[]) =>
+    fields.filter(({ isSet }) => isSet).map((field) => ({ type, name: field.at("name").text }));
+  if (hash.at("type").text === "SourceIP") return [{ type: "ClientAddress" }];
+  return [
+    ...named("Header", hash.at("header"), ...hash.at("headers").items),
+    ...named("Cookie", hash.at("cookie")),
+    ...named("QueryParameter", ...hash.at("queryParams").items),
+  ];
+}
+
+const limit = "rateLimit.{local,global}.rules[]";
+const [active, passive] = ["healthCheck.active", "healthCheck.passive"];
+const override = "responseOverride[]";
+const maxCheckMs = 5_000;
+
+export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/, [
+  ...targetRulings,
+  same(
+    `rateLimit.type=Local|Global ${limit}.{shadowMode,limit.unit=Second|Minute|Hour|Day|Week|Month|Year}`,
+    "a rate limit",
+  ),
+  differs(
+    "rateLimit.local.rules[].limit.requests",
+    "a local limit; on a Gateway it has one count for all routes, where each rule had its own",
+  ),
+  differs(
+    "rateLimit.global.rules[].limit.requests",
+    "a global limit, which needs the Helm value rateLimit; all its targets share the count, as with shared: true",
+  ),
+  same(
+    `${limit}.clientSelectors[].{headers,queryParams}[].{name,value,invert,type=Exact|RegularExpression|Distinct}`,
+    "a rate limit",
+  ),
+  same(
+    `${limit}.clientSelectors[].{methods[].{value,invert},sourceCIDR.{value,invert,type=Exact|Distinct}}`,
+    "a rate limit",
+  ),
+  same(`${limit}.clientSelectors[].path.{value,invert,type=Exact|PathPrefix|RegularExpression}`, "a rate limit"),
+  differs(
+    `${limit}.{shared,xRateLimitHeaders}`,
+    "all targets share a global count; a typed local limit sets no X-RateLimit headers",
+  ),
+  refused(`${limit}.{cost.*,limit.fromMetadata.*}`, "write the opaque form of ratelimit, with hitsAddend or limit"),
+  differs(
+    "requestBuffer.{limit,mode=BufferAndLimit|LimitOnly}",
+    "buffer; LimitOnly is left out, and WebSockets still work",
+  ),
+
+  differs(
+    "{compression,compressor}[].type=Gzip|Brotli|Zstd",
+    "compression; among equal encodings, Envoy prefers Brotli",
+  ),
+  same("{compression,compressor}[].minContentLength", "minSize"),
+  differs("{compression,compressor}[].{gzip,brotli,zstd}.*", "the library's default settings apply"),
+  same("faultInjection.{abort.{httpStatus,grpcStatus,percentage},delay.{fixedDelay,percentage}}", "fault"),
+  same("bandwidthLimit.{request,response}.limit.{value,unit=Second|Minute|Hour}", "bandwidth_limit"),
+  leftOut("bandwidthLimit.response.responseTrailers.*", "responses get no trailers"),
+  differs(
+    `${override}.match.statusCodes[].{type=Value|Range,value,range.{start,end}}`,
+    "custom_response; it does not replace the refusals of guards",
+  ),
+  same(
+    `${override}.match.{request,response}Headers[].{name,value.{type=Exact|Prefix|Suffix|RegularExpression,value}}`,
+    "custom_response",
+  ),
+  same(
+    `${override}.response.{statusCode,contentType,header.{set,add}[].{name,value}} ${override}.source=All`,
+    "custom_response",
+  ),
+  differs(
+    `${override}.response.body.{type=Inline|ValueRef,inline,valueRef.{group,kind,name}}`,
+    "the body is copied into the filter",
+  ),
+  leftOut(`${override}.redirect.*`, "custom_response does not redirect; errorPages fetches a page from a Service"),
+  refused(`${override}.source=Local|Backend`, "custom_response replaces responses of any source"),
+
+  same("timeout.http.requestTimeout", "routeDefaults of the Gateway"),
+  same("timeout.http.streamIdleTimeout", "idleTimeout for a route, and clients.streamIdleTimeout for a Gateway"),
+  same(
+    "retry.{numRetries,retryOn.httpStatusCodes[],perRetry.{timeout,backOff.baseInterval}}",
+    "routeDefaults of the Gateway",
+  ),
+  differs("retry.retryOn.triggers[]", "failed connections are always retried, and resets only for safe methods"),
+  differs("retry.{perRetry.backOff.maxInterval,numAttemptsPerPriority}", "Envoy's default applies"),
+  differs("httpUpgrade[].type", "clients.upgrades, for all routes of the Gateway; WebSocket is always allowed"),
+  leftOut("httpUpgrade[].connect.*", "CONNECT is not served"),
+
+  setting("timeout.tcp.connectTimeout", "connectTimeout"),
+  differs("timeout.http.connectionIdleTimeout", "backends.idleTimeout of the class applies, by default 900ms"),
+  leftOut("timeout.http.{maxConnectionDuration,maxStreamDuration}", "Gatewright has no such limit"),
+  setting("loadBalancer.type=LeastRequest|RoundRobin|Random", "loadBalancing.algorithm"),
+  setting(
+    "loadBalancer.type=ConsistentHash",
+    "loadBalancing.algorithm",
+    () => "RingHash",
+    "keys move to other pods once",
+  ),
+  setting(
+    "loadBalancer.consistentHash.*",
+    "loadBalancing.hashBy",
+    hashBy,
+    "Envoy sets no cookie; use sessionPersistence",
+  ),
+  setting("loadBalancer.slowStart.window", "loadBalancing.slowStart."),
+  leftOut(
+    "loadBalancer.{type,backendUtilization.*,dynamicModule.*,endpointOverride.*}",
+    "the less busy of two pods gets the request",
+  ),
+  leftOut("loadBalancer.zoneAware.*", "set trafficDistribution in the Service"),
+  setting("circuitBreaker.{maxConnections,maxPendingRequests}", "circuitBreaker."),
+  setting("circuitBreaker.maxParallelRequests", "circuitBreaker.maxRequests"),
+  differs("circuitBreaker.maxParallelRetries", "Gatewright's retry budget applies"),
+  leftOut("circuitBreaker.retryBudget.*", "write an XBackendTrafficPolicy"),
+  leftOut("circuitBreaker.{maxRequestsPerConnection,perEndpoint.*}", "Gatewright has no such limit"),
+  setting(`${active}.type=HTTP|TCP`, "healthCheck", () => ({})),
+  setting(`${active}.type=GRPC`, "healthCheck", () => ({ grpc: {} })),
+  setting(`${active}.{interval,healthyThreshold,unhealthyThreshold,overrides.port}`, "healthCheck."),
+  setting(
+    `${active}.timeout`,
+    "healthCheck.",
+    ({ text = "" }) => ((parseDurationMs(text) ?? 0) > maxCheckMs ? "5s" : text),
+    "it is at most 5s",
+  ),
+  setting(`${active}.http.path`, "healthCheck.http.", undefined, "without expectedStatuses, 200 to 399 pass"),
+  setting(`${active}.http.hostname`, "healthCheck.http.host"),
+  setting(`${active}.http.expectedStatuses.*`, "healthCheck.http.statuses"),
+  setting(`${active}.grpc.service`, "healthCheck.grpc."),
+  noEffect(`${active}.http.{method=GET,protocol=Auto}`, "it is the default"),
+  leftOut(
+    `${active}.{http.{method,protocol,{expectedResponse,requestBody,retriableStatuses}.*},tcp.*,grpc.hostname}`,
+    "a check only connects, or sends a plain request and reads its status",
+  ),
+  differs(`${active}.{initialJitter,disableConnectionReuse,healthCheckLog.*}`, "Envoy's default applies"),
+  setting(`${passive}.consecutive5XxErrors`, "outlierDetection.consecutiveErrors"),
+  setting(`${passive}.baseEjectionTime`, "outlierDetection.ejectionTime"),
+  setting(`${passive}.maxEjectionPercent`, "outlierDetection."),
+  setting(
+    `${passive}.{interval,consecutiveGatewayErrors,consecutiveLocalOriginFailures,failurePercentageThreshold,splitExternalLocalOriginErrors,alwaysEjectOneEndpoint}`,
+    "outlierDetection",
+    () => ({}),
+    "only errors in a row count, of all kinds together",
+  ),
+  differs("healthCheck.panicThreshold", "unhealthy endpoints never get requests"),
+  setting("admissionControl.minSuccessRate", "loadShedding.successRate.percent"),
+  setting("admissionControl.maxRejectionPercent", "loadShedding.maxPercent"),
+  setting("admissionControl.minRequestRate", "loadShedding.minRequestsPerSecond"),
+  setting("admissionControl.samplingWindow", "loadShedding.window"),
+  leftOut(
+    "admissionControl.{rejectionAggression,successCriteria.*}",
+    "5xx responses and gRPC's server errors count as failures",
+  ),
+  setting("proxyProtocol.version", "proxyProtocol"),
+  ...http2(""),
+  leftOut("http1.preserveHeaderCase", "set clients.headerCase for the Gateway"),
+  leftOut("useClientProtocol http3.*", "the appProtocol of the Service's port decides"),
+  differs("dns.* connection.preconnect.*", "Envoy's default applies"),
+  noEffect("routingType=Endpoint", "it is the default"),
+  leftOut("routingType", "Envoy connects to the pods, not to the address of the Service"),
+  leftOut("telemetry.*", "the MeshConfig has the telemetry of all routes"),
+]);
+
+const validation = "tls.clientValidation";
+const [early, late] = ["headers.earlyRequestHeaders", "headers.lateResponseHeaders"];
+const kibibytes = ({ text = "" }: Field) => Math.ceil((parseQuantity(text) ?? 0) / 1024);
+
+export const clientTrafficPolicy = createCatalog(/^(tls|clientIPDetection|proxyProtocol|enableProxyProtocol)$/, [
+  ...targetRulings,
+  setting("clientIPDetection.xForwardedFor.trustedCIDRs.*", "clients.trustedProxies.addresses"),
+  // Envoy Gateway treats 0 as 1.
+  setting("clientIPDetection.xForwardedFor.numTrustedHops", "clients.trustedProxies.hops", ({ value }) => value || 1),
+  differs("clientIPDetection.xForwardedFor.disableXForwardedForAppend", "Envoy appends the address of its peer"),
+  setting(
+    "clientIPDetection.customHeader.name",
+    "clients.trustedProxies",
+    ({ text }) => ({ header: text, addresses: ["0.0.0.0/0", "::/0"] }),
+    "as before, every client can name its own address: list your proxies in addresses",
+  ),
+  setting("clientIPDetection.customHeader.failClosed", "clients.trustedProxies.requireHeader"),
+  noEffect("clientIPDetection.directSourceIP.*", "it is the default"),
+  same("enableProxyProtocol proxyProtocol.optional", "clients.proxyProtocol"),
+  leftOut("proxyProtocol.forwardProtoConfig.*", "X-Forwarded-Proto has the scheme of the listener"),
+
+  same("tls.{minVersion,maxVersion,alpnProtocols[]}", "options of the listener"),
+  differs("tls.ciphers[]", "an option of the listener, with the ciphers that Gatewright offers"),
+  same(
+    `${validation}.{caCertificateRefs[].${reference},optional,mode=RequireAndVerify|VerifyIfGiven}`,
+    "the option client-ca",
+  ),
+  leftOut(`${validation}.mode=Request`, "Envoy asks for a certificate only if it has a CA, and then verifies it"),
+  leftOut(`${validation}.allowExpiredCertificate`, "expired certificates are refused"),
+  refused(`${validation}.mode=RequireAny`, "a client's certificate is always verified by a CA"),
+  refused(
+    `${validation}.{subjectAltNames,certificateHashes,spkiHashes}.*`,
+    "only the CA is checked: use a CA for just these clients",
+  ),
+  refused(`${validation}.crl.*`, "put the lists into the entry ca.crl beside ca.crt, and then ignore this field"),
+  leftOut("tls.{ecdhCurves,signatureAlgorithms,fingerprints}.*", "Envoy's default applies"),
+  differs("tls.session.*", "sessions are resumed unless the port asks for client certificates"),
+
+  setting("path.disableMergeSlashes", "paths.repeatedSlashes", oneOf({ true: "KeepUnchanged" })),
+  setting("path.escapedSlashesAction=KeepUnchanged|UnescapeAndRedirect", "paths.escapedSlashes"),
+  differs("path.escapedSlashesAction", "the client is redirected to the path with /"),
+  setting(
+    "headers.withUnderscoresAction",
+    "clients.headersWithUnderscores",
+    oneOf({ Allow: "Allow", DropHeader: "Drop", RejectRequest: "Reject" }),
+  ),
+  setting("headers.preserveXRequestID", "clients.requestID", oneOf({ true: "Preserve" })),
+  setting(
+    "headers.requestID=PreserveOrGenerate|Generate",
+    "clients.requestID",
+    oneOf({ PreserveOrGenerate: "Preserve" }),
+  ),
+  setting("headers.requestID", "clients.requestID", () => "Preserve", "a request without an ID gets one"),
+  setting("headers.maxRequestHeaderLimit", "clients.maxRequestHeadersKiB", kibibytes),
+  setting(
+    "headers.xForwardedClientCert.mode=SanitizeSet|AppendForward",
+    "clients.forwardClientCertificate.enabled",
+    () => true,
+    "the header that a client has sent is removed",
+  ),
+  setting("headers.xForwardedClientCert.certDetailsToAdd.*", "clients.forwardClientCertificate.details"),
+  noEffect("headers.xForwardedClientCert.mode=Sanitize", "it is the default"),
+  leftOut("headers.xForwardedClientCert.mode", "the header that a client has sent is removed"),
+  differs(
+    `${early}.{{set,add,addIfAbsent}[].{name,value},remove[]}`,
+    "header_mutation; it runs after the guards of the Gateway",
+  ),
+  differs(
+    `${late}.{{set,add,addIfAbsent}[].{name,value},remove[]}`,
+    "header_mutation; the refusals of the Gateway's guards lack it",
+  ),
+  leftOut(`{${early},${late}}.{mutations,removeOnMatch}.*`, "write a headerMutation"),
+  differs(
+    "headers.{enableEnvoyHeaders,disableRateLimitHeaders,disableRetryAfterHeader,host.*}",
+    "Gatewright's default applies",
+  ),
+  setting("http1.preserveHeaderCase", "clients.headerCase", oneOf({ true: "Preserve" })),
+  differs(
+    "http1.{http10.*,disableSafeMaxConnectionDuration}",
+    "HTTP/1.0 is always served; set clients.defaultHost for requests without a host",
+  ),
+  leftOut("http1.ignoredUpgradeTypes.*", "only offers of TLS and HTTP/2 are ignored"),
+  setting("http3.*", "clients.http3", (http3) => ({ enabled: true, advertisedPort: http3.at("advertisedPort").value })),
+  ...http2("clients."),
+  setting("timeout.http.{idleTimeout,streamIdleTimeout}", "clients."),
+  setting("timeout.tcp.idleTimeout", "clients.tcpIdleTimeout"),
+  differs(
+    "timeout.{http.{requestReceivedTimeout,requestHeadersReceivedTimeout},tcp.{tlsHandshakeTimeout,connectionInspectionTimeout}}",
+    "a handshake may take 10 s and headers 60 s; only the idle timeout limits a body",
+  ),
+  setting(
+    "connection.connectionLimit.maxConnectionDuration",
+    "clients.maxConnectionAge",
+    undefined,
+    "it has up to 10 % jitter, and is only for HTTP",
+  ),
+  differs(
+    "connection.{connectionLimit.{maxConnectionDurationJitter,closeDelay},maxAcceptPerSocketEvent}",
+    "Gatewright's default applies",
+  ),
+  leftOut(
+    "connection.connectionLimit.{value,maxRequestsPerConnection,maxStreamDuration}",
+    "an Envoy only limits its connections to 50,000",
+  ),
+  same("healthCheck.path", "health_check"),
+  same("grpc.enableWeb", "grpc_web"),
+  differs("scheme", "over HTTP/2, :scheme describes the connection to the backend"),
+]);

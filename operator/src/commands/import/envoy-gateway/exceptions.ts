@@ -1,0 +1,72 @@
+// A filter of a Gateway runs before a rule is chosen, so a rule can skip it only by its hosts and paths.
+import type { Fields } from "../../../core/lib/index.ts";
+import { covers } from "../../../gatewayapi/index.ts";
+import { manifest } from "../convert/output.ts";
+import { rejectionOf } from "./conversion.ts";
+import { compact, type Field } from "./field.ts";
+
+/** The requests of one match of a rule. */
+export type Region = {
+  readonly rule: Field;
+  readonly hostnames: readonly string[];
+  readonly type: string;
+  readonly path: string;
+  readonly method: string | undefined;
+  /** Whether the match has no condition that an exception lacks. */
+  readonly isPlain: boolean;
+};
+
+function pathOf(match: Field): Pick<Region, "type" | "path"> {
+  if (match.source.kind !== "GRPCRoute")
+    return { type: match.at("path.type").text ?? "PathPrefix", path: match.at("path.value").text ?? "/" };
+  const [service, method] = [match.at("method.service").text, match.at("method.method").text];
+  if (match.at("method.type").text === "RegularExpression" || (service === undefined && method !== undefined))
+    return { type: "RegularExpression", path: `/(?:${service ?? "[^/]+"})/(?:${method ?? "[^/]+"})` };
+  return {
+    type: method === undefined ? "PathPrefix" : "Exact",
+    path: `/${[service ?? [], method ?? []].flat().join("/")}`,
+  };
+}
+
+export function regionsOf(rule: Field, hostnames: readonly string[]): readonly Region[] {
+  const { items } = rule.at("matches");
+  return (items.length > 0 ? items : [rule.at("matches")]).map((match) => ({
+    rule,
+    hostnames,
+    ...pathOf(match),
+    method: match.at("method").text,
+    isPlain: match.at("headers").items.length + match.at("queryParams").items.length === 0,
+  }));
+}
+
+export const exceptionFor = ({ hostnames, type, path, method }: Region): Fields =>
+  compact({
+    hostnames: hostnames.includes("*") ? undefined : hostnames,
+    path: type === "PathPrefix" && path === "/" && !hostnames.includes("*") ? undefined : { type, value: path },
+    methods: method && [method],
+  });
+
+/** Whether an exception can stand for exactly these requests. */
+export const canBeExcepted = (region: Region): boolean =>
+  region.isPlain &&
+  rejectionOf(manifest("HTTPFilter", { name: "imported" }, { compression: {}, except: [exceptionFor(region)] })) ===
+    undefined;
+
+const trimmed = (path: string): string => path.replace(/\/$/, "");
+
+/** Whether `other` may take a request that the exception for `excepted` matches. In doubt, it may. */
+export function takesFrom(other: Region, excepted: Region): boolean {
+  const hosts = other.hostnames.flatMap((host) => excepted.hostnames.map((each) => [host, each] as const));
+  if (other.rule.value === excepted.rule.value) return false;
+  if (other.method !== undefined && excepted.method !== undefined && other.method !== excepted.method) return false;
+  const isBelow = (inner: Region, outer: Region) =>
+    outer.type === "Exact" ? inner.path === outer.path : `${inner.path}/`.startsWith(`${trimmed(outer.path)}/`);
+  const isUnknown = [other, excepted].some(({ type }) => type === "RegularExpression");
+  if (!isUnknown && !isBelow(other, excepted) && !isBelow(excepted, other)) return false;
+  const isOutranked =
+    other.type === "PathPrefix" &&
+    other.rule.source.kind === excepted.rule.source.kind &&
+    (excepted.type !== "PathPrefix" || trimmed(other.path).length < trimmed(excepted.path).length);
+  // The rules of a more specific hostname come first, whatever their paths.
+  return hosts.some(([host, each]) => (host === each ? !isOutranked : covers(each, host)));
+}

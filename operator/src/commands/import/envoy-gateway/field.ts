@@ -1,0 +1,80 @@
+import type { Path } from "@gatewright/crd-types/schema";
+import { type Fields, fieldOf, isFields, listOf } from "../../../core/lib/index.ts";
+import type { SourceObject } from "../input/objects.ts";
+import type { Subject } from "../report/notes.ts";
+
+/** A value in an object that nothing has validated, with its place. Reading a field that is missing never fails. */
+export class Field {
+  readonly source: SourceObject;
+  /** The path below `spec`. */
+  readonly path: Path;
+  readonly value: unknown;
+
+  constructor(source: SourceObject, path: Path, value: unknown) {
+    this.source = source;
+    this.path = path;
+    // The API server drops nulls.
+    this.value = value ?? undefined;
+  }
+
+  /** A field below this one, such as `provider.issuer`. */
+  at(names: string): Field {
+    return names.split(".").reduce((parent: Field, name) => parent.member(name), this);
+  }
+
+  member(name: string): Field {
+    return new Field(this.source, [...this.path, name], fieldOf(this.value, name));
+  }
+
+  get items(): readonly Field[] {
+    return listOf(this.value).map((item, index) => new Field(this.source, [...this.path, index], item));
+  }
+
+  get isSet(): boolean {
+    return this.value !== undefined;
+  }
+
+  get isTrue(): boolean {
+    return this.value === true;
+  }
+
+  get text(): string | undefined {
+    const { value } = this;
+    return typeof value === "string" || typeof value === "number" || typeof value === "boolean"
+      ? String(value)
+      : undefined;
+  }
+
+  get texts(): readonly string[] {
+    return this.items.flatMap(({ text }) => text ?? []);
+  }
+
+  /** The path without its indexes, as in `jwt.providers[].issuer`. Other characters of a name become `_`. */
+  get topic(): string {
+    const steps = this.path.map((step) => (typeof step === "number" ? "[]" : `.${step.replaceAll(/\W/g, "_")}`));
+    return steps.join("").slice(1) || "spec";
+  }
+
+  /** The first name of the path. A feature is converted or refused as a whole. */
+  get feature(): string {
+    return String(this.path[0] ?? "");
+  }
+
+  get subject(): Subject {
+    return { source: this.source, topic: this.topic, path: ["spec", ...this.path] };
+  }
+}
+
+export const specOf = (source: SourceObject): Field => new Field(source, [], source.value["spec"]);
+
+/** Merges objects field by field. Any other value of `patch` replaces that of `base`. */
+export function merged(base: unknown, patch: unknown): unknown {
+  if (!isFields(base) || !isFields(patch)) return patch ?? base;
+  const names = new Set([...Object.keys(base), ...Object.keys(patch)]);
+  return Object.fromEntries([...names].map((name) => [name, merged(base[name], patch[name])]));
+}
+
+/** A copy without the fields that are undefined. */
+export const compact = (value: object): Fields => JSON.parse(JSON.stringify(value));
+
+export const unlessEmpty = <T>(items: readonly T[]): readonly T[] | undefined => (items.length > 0 ? items : undefined);

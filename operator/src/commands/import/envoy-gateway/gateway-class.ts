@@ -1,0 +1,47 @@
+import { compareText } from "../../../core/lib/index.ts";
+import { defaultExtensionFilters } from "../../../filters/index.ts";
+import { configGroup, gatewayFile, manifest } from "../convert/output.ts";
+import type { Conversion, Need } from "./conversion.ts";
+import { compact, unlessEmpty } from "./field.ts";
+
+/** The imported Gateways get a class of their own, so that what it allows does not apply to other Gateways. */
+export const importedClass = "gatewright-imported";
+
+/** The order in which Envoy Gateway runs these filters. */
+const order = ["health_check", "fault", "csrf", "api_key_auth", "basic_auth", "jwt_authn", "rbac", "local_ratelimit"];
+
+export function addGatewayClass({ needs, options, output, notes }: Conversion): void {
+  const needed = (need: Need) =>
+    unlessEmpty([...new Set(needs.flatMap(([each, value]) => (each === need ? value : [])))].toSorted(compareText));
+  const filters = needed("filters")?.filter((name) => !defaultExtensionFilters.some((each) => each === name)) ?? [];
+  const [luaNamespaces, wasmNamespaces, insecureHosts] = [
+    needed("luaNamespaces"),
+    needed("wasmNamespaces"),
+    needed("insecureHosts"),
+  ];
+  const spec = {
+    extensionFilters: {
+      order: order.map((name) => `envoy.filters.http.${name}`),
+      allowed: filters.length > 0 ? [...defaultExtensionFilters, ...filters] : undefined,
+    },
+    trafficExtensions: (luaNamespaces ?? wasmNamespaces) && { luaNamespaces, wasmNamespaces },
+    modules: insecureHosts && { fetch: { insecureHosts } },
+    backends: needed("unverifiedTLS") && { unverifiedTLS: "Allow" },
+  };
+  const rights = [
+    ...filters.map((name) => `the filter ${name}`),
+    ...(luaNamespaces ?? []).map((name) => `Lua in ${name}`),
+    ...(wasmNamespaces ?? []).map((name) => `wasm in ${name}`),
+    ...(insecureHosts ?? []).map((name) => `keys from ${name} without TLS`),
+    ...(spec.backends ? ["TLS without verification"] : []),
+  ];
+  if (rights.length > 0)
+    notes.add({ topic: "class" }, "same", `the class ${importedClass} allows ${rights.join(", ")}`);
+  const metadata = { name: importedClass, namespace: options.rootNamespace };
+  const parametersRef = { group: configGroup, kind: "MeshConfig", ...metadata };
+  output.add(gatewayFile, manifest("MeshConfig", metadata, compact(spec)));
+  output.add(
+    gatewayFile,
+    manifest("GatewayClass", { name: importedClass }, { controllerName: options.controllerName, parametersRef }),
+  );
+}

@@ -1,0 +1,219 @@
+// Each Gateway gets a successor with a MeshConfig of its own, from its EnvoyProxy and its policies.
+import { deepEqual, type Fields, fieldOf, fieldsOf } from "../../../core/lib/index.ts";
+import { configGroup, manifest } from "../convert/output.ts";
+import { dig, keyOf, type SourceObject } from "../input/objects.ts";
+import { addObject, closedFilter, describe, metadataFor, newName, withoutRejected } from "./conversion.ts";
+import { type Field, merged, specOf } from "./field.ts";
+import { importedClass } from "./gateway-class.ts";
+import { tlsOf } from "./listener-tls.ts";
+import { attachToListeners, type Placing } from "./placement.ts";
+import type { Policies } from "./policies.ts";
+import { routeSettingsOf } from "./route-defaults.ts";
+import { metadataInPlaceOf } from "./routes.ts";
+import { isOfEnvoyGateway, type Listener } from "./topology.ts";
+
+/** The defaults of Envoy Gateway that differ from ours. */
+const defaults = {
+  clients: { headersWithUnderscores: "Reject" },
+  proxy: { drainSeconds: 60 },
+};
+
+/** The members of Envoy Gateway's default access log, on which dashboards may rely. */
+const defaultLog = {
+  ...Object.fromEntries(
+    "start_time protocol response_code response_flags response_code_details connection_termination_details upstream_transport_failure_reason bytes_received bytes_sent duration upstream_host upstream_cluster upstream_local_address downstream_local_address downstream_remote_address requested_server_name route_name"
+      .split(" ")
+      .map((name) => [name, `%${name.toUpperCase()}%`]),
+  ),
+  ...Object.fromEntries(
+    [":authority", "user-agent", "x-forwarded-for", "x-request-id"].map((name) => [name, `%REQ(${name})%`]),
+  ),
+  method: "%REQ(:METHOD)%",
+  "x-envoy-origin-path": "%REQ(X-ENVOY-ORIGINAL-PATH?:PATH)%",
+};
+
+/** The EnvoyProxies of a Gateway. The last one takes precedence. */
+function proxiesOf({ lookup, verdicts }: Placing, gateway: SourceObject): readonly SourceObject[] {
+  const className = specOf(gateway).at("gatewayClassName");
+  const known = lookup("GatewayClass", `default/${className.text}`);
+  const find = (ref: Field | undefined, at: Field) => {
+    if (ref === undefined || !isOfEnvoyGateway(ref)) return undefined;
+    const key = keyOf({ namespace: ref.at("namespace").text ?? gateway.namespace, name: ref.at("name").text ?? "" });
+    const proxy = lookup("EnvoyProxy", key);
+    if (proxy === undefined)
+      verdicts.refuse(at, `EnvoyProxy ${key} is not in the input, and may keep the load balancer private`);
+    return proxy;
+  };
+  const ref = specOf(gateway).at("infrastructure.parametersRef");
+  const own = find(ref, ref);
+  if (own !== undefined && (specOf(own).at("mergeType").text ?? "Replace") === "Replace") return [own];
+  return [find(known && specOf(known).at("parametersRef"), className) ?? [], own ?? []].flat();
+}
+
+/** Beside the old load balancer, the new one must take neither its name in DNS nor its address. */
+function withoutClaims({ notes, options }: Placing, source: SourceObject, annotations: unknown): unknown {
+  if (options.isInPlace || annotations === undefined) return annotations;
+  const { claims = [], others = [] } = Object.groupBy(Object.entries(fieldsOf(annotations)), ([name]) =>
+    /external-dns|load-?balancer-?(ip|name)|eip-allocations|private-ipv4|pip-name|lbipam\.cilium\.io\/ips|lb-ipam-ips/i.test(
+      name,
+    )
+      ? "claims"
+      : "others",
+  );
+  for (const [name] of claims)
+    notes.add(
+      { source, topic: "annotations" },
+      "differs",
+      `${name} is left out, since the old load balancer still has that name or address`,
+    );
+  return Object.fromEntries(others);
+}
+
+function proxySettingsOf(placing: Placing, gateway: SourceObject, proxies: readonly SourceObject[]): Fields {
+  const stated = fieldsOf(proxies.map((proxy): unknown => placing.verdicts.settingsOf(proxy)).reduce(merged, {}));
+  const has = (name: string) => proxies.map((proxy) => specOf(proxy).at(name)).findLast(({ isSet }) => isSet);
+  const service = fieldsOf(dig(stated, "proxy", "service"));
+  const log = fieldsOf(dig(stated, "telemetry", "accessLog"));
+  const proxy = {
+    ...fieldsOf(stated["proxy"]),
+    kind: has("provider.kubernetes.envoyDaemonSet") && "DaemonSet",
+    service: {
+      // Envoy Gateway's default, with which Envoy sees the addresses of clients.
+      externalTrafficPolicy: "Local",
+      ...service,
+      ...(service["type"] === "ClusterIP" && { externalTrafficPolicy: undefined }),
+      annotations: withoutClaims(placing, proxies.at(-1) ?? gateway, service["annotations"]),
+    },
+  };
+  const accessLog = (log["format"] ?? log["json"]) ? log : { json: defaultLog };
+  return { proxy, telemetry: has("telemetry.accessLog.disable")?.isTrue ? undefined : { accessLog } };
+}
+
+/** The settings that decide which address is the client's. */
+const addressSettings = ["trustedProxies", "proxyProtocol"];
+
+/** A Gateway has one set of these settings, where each listener could have its own ClientTrafficPolicy. */
+function clientSettingsOf({ verdicts, notes }: Placing, listeners: readonly Listener[], policies: Policies): Fields {
+  const settingsOf = (policy: SourceObject | undefined): Fields => {
+    if (policy === undefined) return {};
+    const [stated, flag] = [specOf(policy).at("proxyProtocol"), specOf(policy).at("enableProxyProtocol")];
+    const proxyProtocol = stated.at("optional").isTrue
+      ? "Optional"
+      : stated.isSet || flag.isTrue
+        ? "Required"
+        : undefined;
+    return fieldsOf(merged(verdicts.settingsOf(policy), proxyProtocol && { clients: { proxyProtocol } }));
+  };
+  const all = [...new Set(listeners.map(policies.above))];
+  const result = fieldsOf(all.map((policy): unknown => settingsOf(policy)).reduceRight(merged, {}));
+  const clients = { ...fieldsOf(result["clients"]) };
+  for (const name of addressSettings) {
+    const concerned = listeners.filter(({ isHttp, field }) =>
+      name === "trustedProxies" ? isHttp : field.at("protocol").text !== "UDP",
+    );
+    const [first, ...others] = concerned.map((listener) => dig(settingsOf(policies.above(listener)), "clients", name));
+    if (others.every((other) => deepEqual(other, first))) continue;
+    const answers = all.flatMap((policy) => {
+      if (policy === undefined || dig(settingsOf(policy), "clients", name) === undefined) return [];
+      const field = specOf(policy).at(name === "trustedProxies" ? "clientIPDetection" : "proxyProtocol");
+      return [
+        verdicts.refuse(field, "it applies to only some listeners, but a Gateway has one such setting", {
+          all: "apply it to all listeners",
+        }),
+      ];
+    });
+    if (!answers.includes("all")) delete clients[name];
+  }
+  for (const source of all.length > 1 ? all : [])
+    if (source !== undefined && Object.keys(settingsOf(source)).length > 0)
+      notes.add(
+        { source, topic: "connections" },
+        "differs",
+        "its settings of connections and paths apply to all listeners of the Gateway; the first listener's take precedence",
+      );
+  return { ...result, clients };
+}
+
+/** Writes the successors of a Gateway and its ListenerSets. */
+export function addGateway(placing: Placing, gateway: SourceObject, client: Policies, backend: Policies): void {
+  const { notes, verdicts, options, output } = placing;
+  const spec = specOf(gateway);
+  const name = newName(placing, gateway.name);
+  const listeners = placing.listeners.filter((listener) => listener.gateway === gateway);
+  const proxies = proxiesOf(placing, gateway);
+  const parts: readonly unknown[] = [
+    defaults,
+    routeSettingsOf(placing, gateway, backend),
+    clientSettingsOf(placing, listeners, client),
+    proxySettingsOf(placing, gateway, proxies),
+  ];
+  const settings = withoutRejected("MeshConfig", fieldsOf(parts.reduce(merged)), (path, why) => {
+    const message = `${path} is left out of its MeshConfig: ${why}`;
+    if (/^(proxy\.service|clients\.trustedProxies|$)/.test(path)) verdicts.refuse(spec.at("infrastructure"), message);
+    else notes.confirm({ source: gateway, topic: "settings" }, message);
+  });
+  addObject(placing, gateway, manifest("MeshConfig", metadataFor(gateway, name), settings));
+
+  const listenersOf = (parent: SourceObject) =>
+    listeners.flatMap((each) =>
+      each.parent === parent ? { ...fieldsOf(each.field.value), tls: tlsOf(placing, each, client.above(each)) } : [],
+    );
+  const certificate = proxies
+    .map((proxy) => specOf(proxy).at("backendTLS.clientCertificateRef"))
+    .findLast(({ isSet }) => isSet);
+  const clientCertificateRef =
+    certificate &&
+    output.refer({ kind: "Gateway", namespace: gateway.namespace }, "Secret", {
+      name: certificate.at("name").text ?? "",
+      namespace: certificate.source.namespace,
+    });
+  if (spec.at("addresses").isSet && !options.isInPlace)
+    notes.add(
+      spec.at("addresses").subject,
+      "differs",
+      "the old Gateway has these addresses, so the new one gets others",
+    );
+  const successor = {
+    ...fieldsOf(spec.value),
+    gatewayClassName: importedClass,
+    addresses: options.isInPlace ? spec.at("addresses").value : undefined,
+    infrastructure: {
+      labels: spec.at("infrastructure.labels").value,
+      annotations: withoutClaims(placing, gateway, spec.at("infrastructure.annotations").value),
+      parametersRef: { group: configGroup, kind: "MeshConfig", name },
+    },
+    tls: merged(clientCertificateRef && { backend: { clientCertificateRef } }, spec.at("tls").value),
+    listeners: listenersOf(gateway),
+  };
+  addObject(placing, gateway, manifest("Gateway", metadataInPlaceOf(placing, gateway, name), successor));
+  for (const set of new Set(listeners.map(({ parent }) => parent).filter((parent) => parent !== gateway))) {
+    const parentRef = { ...fieldsOf(fieldOf(specOf(set).value, "parentRef")), name };
+    const metadata = metadataInPlaceOf(placing, set, newName(placing, set.name));
+    addObject(placing, set, manifest("ListenerSet", metadata, { parentRef, listeners: listenersOf(set) }));
+  }
+  notes.add(
+    { source: gateway, topic: "gatewayClassName" },
+    "same",
+    `Gateway ${keyOf({ ...gateway, name })} has the class ${importedClass}`,
+  );
+  for (const source of [gateway, ...proxies, ...patchesOf(placing, gateway)].filter(verdicts.isClosed))
+    attachToListeners(placing, closedFilter(specOf(source)), listeners);
+}
+
+/** The EnvoyPatchPolicies of a Gateway. None is converted, and one that may be a guard closes the Gateway. */
+function patchesOf({ all, verdicts, notes }: Placing, gateway: SourceObject): readonly SourceObject[] {
+  return all("EnvoyPatchPolicy").filter((policy) => {
+    const [target, patches] = [specOf(policy).at("targetRef"), specOf(policy).at("jsonPatches")];
+    const isForClass = target.at("kind").text === "GatewayClass";
+    const name = isForClass ? specOf(gateway).at("gatewayClassName").text : gateway.name;
+    if (target.at("name").text !== name || (!isForClass && policy.namespace !== gateway.namespace)) return false;
+    const why = "Gatewright does not patch Envoy's configuration: write an HTTPFilter or a setting in its place";
+    const mayGuard =
+      /auth|rbac|filters|per_?filter|rate_?limit|transport_?socket|validation|direct_?response|Secret|\/match/i.test(
+        JSON.stringify(patches.value ?? ""),
+      );
+    if (mayGuard) verdicts.refuse(patches, `it may be a guard of ${describe(gateway)}, and ${why}`);
+    else notes.confirm(patches.subject, `it is left out: ${why}`);
+    return true;
+  });
+}

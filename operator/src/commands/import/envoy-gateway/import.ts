@@ -1,0 +1,115 @@
+import { groupOf } from "@gatewright/crd-types";
+import { readForeignPolicy } from "../../../cluster/source/index.ts";
+import { compareText, deepEqual, textOf } from "../../../core/lib/index.ts";
+import { createOutput, gatewayGroup } from "../convert/output.ts";
+import { createLookup, keyOf, type SourceObject } from "../input/objects.ts";
+import { createNotes, type Note, type Notes } from "../report/notes.ts";
+import { addServicePolicies } from "./backends.ts";
+import { catalogs, generalDifferences } from "./catalog/index.ts";
+import { type Conversion, describe, type EnvoyGatewayOptions, newName } from "./conversion.ts";
+import { createFilterWriter } from "./filter-writer.ts";
+import { addGatewayClass } from "./gateway-class.ts";
+import { addGateway } from "./gateways.ts";
+import { placeFilters, type Placing } from "./placement.ts";
+import { readPolicies } from "./policies.ts";
+import { attachFile, attachScript, copyRoute } from "./routes.ts";
+import { securityConverters } from "./security.ts";
+import { envoyGatewayGroup, isEnvoyGatewayClass, readTopology } from "./topology.ts";
+import { backendTrafficConverters, clientTrafficConverters, extensionConverters } from "./traffic.ts";
+import { createVerdicts } from "./verdicts.ts";
+
+export type ImportedGateways = {
+  /** The new Gateways, each as `namespace/name`. */
+  readonly gateways: readonly string[];
+  /** The manifests, and the script for the routes that need a second parent. */
+  readonly files: ReadonlyMap<string, string>;
+  readonly notes: readonly Note[];
+};
+
+const groupIn = ({ value }: SourceObject): string => groupOf(textOf(value["apiVersion"]));
+
+export const hasEnvoyGateway = (objects: readonly SourceObject[]): boolean =>
+  objects.some(
+    (each) => groupIn(each) === envoyGatewayGroup || (each.kind === "GatewayClass" && isEnvoyGatewayClass(each)),
+  );
+
+/** The objects that the import reads, once each and in a fixed order. Their names are safe for files and commands. */
+function usable(objects: readonly SourceObject[], notes: Notes): readonly SourceObject[] {
+  const byName = new Map<string, SourceObject>();
+  for (const source of objects) {
+    const group = groupIn(source);
+    const isRead = catalogs.has(source.kind)
+      ? group === envoyGatewayGroup
+      : ["", gatewayGroup, envoyGatewayGroup].includes(group);
+    const isOfOthers = !isRead && group !== "config.aether.io" && readForeignPolicy(source.value) !== undefined;
+    if (isOfOthers)
+      notes.confirm(
+        { source, topic: "kind" },
+        `it is not imported: Gatewright does not read ${source.kind} of ${group}`,
+      );
+    if (!isRead) continue;
+    const earlier = byName.get(describe(source));
+    if (!/^[A-Za-z]+ [a-z0-9][a-z0-9-]{0,62}\/[a-z0-9][a-z0-9.-]{0,252}$/.test(describe(source))) {
+      if (group !== "")
+        notes.ask(
+          { source, topic: "invalid" },
+          "its name or namespace is invalid",
+          { accept: "leave it out" },
+          "blocked",
+        );
+      continue;
+    }
+    if (group !== "" && earlier && !deepEqual(earlier.value["spec"], source.value["spec"]))
+      notes.confirm({ source, topic: "duplicate" }, "the input has several versions of it, and the last one counts");
+    byName.set(describe(source), source);
+  }
+  return [...byName].toSorted(([left], [right]) => compareText(left, right)).map(([, source]) => source);
+}
+
+/** Converts the objects of Envoy Gateway to files of manifests, and notes for the report. */
+export function importEnvoyGateway(stated: readonly SourceObject[], options: EnvoyGatewayOptions): ImportedGateways {
+  const notes = createNotes(options.decisions);
+  const objects = usable(stated, notes);
+  const byKind = Map.groupBy(objects, ({ kind }) => kind);
+  const verdicts = createVerdicts(notes);
+  const conversion: Conversion = {
+    options,
+    all: (kind) => byKind.get(kind) ?? [],
+    lookup: createLookup(objects),
+    notes,
+    verdicts,
+    output: createOutput(),
+    needs: [],
+    servicePolicies: new Map(),
+  };
+  const placing: Placing = { ...conversion, ...readTopology(conversion), writer: createFilterWriter(conversion) };
+  const { gateways, routes } = placing;
+  const security = readPolicies(conversion, "SecurityPolicy", securityConverters);
+  const backend = readPolicies(conversion, "BackendTrafficPolicy", backendTrafficConverters);
+  const client = readPolicies(conversion, "ClientTrafficPolicy", clientTrafficConverters);
+  const extensions = readPolicies(conversion, "EnvoyExtensionPolicy", extensionConverters);
+  // Gateways come first, since their settings can close a policy.
+  for (const gateway of gateways) addGateway(placing, gateway, client, backend);
+  for (const policies of [security, backend, client, extensions]) placeFilters(placing, policies);
+  for (const route of routes) if (route.isCopied) copyRoute(conversion, route);
+  addServicePolicies(conversion, routes, backend);
+  placing.writer.write();
+
+  for (const source of objects.filter((each) => groupIn(each) === envoyGatewayGroup))
+    if (verdicts.isUsed(source)) verdicts.noteFields(source);
+    else if (!catalogs.has(source.kind))
+      notes.confirm({ source, topic: "kind" }, `it is not imported: ${source.kind} is not converted`);
+    else if (!notes.has(source, "targetRefs"))
+      notes.add({ source, topic: "kind" }, "not served", "no imported Gateway or route uses it");
+  if (notes.all().length === 0) return { gateways: [], files: new Map(), notes: [] };
+  addGatewayClass(conversion);
+  for (const [topic, message] of Object.entries(generalDifferences)) notes.add({ topic }, "differs", message);
+  const unchanged = options.isInPlace ? [] : routes.filter(({ isCopied }) => !isCopied);
+  const files = new Map(conversion.output.files());
+  if (unchanged.length > 0) files.set(attachFile, attachScript(conversion, unchanged));
+  return {
+    gateways: gateways.map((each) => keyOf({ ...each, name: newName(conversion, each.name) })),
+    files,
+    notes: notes.all(),
+  };
+}

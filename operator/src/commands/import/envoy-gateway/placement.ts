@@ -1,0 +1,271 @@
+// In Envoy Gateway, the most specific policy replaces the others. Our filters add up, so a filter gets exceptions for
+// the rules whose policy replaces it: docs/adr/0125-policies-of-routes-become-exceptions.md.
+import { keyOf, type SourceObject } from "../input/objects.ts";
+import { closedPurpose, type Conversion, describe, type Filter, isGranted, newName } from "./conversion.ts";
+import { canBeExcepted, exceptionFor, type Region, regionsOf, takesFrom } from "./exceptions.ts";
+import { type Field, specOf } from "./field.ts";
+import type { FilterWriter } from "./filter-writer.ts";
+import { type Policies, selectedBy, type Target, targetOf } from "./policies.ts";
+import {
+  choosesNamespace,
+  hostnamesAt,
+  isHttpKind,
+  type Listener,
+  type Route,
+  routeKinds,
+  type Topology,
+} from "./topology.ts";
+import { isGuard } from "./verdicts.ts";
+
+export type Placing = Conversion & Topology & { readonly writer: FilterWriter };
+
+/** A filter with the requests that skip it. */
+type Placed = { readonly filter: Filter; readonly excepted: Region[] };
+
+/** An HTTPFilter has room for 32, and an address list may need one itself. */
+const maxExceptions = 31;
+
+const has = (filters: readonly Filter[], { key }: Filter): boolean => filters.some((each) => each.key === key);
+const distinct = (filters: readonly Filter[]): readonly Filter[] =>
+  filters.filter((filter, index) => !has(filters.slice(0, index), filter));
+
+/** The features that concern only HTTP. */
+const httpFeatures = /^(cors|csrf|basicAuth|apiKeyAuth|jwt|oidc|extAuth)$/;
+
+/** Whether Envoy Gateway applies the feature of a filter to such a listener or route. */
+function fits({ field: { source, feature }, purpose, spec }: Filter, kind: string, listener?: Listener): boolean {
+  const isHttp = listener?.isHttp ?? (isHttpKind(kind) || !routeKinds.includes(kind));
+  // Only a rule can have an idle timeout. A Gateway gets a setting instead.
+  if ("idleTimeout" in spec) return isHttpKind(kind);
+  if (feature === "tls") return listener?.field.at("tls").isSet ?? true;
+  if (source.kind === "ClientTrafficPolicy") return isHttp || purpose === closedPurpose;
+  return isHttp || (source.kind === "SecurityPolicy" && !httpFeatures.test(feature));
+}
+
+/** Attaches a filter to listeners of a Gateway, or to the Gateway itself if these are all of them. */
+export function attachToListeners(
+  placing: Placing,
+  filter: Filter,
+  listeners: readonly Listener[],
+  except: readonly Region[] = [],
+): void {
+  const { writer, notes } = placing;
+  const [{ gateway } = {}] = listeners;
+  if (gateway === undefined) return;
+  const attach = (target: Target) =>
+    writer.attach(filter, { ...target, name: newName(placing, target.name) }, except.map(exceptionFor));
+  const all = placing.listeners.filter((listener) => listener.gateway === gateway);
+  if (all.every((listener) => listener.isHttp && listeners.includes(listener))) return attach(targetOf(gateway));
+  for (const { parent, name } of listeners) attach(targetOf(parent, name));
+  const mayHaveSets = (specOf(gateway).at("allowedListeners.namespaces.from").text ?? "None") !== "None";
+  const message = `its filters target single listeners of ${describe(gateway)}: import again when you add a listener`;
+  const subject = { source: filter.field.source, topic: "listeners" };
+  if (mayHaveSets && isGuard(filter.field)) notes.confirm(subject, `${message} or a ListenerSet`);
+  else notes.add(subject, "differs", message);
+}
+
+/**
+ * Lets the requests of a rule skip the filters that its own policy replaces. An exception also holds for a rule that
+ * takes these requests later, so the user must agree before a guard gets one.
+ */
+function exempt(
+  { notes }: Placing,
+  placed: readonly Placed[],
+  wanted: readonly Filter[],
+  regions: readonly Region[],
+  policy: SourceObject,
+): void {
+  const isLacking = ({ filter }: Placed) => !has(wanted, filter);
+  // A guard may need what an earlier one has verified, so the guards are replaced together.
+  const replacesGuards = placed.some((each) => isGuard(each.filter.field) && isLacking(each));
+  for (const each of placed) {
+    const { field } = each.filter;
+    if (isGuard(field) ? !replacesGuards : !isLacking(each)) continue;
+    const isPossible =
+      regions.length > 0 && regions.every(canBeExcepted) && each.excepted.length + regions.length <= maxExceptions;
+    const isAllowed = () =>
+      !isGuard(field) ||
+      notes.ask(
+        { source: field.source, topic: "replaced" },
+        "some rules have a policy of their own that replaces this one; until you decide, their requests must pass both",
+        {
+          except: "their hosts and paths skip this policy's guards, also if a rule that the input lacks takes them",
+          both: "their requests pass the guards of both policies",
+        },
+      ) === "except";
+    if (isPossible && isAllowed()) each.excepted.push(...regions);
+    else if (!isPossible && isLacking(each))
+      notes.confirm(
+        { source: policy, topic: "replaces" },
+        `its requests also pass ${field.feature} of ${describe(field.source)}: no exception fits the matches of its rules`,
+      );
+  }
+}
+
+/** The filters that all requests of a rule pass. */
+const sureOf = (placed: readonly Placed[], regions: readonly Region[]): readonly Filter[] =>
+  placed.flatMap(({ filter, excepted }) =>
+    excepted.some((each) => regions.some((region) => region.rule === each.rule || takesFrom(region, each)))
+      ? []
+      : filter,
+  );
+
+const regionsAt = ({ source }: Route, rule: Field, listener?: Listener) =>
+  isHttpKind(source.kind) ? regionsOf(rule, hostnamesAt(source, listener)) : [];
+
+/** Writes the selectors for routes, so that later routes get the filters too. Returns the filters of known routes. */
+function placeSelectors(placing: Placing, policies: Policies): ReadonlyMap<SourceObject, readonly Filter[]> {
+  const { all, writer, notes } = placing;
+  const selected = new Map<SourceObject, readonly Filter[]>();
+  const granting = all("ReferenceGrant").map(({ namespace }) => namespace);
+  for (const selector of policies.all.flatMap((policy) => specOf(policy).at("targetSelectors").items)) {
+    const { source: policy } = selector;
+    const kind = selector.at("kind").text ?? "";
+    if (!routeKinds.includes(kind)) continue;
+    const filters = policies.filtersOf([policy]).filter((filter) => fits(filter, kind));
+    const labels = {
+      matchLabels: selector.at("matchLabels").value,
+      matchExpressions: selector.at("matchExpressions").value,
+    };
+    const namespaces = [...new Set([policy.namespace, ...granting])].filter(
+      (namespace) =>
+        choosesNamespace(placing, selector.at("namespaces"), namespace) &&
+        isGranted(placing, policy, { kind, namespace }),
+    );
+    for (const namespace of namespaces)
+      for (const filter of filters) writer.select(filter, namespace, { kind, ...labels });
+    for (const route of selectedBy(placing, selector).filter(({ namespace }) => namespaces.includes(namespace)))
+      selected.set(route, [...(selected.get(route) ?? []), ...filters]);
+    if ((selector.at("namespaces.from").text ?? "Same") !== "Same" && filters.some(({ field }) => isGuard(field)))
+      notes.confirm(
+        selector.at("namespaces.from").subject,
+        `its guards apply only in these namespaces, whose ReferenceGrants are in the input: ${namespaces.join(", ")}`,
+      );
+  }
+  return selected;
+}
+
+/** Attaches to a route and its rules what they should have, and do not get from their listeners or by selectors. */
+function placeAtRoute(
+  placing: Placing,
+  policies: Policies,
+  route: Route,
+  above: ReadonlyMap<Listener, readonly Placed[]>,
+  selected: readonly Filter[],
+): void {
+  const { source, rules } = route;
+  const listeners = route.listeners.length > 0 ? route.listeners : [undefined];
+  const wantedBy = (rule?: Field, at: readonly (Listener | undefined)[] = listeners) =>
+    at
+      .flatMap((listener) => policies.filtersOf(policies.chain(route, rule, listener)))
+      .filter((each) => fits(each, source.kind));
+  const missingAt = (rule?: Field) =>
+    listeners.flatMap((listener) => {
+      const regions = rule === undefined ? [] : regionsAt(route, rule, listener);
+      const present = [...selected, ...sureOf((listener && above.get(listener)) ?? [], regions)];
+      return wantedBy(rule, [listener]).filter((filter) => !has(present, filter));
+    });
+  const nameOf = (rule: Field) => (isHttpKind(source.kind) ? rule.at("name").text : undefined);
+  const policyOf = (rule: Field) =>
+    nameOf(rule) === undefined ? undefined : policies.of(targetOf(source, nameOf(rule)));
+  const hasOwn = policies.of(targetOf(source)) !== undefined;
+  const shared = rules.filter((rule) => policyOf(rule) === undefined && (hasOwn || nameOf(rule) === undefined));
+  const placed = distinct([undefined, ...shared].flatMap((rule) => missingAt(rule))).map(
+    (filter): Placed => ({ filter, excepted: [] }),
+  );
+  const target = { ...targetOf(source), name: route.name };
+  for (const rule of rules) {
+    const policy = policyOf(rule);
+    const regions = regionsAt(route, rule);
+    const isTaken = shared
+      .flatMap((other) => regionsAt(route, other))
+      .some((other) => regions.some((each) => takesFrom(other, each)));
+    if (policy !== undefined) exempt(placing, placed, wantedBy(rule), isTaken ? [] : regions, policy);
+    for (const { field } of selected.filter((filter) => !has(wantedBy(rule), filter)))
+      placing.notes.confirm(
+        { source: field.source, topic: "targetSelectors" },
+        `${describe(source)} gets ${field.feature} by its labels, although another policy takes precedence there`,
+      );
+  }
+  for (const rule of rules.filter((each) => !shared.includes(each))) {
+    const present = sureOf(placed, regionsAt(route, rule));
+    for (const filter of distinct(missingAt(rule)).filter((each) => !has(present, each)))
+      placing.writer.attach(filter, { ...target, sectionName: nameOf(rule) });
+  }
+  for (const { filter, excepted } of placed) placing.writer.attach(filter, target, excepted.map(exceptionFor));
+}
+
+/** Attaches the filters of the policies whose targets the input lacks. Nothing tells what these replace. */
+function placeAtMissing(placing: Placing, policies: Policies): void {
+  const { lookup, notes, writer } = placing;
+  const isRoute = ({ kind }: Target) => routeKinds.includes(kind);
+  const hasGatewayFilters = policies.winners.some(
+    ([target, policy]) =>
+      !isRoute(target) && placing.verdicts.isUsed(policy) && policies.filtersOf([policy]).length > 0,
+  );
+  for (const [target, policy] of policies.winners) {
+    if (lookup(target.kind, keyOf(target)) !== undefined) continue;
+    const name = isRoute(target) ? target.name : newName(placing, target.name);
+    for (const filter of policies.filtersOf([policy]))
+      if (fits(filter, target.kind)) writer.attach(filter, { ...target, name });
+    const subject = { source: policy, topic: "targetRefs" };
+    const missing = `${target.kind} ${keyOf(target)} is not in the input`;
+    if (!isRoute(target)) notes.confirm(subject, `${missing}: its filters target ${name}, which you must write`);
+    else if (hasGatewayFilters || target.sectionName !== undefined)
+      notes.confirm(subject, `${missing}, so its requests also pass the policies that this one replaces`);
+    else notes.add(subject, "differs", `${missing}: it gets the filters, but its Services get no settings`);
+  }
+}
+
+export function placeFilters(placing: Placing, policies: Policies): void {
+  const { listeners, routes } = placing;
+  if (policies.all.length === 0) return;
+  const above = new Map(
+    listeners.map((listener) => {
+      const filters = policies.filtersOf([policies.above(listener) ?? []].flat());
+      const fitting = distinct(filters.filter((filter) => fits(filter, "Gateway", listener)));
+      return [listener, fitting.map((filter): Placed => ({ filter, excepted: [] }))];
+    }),
+  );
+  for (const route of routes)
+    for (const listener of route.listeners)
+      for (const rule of route.rules) {
+        const chain = policies.chain(route, rule, listener);
+        const [own, placed = []] = [chain.at(-1), above.get(listener)];
+        if (own === undefined || own === policies.above(listener)) continue;
+        const wanted = policies.filtersOf(chain);
+        exempt(placing, placed, wanted, regionsAt(route, rule, listener), own);
+        const isGuarded = sureOf(placed, regionsAt(route, rule, listener)).some(({ field }) => isGuard(field));
+        if (
+          isGuarded &&
+          wanted.some((filter) => filter.purpose === "cors" && !placed.some((each) => each.filter.key === filter.key))
+        )
+          placing.notes.add(
+            { source: own, topic: "cors" },
+            "differs",
+            "preflights must pass the guards of the Gateway first",
+          );
+      }
+  const groups = Map.groupBy(
+    [...above].flatMap(([listener, placed]) => placed.map((each) => ({ listener, ...each }))),
+    ({ listener, filter, excepted }) =>
+      JSON.stringify([keyOf(listener.gateway), keyOf(filter.field.source), filter.key, excepted.map(exceptionFor)]),
+  );
+  for (const group of groups.values()) {
+    const [first] = group;
+    if (first)
+      attachToListeners(
+        placing,
+        first.filter,
+        group.map(({ listener }) => listener),
+        first.excepted,
+      );
+  }
+  const selected = placeSelectors(placing, policies);
+  for (const route of routes) {
+    // A copy beside its route has no labels.
+    const byLabels = route.name === route.source.name ? selected.get(route.source) : undefined;
+    placeAtRoute(placing, policies, route, above, byLabels ?? []);
+  }
+  placeAtMissing(placing, policies);
+}

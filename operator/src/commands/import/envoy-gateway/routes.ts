@@ -1,0 +1,192 @@
+// A route that names an HTTPRouteFilter or a Backend works only for Envoy Gateway, so the new Gateway gets a copy.
+// All other routes only need the new Gateway as a second parent.
+import { type Fields, fieldsOf } from "../../../core/lib/index.ts";
+import { manifest } from "../convert/output.ts";
+import { keyOf, type SourceObject } from "../input/objects.ts";
+import { denial } from "../report/notes.ts";
+import { resolveBackend } from "./backends.ts";
+import {
+  addObject,
+  closedFilter,
+  type Conversion,
+  entryIn,
+  filterOf,
+  isGranted,
+  metadataFor,
+  newName,
+  opaque,
+  secretIn,
+} from "./conversion.ts";
+import { compact, type Field, merged, specOf, unlessEmpty } from "./field.ts";
+import { writeFilter } from "./filter-writer.ts";
+import { wholePathRewrite } from "./path-rewrite.ts";
+import { convertFeatures, type Converters } from "./policies.ts";
+import { isHttpKind, isOfEnvoyGateway, type Route } from "./topology.ts";
+
+function directResponse(conversion: Conversion, field: Field) {
+  const body = field.at("body");
+  const spec = {
+    status: field.at("statusCode").value ?? 200,
+    contentType: field.at("contentType").text,
+    headers: unlessEmpty([...field.at("header.set").items, ...field.at("header.add").items].map(({ value }) => value)),
+    ...(body.at("type").text === "ValueRef"
+      ? { bodyFrom: entryIn(conversion, body.at("valueRef"), "response.body").from }
+      : { body: body.at("inline").text }),
+  };
+  return [filterOf(field, "response", { directResponse: spec })];
+}
+
+function urlRewrite({ verdicts }: Conversion, field: Field) {
+  const stated = field.at("path.replaceRegexMatch");
+  if (!stated.isSet) return [];
+  const pathRewrite = wholePathRewrite(stated.at("pattern").text ?? "", stated.at("substitution").text ?? "");
+  if (pathRewrite === undefined)
+    verdicts.refuse(stated.at("pattern"), "write a pathRewrite whose replacement is the whole path, and begins with /");
+  return [filterOf(field, "rewrite", { pathRewrite })];
+}
+
+function credentialInjection(conversion: Conversion, field: Field) {
+  const appendAction = field.at("overwrite").isTrue ? "OVERWRITE_IF_EXISTS_OR_ADD" : "ADD_IF_ABSENT";
+  const requestMutations = [{ append: { header: { key: field.at("header").text ?? "Authorization" }, appendAction } }];
+  const secret = secretIn(conversion, field.at("credential.valueRef"));
+  const valuesFrom = [{ field: "mutations.requestMutations[0].append.header.value", ...secret, key: "credential" }];
+  const form = opaque("header_mutation", "HeaderMutationPerRoute", { mutations: { requestMutations } });
+  return [filterOf(field, "credential", { ...form, valuesFrom })];
+}
+
+const converters: Converters = { directResponse, urlRewrite, credentialInjection };
+
+/** Converts a rule. What cannot be converted closes it. */
+function convertRule(conversion: Conversion, rule: Field): Fields {
+  const { lookup, notes, output, verdicts } = conversion;
+  const { source } = rule;
+  const { kind, namespace } = source;
+  const hosts = new Set<string | undefined>();
+  let isClosed = false;
+
+  function close(field: Field, why: string): void {
+    notes.ask(field.subject, why, denial, "blocked");
+    isClosed = true;
+  }
+
+  function converted(ref: Field): Fields | undefined {
+    if (!isOfEnvoyGateway(ref)) return fieldsOf(ref.value);
+    const to = { kind: "Backend", name: ref.at("name").text ?? "", namespace: ref.at("namespace").text ?? namespace };
+    const service = isGranted(conversion, source, to)
+      ? resolveBackend(conversion, ref)
+      : `no ReferenceGrant in the input allows Backend ${keyOf(to)}`;
+    if (typeof service === "string") {
+      close(ref.at("name"), service);
+      return undefined;
+    }
+    const weight = service.isFallback ? 0 : ref.at("weight").value;
+    return { ...output.refer({ kind, namespace }, "Service", service), port: service.port, weight };
+  }
+
+  function filtersOf(holder: Field) {
+    const filters = holder.at("filters").items.flatMap((filter): readonly Fields[] => {
+      const ref = filter.at("extensionRef");
+      const name = ["requestMirror", "externalAuth"].find((each) => isOfEnvoyGateway(filter.at(`${each}.backendRef`)));
+      if (name !== undefined) {
+        const { weight: _, ...backendRef } = converted(filter.at(`${name}.backendRef`)) ?? {};
+        return "name" in backendRef
+          ? [{ ...fieldsOf(filter.value), [name]: { ...fieldsOf(filter.at(name).value), backendRef } }]
+          : [];
+      }
+      if (!isOfEnvoyGateway(ref)) return [fieldsOf(filter.value)];
+      const object = lookup(ref.at("kind").text ?? "", keyOf({ namespace, name: ref.at("name").text ?? "" }));
+      if (object?.kind !== "HTTPRouteFilter") {
+        close(ref.at("name"), "its HTTPRouteFilter is not in the input");
+        return [];
+      }
+      return [
+        ...convertFeatures(conversion, [object], converters).map((each) => writeFilter(conversion, each, namespace)),
+        ...hostRewrite(object, ref),
+      ];
+    });
+    // A rule can have only one URLRewrite.
+    const { rewrites = [], others = [] } = Object.groupBy(filters, ({ type }) =>
+      type === "URLRewrite" ? "rewrites" : "others",
+    );
+    return [...others, ...(rewrites.length > 0 ? [rewrites.reduce(merged, {})] : [])];
+  }
+
+  function hostRewrite(object: SourceObject, ref: Field): readonly Fields[] {
+    if (
+      specOf(object).at("urlRewrite.hostname.type").text !== "Backend" ||
+      verdicts.outcomesOf(object).has("urlRewrite")
+    )
+      return [];
+    const [hostname] = hosts;
+    if (hosts.size === 1 && hostname !== undefined) return [{ type: "URLRewrite", urlRewrite: { hostname } }];
+    close(ref.at("name"), "the host can be rewritten only if all backends of the rule are Backends with the same name");
+    return [];
+  }
+
+  const refs = rule.at("backendRefs").items;
+  for (const ref of refs) {
+    const service = isOfEnvoyGateway(ref) ? resolveBackend(conversion, ref) : "";
+    hosts.add(typeof service === "string" ? undefined : service.host);
+  }
+  const backendRefs = refs.flatMap((ref) => {
+    const backend = converted(ref);
+    return backend === undefined ? [] : { ...backend, filters: unlessEmpty(filtersOf(ref)) };
+  });
+  const filters = filtersOf(rule);
+  const closing = isClosed && isHttpKind(kind) ? [writeFilter(conversion, closedFilter(rule), namespace)] : [];
+  return {
+    ...fieldsOf(rule.value),
+    filters: unlessEmpty([...closing, ...filters]),
+    backendRefs: unlessEmpty(backendRefs),
+  };
+}
+
+const renamed = (conversion: Conversion, ref: Field): Fields => ({
+  ...fieldsOf(ref.value),
+  name: newName(conversion, ref.at("name").text ?? ""),
+});
+
+/** The metadata of an object that takes the place of `source`. Beside it, tools could act on its labels and annotations. */
+export function metadataInPlaceOf({ options }: Conversion, source: SourceObject, name: string) {
+  const own = metadataFor(source, name);
+  if (!options.isInPlace) return own;
+  const { labels, annotations } = fieldsOf(source.value["metadata"]);
+  const { "kubectl.kubernetes.io/last-applied-configuration": _, ...kept } = fieldsOf(annotations);
+  return { ...own, labels, annotations: { ...kept, ...own.annotations } };
+}
+
+export function copyRoute(conversion: Conversion, { source, name, parentRefs, rules }: Route): void {
+  const stated = specOf(source);
+  const spec = {
+    ...fieldsOf(stated.value),
+    parentRefs: conversion.options.isInPlace
+      ? stated.at("parentRefs").value
+      : parentRefs.map((ref) => renamed(conversion, ref)),
+    rules: rules.map((rule) => convertRule(conversion, rule)),
+  };
+  const message = `it names objects of Envoy Gateway, so the new Gateway serves the copy ${name}: edit that too when you edit this route`;
+  if (addObject(conversion, source, manifest(source.kind, metadataInPlaceOf(conversion, source, name), spec)))
+    conversion.notes.add(
+      { source, topic: "rules" },
+      "differs",
+      name === source.name ? "it is rewritten, since it names objects of Envoy Gateway" : message,
+    );
+}
+
+export const attachFile = "attach-routes.sh";
+
+/** A script that gives routes their second parent. It sets the whole list, so it can run twice. */
+export function attachScript(conversion: Conversion, routes: readonly Route[]): string {
+  const lines = routes.map(({ source, parentRefs }) => {
+    const all = [
+      ...specOf(source)
+        .at("parentRefs")
+        .items.map(({ value }) => value),
+      ...parentRefs.map((ref) => renamed(conversion, ref)),
+    ];
+    const spec = { parentRefs: [...new Map(all.map((ref) => [JSON.stringify(ref), ref])).values()] };
+    const patch = JSON.stringify(compact({ spec })).replaceAll("'", String.raw`\u0027`);
+    return `kubectl "$@" patch ${source.kind.toLowerCase()}.gateway.networking.k8s.io -n ${source.namespace} ${source.name} --type merge -p '${patch}'\n`;
+  });
+  return `#!/bin/sh\n# Adds the new Gateways to the parents of routes. Make the same change in the routes' charts. Arguments go to kubectl.\nset -e\n${lines.join("")}`;
+}

@@ -1,0 +1,242 @@
+// The filters of a SecurityPolicy.
+import { escapeRegex, parseDurationMs } from "../../../core/lib/index.ts";
+import { manifest, nameOf } from "../convert/output.ts";
+import { dataOf, keyOf } from "../input/objects.ts";
+import { authorization } from "./authorization.ts";
+import { serverIn } from "./backends.ts";
+import {
+  addObject,
+  type Conversion,
+  entryIn,
+  filterOf,
+  inSeconds,
+  metadataFor,
+  opaque,
+  secretIn,
+} from "./conversion.ts";
+import { type Field, unlessEmpty } from "./field.ts";
+import type { Converters, Features } from "./policies.ts";
+
+const originMatcher = (origin: string) =>
+  origin.includes("*") ? { safeRegex: { regex: origin.split("*").map(escapeRegex).join(".*") } } : { exact: origin };
+
+function cors(_: Conversion, field: Field) {
+  const list = (name: string) => field.at(name).texts.join(", ") || undefined;
+  const orAny = (name: string) => (field.at(name).texts.includes("*") ? "*" : list(name));
+  const maxAgeMs = parseDurationMs(field.at("maxAge").text ?? "");
+  const config = {
+    allowOriginStringMatch: [
+      ...field.at("allowOrigins").texts.map(originMatcher),
+      ...field.at("allowOriginRegexes").texts.map((regex) => ({ safeRegex: { regex } })),
+    ],
+    allowMethods: orAny("allowMethods"),
+    allowHeaders: orAny("allowHeaders"),
+    exposeHeaders: list("exposeHeaders"),
+    maxAge: maxAgeMs === undefined ? undefined : String(Math.floor(maxAgeMs / 1000)),
+    allowCredentials: field.at("allowCredentials").isTrue || undefined,
+    forwardNotMatchingPreflights: false,
+  };
+  return [filterOf(field, "cors", opaque("cors", "CorsPolicy", config))];
+}
+
+function csrf(_: Conversion, field: Field) {
+  const shadow =
+    Number(field.at("shadowFraction.numerator").text ?? 0) / Number(field.at("shadowFraction.denominator").text ?? 100);
+  const config = {
+    filterEnabled: { defaultValue: { numerator: Math.ceil(100 - 100 * (shadow || 0)) } },
+    shadowEnabled: shadow > 0 ? { defaultValue: { numerator: 100 } } : undefined,
+    additionalOrigins: unlessEmpty(
+      field.at("additionalOrigins").texts.map((each) => originMatcher(each.replace(/^.*?:\/\//, ""))),
+    ),
+  };
+  return [filterOf(field, "csrf", opaque("csrf", "CsrfPolicy", config))];
+}
+
+function basicAuth(conversion: Conversion, field: Field) {
+  const usersFrom = secretIn(conversion, field.at("users"));
+  const forwardUserHeader = field.at("forwardUsernameHeader").text;
+  return [filterOf(field, "basic-auth", { basicAuth: { usersFrom, forwardUserHeader } })];
+}
+
+function apiKeyAuth(conversion: Conversion, field: Field) {
+  const { notes, lookup, verdicts } = conversion;
+  const refs = field.at("credentialRefs");
+  const secrets = refs.items.map((ref) => secretIn(conversion, ref));
+  const keySources = field
+    .at("extractFrom")
+    .items.flatMap((each) => [
+      ...each.at("headers").texts.map((header) => ({ header })),
+      ...each.at("params").texts.map((query) => ({ query })),
+      ...each.at("cookies").texts.map((cookie) => ({ cookie })),
+    ]);
+  const [forwardClientHeader, hides] = [field.at("forwardClientIDHeader").text, field.at("sanitize").isTrue];
+  const [keysFrom] = secrets;
+  const [first] = keySources;
+  if (secrets.length === 1 && keySources.length === 1 && first !== undefined && "header" in first) {
+    if (hides !== (forwardClientHeader !== undefined))
+      notes.add(field.at("sanitize").subject, "differs", "the backend gets either the key or the name of its client");
+    return [filterOf(field, "api-keys", { apiKeyAuth: { keysFrom, header: first.header, forwardClientHeader } })];
+  }
+  // The opaque form names each entry, and its values stay in the Secrets. Of entries with one name, the first counts.
+  const entries = secrets.flatMap((secret) => {
+    const known = lookup("Secret", keyOf(secret));
+    if (known === undefined)
+      verdicts.refuse(refs, `the names of the entries of Secret ${keyOf(secret)} are not in the input`);
+    return [...dataOf(known).keys()].map((key) => ({ ...secret, key }));
+  });
+  const clients = entries.filter(({ key }, index) => entries.findIndex((other) => other.key === key) === index);
+  notes.add(
+    refs.subject,
+    "differs",
+    "the filter names each entry of the Secrets: import again when you add or remove one",
+  );
+  const config = {
+    credentials: clients.map(({ key }) => ({ client: key })),
+    keySources,
+    forwarding: hides || forwardClientHeader ? { header: forwardClientHeader, hideCredentials: hides } : undefined,
+  };
+  const valuesFrom = clients.map((entry, index) => ({ field: `credentials[${index}].key`, ...entry }));
+  return [filterOf(field, "api-keys", { ...opaque("api_key_auth", "ApiKeyAuth", config), valuesFrom })];
+}
+
+const claimsToHeadersOf = (provider: Field) =>
+  provider.at("claimToHeaders").items.map((each) => ({
+    claim: each.at("claim").text ?? each.at("claimPath").texts.join("."),
+    header: each.at("header").text,
+  }));
+
+/** Where the keys of a provider come from. */
+function keysOf(conversion: Conversion, provider: Field) {
+  const [remote, local] = [provider.at("remoteJWKS"), provider.at("localJWKS")];
+  const { source } = provider;
+  if (remote.isSet) {
+    const keysURL = remote.at("uri").text ?? "";
+    const backendRef = serverIn(conversion, remote);
+    const url = URL.parse(keysURL);
+    if (backendRef === undefined && url?.protocol === "http:")
+      conversion.needs.push(["insecureHosts", `${url.hostname}:${url.port || 80}`]);
+    return { keysURL, backendRef, refreshInterval: remote.at("cacheDuration").text };
+  }
+  if (local.at("type").text === "ValueRef") return { keysFrom: entryIn(conversion, local.at("valueRef"), "jwks").from };
+  const jwks = local.at("inline").text ?? "";
+  const name = nameOf(source.name, "keys", String(provider.path.at(-1)));
+  if (/"(k|d)"\s*:/.test(jwks))
+    conversion.verdicts.refuse(local.at("inline"), "it has a secret key, and jwt takes only public keys");
+  else addObject(conversion, source, { ...manifest("ConfigMap", metadataFor(source, name)), data: { jwks } });
+  return { keysFrom: { kind: "ConfigMap", name, namespace: source.namespace, key: "jwks" } };
+}
+
+function jwt(conversion: Conversion, field: Field, features: Features) {
+  const login = features("oidc");
+  // A request would have to pass both filters, so `oidc` takes the place of this one.
+  if (login.isSet && conversion.verdicts.outcomesOf(login.source).get("oidc") !== "left out") return [];
+  const providers = field.at("providers").items.map((provider) => {
+    const from = provider.at("extractFrom");
+    const tokenFrom = {
+      headers: unlessEmpty(
+        from.at("headers").items.map((each) => ({ name: each.at("name").text, prefix: each.at("valuePrefix").text })),
+      ),
+      cookies: unlessEmpty(from.at("cookies").texts),
+      queryParameters: unlessEmpty(from.at("params").texts),
+    };
+    return {
+      name: provider.at("name").text,
+      issuer:
+        provider.at("issuer").text ||
+        conversion.verdicts.refuse(provider.at("issuer"), "jwt always checks the issuer of a token", {
+          ISSUER: "the claim iss of the tokens",
+        }),
+      audiences: unlessEmpty(provider.at("audiences").texts),
+      ...keysOf(conversion, provider),
+      tokenFrom: Object.values(tokenFrom).some(Boolean) ? tokenFrom : undefined,
+      claimsToHeaders: unlessEmpty(claimsToHeadersOf(provider)),
+      forwardToken: true,
+    };
+  });
+  return [filterOf(field, "jwt", { jwt: { providers, optional: field.at("optional").isTrue || undefined } })];
+}
+
+/** The fields of `oidc` that take the place of a `jwt` in the same policy. */
+function tokensOf({ verdicts, notes }: Conversion, field: Field, tokens: Field) {
+  const passes = field.at("passThroughAuthHeader");
+  if (!tokens.isSet && !passes.isTrue) return {};
+  const providers = tokens.at("providers").items;
+  const audiences = [...new Set(providers.flatMap((each) => each.at("audiences").texts))];
+  const issuer = field.at("provider.issuer").text;
+  if (providers.length === 0 || providers.some((each) => (each.at("issuer").text ?? issuer) !== issuer))
+    verdicts.refuse(
+      field.at("provider.issuer"),
+      "beside oidc, jwt must have the same issuer: give each a rule of its own",
+    );
+  else if (passes.isTrue && audiences.length === 0)
+    verdicts.refuse(passes, "bearerTokens needs the audiences of the tokens", { ignore: "only browsers can log in" });
+  else if (!passes.isTrue && audiences.some((each) => each !== field.at("clientID").text))
+    verdicts.refuse(tokens, "oidc checks only that the ID token is for its own client", {
+      ignore: "do not check the audiences",
+    });
+  if (tokens.isSet)
+    notes.add(
+      tokens.subject,
+      "differs",
+      "oidc verifies the ID token or the header Authorization by the issuer's keys, and rbac gets its claims",
+    );
+  return {
+    bearerTokens: passes.isTrue && audiences.length > 0 ? { audiences } : undefined,
+    claimsToHeaders: unlessEmpty([
+      ...new Map(providers.flatMap(claimsToHeadersOf).map((each) => [each.header, each])).values(),
+    ]),
+  };
+}
+
+function oidc(conversion: Conversion, field: Field, features: Features) {
+  const provider = field.at("provider");
+  const idRef = field.at("clientIDRef");
+  const spec = {
+    issuer: provider.at("issuer").text,
+    authorizationEndpoint: provider.at("authorizationEndpoint").text,
+    tokenEndpoint: provider.at("tokenEndpoint").text,
+    endSessionEndpoint: provider.at("endSessionEndpoint").text,
+    backendRef: serverIn(conversion, provider),
+    clientID: field.at("clientID").text,
+    clientIDFrom: idRef.isSet && !field.at("clientID").isSet ? secretIn(conversion, idRef) : undefined,
+    clientSecretFrom: secretIn(conversion, field.at("clientSecret")),
+    clientAuthentication: "Basic",
+    scopes: field.at("scopes").texts.filter((scope) => scope !== "openid"),
+    callbackPath: field.at("redirectURL").text?.replace(/^.*?:\/\/[^/]*/, "") ?? "/oauth2/callback",
+    logoutPath: field.at("logoutPath").text ?? "/logout",
+    cookieDomain: field.at("cookieDomain").text,
+    forwardAccessToken: field.at("forwardAccessToken").isTrue || undefined,
+    forwardIDToken: field.at("forwardIDToken").isSet || undefined,
+    useRefreshToken: field.at("refreshToken").value === false ? false : undefined,
+    ...tokensOf(conversion, field, features("jwt")),
+  };
+  return [filterOf(field, "oidc", { oidc: spec })];
+}
+
+function extAuth(conversion: Conversion, field: Field) {
+  const [http, body] = [field.at("http"), field.at("bodyToExtAuth")];
+  const headers = ({ texts }: Field) =>
+    texts.length > 0 ? { patterns: texts.map((name) => ({ exact: name.toLowerCase(), ignoreCase: true })) } : undefined;
+  const timeout = inSeconds(field.at("timeout")) ?? "10s";
+  const allowedUpstreamHeaders = headers(http.at("headersToBackend"));
+  const httpService = {
+    serverUri: { timeout },
+    pathPrefix: http.at("path").text,
+    pathOverride: http.at("pathOverride").text,
+    authorizationResponse: allowedUpstreamHeaders && { allowedUpstreamHeaders },
+  };
+  const config = {
+    ...(http.isSet ? { httpService } : { grpcService: { timeout } }),
+    allowedHeaders: headers(field.at("headersToExtAuth")),
+    withRequestBody: body.isSet
+      ? { maxRequestBytes: body.at("maxRequestBytes").value ?? 32_768, packAsBytes: body.at("packAsBytes").value }
+      : undefined,
+    failureModeAllow: field.at("failOpen").isTrue || undefined,
+    statusOnError: { code: field.at("statusOnError").value ?? 403 },
+  };
+  const backendRef = serverIn(conversion, http.isSet ? http : field.at("grpc"));
+  return [filterOf(field, "ext-auth", { ...opaque("ext_authz", "ExtAuthz", config), backendRef })];
+}
+
+/** `jwt` looks at what has become of `oidc`, so it comes later. */
+export const securityConverters: Converters = { cors, csrf, extAuth, apiKeyAuth, basicAuth, oidc, jwt, authorization };

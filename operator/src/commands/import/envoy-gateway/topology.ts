@@ -1,0 +1,145 @@
+// The Gateways of Envoy Gateway, their listeners, and the routes that are attached to these.
+import { fieldsOf } from "../../../core/lib/index.ts";
+import { covers, matchesSelector } from "../../../gatewayapi/index.ts";
+import { labelSelectorOf } from "../../../inspect/overview/index.ts";
+import { sourceAnnotation } from "../convert/output.ts";
+import { dig, keyOf, type SourceObject, textsOf } from "../input/objects.ts";
+import { type Conversion, newName } from "./conversion.ts";
+import { type Field, specOf } from "./field.ts";
+
+export const envoyGatewayGroup = "gateway.envoyproxy.io";
+
+export type Listener = {
+  readonly gateway: SourceObject;
+  /** The Gateway or ListenerSet that has the listener. */
+  readonly parent: SourceObject;
+  readonly field: Field;
+  readonly name: string;
+  readonly isHttp: boolean;
+};
+
+export type Route = {
+  readonly source: SourceObject;
+  /** The parentRefs that lead to Envoy Gateway, or to a parent that the input lacks. */
+  readonly parentRefs: readonly Field[];
+  readonly listeners: readonly Listener[];
+  readonly rules: readonly Field[];
+  /** Whether it names an object of Envoy Gateway. The new Gateway then serves a copy. */
+  readonly isCopied: boolean;
+  /** The name of the route that the new Gateway serves. */
+  readonly name: string;
+};
+
+export type Topology = {
+  readonly gateways: readonly SourceObject[];
+  readonly listeners: readonly Listener[];
+  readonly routes: readonly Route[];
+};
+
+const protocols: Readonly<Record<string, readonly string[]>> = {
+  HTTPRoute: ["HTTP", "HTTPS"],
+  GRPCRoute: ["HTTP", "HTTPS"],
+  TLSRoute: ["TLS"],
+  TCPRoute: ["TCP", "TLS"],
+  UDPRoute: ["UDP"],
+};
+export const routeKinds = Object.keys(protocols);
+export const isHttpKind = (kind: string): boolean => kind === "HTTPRoute" || kind === "GRPCRoute";
+
+export const isOfEnvoyGateway = (reference: Field): boolean => reference.at("group").text === envoyGatewayGroup;
+
+export const isEnvoyGatewayClass = (source: SourceObject): boolean =>
+  specOf(source).at("controllerName").text?.startsWith(envoyGatewayGroup) === true ||
+  isOfEnvoyGateway(specOf(source).at("parametersRef"));
+
+export const selects = (selector: Field, labels: unknown): boolean =>
+  matchesSelector(labelSelectorOf(fieldsOf(selector.value)), Object.fromEntries(textsOf(labels)));
+
+export const labelsOf = (source: SourceObject | undefined): unknown => dig(source?.value, "metadata", "labels");
+
+/** Whether a field with `from` and `selector` chooses a namespace. Without the Namespace, a selector may choose it. */
+export function choosesNamespace({ lookup }: Conversion, field: Field, name: string): boolean {
+  const from = field.at("from").text ?? "Same";
+  if (from !== "Selector") return from === "All" || (from === "Same" && name === field.source.namespace);
+  const namespace = lookup("Namespace", `default/${name}`);
+  const labels = { ...fieldsOf(labelsOf(namespace)), "kubernetes.io/metadata.name": name };
+  return namespace === undefined || selects(field.at("selector"), labels);
+}
+
+const hostOf = ({ field }: Listener): string => field.at("hostname").text ?? "*";
+
+/** The hostnames that a route has on a listener. */
+export function hostnamesAt(route: SourceObject, listener: Listener | undefined): readonly string[] {
+  const stated = specOf(route).at("hostnames").texts;
+  const host = listener === undefined ? "*" : hostOf(listener);
+  return stated.length === 0
+    ? [host]
+    : stated.flatMap((each) => (covers(host, each) ? each : covers(each, host) ? host : []));
+}
+
+const isImported = ({ value }: SourceObject): boolean =>
+  dig(value, "metadata", "annotations", sourceAnnotation) !== undefined;
+
+export function readTopology(conversion: Conversion): Topology {
+  const { all, lookup, options } = conversion;
+  const parentOf = (ref: Field) => {
+    const namespace = ref.at("namespace").text ?? ref.source.namespace;
+    return lookup(ref.at("kind").text ?? "Gateway", keyOf({ namespace, name: ref.at("name").text ?? "" }));
+  };
+  const gateways = all("Gateway").filter((gateway) => {
+    const name = specOf(gateway).at("gatewayClassName").text;
+    const known = lookup("GatewayClass", `default/${name}`);
+    if (options.className !== undefined) return name === options.className;
+    return known === undefined ? !isImported(gateway) : isEnvoyGatewayClass(known);
+  });
+  const listeners = gateways.flatMap((gateway) =>
+    [gateway, ...all("ListenerSet").filter((set) => parentOf(specOf(set).at("parentRef")) === gateway)].flatMap(
+      (parent) =>
+        specOf(parent)
+          .at("listeners")
+          .items.map((field) => {
+            const isHttp = /^HTTPS?$/.test(field.at("protocol").text ?? "");
+            return { gateway, parent, field, name: field.at("name").text ?? "", isHttp };
+          }),
+    ),
+  );
+  const byParent = Map.groupBy(listeners, ({ parent }) => parent);
+
+  const attaches = (ref: Field, listener: Listener) =>
+    (ref.at("sectionName").text ?? listener.name) === listener.name &&
+    (!ref.at("port").isSet || ref.at("port").text === listener.field.at("port").text) &&
+    protocols[ref.source.kind]?.includes(listener.field.at("protocol").text ?? "") === true &&
+    choosesNamespace(conversion, listener.field.at("allowedRoutes.namespaces"), ref.source.namespace) &&
+    hostnamesAt(ref.source, listener).length > 0;
+
+  const routes = routeKinds.flatMap(all).flatMap((source): readonly Route[] => {
+    const stated = specOf(source).at("parentRefs").items;
+    const nameIn = (ref: Field) => ref.at("name").text ?? "";
+    const parentRefs = stated.filter((ref) => {
+      const parent = parentOf(ref);
+      if (parent !== undefined) return byParent.has(parent);
+      // The route may already name the new Gateway.
+      const isNew = stated.some((other) => other !== ref && `${nameIn(other)}-gatewright` === nameIn(ref));
+      return /^(Gateway|ListenerSet)$/.test(ref.at("kind").text ?? "Gateway") && !isNew;
+    });
+    if (parentRefs.length === 0 || isImported(source)) return [];
+    const attached = parentRefs.flatMap((ref) => {
+      const parent = parentOf(ref);
+      return (parent && byParent.get(parent)?.filter((listener) => attaches(ref, listener))) ?? [];
+    });
+    const rules = specOf(source).at("rules").items;
+    const isCopied = rules
+      .flatMap((rule) => [rule, ...rule.at("backendRefs").items])
+      .flatMap((holder) => [
+        holder,
+        ...holder.at("filters").items.flatMap((filter) => namingFields.map((name) => filter.at(name))),
+      ])
+      .some(isOfEnvoyGateway);
+    const name = isCopied ? newName(conversion, source.name) : source.name;
+    return [{ source, parentRefs, listeners: [...new Set(attached)], rules, isCopied, name }];
+  });
+  return { gateways, listeners, routes };
+}
+
+/** The fields by which the filter of a rule can name an object of Envoy Gateway. */
+const namingFields = ["extensionRef", "requestMirror.backendRef", "externalAuth.backendRef"];

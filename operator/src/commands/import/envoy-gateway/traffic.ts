@@ -1,0 +1,252 @@
+// The filters of a BackendTrafficPolicy, a ClientTrafficPolicy and an EnvoyExtensionPolicy.
+import { parseQuantity } from "../../../core/lib/index.ts";
+import { manifest, nameOf } from "../convert/output.ts";
+import { serverIn } from "./backends.ts";
+import { addObject, type Conversion, filterOf, inSeconds, metadataFor, newName, opaque, textIn } from "./conversion.ts";
+import { type Field, specOf, unlessEmpty } from "./field.ts";
+import type { Converters } from "./policies.ts";
+import { rateLimit } from "./rate-limits.ts";
+
+const bytesOf = ({ text }: Field): number | undefined => parseQuantity(text ?? "");
+const lower = (field: Field): string => field.text?.toLowerCase() ?? "";
+
+const compression = (_: Conversion, field: Field) =>
+  field.items
+    // In `compressor`, Envoy Gateway skips an entry that lacks the settings of its library.
+    .filter((each) => field.feature === "compression" || each.member(lower(each.at("type"))).isSet)
+    .map((each) => {
+      const spec = { algorithm: each.at("type").text, minSize: bytesOf(each.at("minContentLength")) ?? 30 };
+      return filterOf(field, lower(each.at("type")), { compression: spec });
+    });
+
+function faultInjection(_: Conversion, field: Field) {
+  const [abort, delay] = [field.at("abort"), field.at("delay")];
+  const share = (part: Field) => ({
+    numerator: Math.round(Number(part.at("percentage").text ?? 100) * 10_000),
+    denominator: "MILLION",
+  });
+  const status = { httpStatus: abort.at("httpStatus").value, grpcStatus: abort.at("grpcStatus").value };
+  const config = {
+    abort: abort.isSet ? { ...status, percentage: share(abort) } : undefined,
+    delay: delay.isSet ? { fixedDelay: inSeconds(delay.at("fixedDelay")), percentage: share(delay) } : undefined,
+  };
+  return [filterOf(field, "fault", opaque("fault", "HTTPFault", config))];
+}
+
+const bandwidthLimit = (_: Conversion, field: Field) =>
+  ["request", "response"].flatMap((direction) => {
+    const limit = field.at(`${direction}.limit`);
+    const seconds = 60 ** ["Second", "Minute", "Hour"].indexOf(limit.at("unit").text ?? "");
+    const limitKbps = Math.max(1, Math.floor((bytesOf(limit.at("value")) ?? 0) / 1024 / seconds));
+    const config = { statPrefix: direction, enableMode: direction.toUpperCase(), limitKbps };
+    return limit.isSet
+      ? filterOf(field, `${direction}-bandwidth`, opaque("bandwidth_limit", "BandwidthLimit", config))
+      : [];
+  });
+
+const appendActions = {
+  set: "OVERWRITE_IF_EXISTS_OR_ADD",
+  add: "APPEND_IF_EXISTS_OR_ADD",
+  addIfAbsent: "ADD_IF_ABSENT",
+};
+
+/** The headers that a modifier writes, as Envoy's HeaderValueOptions. */
+const writtenHeaders = (modifier: Field) =>
+  Object.entries(appendActions).flatMap(([name, appendAction]) =>
+    modifier
+      .at(name)
+      .items.map((each) => ({ header: { key: each.at("name").text, value: each.at("value").text }, appendAction })),
+  );
+
+function predicate(input: string, fields: object, valueMatch: object) {
+  const typedConfig = { "@type": `type.googleapis.com/envoy.type.matcher.v3.Http${input}MatchInput`, ...fields };
+  return { singlePredicate: { input: { name: "input", typedConfig }, valueMatch } };
+}
+
+/** Matches the statuses of a range, whole hundreds by their first digit. */
+function statusPattern(code: Field): string {
+  if (code.at("type").text !== "Range") return String(Number(code.at("value").text));
+  const [start, end] = [Number(code.at("range.start").text), Number(code.at("range.end").text)];
+  const statuses = Array.from({ length: 500 }, (_, index) => index + 100).filter(
+    (each) => each >= start && each <= end,
+  );
+  return [...Map.groupBy(statuses, (each) => Math.floor(each / 100))]
+    .map(([digit, some]) => (some.length === 100 ? `${digit}..` : some.join("|")))
+    .join("|");
+}
+
+function responseOverride(conversion: Conversion, field: Field) {
+  const matchers = field.items
+    .filter((each) => each.at("response").isSet)
+    .map((each) => {
+      const [codes, response] = [each.at("match.statusCodes").items, each.at("response")];
+      const ofHeaders = (side: string) =>
+        each.at(`match.${side.toLowerCase()}Headers`).items.map((header) => {
+          const [type = "Exact", text] = [header.at("value.type").text, header.at("value.value").text];
+          const match =
+            type === "RegularExpression"
+              ? { safeRegex: { googleRe2: {}, regex: text } }
+              : { [type.toLowerCase()]: text };
+          return predicate(`${side}Header`, { headerName: header.at("name").text }, match);
+        });
+      const regex = codes.map(statusPattern).join("|");
+      const ofStatus =
+        codes.length > 0 ? [predicate("ResponseStatusCode", {}, { safeRegex: { googleRe2: {}, regex } })] : [];
+      const all = [...ofStatus, ...ofHeaders("Request"), ...ofHeaders("Response")];
+      const [body, type] = [textIn(conversion, response.at("body"), "response.body"), response.at("contentType").text];
+      const typedConfig = {
+        "@type":
+          "type.googleapis.com/envoy.extensions.http.custom_response.local_response_policy.v3.LocalResponsePolicy",
+        statusCode: response.at("statusCode").value,
+        bodyFormat: body ? { textFormatSource: { inlineString: body } } : undefined,
+        responseHeadersToAdd: unlessEmpty([
+          ...(type ? [{ header: { key: "content-type", value: type }, appendAction: appendActions.set }] : []),
+          ...writtenHeaders(response.at("header")),
+        ]),
+      };
+      return {
+        predicate: all.length > 1 ? { andMatcher: { predicate: all } } : all[0],
+        onMatch: { action: { name: "response", typedConfig } },
+      };
+    });
+  const config = { customResponseMatcher: { matcherList: { matchers } } };
+  return matchers.length === 0
+    ? []
+    : [filterOf(field, "responses", opaque("custom_response", "CustomResponse", config))];
+}
+
+export const backendTrafficConverters: Converters = {
+  rateLimit,
+  requestBuffer(_, field) {
+    const config = { buffer: { maxRequestBytes: bytesOf(field.at("limit")) } };
+    return field.at("mode").text === "LimitOnly"
+      ? []
+      : [filterOf(field, "buffer", opaque("buffer", "BufferPerRoute", config))];
+  },
+  compression,
+  compressor: compression,
+  faultInjection,
+  bandwidthLimit,
+  responseOverride,
+  timeout(_, field) {
+    const idleTimeout = field.at("http.streamIdleTimeout").text;
+    return idleTimeout === undefined ? [] : [filterOf(field, "idle-timeout", { idleTimeout })];
+  },
+};
+
+export const clientTrafficConverters: Converters = {
+  headers(_, field) {
+    const [requestMutations, responseMutations] = [
+      field.at("earlyRequestHeaders"),
+      field.at("lateResponseHeaders"),
+    ].map((modifier) =>
+      unlessEmpty([
+        ...writtenHeaders(modifier).map((append) => ({ append })),
+        ...modifier.at("remove").texts.map((remove) => ({ remove })),
+      ]),
+    );
+    const config = { mutations: { requestMutations, responseMutations } };
+    return (requestMutations ?? responseMutations)
+      ? [filterOf(field, "headers", opaque("header_mutation", "HeaderMutationPerRoute", config))]
+      : [];
+  },
+  healthCheck(_, field) {
+    const config = {
+      passThroughMode: false,
+      headers: [{ name: ":path", stringMatch: { exact: field.at("path").text } }],
+    };
+    return [filterOf(field, "health-check", opaque("health_check", "HealthCheck", config))];
+  },
+  grpc: (_, field) =>
+    field.at("enableWeb").isTrue ? [filterOf(field, "grpc-web", opaque("grpc_web", "GrpcWeb", {}))] : [],
+};
+
+const bodyModes = new Map(
+  Object.entries({ Streamed: "STREAMED", Buffered: "BUFFERED", FullDuplexStreamed: "FULL_DUPLEX_STREAMED" }),
+);
+
+function processor(conversion: Conversion, field: Field) {
+  const modesOf = (side: string) => {
+    const stated = field.at(`processingMode.${side}`);
+    const body = bodyModes.get(stated.at("body").text ?? "");
+    return {
+      [`${side}HeaderMode`]: stated.isSet ? "SEND" : "SKIP",
+      [`${side}BodyMode`]: body,
+      [`${side}TrailerMode`]: body === "FULL_DUPLEX_STREAMED" ? "SEND" : undefined,
+    };
+  };
+  const namespaces = (name: string) =>
+    field.at(name).texts.length > 0 ? { untyped: field.at(name).texts } : undefined;
+  const config = {
+    processingMode: { ...modesOf("request"), ...modesOf("response") },
+    requestAttributes: unlessEmpty(field.at("processingMode.request.attributes").texts),
+    responseAttributes: unlessEmpty(field.at("processingMode.response.attributes").texts),
+    allowModeOverride: field.at("processingMode.allowModeOverride").isTrue || undefined,
+    messageTimeout: inSeconds(field.at("messageTimeout")),
+    failureModeAllow: field.at("failOpen").isTrue || undefined,
+    observabilityMode: field.at("shadowMode").isTrue || undefined,
+    statusOnError: field.at("statusOnError").isSet ? { code: field.at("statusOnError").value } : undefined,
+    metadataOptions: field.at("metadata").isSet
+      ? {
+          forwardingNamespaces: namespaces("metadata.accessibleNamespaces"),
+          receivingNamespaces: namespaces("metadata.writableNamespaces"),
+        }
+      : undefined,
+  };
+  return { ...opaque("ext_proc", "ExternalProcessor", config), backendRef: serverIn(conversion, field) };
+}
+
+/** Writes TrafficExtensions, which can target only whole Gateways. */
+function wasm(conversion: Conversion, field: Field) {
+  const { source, items } = field;
+  const spec = specOf(source);
+  const refs = [spec.at("targetRef"), ...spec.at("targetRefs").items].filter(({ isSet }) => isSet);
+  if (
+    spec.at("targetSelectors").isSet ||
+    refs.some((ref) => ref.at("kind").text !== "Gateway" || ref.at("sectionName").isSet)
+  ) {
+    conversion.verdicts.refuse(
+      field,
+      "a TrafficExtension can run a plugin only for a whole Gateway that it names, or for a Service",
+    );
+    return [];
+  }
+  const targetRefs = refs.map((ref) => ({
+    group: "gateway.networking.k8s.io",
+    kind: "Gateway",
+    name: newName(conversion, ref.at("name").text ?? ""),
+  }));
+  conversion.needs.push(["wasmNamespaces", source.namespace]);
+  for (const [index, plugin] of items.entries()) {
+    const code = plugin.at(`code.${lower(plugin.at("code.type"))}`);
+    const config = plugin.at("config").value;
+    const extension = {
+      targetRefs,
+      phase: "AUTHZ",
+      priority: items.length - index,
+      wasm: {
+        url: code.at("url").text,
+        sha256: code.at("sha256").text,
+        imagePullPolicy: plugin.at("code.pullPolicy").text,
+        imagePullSecret: code.at("pullSecretRef.name").text,
+        pluginName: plugin.at("rootID").text,
+        pluginConfigText: config === undefined ? undefined : JSON.stringify(config),
+        failStrategy: plugin.at("failOpen").isTrue ? "FAIL_OPEN" : undefined,
+      },
+    };
+    const metadata = metadataFor(source, nameOf(source.name, `wasm-${index + 1}`));
+    if (!addObject(conversion, source, manifest("TrafficExtension", metadata, extension)))
+      conversion.verdicts.refuse(field, "its TrafficExtension is invalid");
+  }
+  return [];
+}
+
+export const extensionConverters: Converters = {
+  lua: (conversion, field) =>
+    field.items.map((each, index) =>
+      filterOf(field, `lua-${index + 1}`, { lua: { inlineCode: textIn(conversion, each, "lua") } }),
+    ),
+  extProc: (conversion, field) =>
+    field.items.map((each, index) => filterOf(field, `ext-proc-${index + 1}`, processor(conversion, each))),
+  wasm,
+};
