@@ -30,7 +30,7 @@ export {
   /** @deprecated */ pathsProblem,
   /** @deprecated */ type Place,
   /** @deprecated */ type Placed,
-  /** @deprecated */ type PlacedRemark,
+  /** @deprecated */ type LineMessage as PlacedRemark,
   /** @deprecated */ type PolicyTarget,
   /** @deprecated */ readCustom,
   /** @deprecated */ readObjects,

@@ -1,6 +1,6 @@
 export {
   /** @deprecated */ readYaml,
-  /** @deprecated */ type Remark,
+  /** @deprecated */ type OffsetMessage as Remark,
   /** @deprecated */ type Spot,
   /** @deprecated */ type YamlDocument,
   /** @deprecated */ type YamlOptions,

@@ -17,7 +17,7 @@ import {
   type OtherFilters,
   type OwnPath,
   type Passage,
-  type Remark,
+  type FilterWarning,
   type ServerUrl,
   type StatedForm,
   type TokenCluster,
@@ -173,7 +173,7 @@ export const hasSettings = ({ filter }: RequestFilter): boolean => byName.get(fi
 
 const others: OtherFilters = { traitsOf, headersOf, shortNameOf, buildFilter };
 
-export const remarkOn = (filter: RequestFilter, passage: Passage): Remark | undefined =>
+export const remarkOn = (filter: RequestFilter, passage: Passage): FilterWarning | undefined =>
   byName.get(filter.filter)?.remarkOn?.(filter, passage, others);
 
 /**

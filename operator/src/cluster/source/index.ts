@@ -31,7 +31,7 @@ export {
   parseText,
   type Place,
   type Placed,
-  type PlacedRemark,
+  type LineMessage,
   type PolicyTarget,
   readCustom,
   readForeignPolicy,

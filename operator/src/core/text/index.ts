@@ -1,1 +1,1 @@
-export { readYaml, type Remark, type Spot, type YamlDocument, type YamlOptions } from "./yaml-read.ts";
+export { readYaml, type OffsetMessage, type Spot, type YamlDocument, type YamlOptions } from "./yaml-read.ts";

@@ -14,7 +14,7 @@ import { relax } from "./relax.ts";
 import { plainValue, taggedValue } from "./yaml-words.ts";
 
 /** A message with its offset in the text. */
-export type Remark = { readonly message: string; readonly offset: number };
+export type OffsetMessage = { readonly message: string; readonly offset: number };
 
 /** The place of a value and of what it contains. */
 export type Spot = {
@@ -27,8 +27,8 @@ export type Spot = {
 };
 
 export type YamlDocument =
-  | { readonly kind: "value"; readonly value: unknown; readonly remarks: readonly Remark[]; readonly spot?: Spot }
-  | ({ readonly kind: "problem" } & Remark);
+  | { readonly kind: "value"; readonly value: unknown; readonly remarks: readonly OffsetMessage[]; readonly spot?: Spot }
+  | ({ readonly kind: "problem" } & OffsetMessage);
 
 /** The deepest nesting that we accept, far deeper than any object. It protects recursive readers of the result. */
 const maxDepth = 100;
@@ -108,7 +108,7 @@ function compose(
   let tab = 0;
   let brackets = 0;
   const anchors = new Map<string, Anchor>();
-  const remarks: Remark[] = [];
+  const remarks: OffsetMessage[] = [];
   let index = 0;
   /** The number of values, those of aliases included. */
   let count = 0;

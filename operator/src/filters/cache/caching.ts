@@ -6,7 +6,7 @@ import {
   type RequestFilter,
   type VirtualHost,
 } from "../../core/ir/index.ts";
-import type { OtherFilters, Passage, Remark } from "../kit/index.ts";
+import type { OtherFilters, Passage, FilterWarning } from "../kit/index.ts";
 import { credentials, describeBypass } from "./replay.ts";
 
 export type CacheSettings = {
@@ -69,9 +69,9 @@ export function whyIdle(
   cache: RequestFilter,
   { host, route, lists }: Passage,
   others: OtherFilters,
-): Remark | undefined {
+): FilterWarning | undefined {
   const { origin, action } = route;
-  const idle = (kind: string, reason: string): Remark => [
+  const idle = (kind: string, reason: string): FilterWarning => [
     kind,
     `it stores nothing for ${describeRoute(origin.kind, `${origin.namespace}/${origin.name}`)}: ${reason}`,
   ];

@@ -95,7 +95,7 @@ export type Passage = {
 };
 
 /** A warning for the status of an HTTPFilter. The status shows only the first warning of each kind. */
-export type Remark = readonly [kind: string, message: string];
+export type FilterWarning = readonly [kind: string, message: string];
 
 /**
  * The definition of a filter, which its folder in `filters` exports. The functions are declared as methods, so that
@@ -127,7 +127,7 @@ export type Filter<Config = unknown, Settings = unknown> = {
    */
   finalScriptOf?(host: VirtualHost, settings: Settings, others: OtherFilters): FinalScript | undefined;
   /** Says why the filter does not do its job for these requests, if it does not. */
-  remarkOn?(filter: RequestFilter<Config>, passage: Passage, others: OtherFilters): Remark | undefined;
+  remarkOn?(filter: RequestFilter<Config>, passage: Passage, others: OtherFilters): FilterWarning | undefined;
   /** Builds the filter that runs in the backend's cluster. Only a filter with the trait `runsInCluster` has this. */
   buildInCluster?(filter: RequestFilter<Config>): NamedFilter;
   /** The secrets that `build` and `buildInCluster` name. */

@@ -88,7 +88,7 @@ export type FilterContext = {
   readonly skips?: readonly RequestFilter[];
 };
 
-type Draft = { -readonly [K in keyof Filters]: Filters[K] } & {
+type Collected = { -readonly [K in keyof Filters]: Filters[K] } & {
   mirrors: Mirror[];
   requests: RequestFilter[];
   needs: RuleNeed[];
@@ -96,24 +96,24 @@ type Draft = { -readonly [K in keyof Filters]: Filters[K] } & {
 
 export function translateFilters(filters: readonly HTTPRouteFilter[], field: string, context: FilterContext): Filters {
   const { report, level } = context;
-  const draft: Draft = { mirrors: [], requests: [], needs: [], blocked: false };
+  const collected: Collected = { mirrors: [], requests: [], needs: [], blocked: false };
   const seen = new Set<FilterType>();
   const entries: WrittenFilter[] = [];
-  for (const each of context.targeting ?? []) attach(each, draft, context);
-  const targeting = [...draft.requests];
+  for (const each of context.targeting ?? []) attach(each, collected, context);
+  const targeting = [...collected.requests];
   for (const [index, filter] of filters.entries()) {
     const at = `${field}[${index}]`;
     if (!isWellFormed(filter, at, report)) continue;
     if (seen.has(filter.type) && types[filter.type].isRepeatable !== true)
       report.refuse(at, `${filter.type} cannot be repeated`, "IncompatibleFilters");
     seen.add(filter.type);
-    const before = { ...draft, requests: [...draft.requests] };
-    if (level === "rule") applyToRule(filter, at, draft, context);
-    else applyToBackend(filter, at, draft, context);
-    if (filters.length > 1) entries.push(...entriesOf(filter, report.place(at), before, draft));
+    const before = { ...collected, requests: [...collected.requests] };
+    if (level === "rule") applyToRule(filter, at, collected, context);
+    else applyToBackend(filter, at, collected, context);
+    if (filters.length > 1) entries.push(...entriesOf(filter, report.place(at), before, collected));
   }
-  if (entries.length > 1 && draft.requests.length > targeting.length) report.list({ place: level, targeting, entries });
-  if (seen.has("CORS") && draft.requests.some((filter) => traitsOf(filter).isCors))
+  if (entries.length > 1 && collected.requests.length > targeting.length) report.list({ place: level, targeting, entries });
+  if (seen.has("CORS") && collected.requests.some((filter) => traitsOf(filter).isCors))
     report.refuse(
       field,
       "CORS and an HTTPFilter for envoy.filters.http.cors cannot be combined",
@@ -125,35 +125,35 @@ export function translateFilters(filters: readonly HTTPRouteFilter[], field: str
     for (const [index, { type }] of filters.entries())
       if (isForwarding(type))
         report.remark(`${field}[${index}]`, `${type} has no effect beside RequestRedirect: no request is forwarded`);
-  checkBesideAnswer(filters, field, draft, report);
-  return withRedirectPath(draft, field, report);
+  checkBesideAnswer(filters, field, collected, report);
+  return withRedirectPath(collected, field, report);
 }
 
-/** What one filter has added to a draft. Mirrors and changes of responses do not depend on their place in the list. */
+/** What one filter has added to those collected. Mirrors and changes of responses do not depend on their place in the list. */
 function entriesOf(
   { type, extensionRef }: HTTPRouteFilter,
   field: string,
-  before: Draft,
-  draft: Draft,
+  before: Collected,
+  collected: Collected,
 ): readonly WrittenFilter[] {
-  const filter = draft.requests[before.requests.length];
+  const filter = collected.requests[before.requests.length];
   if (filter !== undefined) return [writtenAs(filter, field)];
   const entry = { title: extensionRef ? `HTTPFilter ${extensionRef.name}` : type, field };
-  const adds = (part: keyof Draft) => draft[part] !== before[part];
+  const adds = (part: keyof Collected) => collected[part] !== before[part];
   if (adds("cors")) return [{ ...entry, does: "cors" }];
   if (adds("redirect") || adds("answer")) return [{ ...entry, does: "answer" }];
   const url = (["path", "host"] as const).filter(adds).map((part) => `:${part}`);
   const change = { ...entry, does: "change" } as const;
   return [
     ...(adds("requestHeaders")
-      ? [{ ...change, headers: namesIn(draft.requestHeaders), isModifier: true as const }]
+      ? [{ ...change, headers: namesIn(collected.requestHeaders), isModifier: true as const }]
       : []),
     ...(url.length > 0 ? [{ ...change, headers: url }] : []),
   ];
 }
 
-function checkBesideAnswer(filters: readonly HTTPRouteFilter[], field: string, draft: Draft, report: RuleReport): void {
-  const { answer, redirect, path } = draft;
+function checkBesideAnswer(filters: readonly HTTPRouteFilter[], field: string, collected: Collected, report: RuleReport): void {
+  const { answer, redirect, path } = collected;
   if (answer === undefined) return;
   if (redirect !== undefined)
     report.refuse(field, `RequestRedirect and ${answer.filter} cannot be combined`, "IncompatibleFilters");
@@ -180,32 +180,32 @@ function isWellFormed(filter: HTTPRouteFilter, at: string, report: RuleReport): 
   return strangers.length === 0 && filter[payload] !== undefined;
 }
 
-function applyToRule(filter: HTTPRouteFilter, at: string, draft: Draft, context: FilterContext): void {
+function applyToRule(filter: HTTPRouteFilter, at: string, collected: Collected, context: FilterContext): void {
   const { report, references, matches } = context;
   const { requestRedirect, requestMirror, cors, externalAuth, extensionRef } = filter;
   if (requestRedirect !== undefined)
-    draft.redirect = translateRedirect(requestRedirect, matches, `${at}.requestRedirect`, report);
-  if (cors !== undefined) draft.cors = translateCors(cors, `${at}.cors`, report);
+    collected.redirect = translateRedirect(requestRedirect, matches, `${at}.requestRedirect`, report);
+  if (cors !== undefined) collected.cors = translateCors(cors, `${at}.cors`, report);
   if (requestMirror !== undefined) {
     const mirror = translateMirror(requestMirror, `${at}.requestMirror`, references, report);
-    if (mirror !== undefined) draft.mirrors.push(mirror);
+    if (mirror !== undefined) collected.mirrors.push(mirror);
   }
-  if (externalAuth !== undefined) authorize(externalAuth, `${at}.externalAuth`, draft, context);
-  if (extensionRef !== undefined) extend(extensionRef, at, draft, context);
-  rewrite(filter, at, draft, context);
+  if (externalAuth !== undefined) authorize(externalAuth, `${at}.externalAuth`, collected, context);
+  if (extensionRef !== undefined) extend(extensionRef, at, collected, context);
+  rewrite(filter, at, collected, context);
 }
 
 function authorize(
   externalAuth: NonNullable<HTTPRouteFilter["externalAuth"]>,
   at: string,
-  draft: Draft,
+  collected: Collected,
   { report, references }: FilterContext,
 ): void {
   const filter = translateExternalAuth(externalAuth, references, "ruleAuthorization");
-  if (filter.kind === "filter") draft.requests.push(filter.filter);
+  if (filter.kind === "filter") collected.requests.push(filter.filter);
   else if (filter.kind === "refused") report.refuse(`${at}.${filter.field}`, filter.message);
   else {
-    draft.blocked = true;
+    collected.blocked = true;
     report.unresolve(`${at}.backendRef`, filter);
   }
 }
@@ -213,30 +213,30 @@ function authorize(
 function extend(
   ref: NonNullable<HTTPRouteFilter["extensionRef"]>,
   at: string,
-  draft: Draft,
+  collected: Collected,
   context: FilterContext,
 ): void {
   const target = context.references.filter(ref);
-  if (target.kind !== "unresolved") return add(target, `${at}.extensionRef`, `${context.rule} ${at}`, draft, context);
-  draft.blocked = true;
+  if (target.kind !== "unresolved") return add(target, `${at}.extensionRef`, `${context.rule} ${at}`, collected, context);
+  collected.blocked = true;
   context.report.unresolve(`${at}.extensionRef`, target);
 }
 
 /** Adds a filter that targets the rule. If it is unusable, a guard closes the rule, and any other filter is left out. */
 function attach(
   { filter, isGuard, target }: TargetingFilter & { readonly target: string },
-  draft: Draft,
+  collected: Collected,
   context: FilterContext,
 ): void {
   const found = context.references.attached(filter);
-  if (found.kind === "setting") return applySetting(found, "", draft, context);
+  if (found.kind === "setting") return applySetting(found, "", collected, context);
   if (found.kind === "extension") {
     const extension = { ...found.extension, isTargeting: true } as const;
-    return add({ ...found, extension }, "", target, draft, context, isGuard ? undefined : "filter");
+    return add({ ...found, extension }, "", target, collected, context, isGuard ? undefined : "filter");
   }
   // The filter's own status says that the route is served without it.
   if (!isGuard) return;
-  draft.blocked = true;
+  collected.blocked = true;
   const message = `HTTPFilter ${filter}, which guards the rule, cannot be used; requests are answered 500`;
   context.report.unresolve("", { ...found, message });
 }
@@ -246,18 +246,18 @@ function add(
   target: FoundFilter,
   field: string,
   counted: string,
-  draft: Draft,
+  collected: Collected,
   context: FilterContext,
   costs?: RuleNeed["costs"],
 ): void {
-  if (target.kind === "setting") return applySetting(target, field, draft, context);
+  if (target.kind === "setting") return applySetting(target, field, collected, context);
   const { report, level } = context;
   const { extension, need } = target;
   const traits = traitsOf(extension);
   if (level === "backend" && (needsOwnRoute(traits) || traits.replacesResponses))
     report.refuse(field, `${extension.filter} is supported on rules, not on backends`);
-  if (need !== undefined) draft.needs.push({ ...need, at: report.place(field), ...(costs && { costs }) });
-  const twin = draft.requests.find(({ filter }) => filter === extension.filter);
+  if (need !== undefined) collected.needs.push({ ...need, at: report.place(field), ...(costs && { costs }) });
+  const twin = collected.requests.find(({ filter }) => filter === extension.filter);
   const why = twin && whyOnlyOne(traits);
   if (why !== undefined)
     report.refuse(
@@ -265,7 +265,7 @@ function add(
       `HTTPFilters ${twin?.origin?.name} and ${extension.origin.name} both configure ${extension.filter}, which ${level === "rule" ? "a rule" : "a backend"} can configure only once: ${why}`,
       "IncompatibleFilters",
     );
-  draft.requests.push(countedFor(counted, extension));
+  collected.requests.push(countedFor(counted, extension));
 }
 
 /** Why a list cannot have two filters of a kind. Each filter of the other kinds gets an instance of its own in Envoy. */
@@ -275,89 +275,89 @@ function whyOnlyOne(traits: Traits): string | undefined {
   return needs(traits, "wholeBody") ? "each would have to get the body first" : undefined;
 }
 
-function applySetting(target: FoundSetting, at: string, draft: Draft, { report, level, skips }: FilterContext): void {
+function applySetting(target: FoundSetting, at: string, collected: Collected, { report, level, skips }: FilterContext): void {
   const { gate, origin } = target;
   if (skips?.some((each) => each.origin?.name === origin.name)) return;
-  if (gate) draft.gates = [...(draft.gates ?? []), gate];
-  if (gate && draft.gates?.length === maxExceptedSettings + 1)
+  if (gate) collected.gates = [...(collected.gates ?? []), gate];
+  if (gate && collected.gates?.length === maxExceptedSettings + 1)
     report.refuse(at, `at most ${maxExceptedSettings} settings of a rule can have exceptions`, "IncompatibleFilters");
   const name = target.form === "answer" ? target.filter : target.form;
   if (level === "backend") report.refuse(at, `${name} is supported on rules, not on backends`);
-  else if (target.form === "pathRewrite") setPath(draft, target.path, at, report);
-  else if (target.form === "moduleOverride") addOverride(draft, target, at, report);
-  else if (target.form === "answer") setAnswer(draft, target, at, report);
-  else if (draft.idleTimeoutMs === undefined) draft.idleTimeoutMs = target.timeoutMs;
+  else if (target.form === "pathRewrite") setPath(collected, target.path, at, report);
+  else if (target.form === "moduleOverride") addOverride(collected, target, at, report);
+  else if (target.form === "answer") setAnswer(collected, target, at, report);
+  else if (collected.idleTimeoutMs === undefined) collected.idleTimeoutMs = target.timeoutMs;
   else report.refuse(at, "idleTimeout cannot be repeated", "IncompatibleFilters");
 }
 
-function setAnswer(draft: Draft, answer: FoundAnswer, at: string, report: RuleReport): void {
-  if (draft.answer !== undefined) report.refuse(at, `${answer.filter} cannot be repeated`, "IncompatibleFilters");
-  draft.answer = answer;
+function setAnswer(collected: Collected, answer: FoundAnswer, at: string, report: RuleReport): void {
+  if (collected.answer !== undefined) report.refuse(at, `${answer.filter} cannot be repeated`, "IncompatibleFilters");
+  collected.answer = answer;
 }
 
 function addOverride(
-  draft: Draft,
+  collected: Collected,
   target: FoundSetting & { form: "moduleOverride" },
   at: string,
   report: RuleReport,
 ): void {
   const { origin, namespace = origin.namespace, name, config } = target;
   const extension = extensionName({ namespace, name });
-  if (draft.overrides?.some((other) => other.extension === extension))
+  if (collected.overrides?.some((other) => other.extension === extension))
     report.refuse(at, `TrafficExtension ${namespace}/${name} is overridden twice`, "IncompatibleFilters");
-  draft.overrides = [...(draft.overrides ?? []), { origin, extension, config, builds: [] }];
+  collected.overrides = [...(collected.overrides ?? []), { origin, extension, config, builds: [] }];
 }
 
-function setPath(draft: Draft, path: PathChange, field: string, report: RuleReport): void {
-  if (draft.path !== undefined && [draft.path.kind, path.kind].includes("regex"))
+function setPath(collected: Collected, path: PathChange, field: string, report: RuleReport): void {
+  if (collected.path !== undefined && [collected.path.kind, path.kind].includes("regex"))
     report.refuse(field, pathChangedTwice, "IncompatibleFilters");
-  draft.path = path;
+  collected.path = path;
 }
 
 const pathChangedTwice = "the path is changed twice: by pathRewrite and by another filter";
 
 /** Moves a `pathRewrite` into the rule's RequestRedirect, if it has one, where it sets the path of `Location`. */
-function withRedirectPath(draft: Draft, field: string, report: RuleReport): Filters {
-  const { redirect, path } = draft;
-  if (redirect === undefined || path?.kind !== "regex") return draft;
+function withRedirectPath(collected: Collected, field: string, report: RuleReport): Filters {
+  const { redirect, path } = collected;
+  if (redirect === undefined || path?.kind !== "regex") return collected;
   if (redirect.path !== undefined) report.refuse(field, pathChangedTwice, "IncompatibleFilters");
-  return { ...draft, redirect: { ...redirect, path } };
+  return { ...collected, redirect: { ...redirect, path } };
 }
 
-function applyToBackend(filter: HTTPRouteFilter, at: string, draft: Draft, context: FilterContext): void {
+function applyToBackend(filter: HTTPRouteFilter, at: string, collected: Collected, context: FilterContext): void {
   const { report } = context;
   const { extensionRef } = filter;
-  if (extensionRef !== undefined) extend(extensionRef, at, draft, context);
-  else if (types[filter.type].isForBackends) rewrite(filter, at, draft, context);
+  if (extensionRef !== undefined) extend(extensionRef, at, collected, context);
+  else if (types[filter.type].isForBackends) rewrite(filter, at, collected, context);
   else report.refuse(at, `${filter.type} is supported on rules, not on backends`);
 }
 
 /** Translates header modifiers and URLRewrite, which work both on a rule and on a backendRef. */
-function rewrite(filter: HTTPRouteFilter, at: string, draft: Draft, { report, matches }: FilterContext): void {
+function rewrite(filter: HTTPRouteFilter, at: string, collected: Collected, { report, matches }: FilterContext): void {
   const { requestHeaderModifier, responseHeaderModifier, urlRewrite } = filter;
   if (requestHeaderModifier !== undefined) {
     const field = `${at}.requestHeaderModifier`;
     const { change, host } = translateHeaderChange(requestHeaderModifier, field, report, "request");
-    if (change !== undefined) draft.requestHeaders = change;
-    if (host !== undefined) setHost(draft, host, field, report);
+    if (change !== undefined) collected.requestHeaders = change;
+    if (host !== undefined) setHost(collected, host, field, report);
   }
   if (responseHeaderModifier !== undefined) {
     const field = `${at}.responseHeaderModifier`;
     const { change } = translateHeaderChange(responseHeaderModifier, field, report, "response");
-    if (change !== undefined) draft.responseHeaders = change;
+    if (change !== undefined) collected.responseHeaders = change;
   }
   if (urlRewrite === undefined) return;
   const { hostname, path: modifier } = urlRewrite;
   const path = modifier && translatePathChange(modifier, matches, `${at}.urlRewrite.path`, report);
-  if (path !== undefined) setPath(draft, path, `${at}.urlRewrite.path`, report);
+  if (path !== undefined) setPath(collected, path, `${at}.urlRewrite.path`, report);
   if (hostname === undefined) return;
   if (!isPreciseHostname(hostname))
     report.refuse(`${at}.urlRewrite.hostname`, `${JSON.stringify(hostname)} is not a hostname without wildcard`);
-  setHost(draft, hostname, `${at}.urlRewrite.hostname`, report);
+  setHost(collected, hostname, `${at}.urlRewrite.hostname`, report);
 }
 
-function setHost(draft: Draft, host: string, field: string, report: RuleReport): void {
-  if (draft.host !== undefined)
+function setHost(collected: Collected, host: string, field: string, report: RuleReport): void {
+  if (collected.host !== undefined)
     report.refuse(field, "the host is changed twice: by URLRewrite and by a request header", "IncompatibleFilters");
-  draft.host = host;
+  collected.host = host;
 }

@@ -22,7 +22,7 @@ import {
   headersOf,
   isRateLimit,
   needs,
-  type Remark,
+  type FilterWarning,
   remarkOn,
   restrictsAccess,
   traitsOf,
@@ -157,7 +157,7 @@ type Position = {
   readonly isOfListener: boolean;
 };
 
-type Remarks = Generator<Remark>;
+type Warnings = Generator<FilterWarning>;
 
 /** The kind of login without which a limit cannot tell its clients apart. */
 function missingLogin(limit: RequestFilter, others: readonly RequestFilter[]): string | undefined {
@@ -168,7 +168,7 @@ function missingLogin(limit: RequestFilter, others: readonly RequestFilter[]): s
   return needs(traits, "client") && !hasClient ? "apiKeyAuth" : undefined;
 }
 
-function* missingInput(filter: RequestFilter, position: Position, { origin }: Route): Remarks {
+function* missingInput(filter: RequestFilter, position: Position, { origin }: Route): Warnings {
   const { earlier, list, index, later, isOfListener } = position;
   const traits = traitsOf(filter);
   if (decidesByClaims(traits) && !settlesClaims([...earlier, ...list], filter))
@@ -196,7 +196,7 @@ function* missingInput(filter: RequestFilter, position: Position, { origin }: Ro
     yield ["header", `it sees ${header} as the client sent it: for ${nameOf(origin)}, a login sets it only later`];
 }
 
-function* missedCounts(filter: RequestFilter, position: Position, { action, origin }: Route): Remarks {
+function* missedCounts(filter: RequestFilter, position: Position, { action, origin }: Route): Warnings {
   const { list, index, later, isOfListener } = position;
   const traits = traitsOf(filter);
   if (traits.limit === "local" && filter.isEarly)

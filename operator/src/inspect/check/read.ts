@@ -15,7 +15,7 @@ import {
   overlaidFieldsOf,
   overlayAdvice,
   parseDocument,
-  type PlacedRemark,
+  type LineMessage,
   readCustom,
   readObjects,
   splitDocuments,
@@ -96,7 +96,7 @@ function createReader({ manifests, skipped, isKustomized }: Sorted, served: Serv
   function readDocument(file: string, part: DocumentText): void {
     const { text, linesBefore } = part;
     const parsed = parseDocument(part, !isOpen(file));
-    const tell = (severity: Finding["severity"], { line, column, message }: PlacedRemark) =>
+    const tell = (severity: Finding["severity"], { line, column, message }: LineMessage) =>
       report({
         ...guessIdentity(text),
         severity,

@@ -6,7 +6,7 @@ import {
   validate,
   type ValidatedKind,
   type Validation,
-  type Remark,
+  type FieldMessage,
   type Surroundings,
 } from "./validators.ts";
 
@@ -113,13 +113,13 @@ function validateObject(kind: ValidatedKind, { object, isNew }: Proposal, surrou
     : { problems: unread, warnings: [] };
 }
 
-const describe = ({ field, message }: Remark): string => (field === undefined ? message : `${field}: ${message}`);
+const describe = ({ field, message }: FieldMessage): string => (field === undefined ? message : `${field}: ${message}`);
 
 /**
  * Builds the Status that the API server returns for an invalid object: programs find each field in the causes, people read the message.
  * https://github.com/kubernetes/apimachinery/blob/v0.37.2/pkg/api/errors/errors.go
  */
-function statusOf(kind: ValidatedKind, object: Fields, problems: readonly Remark[]) {
+function statusOf(kind: ValidatedKind, object: Fields, problems: readonly FieldMessage[]) {
   const { name, generateName } = fieldsOf(object["metadata"]);
   return {
     status: "Failure",

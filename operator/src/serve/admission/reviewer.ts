@@ -2,7 +2,7 @@ import path from "node:path";
 import { Worker } from "node:worker_threads";
 import { type Clock, messageOf } from "../../core/lib/index.ts";
 import type { Surroundings } from "./validators.ts";
-import type { Order, Report } from "./review-thread.ts";
+import type { Report, ReviewRequest } from "./review-thread.ts";
 import { review, type Reviewed } from "./review.ts";
 
 export type ReviewerOptions = {
@@ -29,7 +29,7 @@ const deadlineMs = 10_000;
 const idleMs = 60_000;
 
 type Job = {
-  readonly order: Order;
+  readonly request: ReviewRequest;
   readonly cancelDeadline: () => void;
   readonly resolve: (report: Report) => void;
   readonly reject: (error: Error) => void;
@@ -53,7 +53,7 @@ export function createReviewer({ surroundings, clock }: ReviewerOptions): Review
     }
     thread ??= start();
     thread.ref();
-    thread.postMessage(current.order, []);
+    thread.postMessage(current.request, []);
   }
 
   function start(): Worker {
@@ -104,7 +104,7 @@ export function createReviewer({ surroundings, clock }: ReviewerOptions): Review
       if (text.length <= maxInlineBytes) return review(text.toString(), surroundings());
       return await new Promise<Report>((resolve, reject) => {
         const cancelDeadline = clock.after(deadlineMs, () => giveUp(job));
-        const job: Job = { order: { text, surroundings: surroundings() }, cancelDeadline, resolve, reject };
+        const job: Job = { request: { text, surroundings: surroundings() }, cancelDeadline, resolve, reject };
         waiting.push(job);
         if (current === undefined) next();
       });

@@ -4,12 +4,12 @@ import { type Change, isStoredKind, type StoredKind, type StoredKinds, storedKin
 import { checkExtension, deprecatedFields } from "../../xds/index.ts";
 
 /** A message about a field, or about the whole object if `field` is missing. */
-export type Remark = { readonly field?: string; readonly message: string };
+export type FieldMessage = { readonly field?: string; readonly message: string };
 
 export type Validation = {
   /** Problems that make the object unusable for every GatewayClass. Any of them rejects the object. */
-  readonly problems: readonly Remark[];
-  readonly warnings: readonly Remark[];
+  readonly problems: readonly FieldMessage[];
+  readonly warnings: readonly FieldMessage[];
 };
 
 /** The inputs of validation besides the object. */

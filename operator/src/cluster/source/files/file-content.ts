@@ -4,7 +4,7 @@ import { decode } from "@gatewright/crd-types/text";
 import { hintFor } from "./hints.ts";
 import { countProblem, maxFileBytes } from "./limits.ts";
 import { createLocator, lineOfFirstContent } from "./locate.ts";
-import { parseDocument, type PlacedRemark } from "./parse.ts";
+import { parseDocument, type LineMessage } from "./parse.ts";
 import type { SourceProblem } from "./problem.ts";
 import { type ReadObject, readObjects } from "./read-object.ts";
 import { type DocumentText, splitDocuments } from "./split.ts";
@@ -110,7 +110,7 @@ function readDocument(part: DocumentText, isBrief: boolean): Reading {
 function tellRemark(
   severity: "error" | "warning",
   text: string,
-  { message, line, column }: PlacedRemark,
+  { message, line, column }: LineMessage,
 ): Reading["problems"][number] {
   const object = guessObject(text);
   return { severity, message, line, column, ...(object !== undefined && { object }) };

@@ -7,7 +7,7 @@ export { countProblem, maxFileBytes, memoryProblem } from "./limits.ts";
 export { listFolder } from "./list-files.ts";
 export { isBlank, type Loaded, loadFiles, loadText } from "./load-files.ts";
 export { createLocator, type Placed } from "./locate.ts";
-export { parseDocument, parseText, type PlacedRemark } from "./parse.ts";
+export { parseDocument, parseText, type LineMessage } from "./parse.ts";
 export { type SourceProblem } from "./problem.ts";
 export { type CustomKind, type CustomProblem, readCustom } from "./read-custom.ts";
 export { allKinds, type ObjectProblem, type ObjectRule, readObjects, type ServedKinds } from "./read-object.ts";

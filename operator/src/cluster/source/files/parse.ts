@@ -2,19 +2,19 @@ import { sizeProblem } from "./limits.ts";
 import { createLineTable, lineOfFirstContent } from "./locate.ts";
 import type { DocumentText } from "./split.ts";
 import { explainSyntax, noComment } from "./syntax-errors.ts";
-import { readYaml, type Remark } from "../../../core/text/index.ts";
+import { readYaml, type OffsetMessage } from "../../../core/text/index.ts";
 
 /** A message with its place, counted from 1 within the document. */
-export type PlacedRemark = { readonly message: string; readonly line: number; readonly column: number };
+export type LineMessage = { readonly message: string; readonly line: number; readonly column: number };
 
 export type Parsed =
   | {
       readonly kind: "value";
       readonly value: unknown;
       /** What kubectl accepts although it is probably a mistake. */
-      readonly warnings: readonly PlacedRemark[];
+      readonly warnings: readonly LineMessage[];
     }
-  | ({ readonly kind: "problem" } & PlacedRemark);
+  | ({ readonly kind: "problem" } & LineMessage);
 
 /**
  * Parses one document. Never throws because of its content, and limits time and memory. `isBrief`: skip the explanation
@@ -39,7 +39,7 @@ export function parseDocument({ text, isJson, refusal }: DocumentText, isBrief =
 export const parseText = (text: string): Parsed => parseDocument({ text, linesBefore: 0, isJson: false });
 
 /** Finds what js-yaml accepts but kubectl does not. */
-function findRefused(text: string): Remark | undefined {
+function findRefused(text: string): OffsetMessage | undefined {
   const order = text.includes("\uFEFF") ? text.search(/(?<=\n)\uFEFF/) : -1;
   if (order !== -1)
     return { message: "this line begins with an invisible byte order mark, U+FEFF: remove it", offset: order };
@@ -47,7 +47,7 @@ function findRefused(text: string): Remark | undefined {
   return mark === -1 ? undefined : { message: "`---` must be on a line of its own", offset: mark };
 }
 
-const placed = (text: string, { message, offset }: Remark): PlacedRemark => ({
+const placed = (text: string, { message, offset }: OffsetMessage): LineMessage => ({
   message,
   ...createLineTable(text)(offset),
 });

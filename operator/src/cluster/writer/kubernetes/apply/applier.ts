@@ -39,7 +39,7 @@ import { createObserved } from "../observed/proxy-parts.ts";
 import { awaitsReplacement } from "./handover.ts";
 import { ownerState } from "./owner.ts";
 import { createApplyQueue } from "./queue.ts";
-import { addressed, done, failed, type Step } from "./step.ts";
+import { addressed, done, failed, type ApplyResult } from "./result.ts";
 import { createNodeAddresses } from "../observed/node-addresses.ts";
 import { publicUdpOf } from "../observed/public-udp.ts";
 import { placementOf } from "../observed/proxy-placement.ts";
@@ -222,34 +222,34 @@ export function createApplier(options: ApplierOptions): Applier {
     if (want?.kind === "keep") return undefined;
     if (want === undefined && (!isComplete || options.isOurs(gateway))) return undefined;
     const objects = want?.objects ?? [];
-    const steps: Step[] = [];
+    const results: ApplyResult[] = [];
     for (const object of objects) {
-      const step = addressed(want?.addressServices, object, await bringAboutObject(gateway, object));
+      const result = addressed(want?.addressServices, object, await bringAboutObject(gateway, object));
       // The Gateway or its namespace is being deleted. No retry is needed, because the watch will report that.
-      if (step.kind === "going") return undefined;
-      steps.push(step);
+      if (result.kind === "going") return undefined;
+      results.push(result);
       // The server is unavailable: stop here.
-      if (step.kind === "failed" && step.message === undefined) return conclude(gateway, steps);
+      if (result.kind === "failed" && result.message === undefined) return conclude(gateway, results);
     }
     const wanted = new Set(objects.map(({ kind, metadata }) => refOf(kind, metadata.namespace, metadata.name)));
     // After a switch between Deployment and DaemonSet, the old workload stays until the new one has enough pods. That
     // needs no retry, because the watch reports when the pods are there.
     const kept = awaitsReplacement(objects, observed.partsOf(gateway).workloads);
     for (const ref of observed.ownedBy(gateway))
-      if (!wanted.has(ref) && !kept(ref)) steps.push(await remove(gateway, ref));
+      if (!wanted.has(ref) && !kept(ref)) results.push(await remove(gateway, ref));
     for (const [ref, of] of sent) if (of.gateway === gateway && !wanted.has(ref)) sent.delete(ref);
-    return conclude(gateway, steps);
+    return conclude(gateway, results);
   }
 
   /** Returns how long to wait before the next attempt; undefined if nothing is left to do. */
-  function conclude(gateway: string, steps: readonly Step[]): number | undefined {
+  function conclude(gateway: string, results: readonly ApplyResult[]): number | undefined {
     // A replica that is no longer the leader has left work undone, which is not a failure.
     if (!isLeader()) return undefined;
     noteRefused(
       gateway,
-      new Map(steps.flatMap((step) => (step.kind === "unaddressed" ? [[step.request, step.message]] : []))),
+      new Map(results.flatMap((result) => (result.kind === "unaddressed" ? [[result.request, result.message]] : []))),
     );
-    const failures = steps.filter((step) => step.kind === "failed");
+    const failures = results.filter((result) => result.kind === "failed");
     const messages = failures.flatMap(({ message }) => message ?? []);
     // While the server is unavailable, the last problem stays.
     if (messages.length > 0) noteProblem(gateway, messages.join("; "));
@@ -259,12 +259,12 @@ export function createApplier(options: ApplierOptions): Applier {
       return Math.max(asked, queue.nextRetryMs(gateway, messages.length > 0));
     }
     // Keep retrying, because the address may become free.
-    if (steps.some(({ kind }) => kind === "unaddressed")) return queue.nextRetryMs(gateway, true);
-    const waits = steps.flatMap((step) => (step.kind === "wait" ? [step.delayMs] : []));
+    if (results.some(({ kind }) => kind === "unaddressed")) return queue.nextRetryMs(gateway, true);
+    const waits = results.flatMap((result) => (result.kind === "wait" ? [result.delayMs] : []));
     return waits.length === 0 ? undefined : Math.min(...waits);
   }
 
-  async function bringAboutObject(gateway: string, desired: DesiredObject): Promise<Step> {
+  async function bringAboutObject(gateway: string, desired: DesiredObject): Promise<ApplyResult> {
     const ref = refOf(desired.kind, desired.metadata.namespace, desired.metadata.name);
     const current = observed.get(ref) ?? (await find(desired));
     if (current !== undefined && !isOwnObject(current)) return current;
@@ -289,7 +289,7 @@ export function createApplier(options: ApplierOptions): Applier {
   }
 
   /** Makes the Gateway the owner of an existing object, unless that object is somebody else's. */
-  async function adopt(gateway: string, desired: DesiredObject, found: OwnObject): Promise<Step> {
+  async function adopt(gateway: string, desired: DesiredObject, found: OwnObject): Promise<ApplyResult> {
     const ref = refOf(desired.kind, desired.metadata.namespace, desired.metadata.name);
     if (!isOrphanOf(desired, found) || !isOfController(found)) {
       hindered.set(ref, gateway);
@@ -316,23 +316,23 @@ export function createApplier(options: ApplierOptions): Applier {
     desired: DesiredObject,
     current: OwnObject | undefined,
     what: string,
-  ): Promise<Step> {
+  ): Promise<ApplyResult> {
     const ref = refOf(desired.kind, desired.metadata.namespace, desired.metadata.name);
     const delayMs = rivals.delayOf(ref);
     if (delayMs > 0) return { kind: "wait", delayMs };
     const version = current?.metadata.resourceVersion;
-    const step = await apply(gateway, desired, current);
+    const result = await apply(gateway, desired, current);
     // If the resourceVersion is unchanged, the API server had only stored our content in another form, so there was no
     // external change to count.
-    if (step.kind !== "done" || observed.get(ref)?.metadata.resourceVersion === version) return step;
+    if (result.kind !== "done" || observed.get(ref)?.metadata.resourceVersion === version) return result;
     corrections++;
     rivals.note(ref);
     logger.warn({ object: ref, what, by: lastManager(current) }, "reverted an external change to a managed object");
-    return step;
+    return result;
   }
 
   /** Looks for an object that the watch does not show: it does not exist or lacks our label. */
-  async function find(desired: DesiredObject): Promise<OwnObject | Step | undefined> {
+  async function find(desired: DesiredObject): Promise<OwnObject | ApplyResult | undefined> {
     const kind = kindOf(desired);
     const outcome = await outcomeOf(api.request({ method: "GET", path: pathOf(kind, desired.metadata) }));
     if (outcome.kind === "gone") return undefined;
@@ -340,7 +340,7 @@ export function createApplier(options: ApplierOptions): Applier {
     return isOwnObject(outcome.object) ? outcome.object : undefined;
   }
 
-  async function apply(gateway: string, desired: DesiredObject, current: OwnObject | undefined): Promise<Step> {
+  async function apply(gateway: string, desired: DesiredObject, current: OwnObject | undefined): Promise<ApplyResult> {
     const ref = refOf(desired.kind, desired.metadata.namespace, desired.metadata.name);
     const outcome = await write({
       method: "PATCH",
@@ -375,7 +375,7 @@ export function createApplier(options: ApplierOptions): Applier {
     else if (isOwnObject(found)) observed.takeAnswer(desired.kind, found);
   }
 
-  async function remove(gateway: string, ref: string): Promise<Step> {
+  async function remove(gateway: string, ref: string): Promise<ApplyResult> {
     const object = observed.get(ref);
     const kind = byKind.get(ref.slice(0, ref.indexOf(" ")));
     if (object === undefined || kind === undefined || !isOurs(object, gateway) || !isOfController(object)) return done;

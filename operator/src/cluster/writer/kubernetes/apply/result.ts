@@ -2,7 +2,7 @@ import type { DesiredObject } from "../../../../core/lib/index.ts";
 import type { Outcome } from "../status/outcome.ts";
 
 /** The result of processing one object. */
-export type Step =
+export type ApplyResult =
   | { readonly kind: "done" }
   | { readonly kind: "wait"; readonly delayMs: number }
   /** The Gateway or its namespace is being deleted: create nothing. */
@@ -12,7 +12,7 @@ export type Step =
   /** A requested address is not available. */
   | { readonly kind: "unaddressed"; readonly request: string; readonly message: string };
 
-export const done: Step = { kind: "done" };
+export const done: ApplyResult = { kind: "done" };
 
 /**
  * Reports a failed Service as a missing address instead, if the Service exists only for that address. `services` maps
@@ -21,15 +21,15 @@ export const done: Step = { kind: "done" };
 export function addressed(
   services: ReadonlyMap<string, string> | undefined,
   { kind, metadata }: DesiredObject,
-  step: Step,
-): Step {
-  if (step.kind !== "failed" || step.message === undefined || kind !== "Service") return step;
+  result: ApplyResult,
+): ApplyResult {
+  if (result.kind !== "failed" || result.message === undefined || kind !== "Service") return result;
   const request = services?.get(metadata.name);
-  return request === undefined ? step : { kind: "unaddressed", request, message: step.message };
+  return request === undefined ? result : { kind: "unaddressed", request, message: result.message };
 }
 
-/** The step for a write that has failed. A failure without a message is the server's fault, not the user's. */
-export function failed(what: string, outcome: Exclude<Outcome, { readonly kind: "done" }>): Step {
+/** The result of a write that has failed. A failure without a message is the server's fault, not the user's. */
+export function failed(what: string, outcome: Exclude<Outcome, { readonly kind: "done" }>): ApplyResult {
   switch (outcome.kind) {
     case "unavailable":
       return {
