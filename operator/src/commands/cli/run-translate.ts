@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import { Document, visit } from "yaml";
 import { withInvalidObjects } from "../../gatewayapi/index.ts";
 import { createLogger, printable, printableLines } from "../../core/lib/index.ts";
-import { createLooseEnds, formatProblem, invalidObjects, type Problem } from "../../inspect/overview/index.ts";
+import { createDanglingReferences, formatProblem, invalidObjects, type Problem } from "../../inspect/overview/index.ts";
 import type { ResourceType } from "../../xds/index.ts";
 import { envoyOutput } from "./envoy-output.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
@@ -38,12 +38,12 @@ export async function translate(paths: readonly string[], options: TranslateOpti
     logger: createLogger({ level: "warn", format: "text", write: io.err }),
   });
   try {
-    const looseEnds = createLooseEnds(options.controllerName, manifests.place);
-    looseEnds.apply(manifests.changes);
+    const dangling = createDanglingReferences(options.controllerName, manifests.place);
+    dangling.apply(manifests.changes);
     const problems = [
       ...manifests.problems,
       ...problemsOf(translation, manifests.place),
-      ...withInvalidObjects(looseEnds.problems(), (name) => invalid.has(name)),
+      ...withInvalidObjects(dangling.problems(), (name) => invalid.has(name)),
     ];
     for (const problem of problems)
       io.err(`${problem.isWarning ? "warning: " : ""}${printable(formatProblem(problem))}\n`);

@@ -2,14 +2,14 @@ import type { DashboardServer } from "../../inspect/dashboard/kubernetes/index.t
 import { managementPort } from "../../cluster/infra/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
 import { instanceOf } from "./election.ts";
-import type { Ground } from "./ground.ts";
+import type { Prerequisites } from "./prerequisites.ts";
 import { type OperatorOptions, StartError } from "./options.ts";
 import type { Pipeline } from "./parts/pipeline.ts";
 
 /** Prepares the dashboard's server. If the dashboard is off, it returns undefined without loading its code. */
 export async function prepareDashboard(
   options: OperatorOptions,
-  { api, namespace, identity }: Ground,
+  { api, namespace, identity }: Prerequisites,
   { ads, logs, reconciler }: Pipeline,
 ): Promise<DashboardServer | undefined> {
   const { dashboardPort: port } = options;

@@ -3,7 +3,7 @@ import { systemClock } from "../../core/lib/index.ts";
 import type { Metrics } from "../../core/telemetry/index.ts";
 import { prepareDashboard } from "./dashboard.ts";
 import { createEndpointEvents } from "./endpoint-events.ts";
-import { prepareGround } from "./ground.ts";
+import { loadPrerequisites } from "./prerequisites.ts";
 import type { OperatorOptions } from "./options.ts";
 import type { Assembly } from "./parts/assembly.ts";
 import { distributeChanges } from "./parts/changes.ts";
@@ -35,8 +35,8 @@ export async function startOperator(
   { metrics, onStep }: { readonly metrics: Metrics; readonly onStep: (doing: string) => void },
   signal: AbortSignal,
 ): Promise<Operator | undefined> {
-  const ground = await prepareGround(options, onStep, signal);
-  if (ground === undefined) return undefined;
+  const prerequisites = await loadPrerequisites(options, onStep, signal);
+  if (prerequisites === undefined) return undefined;
   let isServing = false;
   const later: Later = {
     isServing: () => isServing,
@@ -44,9 +44,9 @@ export async function startOperator(
     runtimeOf: (gateway, spec) => workloads.proxies.runtimeOf(gateway, spec),
     tryModule: (...trial) => workloads.tryInPod(...trial),
   };
-  const pipeline = await createPipeline(options, ground, later);
-  const dashboard = await prepareDashboard(options, ground, pipeline);
-  const replica = createReplica(options, ground, pipeline);
+  const pipeline = await createPipeline(options, prerequisites, later);
+  const dashboard = await prepareDashboard(options, prerequisites, pipeline);
+  const replica = createReplica(options, prerequisites, pipeline);
   const writers = createWriters(options, replica, later);
   const workloads = createWorkloads(options, replica, writers);
   const sharedState = createSharedState(options, replica, later);

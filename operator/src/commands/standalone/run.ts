@@ -13,7 +13,7 @@ import {
   printableLines,
 } from "../../core/lib/index.ts";
 import {
-  createLooseEnds,
+  createDanglingReferences,
   invalidObjects,
   withOpenRoutes,
   placeIn,
@@ -138,12 +138,12 @@ async function serve(
       if (tooMuch !== undefined) return;
       const all = fallback.apply(changes);
       session.reconciler.apply(all);
-      looseEnds.apply(all);
-      if (looseEnds.problems() !== shown || hasForeignPolicy) showProblems();
+      dangling.apply(all);
+      if (dangling.problems() !== shown || hasForeignPolicy) showProblems();
     },
     onMoved: () => {
       session.refreshPlaces();
-      looseEnds.refreshPlaces();
+      dangling.refreshPlaces();
       showProblems();
     },
     onProblems: (problems) => {
@@ -151,17 +151,17 @@ async function serve(
       showProblems();
     },
   });
-  const looseEnds = createLooseEnds(settings.controllerName, placeIn(source), { hasNodes: false });
-  let shown = looseEnds.problems();
+  const dangling = createDanglingReferences(settings.controllerName, placeIn(source), { hasNodes: false });
+  let shown = dangling.problems();
   const session = await startSession({ ...sessionOptions, place: placeIn(source) });
   const { reconciler } = session;
   const statusFiles =
     statusFolder === undefined ? undefined : keepStatusFiles(reconciler, statusFolder, settings, logger);
   reconciler.apply([fallback.initial]);
-  looseEnds.apply([fallback.initial]);
+  dangling.apply([fallback.initial]);
 
   function showProblems(): void {
-    shown = looseEnds.problems();
+    shown = dangling.problems();
     hasForeignPolicy = source.problems().some(({ policy }) => policy !== undefined);
     const show = () => {
       session.display.showFileProblems(fileProblems());

@@ -27,7 +27,12 @@ export type Spot = {
 };
 
 export type YamlDocument =
-  | { readonly kind: "value"; readonly value: unknown; readonly remarks: readonly OffsetMessage[]; readonly spot?: Spot }
+  | {
+      readonly kind: "value";
+      readonly value: unknown;
+      readonly remarks: readonly OffsetMessage[];
+      readonly spot?: Spot;
+    }
   | ({ readonly kind: "problem" } & OffsetMessage);
 
 /** The deepest nesting that we accept, far deeper than any object. It protects recursive readers of the result. */

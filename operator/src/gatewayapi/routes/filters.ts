@@ -112,7 +112,8 @@ export function translateFilters(filters: readonly HTTPRouteFilter[], field: str
     else applyToBackend(filter, at, collected, context);
     if (filters.length > 1) entries.push(...entriesOf(filter, report.place(at), before, collected));
   }
-  if (entries.length > 1 && collected.requests.length > targeting.length) report.list({ place: level, targeting, entries });
+  if (entries.length > 1 && collected.requests.length > targeting.length)
+    report.list({ place: level, targeting, entries });
   if (seen.has("CORS") && collected.requests.some((filter) => traitsOf(filter).isCors))
     report.refuse(
       field,
@@ -152,7 +153,12 @@ function entriesOf(
   ];
 }
 
-function checkBesideAnswer(filters: readonly HTTPRouteFilter[], field: string, collected: Collected, report: RuleReport): void {
+function checkBesideAnswer(
+  filters: readonly HTTPRouteFilter[],
+  field: string,
+  collected: Collected,
+  report: RuleReport,
+): void {
   const { answer, redirect, path } = collected;
   if (answer === undefined) return;
   if (redirect !== undefined)
@@ -217,7 +223,8 @@ function extend(
   context: FilterContext,
 ): void {
   const target = context.references.filter(ref);
-  if (target.kind !== "unresolved") return add(target, `${at}.extensionRef`, `${context.rule} ${at}`, collected, context);
+  if (target.kind !== "unresolved")
+    return add(target, `${at}.extensionRef`, `${context.rule} ${at}`, collected, context);
   collected.blocked = true;
   context.report.unresolve(`${at}.extensionRef`, target);
 }
@@ -275,7 +282,12 @@ function whyOnlyOne(traits: Traits): string | undefined {
   return needs(traits, "wholeBody") ? "each would have to get the body first" : undefined;
 }
 
-function applySetting(target: FoundSetting, at: string, collected: Collected, { report, level, skips }: FilterContext): void {
+function applySetting(
+  target: FoundSetting,
+  at: string,
+  collected: Collected,
+  { report, level, skips }: FilterContext,
+): void {
   const { gate, origin } = target;
   if (skips?.some((each) => each.origin?.name === origin.name)) return;
   if (gate) collected.gates = [...(collected.gates ?? []), gate];

@@ -6,7 +6,7 @@ import { assume } from "./assumed.ts";
 import { arrange, type Finding, type Identity, nobody } from "./finding.ts";
 import type { WrittenObject } from "./documents.ts";
 import { tellWithStandIns } from "./lacking.ts";
-import { tellLooseEnds } from "./loose.ts";
+import { tellDanglingReferences } from "./dangling.ts";
 import { type Input, readInputs } from "./read.ts";
 import { createReporter } from "./reporter.ts";
 import { createTally } from "./tally.ts";
@@ -110,7 +110,7 @@ function inspect(inputs: readonly Input[], options: CheckOptions, assumesModules
   const standIns = tellWithStandIns(translated, conditions, controllerName);
   for (const { finding, policy } of foreign)
     tally.add({ ...finding, message: withOpenRoutes(finding.message, policy, translated) });
-  tellLooseEnds(present, { reporter, controllerName, isComplete });
+  tellDanglingReferences(present, { reporter, controllerName, isComplete });
   return { result, written, rendered: { changes: [...all, ...standIns], translated, translate, reporter } };
 }
 

@@ -3,7 +3,7 @@ import { createFieldLocator, type FileSource } from "../../cluster/source/index.
 import { isStoredKind, storedKinds } from "../../core/store/index.ts";
 import { type Document, unwritten } from "./documents.ts";
 import { arrange, type Finding, type Identity } from "./finding.ts";
-import { tellEnds } from "./loose.ts";
+import { tellDangling } from "./dangling.ts";
 import { withoutField } from "./read.ts";
 import { createReporter } from "./reporter.ts";
 import { createTally } from "./tally.ts";
@@ -16,7 +16,7 @@ export type ServedFiles = Pick<FileSource, "place" | "problems">;
 /** What `check --complete` reports, for objects that are being served. Without `files`, findings have no file. */
 export function checkRunning(
   translated: Translated,
-  looseEnds: readonly Problem[],
+  dangling: readonly Problem[],
   files: ServedFiles | undefined,
 ): readonly Finding[] {
   const ofFiles = files?.problems() ?? [];
@@ -51,7 +51,7 @@ export function checkRunning(
       message: withOpenRoutes(withoutField(message, field), policy, translated),
     });
   tellTranslated(translated, { reporter, assumed: new Set(), isWritten, isComplete: true });
-  tellEnds(looseEnds, reporter);
+  tellDangling(dangling, reporter);
   return arrange(tally.findings());
 }
 

@@ -1,7 +1,7 @@
 export { namespaceOf } from "../../core/lib/index.ts";
 export { withDefaultClass } from "./default-class.ts";
 export { listenersOf } from "./listeners-of.ts";
-export { createLooseEnds, type LooseEnds } from "./loose-ends.ts";
+export { createDanglingReferences, type DanglingReferences } from "./dangling-references.ts";
 export { invalidObjects, placeIn, problemsOfFiles } from "./manifests.ts";
 export { labelSelectorOf, withOpenRoutes } from "./open-routes.ts";
 export {

@@ -17,7 +17,7 @@ import type { Delivery, TryModule } from "../../../serve/delivery/index.ts";
 import { createReconciler, type Reconciler } from "../../../serve/reconcile/index.ts";
 import { adaptationsForRelease, checkExtension } from "../../../xds/index.ts";
 import { createEnvoyPods, type EnvoyPods } from "../envoy-pods.ts";
-import type { Ground } from "../ground.ts";
+import type { Prerequisites } from "../prerequisites.ts";
 import { createOperatorDelivery } from "../module-delivery.ts";
 import { watchesSomeNamespaces } from "../namespaces.ts";
 import type { OperatorOptions } from "../options.ts";
@@ -46,14 +46,18 @@ export type Later = {
   readonly tryModule: TryModule;
 };
 
-export async function createPipeline(options: OperatorOptions, ground: Ground, later: Later): Promise<Pipeline> {
+export async function createPipeline(
+  options: OperatorOptions,
+  prerequisites: Prerequisites,
+  later: Later,
+): Promise<Pipeline> {
   const { logger, controllerName, dashboardPort, meshNamespace } = options;
-  const { api, namespace, identity, sessionKey } = ground;
+  const { api, namespace, identity, sessionKey } = prerequisites;
   const { isServing, isLeader } = later;
   const pods = createEnvoyPods(later.runtimeOf);
   const modules = createOperatorDelivery(
     options,
-    ground,
+    prerequisites,
     { isServing, isLeader, podsOf: pods.podsOf },
     later.tryModule,
   );

@@ -1,5 +1,5 @@
 import { checkRunning, type ServedFiles } from "../../check/index.ts";
-import { createLooseEnds } from "../../overview/index.ts";
+import { createDanglingReferences } from "../../overview/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
 import { watchChanges } from "../../../core/store/index.ts";
 import type { ProblemItem } from "../items.ts";
@@ -14,14 +14,15 @@ export function trackProblems(
   controllerName: string,
   files: ServedFiles | undefined,
 ): () => readonly ProblemItem[] {
-  const looseEnds = createLooseEnds(controllerName, () => undefined);
+  const dangling = createDanglingReferences(controllerName, () => undefined);
   const takeChanges = watchChanges(store);
-  onRound(() => looseEnds.apply(takeChanges()));
+  onRound(() => dangling.apply(takeChanges()));
   // Problems of EndpointSlices are shown only for files. In a cluster, a controller writes the slices, and it is normal
   // that those of a Service without pods lack its ports.
-  const ends = () => looseEnds.problems().filter(({ object }) => files || !object?.startsWith("EndpointSlice "));
+  const danglingProblems = () =>
+    dangling.problems().filter(({ object }) => files || !object?.startsWith("EndpointSlice "));
   return () =>
-    checkRunning({ ...translation, store, xds }, ends(), files).map(
+    checkRunning({ ...translation, store, xds }, danglingProblems(), files).map(
       ({ kind, namespace, name, severity, field, message, hint, file, line }) => ({
         type: "problem",
         id: opaqueId(file, line, kind, namespace, name, field, message),

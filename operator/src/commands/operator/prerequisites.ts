@@ -12,7 +12,7 @@ import { retryAtStart } from "./retry-at-start.ts";
 import { findSessionKey } from "./session-key.ts";
 
 /** What the operator gets at its start, before it can create its other parts and watch the cluster. */
-export type Ground = {
+export type Prerequisites = {
   readonly api: ApiServer;
   readonly namespace: string;
   readonly adsName: string;
@@ -21,11 +21,11 @@ export type Ground = {
   readonly discovery: Discovery;
 };
 
-export async function prepareGround(
+export async function loadPrerequisites(
   options: OperatorOptions,
   onStep: (doing: string) => void,
   signal: AbortSignal,
-): Promise<Ground | undefined> {
+): Promise<Prerequisites | undefined> {
   const cluster = await reachCluster(options, signal);
   if (signal.aborted) return undefined;
   const { api } = cluster;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { loadText } from "../../cluster/source/index.ts";
 import { withDefaultClass } from "./default-class.ts";
-import { createLooseEnds, type LooseEnds } from "./loose-ends.ts";
+import { createDanglingReferences, type DanglingReferences } from "./dangling-references.ts";
 import { placeIn } from "./manifests.ts";
 import { formatProblem } from "./rows.ts";
 
@@ -40,14 +40,14 @@ ports: [{port: 80}]
 function read(...documents: readonly string[]) {
   const loaded = loadText("a.yaml", Buffer.from(documents.join("---\n")));
   assert.deepEqual(loaded.problems, []);
-  const looseEnds = createLooseEnds(ours, placeIn(loaded));
-  looseEnds.apply([withDefaultClass("gatewright", ours).initial, ...loaded.changes]);
-  return { ...looseEnds, changes: loaded.changes };
+  const dangling = createDanglingReferences(ours, placeIn(loaded));
+  dangling.apply([withDefaultClass("gatewright", ours).initial, ...loaded.changes]);
+  return { ...dangling, changes: loaded.changes };
 }
 
-const texts = (looseEnds: LooseEnds) => looseEnds.problems().map(formatProblem);
+const texts = (dangling: DanglingReferences) => dangling.problems().map(formatProblem);
 
-describe("createLooseEnds()", () => {
+describe("createDanglingReferences()", () => {
   it("reports a MeshConfig that nothing names, unless objects may be missing", () => {
     const config = "{apiVersion: config.aether.io/v1, kind: MeshConfig, metadata: {name: own, namespace: demo}}\n";
     const ref = "group: config.aether.io, kind: MeshConfig, name: own";
@@ -60,7 +60,7 @@ spec: {controllerName: ${ours}, parametersRef: {${ref}, namespace: ${namespace}}
     for (const user of [gateway(), ofClass("other"), ofGateway.replace("demo", "other")])
       assert.match(texts(read(config, user)).join(), /MeshConfig demo\/own.*no GatewayClass or Gateway names it/);
     for (const user of [ofGateway, ofClass("demo")]) assert.deepEqual(texts(read(config, user)), []);
-    const partial = createLooseEnds(ours, () => undefined, { isComplete: false });
+    const partial = createDanglingReferences(ours, () => undefined, { isComplete: false });
     partial.apply(read(config).changes);
     assert.deepEqual(texts(partial), []);
   });
@@ -221,23 +221,23 @@ spec: {controllerName: ${ours}, parametersRef: {${ref}, namespace: ${namespace}}
 
   it("updates the positions of moved objects", () => {
     let line = 1;
-    const looseEnds = createLooseEnds(ours, () => `a.yaml:${line}`);
-    looseEnds.apply(loadText("a.yaml", Buffer.from(gateway("other"))).changes);
+    const dangling = createDanglingReferences(ours, () => `a.yaml:${line}`);
+    dangling.apply(loadText("a.yaml", Buffer.from(gateway("other"))).changes);
     line = 5;
-    looseEnds.refreshPlaces();
-    assert.match(texts(looseEnds).join(), /^a\.yaml:5 Gateway demo\/web /);
+    dangling.refreshPlaces();
+    assert.match(texts(dangling).join(), /^a\.yaml:5 Gateway demo\/web /);
   });
 
   it("follows edits, and keeps its list while nothing of it changes", () => {
-    const looseEnds = read(route("parentRefs: [{name: web}]"));
-    const before = looseEnds.problems();
+    const dangling = read(route("parentRefs: [{name: web}]"));
+    const before = dangling.problems();
     assert.equal(before.length, 1);
-    looseEnds.apply(looseEnds.changes);
-    assert.equal(looseEnds.problems(), before);
+    dangling.apply(dangling.changes);
+    assert.equal(dangling.problems(), before);
     const { changes } = loadText("b.yaml", Buffer.from(gateway()));
-    looseEnds.apply(changes);
-    assert.deepEqual(looseEnds.problems(), []);
-    looseEnds.apply(changes.map((change) => ({ ...change, object: undefined })));
-    assert.deepEqual(looseEnds.problems(), before);
+    dangling.apply(changes);
+    assert.deepEqual(dangling.problems(), []);
+    dangling.apply(changes.map((change) => ({ ...change, object: undefined })));
+    assert.deepEqual(dangling.problems(), before);
   });
 });

@@ -29,7 +29,7 @@ import type { Problem, RowContext } from "./rows.ts";
  * Tracks dangling references, such as routes to missing Gateways and Gateways without a controller. Such objects get no
  * status, since in a cluster they may belong to another controller. So their authors need a separate message.
  */
-export type LooseEnds = {
+export type DanglingReferences = {
   readonly apply: (changes: readonly Change[]) => void;
   /** Call it when objects have moved within their files. */
   readonly refreshPlaces: () => void;
@@ -37,7 +37,7 @@ export type LooseEnds = {
   readonly problems: () => readonly Problem[];
 };
 
-type End = {
+type Dangling = {
   readonly field?: string;
   readonly message: string;
   readonly subject?: Subject;
@@ -63,11 +63,11 @@ const lookedAt = [
   "XTelemetryPolicy",
 ] as const;
 
-export function createLooseEnds(
+export function createDanglingReferences(
   controllerName: string,
   place: RowContext["place"],
   { hasNodes = true, isComplete = true } = {},
-): LooseEnds {
+): DanglingReferences {
   const graph = createGraph();
   const store = createStore(graph);
   const { objects } = store;
@@ -96,28 +96,28 @@ export function createLooseEnds(
         graph.index("MeshConfigs with a mesh", objects.MeshConfig, ({ spec }) => (spec?.mesh?.enabled ? ["mesh"] : [])),
       ]
     : [];
-  const ends = graph.join<readonly End[]>("loose ends", {
+  const byObject = graph.join<readonly Dangling[]>("dangling references", {
     keysOf: keyTables,
     compute: (name) => {
       const blank = name.indexOf(" ");
-      const found = endsOf(name.slice(0, blank), name.slice(blank + 1));
+      const found = danglingIn(name.slice(0, blank), name.slice(blank + 1));
       return found.length === 0 ? undefined : found;
     },
   });
-  const changed = ends.watch();
+  const changed = byObject.watch();
   let known: readonly Problem[] = [];
 
   function keysOf(kind: StoredKind, table: Table<unknown>): Table<unknown> {
     return graph.index<unknown>(`names of ${kind}`, table, (_, key) => [`${kind} ${key}`]);
   }
 
-  function endsOf(kind: string, key: string): readonly End[] {
-    if (isBackendKind(kind)) return backendEnds(kind, key);
+  function danglingIn(kind: string, key: string): readonly Dangling[] {
+    if (isBackendKind(kind)) return danglingInBackend(kind, key);
     switch (kind) {
       case "Gateway":
-        return gatewayEnds(objects.Gateway.get(key));
+        return danglingInGateway(objects.Gateway.get(key));
       case "HTTPFilter":
-        return filterEnds(
+        return danglingInFilter(
           objects.HTTPFilter.get(key),
           filterUsers.some((table) => table.get(key) !== undefined),
         );
@@ -129,24 +129,24 @@ export function createLooseEnds(
           : [{ message: "no GatewayClass or Gateway names it in a parametersRef, so it has no effect" }];
       case "ListenerSet": {
         const { parentRef } = objects.ListenerSet.get(key)?.spec ?? {};
-        return parentRef === undefined ? [] : parentEnds(parentRef, "spec.parentRef", namespaceOf(key));
+        return parentRef === undefined ? [] : danglingInParent(parentRef, "spec.parentRef", namespaceOf(key));
       }
       case "BackendTLSPolicy":
-        return policyEnds(key);
+        return danglingInPolicy(key);
       case "ServicePolicy":
         return objects.ServicePolicy.get(key)?.spec.mtls === undefined || enablers.some((table) => table.get("mesh"))
           ? []
           : [{ field: "spec.mtls", message: "it needs a cluster whose XMesh or MeshConfig enables the mesh" }];
       case "EndpointSlice":
-        return sliceEnds(key);
+        return danglingInSlice(key);
       case "XTelemetryPolicy":
-        return telemetryEnds(key);
+        return danglingInTelemetry(key);
       default:
-        return isRouteKind(kind) ? routeEnds(kind, key) : [];
+        return isRouteKind(kind) ? danglingInRoute(kind, key) : [];
     }
   }
 
-  function gatewayEnds(gateway: Gateway | undefined): readonly End[] {
+  function danglingInGateway(gateway: Gateway | undefined): readonly Dangling[] {
     if (gateway === undefined) return [];
     const name = gateway.spec.gatewayClassName;
     const gatewayClass = objects.GatewayClass.get(name);
@@ -158,7 +158,7 @@ export function createLooseEnds(
     ];
   }
 
-  function routeEnds(kind: (typeof routeKinds)[number], key: string): readonly End[] {
+  function danglingInRoute(kind: (typeof routeKinds)[number], key: string): readonly Dangling[] {
     const route = objects[kind].get(key);
     if (route === undefined) return [];
     const { parentRefs = [] } = route.spec;
@@ -168,7 +168,7 @@ export function createLooseEnds(
         : [{ field: "spec.useDefaultGateways", message: "no Gateway has defaultScope: All, so it has no effect" }];
     if (parentRefs.length === 0)
       return [{ field: "spec.parentRefs", message: "it has no parent Gateway and no effect" }];
-    return parentRefs.flatMap((ref, index) => parentEnds(ref, `spec.parentRefs[${index}]`, namespaceOf(key)));
+    return parentRefs.flatMap((ref, index) => danglingInParent(ref, `spec.parentRefs[${index}]`, namespaceOf(key)));
   }
 
   type ParentRef = {
@@ -178,11 +178,11 @@ export function createLooseEnds(
     readonly name: string;
   };
 
-  function parentEnds(
+  function danglingInParent(
     { group = gatewayGroup, kind = "Gateway", namespace, name }: ParentRef,
     field: string,
     ownNamespace: string,
-  ): readonly End[] {
+  ): readonly Dangling[] {
     const key = `${namespace ?? ownNamespace}/${name}`;
     if (group === gatewayGroup && (kind === "Gateway" || kind === "ListenerSet")) return missing(kind, key, field);
     if ((group === "" || group === "core") && kind === "Service")
@@ -192,7 +192,7 @@ export function createLooseEnds(
     return [{ field, message: `routes cannot be attached to a ${kind}${group === "" ? "" : ` of ${group}`}` }];
   }
 
-  function sliceEnds(key: string): readonly End[] {
+  function danglingInSlice(key: string): readonly Dangling[] {
     const slice = objects.EndpointSlice.get(key);
     if (slice === undefined) return [];
     const owners = sliceOwners.flatMap(([kind, label]) => {
@@ -214,7 +214,7 @@ export function createLooseEnds(
   }
 
   /** Referenced ports that no EndpointSlice of the Service has. */
-  function unservedPorts(key: string): readonly End[] {
+  function unservedPorts(key: string): readonly Dangling[] {
     const service = asService(store, key);
     if (service === undefined || service.spec?.type === "ExternalName") return [];
     const own = [...(slices.get(key) ?? [])].flatMap((slice) => objects.EndpointSlice.get(slice) ?? []);
@@ -231,15 +231,15 @@ export function createLooseEnds(
    * Reports a BackendTLSPolicy's targets that are of an unsupported kind, or that are missing and unused. The policy's
    * status covers the targets that routes use.
    */
-  function policyEnds(key: string): readonly End[] {
+  function danglingInPolicy(key: string): readonly Dangling[] {
     const { targetRefs = [] } = objects.BackendTLSPolicy.get(key)?.spec ?? {};
-    return targetRefs.flatMap((ref, index): readonly End[] => {
+    return targetRefs.flatMap((ref, index): readonly Dangling[] => {
       const field = `spec.targetRefs[${index}]`;
       const name = targetedBackend(ref, namespaceOf(key));
       if (name === undefined)
         return [{ field, message: `it applies only to Services, not to a ${ref.kind}`, isError: true }];
       const target = parseBackendName(name);
-      return isUsed(name) ? [] : missing(target.kind, target.key, field).map((end) => ({ ...end, isError: true }));
+      return isUsed(name) ? [] : missing(target.kind, target.key, field).map((each) => ({ ...each, isError: true }));
     });
   }
 
@@ -247,7 +247,7 @@ export function createLooseEnds(
    * Reports an XTelemetryPolicy's missing Gateways, or that it targets no Gateway at all. If it does target one, its
    * status already reports the targets of other kinds.
    */
-  function telemetryEnds(key: string): readonly End[] {
+  function danglingInTelemetry(key: string): readonly Dangling[] {
     const { targetRefs = [] } = objects.XTelemetryPolicy.get(key)?.spec ?? {};
     const gateways = targetRefs.flatMap(({ group, kind, name }, index) =>
       group === gatewayGroup && kind === "Gateway"
@@ -263,7 +263,7 @@ export function createLooseEnds(
    * Finds what a used backend lacks in the files. A cluster's controllers create EndpointSlices and pods, so in files
    * they are easy to forget.
    */
-  function backendEnds(kind: BackendKind, key: string): readonly End[] {
+  function danglingInBackend(kind: BackendKind, key: string): readonly Dangling[] {
     const [object, name] = [objects[kind].get(key), formatBackendName({ kind, key })];
     if (object === undefined || !isUsed(name)) return [];
     if (definitionOf(kind).needsSlices(object) && slices.get(name) === undefined)
@@ -276,19 +276,19 @@ export function createLooseEnds(
   /** Whether a backend, or a port of it, is referred to. */
   const isUsed = (key: string): boolean => serviceUsers.some((table) => table.get(key) !== undefined);
 
-  const missing = (kind: StoredKind, key: string, field: string): readonly End[] =>
+  const missing = (kind: StoredKind, key: string, field: string): readonly Dangling[] =>
     objects[kind].get(key) === undefined
       ? [{ field, subject: { kind, key, trouble: "missing" }, message: `${kind} ${key} does not exist` }]
       : [];
 
   function problemsNow(): readonly Problem[] {
-    return [...ends.keys()].toSorted().flatMap((object) => {
+    return [...byObject.keys()].toSorted().flatMap((object) => {
       const blank = object.indexOf(" ");
       const at = place(object.slice(0, blank), object.slice(blank + 1));
-      return (ends.get(object) ?? []).map(
-        ({ isError = false, ...end }): Problem => ({
+      return (byObject.get(object) ?? []).map(
+        ({ isError = false, ...each }): Problem => ({
           object,
-          ...end,
+          ...each,
           ...(at === undefined ? {} : { place: at }),
           isWarning: !isError,
         }),
@@ -317,7 +317,7 @@ const isRouteKind = (kind: string): kind is (typeof routeKinds)[number] => route
  * Finds out whether an HTTPFilter is unused. One with targets or scope `chain` reports its problems in its status
  * instead.
  */
-function filterEnds(filter: HTTPFilter | undefined, isUsed: boolean): readonly End[] {
+function danglingInFilter(filter: HTTPFilter | undefined, isUsed: boolean): readonly Dangling[] {
   if (filter === undefined || isUsed) return [];
   return /chain|inbound/i.test(filter.spec.scope ?? "") || hasTargets(filter)
     ? []
