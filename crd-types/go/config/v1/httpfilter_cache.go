@@ -8,7 +8,7 @@ import (
 // response say whether it is stored, and for how long.
 type Cache struct {
 	// DefaultTTL is how long a response stays fresh if it has no `max-age`, `s-maxage` or `Expires`. Default: such a
-	// response is not reused without asking the backend.
+	// response is not stored.
 	//
 	// +optional
 	DefaultTTL *Duration `json:"defaultTTL,omitempty"`
