@@ -27,6 +27,7 @@ The features are those that the GatewayClass and the XMesh name in their status.
   --prepare             only build the programs, and check that this machine can run a lab
   --help                print this help
 
+With GATEWRIGHT_SPLIT_TABLES=1, all route tables are split.
 Exits with 0 if all tests passed, 1 if some failed, 2 if the suite could not be run.
 `;
 

@@ -5,6 +5,7 @@ import { parseAllDocuments } from "yaml";
 import { type Lab, LabError, mustRun } from "../lab/index.ts";
 import { untilEstablished } from "../lab/testing/established.ts";
 import { chartsMain } from "../support/commands.ts";
+import { splitsTables, splittingConfig } from "../support/split-tables.ts";
 import { controllerName, meshName, systemNamespace } from "./implementation.ts";
 import { unpackedImage } from "./unpacked-image.ts";
 
@@ -66,7 +67,18 @@ export async function installGatewright(lab: Lab, options: InstallOptions): Prom
     await lab.kubectl(["wait", "--for=condition=Accepted", `xmesh/${meshName}`, "--timeout=120s"]);
     await lab.kubectl(["rollout", "status", "daemonset", `--namespace=${systemNamespace}-mesh`, "--timeout=120s"]);
   }
-  return await acceptedClass(lab);
+  const gatewayClass = await acceptedClass(lab);
+  if (splitsTables) await splitTablesOf(lab, gatewayClass, report);
+  return gatewayClass;
+}
+
+/** Adds the setting to the class's MeshConfig, which the operator creates at its first start. */
+async function splitTablesOf(lab: Lab, gatewayClass: string, report: (line: string) => void): Promise<void> {
+  report("splitting all route tables");
+  const [own, field] = [`gatewayclass/${gatewayClass}`, "jsonpath={.spec.parametersRef.name}"];
+  await lab.kubectl(["wait", `--for=${field}`, own, "--timeout=120s"]);
+  const { config } = splittingConfig(await lab.kubectl(["get", own, `--output=${field}`]));
+  await lab.kubectl(["apply", "--server-side", "--field-manager=split-tables", "--filename=-"], JSON.stringify(config));
 }
 
 function withEnvironment(manifests: string, environment: InstallOptions["environment"] = {}): string {

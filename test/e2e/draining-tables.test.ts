@@ -10,7 +10,13 @@ import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually, startLoad } from "../support/http-client.ts";
 import { manifestText } from "../support/manifest.ts";
-import { type ControlPlane, type DataPlane, startControlPlane, startDataPlane } from "./support/control-plane.ts";
+import {
+  type ControlPlane,
+  type DataPlane,
+  startControlPlane,
+  startDataPlane,
+  writeKeyModule,
+} from "./support/control-plane.ts";
 import { allowingClass, atPath, filterRef, guard, httpFilter, rules } from "./support/filters.ts";
 import { httpRoute, joinDocuments, service } from "./support/manifests.ts";
 
@@ -19,7 +25,12 @@ const { certificate: ca, privateKey } = makeCertificate({ dnsNames: [host] });
 const app = { backendRefs: [{ name: "app", port: 80 }] };
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 
-type State = { readonly threshold?: number; readonly listener?: object; readonly gateway?: object };
+type State = {
+  readonly threshold?: number;
+  readonly proxy?: object;
+  readonly listener?: object;
+  readonly gateway?: object;
+};
 
 describe("a connection whose route table is removed", function () {
   this.timeout(60_000);
@@ -33,7 +44,7 @@ describe("a connection whose route table is removed", function () {
   const agents: Agent[] = [];
 
   /** Returns when Envoy has it. Only the latest revision guards the returned path. */
-  async function apply({ threshold = 0, listener, gateway }: State): Promise<string> {
+  async function apply({ threshold = 0, proxy = {}, listener, gateway }: State): Promise<string> {
     const path = `/${++revision}`;
     const tls = { certificateRefs: [{ name: "tls" }] };
     const listeners = [
@@ -42,7 +53,7 @@ describe("a connection whose route table is removed", function () {
     ];
     await control.apply(
       joinDocuments(
-        allowingClass(["envoy.filters.http.rbac"], { virtualHostDiscovery: { threshold } }),
+        allowingClass(["envoy.filters.http.rbac"], { virtualHostDiscovery: { threshold }, proxy }),
         manifestText("v1", "Secret", "tls", {
           type: "kubernetes.io/tls",
           data: { "tls.crt": base64(ca), "tls.key": base64(privateKey) },
@@ -96,6 +107,7 @@ describe("a connection whose route table is removed", function () {
     folder = await mkdtemp(join(tmpdir(), "gatewright-draining-"));
     backend = await startEchoBackend("app");
     plainPort = await freePort();
+    await writeKeyModule(folder);
     control = await startControlPlane(folder);
     envoy = await startDataPlane(folder);
   });
@@ -109,11 +121,15 @@ describe("a connection whose route table is removed", function () {
   });
 
   const inline = { threshold: 100 };
+  const split = { proxy: { splitRouteTables: { minHosts: 0 } } };
   const renamed = { listener: { name: "renamed" } };
   const wider = { listener: { name: "wider", hostname: "*.example.com" } };
   const edits: Readonly<Record<string, readonly [State, ...State[]]>> = {
     "its listener starts to use VHDS": [inline, {}],
     "its listener stops using VHDS": [{}, inline],
+    "its table is split": [{}, split],
+    "its table is no longer split": [split, {}],
+    "its listener, whose table is split, is renamed": [split, { ...split, ...renamed }],
     "its listener is renamed": [{}, renamed],
     "a wildcard listener takes over": [{}, wider],
     "a wildcard listener takes over, and goes again": [{}, wider, inline, wider, renamed],

@@ -9,6 +9,7 @@ export const scenarios = {
   "hung-envoy": "a module blocks the workers, or aborts",
   "oom-killed-envoy": "the kernel kills an Envoy at its memory limit",
   modules: "a module arrives by the mirror, and by the agent",
+  "split-tables": "running Envoys load the module of split route tables, and lose no request",
   mesh: "the capture test, a guard between pods, a stall, a handover and a kill",
   mtls: "a Service enrols, on a bridge and with probes; a handover and a kill",
   "operator-memory": "the operator serves many routes with the limit that the docs give",

@@ -97,6 +97,7 @@ export const rootProtoFiles: readonly string[] = [
   "envoy/extensions/http/injected_credentials/oauth2/v3/",
   "envoy/extensions/http/stateful_session/cookie/v3/",
   "envoy/extensions/http/stateful_session/header/v3/",
+  "envoy/extensions/http/early_header_mutation/dynamic_modules/v3/",
   "envoy/extensions/http/early_header_mutation/header_mutation/v3/",
   "envoy/extensions/http/original_ip_detection/xff/v3/",
   "envoy/extensions/http/original_ip_detection/custom_header/v3/",

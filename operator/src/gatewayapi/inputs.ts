@@ -131,6 +131,8 @@ export type Settings = {
   readonly watchesSomeNamespaces?: true;
   /** The port on which the operator's pods serve xDS. Undefined if Envoys do not reach the operator in a pod. */
   readonly adsPort?: number;
+  /** The folder in which Envoys find the module for split route tables. Default: that of their ConfigMap. */
+  readonly keyModuleFolder?: string;
   /** The key from which logins derive the keys of their sessions. Without it, they use their client secrets. */
   readonly sessionKey?: Sensitive;
 };

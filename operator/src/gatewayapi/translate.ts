@@ -21,6 +21,7 @@ import type { Inputs } from "./inputs.ts";
 import type { BackendTlsView } from "./policies/index.ts";
 import { createCapturedListeners, type XMeshView, type MeshView } from "./mesh/index.ts";
 import { createMeshNodes, type Enrolments, withCallerIdentity } from "./mtls/index.ts";
+import { createSplitViews, withSplitting } from "./routes/index.ts";
 import { withRouteAttributes } from "./observability/index.ts";
 import { createStatuses } from "./status/index.ts";
 import { createGatewaySide } from "./translate-gateways.ts";
@@ -138,13 +139,15 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
   const clusterUses = createClusterUses(graph, routes.clusterUses, allListeners, (use) =>
     isDeniedCluster(use, backendLimits, clusters),
   );
+  const splitViews = createSplitViews(graph, proxies, routes);
+  const routeTables = withSplitting(graph, routes.routeTables, splitViews, inputs.settings);
   const backendSecrets = createBackendSecretUses(graph, clusterUses, clusters);
   return {
     ir: {
       proxies,
       listeners: allListeners,
       ...createListenerNeeds(graph, listeners, side.certificates, clientCertificates, backendSecrets),
-      routeTables: withRouteAttributes(graph, withHttp3(graph, routes.routeTables, http3), telemetry),
+      routeTables: withRouteAttributes(graph, withHttp3(graph, routeTables, http3), telemetry),
       virtualHosts,
       virtualHostsOf: routes.virtualHostsOf,
       clusters,
@@ -167,6 +170,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
         proxies,
         listeners: extended,
         http3: http3.views,
+        splitViews,
         telemetry,
         attachments,
         rules,

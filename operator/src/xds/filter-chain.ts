@@ -10,6 +10,7 @@ import { type Init, packAny } from "../core/proto/index.ts";
 import { type ListenerChain, trustedRanges } from "./listener-chains.ts";
 import { callerEntry, receiverSocket } from "./mesh/index.ts";
 import { type Encoded, encodeResource, type ProblemDetail } from "./resource.ts";
+import { withParts } from "./split/index.ts";
 import { buildTcpProxy } from "./tcp-proxy.ts";
 import { buildNetworkEntries, type NetworkUse } from "./traffic-extension/index.ts";
 
@@ -26,6 +27,8 @@ export type PlacedChain = {
 export type ChainContext = {
   /** The name in Envoy of a route table, by its key. */
   readonly routeTableName: (key: string) => string | undefined;
+  /** `RouteTable.keyModuleFolder`, by the key of the table. */
+  readonly keyModuleFolder: (key: string) => string | undefined;
   readonly hasSecret: (name: string) => boolean;
 };
 
@@ -33,13 +36,18 @@ export type ChainContext = {
 export type ChainBuild = {
   /** The encoded filter chain. Undefined if Envoy would reject it. */
   readonly encoded: Encoded | undefined;
+  /** The chain with the parts of its route table, if that is split. */
+  readonly split?: Encoded;
   readonly violations: readonly ProblemDetail[];
 };
 
 export function buildFilterChain(placed: PlacedChain, context: ChainContext): ChainBuild {
   const violations = chainViolations(placed.chain, context);
   if (violations.length > 0) return { encoded: undefined, violations };
-  return { encoded: encodeResource(FilterChainSchema, create(FilterChainSchema, initOf(placed, context))), violations };
+  const build = (keyModuleFolder?: string) =>
+    encodeResource(FilterChainSchema, create(FilterChainSchema, initOf(placed, context, keyModuleFolder)));
+  const folder = placed.chain.http && context.keyModuleFolder(placed.chain.http.routeTable);
+  return { encoded: build(), ...(folder !== undefined && { split: build(folder) }), violations };
 }
 
 /** Finds what Envoy rejects beyond its field rules, and references that would never resolve. */
@@ -80,7 +88,11 @@ function halvedIfAll(range: AddressRange): readonly AddressRange[] {
   return halves.map((address) => ({ address, prefixLength: 1 }));
 }
 
-function initOf({ chain, place, networkExtensions }: PlacedChain, context: ChainContext): ChainInit {
+function initOf(
+  { chain, place, networkExtensions }: PlacedChain,
+  context: ChainContext,
+  keyModuleFolder: string | undefined,
+): ChainInit {
   const { hasSecret } = context;
   const terminating = place.quic ? downstreamQuicSocket : downstreamTlsSocket;
   const extended = buildNetworkEntries(networkExtensions);
@@ -95,7 +107,7 @@ function initOf({ chain, place, networkExtensions }: PlacedChain, context: Chain
     filters: [
       ...(chain.identifiesPods ? [callerEntry] : []),
       ...extended.filters,
-      buildNetworkFilter(chain, place, context),
+      buildNetworkFilter(chain, place, context, keyModuleFolder),
     ],
     ...(chain.mtls && { transportSocket: receiverSocket(chain.mtls) }),
     ...(chain.tls === undefined ? {} : { transportSocket: terminating(chain.tls, hasSecret, place.clients?.tls) }),
@@ -110,6 +122,7 @@ function buildNetworkFilter(
   { http, tcp, tls, mtls, isFromTrusted }: ListenerChain,
   { name, accessLog, clients, quic }: PlacedChain["place"],
   { routeTableName }: ChainContext,
+  keyModuleFolder: string | undefined,
 ): NonNullable<ChainInit["filters"]>[number] {
   const statPrefix = quic?.beside ?? name;
   const ofMtls = mtls && ({ isReceiver: true } as const);
@@ -129,8 +142,9 @@ function buildNetworkFilter(
     ...(quic && { isHttp3: true }),
     ...ofMtls,
   });
+  const served = keyModuleFolder === undefined ? manager : withParts(manager, http.routeTable, keyModuleFolder);
   return {
     name: "envoy.filters.network.http_connection_manager",
-    configType: { case: "typedConfig", value: packAny(HttpConnectionManagerSchema, manager) },
+    configType: { case: "typedConfig", value: packAny(HttpConnectionManagerSchema, served) },
   };
 }

@@ -37,6 +37,7 @@ function open(filterChains: readonly FilterChain[]) {
       builds++;
       return undefined;
     },
+    keyModuleFolder: () => undefined,
     hasSecret: () => true,
   });
   const set = (next: Listener) => {

@@ -42,7 +42,9 @@ export function createFilterChains(graph: Graph, listeners: Table<Listener>, con
     from: placed,
     compute: (chain): ChainBuild => buildFilterChain(chain, context),
     equal: (left, right) =>
-      left.encoded?.version === right.encoded?.version && deepEqual(left.violations, right.violations),
+      left.encoded?.version === right.encoded?.version &&
+      left.split?.version === right.split?.version &&
+      deepEqual(left.violations, right.violations),
   });
 }
 

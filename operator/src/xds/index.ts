@@ -43,3 +43,4 @@ export { ambiguousPathRoute, buildMatch, buildRouteTable, buildVirtualHost } fro
 export { dumpByType, staticConfig } from "./static-config.ts";
 export { createXdsTables, type XdsTables } from "./tables.ts";
 export { parentDecision } from "./sampler.ts";
+export { asInPart, buildPart, keyModuleFiles, scopeCollections } from "./split/index.ts";

@@ -21,6 +21,7 @@ import {
   type ProblemDetail,
   type XdsProblem,
 } from "./resource.ts";
+import { keyModuleError } from "./split/index.ts";
 import { buildUdpListener, overQuic } from "./udp-listener.ts";
 
 /**
@@ -46,7 +47,23 @@ export function buildListener(listener: Listener, chainOf: (name: string) => Cha
     ...receiving(listener),
     ...(listener.quic && overQuic(listener)),
   });
-  return { encoded: withChains(encodeResource(ListenerSchema, head), chains), problems };
+  return { encoded: inBothForms(encodeResource(ListenerSchema, head), chains), problems };
+}
+
+type Chain = { readonly encoded: Encoded; readonly split: Encoded | undefined };
+
+/** The listener with whole route tables. If some are split, Envoys that can load the key's module prefer a second form. */
+function inBothForms(head: Encoded, chains: readonly Chain[]): Encoded {
+  const whole = withChains(
+    head,
+    chains.map(({ encoded }) => encoded),
+  );
+  if (!chains.some(({ split }) => split)) return whole;
+  const { version, body } = withChains(
+    head,
+    chains.map(({ encoded, split }) => split ?? encoded),
+  );
+  return { ...whole, version: `${whole.version}-${version}`, preferred: { version, body, cannotLoad: keyModuleError } };
 }
 
 const isHandedOver = ({ captures, receives }: Listener): boolean => (captures ?? receives) !== undefined;
@@ -93,12 +110,12 @@ const tlsInspector: Init<typeof ListenerFilterSchema> = {
 function fittingChains(
   listener: Listener,
   chainOf: (name: string) => ChainBuild | undefined,
-): { readonly chains: readonly Encoded[]; readonly problems: readonly XdsProblem[] } {
-  const chains: Encoded[] = [];
+): { readonly chains: readonly Chain[]; readonly problems: readonly XdsProblem[] } {
+  const chains: Chain[] = [];
   const problems: XdsProblem[] = [];
   const taken = new Set<string>();
   for (const chain of chainsOf(listener)) {
-    const { encoded, violations = [] } = chainOf(chain.name) ?? {};
+    const { encoded, split, violations = [] } = chainOf(chain.name) ?? {};
     // The mesh's listeners select a chain by its name, with a matcher, so only the names must differ.
     const matches = isHandedOver(listener) ? [chain.name] : matchesOf(chain);
     const twice = matches.filter((match) => taken.has(match)).slice(0, 1);
@@ -109,7 +126,7 @@ function fittingChains(
       continue;
     }
     for (const match of matches) taken.add(match);
-    chains.push(encoded);
+    chains.push({ encoded, split });
   }
   return { chains, problems };
 }

@@ -18,7 +18,10 @@ export const resourceTypes = [
 ] as const satisfies readonly ResourceType[];
 
 /** An Envoy resource as it goes over the wire. */
-export type Encoded = Pick<Resource, "version" | "typeUrl" | "body" | "isSentAlone" | "facts" | "variantAt">;
+export type Encoded = Pick<
+  Resource,
+  "version" | "typeUrl" | "body" | "isSentAlone" | "facts" | "variantAt" | "preferred"
+>;
 
 /** A resource that a proxy needs. */
 export type ProxyResource = Encoded & {

@@ -9,7 +9,7 @@ export function createTableLimits(
   graph: Graph,
   ir: Pick<Ir, "virtualHosts">,
   limitedHosts: Table<unknown>,
-): TableLimits {
+): { readonly limitsIn: TableLimits; readonly limitsOfHost: (key: string) => readonly Limit[] } {
   const limitsAt = (key: string, layoutOf: (host: VirtualHost) => Parameters<typeof limitsOf>[1]) => {
     const host = ir.virtualHosts.get(key);
     return host && limitsOf(host, layoutOf(host));
@@ -21,8 +21,9 @@ export function createTableLimits(
   const limitedHostsOf = graph.index("xds limited hosts of tables", limits, (_, key) => [
     parseVirtualHostKey(key).routeTable,
   ]);
-  return (routeTable, isEarlier = false) =>
+  const limitsIn: TableLimits = (routeTable, isEarlier = false) =>
     [...(limitedHostsOf.get(routeTable) ?? [])].flatMap(
       (host) => (isEarlier ? limitsAt(host, () => earlierLayout) : limits.get(host)) ?? [],
     );
+  return { limitsIn, limitsOfHost: (key) => limits.get(key) ?? [] };
 }

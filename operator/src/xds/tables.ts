@@ -2,6 +2,7 @@ import {
   type GatewayKey,
   gatewayOf,
   type Ir,
+  parsePartName,
   parseUseKey,
   parseVirtualHostKey,
   type Proxy,
@@ -16,7 +17,7 @@ import { type BackendSettings, buildCluster, withSettings } from "./cluster.ts";
 import { buildEndpoints } from "./endpoints.ts";
 import { chainKey, createFilterChains } from "./filter-chains.ts";
 import { createFilterSecrets, createTokenClusters } from "./filter-resources.ts";
-import { hasLimits } from "./filters/index.ts";
+import { hasLimits, type Limit } from "./filters/index.ts";
 import { buildListener } from "./listener.ts";
 import { createBlankResources } from "./mesh/index.ts";
 import { createProblems } from "./problems.ts";
@@ -32,6 +33,7 @@ import {
 import { buildRouteTable, buildVirtualHost } from "./route/index.ts";
 import { buildGenericSecret, buildSecret } from "./secret.ts";
 import { createSharedEntries } from "./shared-entries.ts";
+import { createTableParts, type TableParts } from "./split/index.ts";
 import { createTableLimits, type TableLimits } from "./table-limits.ts";
 import {
   buildExtensionGroup,
@@ -48,6 +50,8 @@ export type XdsTables = { readonly [type in ResourceType]: Table<ProxyResource> 
   /** What was left out or answers 500 instead, since Envoy would refuse it. */
   readonly problems: Table<XdsProblem>;
   readonly limitsIn: TableLimits;
+  readonly limitsOfHost: (key: string) => readonly Limit[];
+  readonly hostsOfPart: TableParts["hostsOf"];
   readonly modulesIn: ReturnType<typeof createTableModules>;
   /** The TrafficExtensions in each resource of type `extension`. */
   readonly extensionGroups: Table<ExtensionGroup>;
@@ -120,6 +124,7 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
   );
   const chains = createFilterChains(graph, ir.listeners, {
     routeTableName: (table) => ir.routeTables.get(table)?.name,
+    keyModuleFolder: (table) => ir.routeTables.get(table)?.keyModuleFolder,
     hasSecret,
   });
   const listeners = builds(
@@ -144,12 +149,16 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
       if (host === undefined || table === undefined || !needsHost(host.host)) return undefined;
       return { ...buildVirtualHost(host, table.name, false, table.routeAttributes), table };
     },
-    (left, right) => left.table.name === right.table.name && equalBuilds(left, right),
+    (left, right) =>
+      left.table.name === right.table.name &&
+      left.table.keyModuleFolder === right.table.keyModuleFolder &&
+      equalBuilds(left, right),
   );
   const extensionGroups = createExtensionGroups(graph, ir.listeners);
   // Lists the hosts that have limits, so that the tables below need no entry for the other hosts.
   const limitedHosts = graph.index("xds limited hosts", ir.virtualHosts, (host, key) => (hasLimits(host) ? [key] : []));
-  const limitsIn = createTableLimits(graph, ir, limitedHosts);
+  const { limitsIn, limitsOfHost } = createTableLimits(graph, ir, limitedHosts);
+  const parts = createTableParts(graph, ir, virtualHosts, limitsOfHost);
   const entries = createSharedEntries(graph, ir, limitedHosts);
   const blank = createBlankResources(graph, ir.listeners);
   const modulesIn = createTableModules(graph, ir);
@@ -193,9 +202,13 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
       const [first] = [...(listenerUses.get(key) ?? [])].sort();
       return first === undefined ? undefined : listeners.get(first)?.encoded;
     }),
-    route: resources("route", [routeUses], (name) => routeTables.get(routeTableKeyOf(name))?.encoded),
+    route: resources("route", [routeUses, parts.encoded], (name, use) =>
+      parsePartName(name) ? parts.encoded.get(use) : routeTables.get(routeTableKeyOf(name))?.encoded,
+    ),
     virtualHost: resources("virtualHost", [hostUses], (name) => virtualHosts.get(virtualHostKeyOf(name))?.encoded),
     limitsIn,
+    limitsOfHost,
+    hostsOfPart: parts.hostsOf,
     modulesIn,
     extensionGroups,
     problems: createProblems(graph, {

@@ -39,6 +39,8 @@ export function planOf(side: SideName, routes: number, round: number, { workload
 export const isCreated = (side: SideName, routes: number): boolean => routes <= (side === "null" ? allAt : mostCreated);
 
 function usual(side: SideName, routes: number, round: number): readonly string[] {
+  // Split tables are for many routes, and differ in what a change and a start cost Envoy.
+  if (side === "ours-split") return routes >= allAt ? ["W2", "W4", "W12", "W10"] : [];
   // This variant differs only in how fast it writes statuses.
   if (side === "envoy-gateway-qps-500") return routes >= allAt && isCreated(side, routes) && round === 1 ? ["W1"] : [];
   const always = round === 1 && isCreated(side, routes) ? ["W1", "W2", "W4"] : ["W2", "W4"];
@@ -49,7 +51,7 @@ function usual(side: SideName, routes: number, round: number): readonly string[]
 }
 
 function probesOf(side: SideName, routes: number): number {
-  if (side === "ours") return 20;
+  if (side === "ours" || side === "ours-split") return 20;
   if (side === "null") return 12;
   return routes > mostCreated ? 6 : routes > allAt ? 8 : routes > 100 ? 12 : 20;
 }
@@ -57,6 +59,7 @@ function probesOf(side: SideName, routes: number): number {
 function secondsOf(side: SideName, routes: number, round: number): number {
   const perRoute: Readonly<Record<SideName, number>> = {
     ours: 0.004,
+    "ours-split": 0.004,
     null: 0.002,
     "envoy-gateway": 0.013,
     "envoy-gateway-qps-500": 0.01,

@@ -163,6 +163,7 @@ export const groups: readonly Group[] = [
 
 export const labels: Readonly<Record<SideName, string>> = {
   ours: "Gatewright",
+  "ours-split": "Gatewright, split tables",
   "envoy-gateway": "Envoy Gateway",
   "envoy-gateway-qps-500": "Envoy Gateway, qps 500",
   null: "floor",
@@ -171,6 +172,7 @@ export const labels: Readonly<Record<SideName, string>> = {
 
 export const colors: Readonly<Record<SideName, string>> = {
   ours: "#1f77d0",
+  "ours-split": "#2da44e",
   "envoy-gateway": "#d9720a",
   "envoy-gateway-qps-500": "#b88217",
   null: "#7d8590",

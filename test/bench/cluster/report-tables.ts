@@ -73,22 +73,32 @@ export function formatBetter(source: FigureSource, peer: SideName = "envoy-gatew
   return lines.length === 0 ? "In no figure." : lines.join("\n");
 }
 
-/** The most that a figure may be: `times` that of a side, `plus` an amount. */
-type Limit = { readonly of?: SideName; readonly times?: number; readonly plus?: number };
+/** The most that a figure may be: `times` that of a side, `plus` an amount. It is a figure of `side`, by default ours. */
+type Limit = { readonly side?: SideName; readonly of?: SideName; readonly times?: number; readonly plus?: number };
+
+const withSplitTables = (routes: number): Shown => [
+  "new route with split tables: latency",
+  "W2 new route",
+  "p50Ms",
+  ms,
+  routes,
+];
 
 const targets: readonly (readonly [Shown, Limit])[] = [
   [startAt(many), { of: "null", times: 1.15 }],
   [["peak memory of a cold start", "W10", "coldPeakMiB", mebibytes, many], { plus: 250 }],
   [newRouteCpu, { of: "null", times: 3 }],
   [newRoute, { of: "null", plus: 20 }],
+  [withSplitTables(many), { side: "ours-split", of: "null", times: 0.25 }],
+  [withSplitTables(10 * many), { side: "ours-split", of: "null", times: 0.05 }],
   [endpoint, { plus: 15 }],
   [errors, { plus: 0 }],
 ];
 
 export function formatTargets(source: FigureSource): string {
-  const lines = targets.flatMap(([shown, { of, times, plus = 0 }]) => {
+  const lines = targets.flatMap(([shown, { side = "ours", of, times, plus = 0 }]) => {
     const [title, , , format, routes] = shown;
-    const [value, base] = [median(source, shown, "ours"), of === undefined ? 0 : median(source, shown, of)];
+    const [value, base] = [median(source, shown, side), of === undefined ? 0 : median(source, shown, of)];
     if (value === undefined || base === undefined) return [];
     const [limit, measured] =
       of === undefined
@@ -118,7 +128,7 @@ export function formatCircumstances(results: readonly Results[], names = labels)
       return [
         `Run on ${date.slice(0, 10)}: ${rounds} ${rounds === 1 ? "round" : "rounds"}, ${minutes} minutes, on ${cores} cores (${processor}), ${memoryGiB} GiB, Linux ${linux}.`,
         `Versions: ${Object.entries(versions)
-          .filter(([name]) => name !== "null" && name !== "envoy-gateway-qps-500")
+          .filter(([name]) => !["null", "ours-split", "envoy-gateway-qps-500"].includes(name))
           .map(([name, version]) => `${names[name as SideName] ?? name} ${version}`)
           .join(", ")}.`,
         `Other processes used up to ${Math.max(...shares).toFixed(0)} % of the CPU.`,

@@ -12,7 +12,7 @@ import {
   type ReconcilerOptions,
 } from "../../../operator/src/serve/reconcile/index.ts";
 import { type Change, keyOf, storedKindOf } from "../../../operator/src/core/store/index.ts";
-import { buildBootstrap, checkExtension } from "../../../operator/src/xds/index.ts";
+import { buildBootstrap, checkExtension, keyModuleFiles, scopeCollections } from "../../../operator/src/xds/index.ts";
 import { envoyBinary } from "../../support/envoy.ts";
 import { parseDocuments } from "../../support/golden.ts";
 import { admit } from "../../support/translation.ts";
@@ -37,15 +37,24 @@ export function changesOf(yaml: string, generation = 1): readonly Change[] {
   });
 }
 
+/** Puts the module for split route tables where the Envoy of this folder looks for it. */
+export async function writeKeyModule(folder: string): Promise<void> {
+  for (const [name, bytes] of keyModuleFiles()) await writeFile(join(folder, name), bytes);
+}
+
 export async function startControlPlane(
   folder: string,
   options: Partial<ReconcilerOptions> = {},
   adsOptions: Partial<AdsServerOptions> = {},
 ): Promise<ControlPlane> {
-  const ads = createAdsServer({ logger: silentLogger, ...adsOptions });
+  const ads = createAdsServer({ logger: silentLogger, collections: scopeCollections, ...adsOptions });
   const reconciler = createReconciler({
     logger: silentLogger,
-    settings: { controllerName: "gatewright.dev/gateway-controller", rootNamespace: "gatewright-system" },
+    settings: {
+      controllerName: "gatewright.dev/gateway-controller",
+      rootNamespace: "gatewright-system",
+      keyModuleFolder: folder,
+    },
     checkExtension,
     publisher: ads,
     ...options,

@@ -9,6 +9,7 @@ import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
 import { fromSources, gatewrightMain } from "../../support/commands.ts";
 import { envoyBinary } from "../../support/envoy.ts";
+import { splitsTables, withSplitTables } from "../../support/split-tables.ts";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 
@@ -82,7 +83,7 @@ export async function startStandalone({ files, args = [], ...options }: Standalo
 
   const write = async (name: string, yaml: string) => {
     const temporary = join(base, `.${name}.tmp`);
-    await writeFile(temporary, yaml);
+    await writeFile(temporary, splitsTables ? withSplitTables(yaml) : yaml);
     await rename(temporary, join(directory, name));
   };
 

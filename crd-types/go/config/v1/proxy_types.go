@@ -76,6 +76,12 @@ type Proxy struct {
 	// +kubebuilder:validation:Maximum=256
 	Concurrency *int32 `json:"concurrency,omitempty"`
 
+	// SplitRouteTables divides each large route table into 256 parts, so that Envoy rebuilds only one part when a route
+	// changes. Each request then costs Envoy a few percent more CPU. Default: no table is split.
+	//
+	// +optional
+	SplitRouteTables *SplitRouteTables `json:"splitRouteTables,omitempty"`
+
 	// Env are environment variables of Envoy, for the code of extensions. Modules in Go need `GODEBUG: cgocheck=0`.
 	//
 	// +optional

@@ -31,6 +31,16 @@ const (
 // +kubebuilder:validation:Enum=trace;debug;info;warn;error;off
 type ProxyLogLevel string
 
+// SplitRouteTables says which route tables are split. Each HTTP port and each HTTPS listener has a route table.
+type SplitRouteTables struct {
+	// MinHosts is the number of hostnames from which on a table is split. When a table crosses it, Envoy drains the open
+	// connections that use the table. Default: 100.
+	//
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	MinHosts *int32 `json:"minHosts,omitempty"`
+}
+
 // HostAccess says which Gateways may decide what runs on the ports or in the network of nodes.
 type HostAccess struct {
 	// Namespaces are those whose Gateways may set `proxy.network` to HostPorts or Host in their own MeshConfig, or

@@ -36,7 +36,11 @@ class ProxyChart extends Chart {
       metadata: accountMetadataOf(proxy, settings.controllerName),
       automountServiceAccountToken: false,
     });
-    new ConfigMap(this, "config", { metadata, data: settings.files });
+    new ConfigMap(this, "config", {
+      metadata,
+      data: settings.files,
+      ...(settings.binaryFiles && { binaryData: settings.binaryFiles }),
+    });
     new Secret(this, "identity", { metadata, type: "Opaque", data: settings.identity });
     for (const { name, spec, annotations } of proxyServices(proxy, settings.services))
       new Service(this, `service-${name}`, {

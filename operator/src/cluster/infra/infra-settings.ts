@@ -9,6 +9,8 @@ export type InfraSettings = {
    * refers to.
    */
   readonly files: Readonly<Record<string, string>>;
+  /** Further files of the ConfigMap, in base64. Envoy opens them while it runs, so a change replaces no pod. */
+  readonly binaryFiles?: Readonly<Record<string, string>>;
   readonly services?: ServiceSurroundings;
   /** `data` of the proxy's Secret: `ca.crt`, `tls.crt` and `tls.key` in base64. */
   readonly identity: Readonly<Record<string, string>>;

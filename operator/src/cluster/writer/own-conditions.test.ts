@@ -11,7 +11,14 @@ describe("ownConditions", () => {
     assert.ok(defined.includes("AddressesAssigned"));
     // The API has no constants for these.
     assert.deepEqual(
-      [...new Set(defined), "DefaultGateway", "HTTP3", "HTTPFilterAffected", "ModuleCompatible"].toSorted(),
+      [
+        ...new Set(defined),
+        "DefaultGateway",
+        "HTTP3",
+        "HTTPFilterAffected",
+        "ModuleCompatible",
+        "SplitRouteTable",
+      ].toSorted(),
       [...ownConditions].toSorted(),
     );
     assert.ok(faultConditions.isSubsetOf(ownConditions));

@@ -10,6 +10,7 @@ export const ownConditions: ReadonlySet<string> = new Set([
   "DefaultGateway",
   "Detached",
   "HTTP3",
+  "SplitRouteTable",
   "HTTPFilterAffected",
   "InsecureFrontendValidationMode",
   "KeysFresh",

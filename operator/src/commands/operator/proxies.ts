@@ -14,7 +14,7 @@ import type { Reconciler } from "../../serve/reconcile/index.ts";
 import type { Applier } from "../../cluster/writer/index.ts";
 import type { Runtime } from "../../serve/delivery/index.ts";
 import { runtimeOf } from "./proxy-crashes.ts";
-import { type AdsLocation, proxyFiles } from "./proxy-files.ts";
+import { type AdsLocation, keyModuleData, proxyFiles } from "./proxy-files.ts";
 
 export type ProxiesOptions = {
   readonly reconciler: Pick<Reconciler, "ir" | "waiting">;
@@ -109,6 +109,7 @@ export function createProxies(options: ProxiesOptions): Proxies {
     const objects = desiredInfra(options.hold?.(key, proxy) ?? proxy, {
       controllerName: options.controllerName,
       files: proxyFiles(proxy, ads, image !== undefined),
+      ...(proxy.deployment.splitRouteTables && { binaryFiles: keyModuleData() }),
       ...agentOf(proxy),
       services,
       identity: data,

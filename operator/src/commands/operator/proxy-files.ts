@@ -1,7 +1,7 @@
 import { nodeClusterOf } from "../../cluster/identity/index.ts";
 import { agentSocket, bootstrapNeeds, containerMemory, proxyFolders } from "../../cluster/infra/index.ts";
 import type { Proxy } from "../../core/ir/index.ts";
-import { adsIdentityFiles, buildBootstrap } from "../../xds/index.ts";
+import { adsIdentityFiles, buildBootstrap, keyModuleFiles } from "../../xds/index.ts";
 
 /** The address at which proxies reach the operator. `name` is also the name in the operator's certificate. */
 export type AdsLocation = {
@@ -37,3 +37,11 @@ export function proxyFiles(
   };
   return Object.fromEntries(Object.entries(files).map(([file, content]) => [file, JSON.stringify(content)]));
 }
+
+/** The files of the module for split route tables, in base64. */
+export const keyModuleData = (): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    keyModuleFiles()
+      .entries()
+      .map(([name, bytes]) => [name, bytes.toString("base64")]),
+  );

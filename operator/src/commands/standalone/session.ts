@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type AdsServer, createAdsServer, keyMethods } from "../../serve/ads/index.ts";
 import { createDelivery } from "../../serve/delivery/index.ts";
@@ -10,7 +10,7 @@ import { userStoreOptions } from "../../modules/index.ts";
 import { createProviderStore } from "../../providers/index.ts";
 import { listenersOf, type RowContext } from "../../inspect/overview/index.ts";
 import { createReconciler, type Reconciler } from "../../serve/reconcile/index.ts";
-import { buildBootstrap, checkExtension } from "../../xds/index.ts";
+import { buildBootstrap, checkExtension, keyModuleFiles, scopeCollections } from "../../xds/index.ts";
 import { type AdminPorts, createAdminPorts } from "./admin-ports.ts";
 import { type Board, createBoard } from "./board.ts";
 import { createBoardFeed } from "./board-feed.ts";
@@ -75,11 +75,15 @@ export async function startSession(options: SessionOptions): Promise<Session> {
     tryModule: (candidate, signal) => tryModule(options.envoy, candidate, { signal, watchdog: options.guard }),
   });
   const methods = { ...modules.serving.methods, ...keyMethods((id) => providers.fetchKeys(id)) };
-  const ads = createAdsServer({ logger: quietly(logger), ...modules.serving, methods });
+  const ads = createAdsServer({ logger: quietly(logger), ...modules.serving, methods, collections: scopeCollections });
   const adsPath = join(folder, "ads.sock");
   const keeper = createFolderKeeper(folder);
+  const keyModule = keyModuleFiles();
   await keeper.keep(async () => {
     if (!existsSync(adsPath)) await ads.listen(`unix:${adsPath}`);
+    // Never written twice: that would change the code under an Envoy that runs it.
+    for (const [name, bytes] of keyModule)
+      if (!existsSync(join(folder, name))) writeFileSync(join(folder, name), bytes);
   });
   const cache = userCacheFolder(options.env ?? process.env);
   if (options.identity) keepModuleRecords(modules, cache, options.identity, logger);
@@ -88,7 +92,7 @@ export async function startSession(options: SessionOptions): Promise<Session> {
   const providers = createProviderStore({ logger: quietly(logger), memory, allowsLoopback: true });
   const reconciler = createReconciler({
     logger,
-    settings: { ...settings, sessionKey },
+    settings: { ...settings, sessionKey, keyModuleFolder: folder },
     checkExtension,
     publisher: ads,
     modules,

@@ -191,3 +191,4 @@ export {
   type UpstreamMtls,
 } from "./mtls.ts";
 export { type DialTarget, type NodeReport, parseNodeReport, reportPath, silentReport } from "./node-report.ts";
+export { isInEveryPart, parsePartName, partKeyOf, partKeys, partName } from "./table-parts.ts";

@@ -1,4 +1,5 @@
 import type { ConfigurationKey } from "./configuration.ts";
+import { parsePartName } from "./table-parts.ts";
 
 // Keys of the IR's tables. No Kubernetes name, host or port contains `|`, so it separates their parts.
 
@@ -41,10 +42,11 @@ export const routeTableName = (key: string, discovery: "inline" | "vhds"): strin
 export const discoveryOf = (name: string): "inline" | "vhds" =>
   name.endsWith(marks.vhds) || name.endsWith(earlierVhdsMark) ? "vhds" : "inline";
 
-export const isOfEarlierChain = (name: string): boolean => !name.endsWith(marks.inline) && !name.endsWith(marks.vhds);
+export const isOfEarlierChain = (name: string): boolean =>
+  !name.endsWith(marks.inline) && !name.endsWith(marks.vhds) && parsePartName(name) === undefined;
 
 export const routeTableKeyOf = (name: string): string =>
-  name.replace(marks.inline, "").replace(marks.vhds, "").replace(earlierVhdsMark, "");
+  parsePartName(name)?.table ?? name.replace(marks.inline, "").replace(marks.vhds, "").replace(earlierVhdsMark, "");
 
 /** A virtual host's name as a resource (VHDS): `<route table's name>/<host>`, as Envoy requests it. */
 export const virtualHostName = (routeTable: string, host: string): string => `${routeTable}/${host}`;

@@ -19,6 +19,8 @@ export type RouteTable = {
   readonly http3Authority?: string;
   /** The attributes of spans that each route must set: see `Tracing`. */
   readonly routeAttributes?: readonly string[];
+  /** Set if the table is also served in parts: the folder in which Envoy finds the module that selects a part. */
+  readonly keyModuleFolder?: string;
 };
 
 export type VirtualHost = {

@@ -24,6 +24,11 @@ export type Resource = {
    * resource itself.
    */
   readonly variantAt?: (location: EnvoyLocation) => Pick<Resource, "version" | "body"> | undefined;
+  /**
+   * For a listener: a form of it that not every Envoy can load. An Envoy gets the resource itself only after it has
+   * rejected this form with an error that `cannotLoad` matches. `version` of the resource covers both forms.
+   */
+  readonly preferred?: Pick<Resource, "version" | "body"> & { readonly cannotLoad: RegExp };
   /** What the xDS builder tells the code that delivers modules about this resource. */
   readonly facts?: {
     /** The names of the filters that run dynamic modules, if the resource is a filter or a route table. Each build has its own name. */
@@ -31,6 +36,13 @@ export type Resource = {
     /** For a listener, the resource names of its network guards. */
     readonly guards?: readonly string[];
   };
+};
+
+/** A type of resources that Envoy subscribes to by collection, and whose content follows from the collection's name. */
+export type Collections = {
+  readonly typeUrl: string;
+  /** The resources of a collection. There are none unless the client's configuration has the route tables that they name. */
+  readonly membersOf: (collection: string, hasTable: (name: string) => boolean) => readonly Resource[];
 };
 
 /** Where an Envoy runs. */

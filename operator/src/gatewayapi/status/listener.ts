@@ -9,6 +9,7 @@ import {
 } from "@gatewright/crd-types/gateway/v1";
 import { isFalse, isTrue, observedAt, problemsIn, repeats } from "../conditions.ts";
 import { type Http3View, isServing } from "../gateway/index.ts";
+import type { SplitView } from "../routes/index.ts";
 import type { Placement, ProxyState } from "../inputs.ts";
 import { listed } from "../messages.ts";
 import { below, type Problem } from "../problem.ts";
@@ -25,6 +26,7 @@ export type ListenerSurroundings = {
   /** Names of listeners with hosts in common. */
   readonly overlaps: (listener: ListenerView) => readonly string[];
   readonly http3: (listener: ListenerView) => Http3View | undefined;
+  readonly split: (listener: ListenerView) => SplitView | undefined;
 };
 
 /** The API's limit for `status.listeners`. */
@@ -50,6 +52,7 @@ export function reportListeners(
       ...overlapping(around.overlaps(listener)),
       programmedCondition(listener, around),
       ...http3Condition(around.http3(listener)),
+      ...splitCondition(around.split(listener)),
     ],
   }));
   return {
@@ -81,6 +84,16 @@ function http3Condition(view: Http3View | undefined): readonly DesiredCondition[
   if (view.kind === "served") return [isTrue("HTTP3", ListenerReasonProgrammed, `announced as ${view.authority}`)];
   if (view.kind === "pending") return [repeats("HTTP3", ListenerReasonPending, view.message)];
   return [isFalse("HTTP3", { ...view.problem, isWarning: true })];
+}
+
+/** The condition `SplitRouteTable`. Even if it is false, the listener serves all its routes. */
+function splitCondition(view: SplitView | undefined): readonly DesiredCondition[] {
+  if (view === undefined) return [];
+  return [
+    view.kind === "split"
+      ? isTrue("SplitRouteTable", ListenerReasonProgrammed)
+      : isFalse("SplitRouteTable", view.problem),
+  ];
 }
 
 function programmedCondition(

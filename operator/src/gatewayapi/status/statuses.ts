@@ -21,7 +21,14 @@ import {
 import { meshSettingsOf, type MeshView, type XMeshView } from "../mesh/index.ts";
 import { type EnrolledPods, type Enrolments, peerBundleProblems } from "../mtls/index.ts";
 import type { BackendTrafficPolicies, ServicePolicies } from "../policies/index.ts";
-import { createRemarkableFilters, dependsOnClass, type Failover, remarksAt, rulesWhere } from "../routes/index.ts";
+import {
+  createRemarkableFilters,
+  dependsOnClass,
+  type Failover,
+  remarksAt,
+  rulesWhere,
+  type SplitView,
+} from "../routes/index.ts";
 import { meshConfigProblem, neglectedPart, overriddenFields } from "../mesh-config.ts";
 import type {
   AttachmentView,
@@ -77,6 +84,8 @@ export type StatusSources = PolicySources &
     readonly listeners: Table<Listener>;
     /** Keyed by the key of a route table. */
     readonly http3: Table<Http3View>;
+    /** Keyed by the key of a route table. */
+    readonly splitViews?: Table<SplitView>;
     readonly mesh: Table<MeshView>;
     readonly xmeshes: Table<XMeshView>;
     readonly overlapsOf: OverlapsOf;
@@ -230,7 +239,7 @@ function createRouteStatuses(
 function createListenerSurroundings(
   graph: Graph,
   { store, placements, proxyStates, refusedListeners }: Inputs,
-  { overlapsOf, http3 }: Pick<StatusSources, "overlapsOf" | "http3">,
+  { overlapsOf, http3, splitViews }: Pick<StatusSources, "overlapsOf" | "http3" | "splitViews">,
   routes: Table<readonly ParentConditions[]>,
 ): (gateway: string, parent: ParentKey) => ListenerSurroundings {
   const { Gateway } = store.objects;
@@ -254,6 +263,7 @@ function createListenerSurroundings(
       },
       attachedRoutes: (listener) => attached.get(bucketOf(parent, listener))?.size ?? 0,
       http3: ({ routeTable = "" }) => http3.get(routeTable),
+      split: ({ routeTable = "" }) => splitViews?.get(routeTable),
       overlaps: (listener) => overlapsOf(gateway, parent, listener),
     };
   };

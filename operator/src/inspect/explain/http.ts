@@ -1,7 +1,7 @@
 // Puts the replay of an HTTP request into words, with the objects behind each step.
 import type { Route as SentRoute } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { Problem } from "../../gatewayapi/index.ts";
-import { type Route, virtualHostKey } from "../../core/ir/index.ts";
+import { partKeyOf, partKeys, type Route, virtualHostKey } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { ambiguousPathRoute, filtersOfRoute } from "../../xds/index.ts";
 import { clusterTitle, credentialHeadersAt, describeCluster, shareLabel, tellPolicy } from "./backends.ts";
@@ -48,6 +48,7 @@ export type HttpScene = {
 export function explainHttp(scene: HttpScene, arrival: Arrival): void {
   const { context, draft, position, holder } = scene;
   const host = hostOf(scene);
+  tellPart(scene);
   const filters = traceFilters(context, host.filters, holder);
   const routing = selectRoute(arrival, filters.isSecret);
   for (const event of routing.events) filters.tell(draft, event);
@@ -72,6 +73,13 @@ export function explainHttp(scene: HttpScene, arrival: Arrival): void {
   position.isRouted = true;
   if (isVisible(context, refOf(rule.origin))) explainRule(scene, routing, route, rule);
   else draft.summary = "A route of another namespace takes the request.";
+}
+
+/** The replay reads the whole table, which Envoy is offered too. A part has the same routes for its hosts. */
+function tellPart({ context, draft, position, original }: HttpScene): void {
+  if (context.ir.routeTables.get(position.routeTable ?? "")?.keyModuleFolder === undefined) return;
+  const text = `split into ${partKeys.length} parts; the host selects part ${partKeyOf(original.authority)}`;
+  draft.steps.push({ label: "table", text });
 }
 
 function hostOf({ context, position: { routeTable = "", domain = "" } }: HttpScene) {

@@ -16,11 +16,14 @@ const sotwResponse = { versionInfo: 1, resources: 2, typeUrl: 4, nonce: 5 } as c
 
 /** Encodes a `DeltaDiscoveryResponse` or, for the other forms, a `DiscoveryResponse`, in its gRPC frame. */
 export function encodeResponse(draft: Draft, nonce: string): Buffer {
-  return draft.form === "delta" ? encodeDelta(draft, nonce) : encodeSotw(draft, nonce);
+  return draft.form === "delta" ? encodeDelta(traits[draft.type].typeUrl, draft, nonce) : encodeSotw(draft, nonce);
 }
 
-function encodeDelta({ type, resources, removed }: Draft, nonce: string): Buffer {
-  const { typeUrl } = traits[type];
+export function encodeDelta(
+  typeUrl: string,
+  { resources, removed }: Pick<Draft, "resources" | "removed">,
+  nonce: string,
+): Buffer {
   const sizes = resources.map(deltaResourceSize);
   let size = fieldSize(utf8Size(typeUrl)) + fieldSize(utf8Size(nonce));
   for (const one of sizes) size += fieldSize(one);

@@ -1,6 +1,7 @@
 import {
   type Adaptation,
   type Clock,
+  type Collections,
   type Logger,
   systemClock,
   rejectionMessage,
@@ -26,6 +27,7 @@ import type { Rejection } from "./rejections.ts";
 import type { Relay, RelayClient } from "./relay.ts";
 import type { Node } from "./request-decoding.ts";
 import type { ResourceChange, Answer } from "./resource.ts";
+import { encodeDelta } from "./response-encoding.ts";
 import { Searches } from "./searches.ts";
 import type { ResourceType } from "./resource-types.ts";
 import { methodPaths } from "./service.ts";
@@ -51,6 +53,8 @@ export type AdsServerOptions = {
   readonly authorize?: (request: AuthorizeRequest) => Authorization;
   /** The adaptations for all clients with this `node.cluster`. They come after those of `adapt`. Default: none. */
   readonly adaptationsOf?: (nodeCluster: string) => readonly Adaptation[];
+  /** The collections that preferred listeners refer to. Default: none, and clients get no preferred listeners. */
+  readonly collections?: Collections;
   /** Finds the files that proxies download over the same connection, by path. Default: none. */
   readonly findFile?: FindFile;
   /** Other gRPC methods on the same port, by path. */
@@ -238,6 +242,8 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       stream.resend("secret", name);
       turns.take([connection]);
     };
+    // Collections exist in the delta protocol only.
+    const collections = protocol === "delta" ? options.collections : undefined;
     const stream: Stream = new Stream({
       protocol,
       snapshot: proxy.snapshot,
@@ -249,6 +255,11 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       stepTimeoutMs,
       graceMs: options.graceMs ?? 5_000,
       deliver,
+      collections: collections && {
+        ...collections,
+        deliver: (resources) =>
+          connection.send(encodeDelta(collections.typeUrl, { resources, removed: [] }, (++serial).toString(36))),
+      },
       openPolicy: options.openPolicy,
       adaptations: ownAdaptations,
       ownSecrets: options.openSecrets?.({ proxy: proxy.key, node: provenNode, onChange }),

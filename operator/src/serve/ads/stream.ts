@@ -1,10 +1,11 @@
-import type { Adaptation, Clock, Logger } from "../../core/lib/index.ts";
+import type { Adaptation, Clock, Collections, Logger } from "../../core/lib/index.ts";
 import { adapted } from "./adaptations.ts";
 import { subscribeDelta } from "./delta-subscription.ts";
-import { awaiting, type Have } from "./have.ts";
+import { awaiting, type Have, uncertain } from "./have.ts";
 import { HostDiscovery } from "./host-discovery.ts";
 import type { OwnSecrets } from "./own-secrets.ts";
 import type { Policy, PolicyStream } from "./policy.ts";
+import { PreferredListeners } from "./preferred-listeners.ts";
 import type { PublicationReader } from "./publications.ts";
 import type { Rejections } from "./rejections.ts";
 import type { DeltaRequest, SotwRequest } from "./request.ts";
@@ -36,6 +37,8 @@ export type StreamOptions = {
   readonly adaptations?: () => readonly Adaptation[];
   readonly ownSecrets?: OwnSecrets | undefined;
   readonly openPolicy?: ((stream: PolicyStream) => Policy) | undefined;
+  /** The collections that the client can subscribe to, and a function that sends members. Without them, it gets no preferred listeners. */
+  readonly collections?: (Collections & { readonly deliver: (members: readonly Resource[]) => void }) | undefined;
   /** Sends a response and returns its nonce. */
   readonly deliver: (draft: Draft) => string;
   /**
@@ -66,6 +69,7 @@ export class Stream {
   /** For the debug log: the types for which a response may be expected now, each with its count of responses so far. */
   readonly #expected = new Map<ResourceType, number>();
   readonly #policy: Policy | undefined;
+  readonly #preferred: PreferredListeners | undefined;
   #started = false;
   #closed = false;
 
@@ -91,6 +95,11 @@ export class Stream {
     );
     const hosts = new HostDiscovery(snapshot, view, sessions.route, sessions.virtualHost);
     this.#parts = { snapshot, view, sessions, hosts, warming, rollouts };
+    const resend = () => {
+      this.#resendPreferred();
+      this.run();
+    };
+    this.#preferred = options.collections && new PreferredListeners({ clock, logger, resend });
     this.#policy = options.openPolicy?.({
       after: (delayMs, action) =>
         clock.after(delayMs, () => {
@@ -172,6 +181,7 @@ export class Stream {
       this.#debug(typeOfUrl(request.typeUrl), "nothing has been published for this proxy yet");
       return "taken";
     }
+    if (this.#answersCollections(request)) return "taken";
     const type = typeOfUrl(request.typeUrl);
     const { protocol } = this.#options;
     // VHDS exists in the delta protocol only.
@@ -197,13 +207,36 @@ export class Stream {
     }
     // Resend the resources that are adapted to this client: from an earlier stream, it may have their unadapted
     // version.
-    if (first)
-      this.resendVariants(
-        [],
-        this.#adaptations().filter((each) => each.type === type),
-      );
+    if (first) this.#resendOwnForms(type);
     this.#parts.rollouts.asked(type);
     return "taken";
+  }
+
+  #resendOwnForms(type: ResourceType): void {
+    const ofType = this.#adaptations().filter((each) => each.type === type);
+    this.resendVariants([], ofType);
+    if (type === "listener") this.#resendPreferred();
+  }
+
+  /** Answers a request if it is about collections. Their members never change, so the stream keeps no record of them. */
+  #answersCollections(request: Request): boolean {
+    const { collections, snapshot, logger } = this.#options;
+    if (request.typeUrl !== collections?.typeUrl || !("subscribe" in request)) return false;
+    if (request.error !== undefined) logger.warn({ envoy: request.error }, "Envoy rejected a collection");
+    for (const collection of new Set(request.subscribe)) {
+      const members = collections.membersOf(collection, (name) => snapshot.get("route", name) !== undefined);
+      if (members.length > 0) collections.deliver(members);
+    }
+    return true;
+  }
+
+  #resendPreferred(): void {
+    if (this.#preferred === undefined) return;
+    const { view } = this.#parts;
+    for (const name of view.names("listener")) {
+      const shown = view.shown("listener", name);
+      if (typeof shown === "object" && shown.preferred) this.#sendAgain("listener", name);
+    }
   }
 
   #adaptations(): readonly Adaptation[] {
@@ -317,6 +350,7 @@ export class Stream {
     this.#backlog = [];
     this.#parts.rollouts.close();
     this.#policy?.close();
+    this.#preferred?.close();
     this.#options.ownSecrets?.close();
     this.#options.publications.close();
     for (const type of resourceTypes) this.#parts.sessions[type].close();
@@ -401,13 +435,20 @@ export class Stream {
     const { sessions, rollouts, warming } = this.#parts;
     for (const type of resourceTypes) {
       if (!rollouts.maySend(type)) continue;
-      const sent = sessions[type].send(this.#options.deliver);
+      const sent = sessions[type].send((draft) => this.#options.deliver(this.#preferred?.apply(draft) ?? draft));
       if (sent !== undefined && type === "cluster") warming.sent(sent);
     }
   }
 
   #answer(type: ResourceType, session: TypeSession, error: string | undefined): void {
     if (error !== undefined) {
+      if (type === "listener" && this.#preferred?.fallsBack(error)) {
+        const names = [...session.underWay()];
+        session.postponed();
+        // Envoy keeps the listeners that it had, so it must also be told if one has been removed meanwhile.
+        for (const name of names) if (session.wants(name)) session.know(name, uncertain);
+        return;
+      }
       const mayRetry = this.#canWait(type) && session.resourcesUnderWay().length > 0;
       if (mayRetry && this.#policy?.postpones(type, session.resourcesUnderWay(), error)) return session.postponed();
       this.#options.onNack(type, error);

@@ -1,6 +1,7 @@
 import { parseQuarantineKey } from "../../gatewayapi/index.ts";
 import {
   type ConfigurationKey,
+  parsePartName,
   routeTableKeyOf,
   useKey,
   type VirtualHost,
@@ -40,7 +41,7 @@ export function createAnswers(
       virtualHostsIn: ({ proxy, type }, { name, version }) =>
         publishedVersion(proxy, type, name) === version ? virtualHostsOf(type, name) : [],
       extensionsIn: (proxy, name) => xds.extensionGroups.get(useKey(proxy, name))?.extensions ?? [],
-      limitsIn: (name) => xds.limitsIn(routeTableKeyOf(name)).map(({ origin }) => origin),
+      limitsIn: (name) => limitsIn(name).map(({ origin }) => origin),
       publishedVersion,
       contentOf: contentOfSuspect,
       isRejectedElsewhere: rejections.isRejectedElsewhere,
@@ -76,12 +77,17 @@ export function createAnswers(
     return xds[type].get(useKey(proxy, name))?.version;
   }
 
+  function limitsIn(name: string) {
+    return parsePartName(name) ? xds.hostsOfPart(name).flatMap(xds.limitsOfHost) : xds.limitsIn(routeTableKeyOf(name));
+  }
+
   function virtualHostsOf(type: ResourceType, name: string): readonly VirtualHost[] {
     return [...keysOfHosts(type, name)].flatMap((key) => ir.virtualHosts.get(key) ?? []);
   }
 
   function keysOfHosts(type: ResourceType, name: string): Iterable<string> {
     if (type === "virtualHost") return [virtualHostKeyOf(name)];
+    if (parsePartName(name)) return xds.hostsOfPart(name);
     const table = routeTableKeyOf(name);
     // For a table with VHDS, accepting the table says nothing about its virtual hosts.
     return ir.routeTables.get(table)?.discovery === "vhds" ? [] : (ir.virtualHostsOf.get(table) ?? []);

@@ -9,6 +9,7 @@ import {
   type Ir,
   isOfEarlierChain,
   parseCapturedRouteTable,
+  parsePartName,
   parseRouteTableKey,
   parseUseKey,
   parseVirtualHostKey,
@@ -18,9 +19,16 @@ import {
   virtualHostName,
 } from "../../core/ir/index.ts";
 import type { Graph, Resource, ResourceType, Table } from "../../core/lib/index.ts";
-import { buildDrainingTable, buildRouteTable, buildVirtualHost, type XdsTables } from "../../xds/index.ts";
+import {
+  asInPart,
+  buildDrainingTable,
+  buildPart,
+  buildRouteTable,
+  buildVirtualHost,
+  type XdsTables,
+} from "../../xds/index.ts";
 import type { RemovedTable } from "./removed-tables.ts";
-import { successorOf } from "./table-successors.ts";
+import { createPartSuccessors, type Successor, successorOf } from "./table-successors.ts";
 
 /** The resources of removed route tables, by `useKey(proxy, resource name)`. */
 export type DrainingTables = { readonly [type in ResourceType]?: Table<Resource> };
@@ -39,9 +47,12 @@ const proxyOf = (name: string) => parseRouteTableKey(name).proxy;
  * guards, and name clusters that are gone.
  */
 export function createDrainingTables(graph: Graph, { ir, xds, placements, removed }: Sources): DrainingTables {
+  const successorOfPart = createPartSuccessors(graph, ir, removed);
   const successors = graph.map("successors of route tables", {
     from: removed,
-    compute: (table, name) => placements.get(gatewayOf(proxyOf(name))) && successorOf(name, table, ir),
+    compute: (table, name) =>
+      placements.get(gatewayOf(proxyOf(name))) &&
+      (parsePartName(name) ? successorOfPart(name) : successorOf(name, table, ir)),
   });
   const hostNames = graph.index("draining host names", successors, ({ hosts }, table) =>
     hosts.keys().map((host) => virtualHostName(table, host)),
@@ -65,9 +76,20 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
   function buildForGateway(name: string) {
     const successor = successors.get(name);
     if (successor === undefined) return undefined;
+    if (parsePartName(name)) return assemblePart(name, successor);
     const inline = discoveryOf(name) === "vhds" ? [] : [...successor.hosts.keys()];
     const encoded = inline.flatMap((host) => builtHosts.get(virtualHostName(name, host)) ?? []);
     return assemble(name, successor.table ?? name, encoded);
+  }
+
+  function assemblePart(name: string, successor: Successor) {
+    const own = [...successor.hosts.keys()].flatMap((domain) => {
+      const key = virtualHostName(name, domain);
+      const [host, encoded] = [hosts.get(key), builtHosts.get(key)];
+      return host && encoded ? asInPart(host, encoded) : [];
+    });
+    const limits = [...successor.hosts.values()].flatMap((key) => (key === undefined ? [] : xds.limitsOfHost(key)));
+    return buildPart({ name }, own, limits, xds.modulesIn(successor.table ?? name));
   }
 
   function assemble(name: string, table: string, encoded: Parameters<typeof buildRouteTable>[1]) {

@@ -2,12 +2,15 @@ import { anyHost, covers, widerHostnames } from "../../gatewayapi/index.ts";
 import {
   type FilterChain,
   type Ir,
+  isInEveryPart,
   type Listener,
+  parsePartName,
   parseVirtualHostKey,
+  partKeyOf,
   routeTableKeyOf,
   virtualHostKey,
 } from "../../core/ir/index.ts";
-import { deepEqual } from "../../core/lib/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { listenerKeyOfTable, type RemovedTable } from "./removed-tables.ts";
 
 /** What a removed route table of a Gateway serves now. */
@@ -43,6 +46,24 @@ export function successorOf(name: string, { chain }: RemovedTable, ir: Ir): Succ
   const closest = candidates.map((each) => virtualHostKey(table, each)).find((each) => all?.has(each));
   const within = serverName.startsWith("*") ? hostsOf(table, ir).filter(([host]) => covers(serverName, host)) : [];
   return { table, hosts: new Map([...closed.hosts, [serverName, closest], ...within]) };
+}
+
+/** Returns the successor of a removed part, by its name. All parts of a table share one search for their successor. */
+export function createPartSuccessors(graph: Graph, ir: Ir, removed: Table<RemovedTable>) {
+  const partsOf = graph.index("removed parts", removed, (_, name) =>
+    parsePartName(name) ? [routeTableKeyOf(name)] : [],
+  );
+  const grouped = graph.map("successors of split tables", {
+    from: partsOf,
+    compute: ([name = ""]) => {
+      const { table, hosts } = successorOf(name, removed.get(name) ?? { chain: undefined }, ir);
+      return { table, byKey: Map.groupBy(hosts, ([host]) => (isInEveryPart(host) ? anyHost : partKeyOf(host))) };
+    },
+  });
+  return (name: string): Successor => {
+    const { table, byKey } = grouped.get(routeTableKeyOf(name)) ?? {};
+    return { table, hosts: new Map([anyHost, parsePartName(name)?.key ?? ""].flatMap((key) => byKey?.get(key) ?? [])) };
+  };
 }
 
 const hostsOf = (table: string, ir: Ir) =>

@@ -11,7 +11,7 @@ const key = "gatewright.route";
 const prefix = "pinned ";
 const pinOf = ({ origin, name }: Route): string => `${prefix}${origin.kind} ${name}`;
 
-function needsPin(route: Route): boolean {
+export function needsPin(route: Route): boolean {
   const backends = route.action.kind === "forward" ? route.action.backends : [];
   return [...filtersOfRule(route), ...backends.flatMap(({ filters }) => filters?.last ?? [])].some(
     (filter) => traitsOf(filter).reselectsRoute,

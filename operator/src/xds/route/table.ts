@@ -22,9 +22,10 @@ const announcing = (authority: string) => ({
 /** Assembles a route table from its encoded virtual hosts. Reusing their bytes makes an edit cheap. */
 export function buildRouteTable(
   { name, discovery, http3Authority }: Pick<RouteTable, "name" | "discovery" | "http3Authority">,
-  hosts: readonly Encoded[],
+  hosts: readonly Pick<Encoded, "body">[],
   limits: readonly Limit[],
   modules: FilterConfigs,
+  removedRequestHeaders: readonly string[] = [],
 ): Encoded {
   const head = create(RouteConfigurationSchema, {
     name,
@@ -33,6 +34,7 @@ export function buildRouteTable(
     // Envoy need not check that clusters exist: they are sent before their routes, and a route to a missing cluster
     // fails only its own requests.
     validateClusters: false,
+    requestHeadersToRemove: [...removedRequestHeaders],
     // Clients need not know how fast backends are.
     responseHeadersToRemove: ["x-envoy-upstream-service-time"],
     responseHeadersToAdd: http3Authority === undefined ? [] : [announcing(http3Authority)],

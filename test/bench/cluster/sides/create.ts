@@ -17,7 +17,8 @@ export type SideOptions = {
 export async function createSide(name: SideName, { product, nodeFlags, report }: SideOptions): Promise<Side> {
   switch (name) {
     case "ours":
-      return createOurs({ nodeFlags, ...(product !== undefined && { product }) });
+    case "ours-split":
+      return createOurs({ nodeFlags, splitsTables: name === "ours-split", ...(product !== undefined && { product }) });
     case "envoy-gateway":
       return await createEnvoyGateway(report);
     case "envoy-gateway-qps-500":

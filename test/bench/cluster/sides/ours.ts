@@ -8,7 +8,7 @@ import { mustRun } from "../../../lab/run-command.ts";
 import type { ApiBed } from "../api-bed.ts";
 import { createWriter } from "../cluster-writer.ts";
 import { gatewayName, type KubernetesObject, namespace } from "../objects.ts";
-import { hostAddress } from "../own-network.ts";
+import { hostAddress, linkInEtc } from "../own-network.ts";
 import { startProgram, until } from "../program.ts";
 import { heapAfterCollection } from "../heap.ts";
 import type { Product } from "../product.ts";
@@ -27,6 +27,8 @@ export type OursOptions = {
   readonly product?: Product;
   /** The memory limit of its container. Default: none. */
   readonly limitMiB?: number;
+  /** Whether its class splits all route tables. */
+  readonly splitsTables?: boolean;
 };
 
 /** The image states the heap as a share of the container's limit, which Node would take from a cgroup. */
@@ -36,12 +38,12 @@ const nodeOptionsFor = (limitMiB: number | undefined): string | undefined =>
   );
 
 export function createOurs(options: OursOptions = {}): Side {
-  const { nodeFlags = [], product, limitMiB } = options;
+  const { nodeFlags = [], product, limitMiB, splitsTables = false } = options;
   const main = product
     ? [path.join(product.folder, "operator/dist/main.js")]
     : ["--conditions=source", path.join(root, "operator/src/main.ts")];
   return {
-    name: "ours",
+    name: splitsTables ? "ours-split" : "ours",
     version: product?.version ?? "sources",
     className,
     controllerName: "gatewright.dev/gateway-controller",
@@ -83,15 +85,18 @@ export function createOurs(options: OursOptions = {}): Side {
     heapMiB: ({ pid }) => heapAfterCollection(pid),
     headerFilter,
     guard,
-    parameters,
+    parameters: (format) => parameters(format, splitsTables),
   };
 }
 
-const parameters = (format?: string): KubernetesObject => ({
+const parameters = (format: string | undefined, splitsTables: boolean): KubernetesObject => ({
   apiVersion: "config.aether.io/v1",
   kind: "MeshConfig",
   metadata: { name: "parameters", namespace: systemNamespace },
-  spec: format === undefined ? {} : { telemetry: { accessLog: { format } } },
+  spec: {
+    ...(format !== undefined && { telemetry: { accessLog: { format } } }),
+    ...(splitsTables && { proxy: { splitRouteTables: { minHosts: 0 } } }),
+  },
 });
 
 const guard: NonNullable<Side["guard"]> = {
@@ -135,12 +140,12 @@ async function mountServiceAccount({ folder }: ApiBed): Promise<void> {
 /** Kubernetes would mount these; here they are written to a folder of the benchmark, and paths follow. */
 async function envoyOptions({ api, folder }: ApiBed) {
   const name = `${gatewayName}-${className}`;
-  const dataOf = async (plural: string) => {
+  const dataOf = async (plural: string, field = "data") => {
     let data: Readonly<Record<string, string>> = {};
     await until(`${plural}/${name} is there`, async () => {
       const response = await api.request({ method: "GET", path: `/api/v1/namespaces/${namespace}/${plural}/${name}` });
       if (!isSuccess(response)) return false;
-      data = (response.body as { data: Record<string, string> }).data;
+      data = (response.body as Record<string, Record<string, string>>)[field] ?? {};
       return true;
     });
     return data;
@@ -157,6 +162,10 @@ async function envoyOptions({ api, folder }: ApiBed) {
   await mkdir(secretFolder, { recursive: true });
   const config = await dataOf("configmaps");
   for (const [file, text] of Object.entries(config)) await writeFile(path.join(configFolder, file), here(text));
+  const modules = Object.entries(await dataOf("configmaps", "binaryData"));
+  for (const [file, data] of modules) await writeFile(path.join(configFolder, file), Buffer.from(data, "base64"));
+  // The operator sends the path of its module over xDS, so that path must exist.
+  if (modules.length > 0) await linkInEtc(proxyFolders.configFolder, configFolder);
   for (const [file, data] of Object.entries(await dataOf("secrets")))
     await writeFile(path.join(secretFolder, file), Buffer.from(data, "base64"), { mode: 0o600 });
   return {

@@ -15,7 +15,7 @@ import {
 } from "../../../serve/ads/index.ts";
 import type { Delivery, TryModule } from "../../../serve/delivery/index.ts";
 import { createReconciler, type Reconciler } from "../../../serve/reconcile/index.ts";
-import { adaptationsForRelease, checkExtension } from "../../../xds/index.ts";
+import { adaptationsForRelease, checkExtension, scopeCollections } from "../../../xds/index.ts";
 import { createEnvoyPods, type EnvoyPods } from "../envoy-pods.ts";
 import type { Prerequisites } from "../prerequisites.ts";
 import { createOperatorDelivery } from "../module-delivery.ts";
@@ -78,6 +78,7 @@ export async function createPipeline(
     logger,
     authorize: nodeAuthorizer.authorize,
     openSecrets: meshKeys.open,
+    collections: scopeCollections,
     adaptationsOf: adaptationsForRelease,
     ...modules.serving,
     methods: {

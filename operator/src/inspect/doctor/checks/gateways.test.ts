@@ -29,7 +29,7 @@ async function diagnose(lists: Readonly<Record<string, readonly object[]>>): Pro
   };
   const options = { namespace: "system", mesh: false, kubernetesVersion: "v1.37.2", controllerName, nowMs: 0 };
   return (await examine(api, options)).results
-    .filter(({ check }) => check === "gateway-classes" || check === "gateways")
+    .filter(({ check }) => ["gateway-classes", "gateways", "route-tables"].includes(check))
     .map(({ verdict, message }) => `${verdict} ${message}`);
 }
 
@@ -45,6 +45,29 @@ describe("the doctor's checks of classes and Gateways", () => {
       "error GatewayClass ours is not accepted: MeshConfig system/mesh does not exist",
       "error GatewayClass new waits for its controller",
     ]);
+  });
+
+  it("suggest split route tables for many hostnames, but not for many routes of one, or if the Gateway has the setting", async () => {
+    const adviceFor = async (hostOf: (index: number) => string, conditions: readonly object[] = []) => {
+      const { metadata, spec, status } = gatewayOf("edge", [accepted]);
+      const listeners = [{ name: "tls", attachedRoutes: 1_000, conditions }];
+      const gateway = { metadata, spec: { ...spec, listeners: [{ name: "tls" }] }, status: { ...status, listeners } };
+      const httproutes = Array.from({ length: 1_000 }, (_, index) => ({
+        metadata: { namespace: "shop", name: `r${index}` },
+        spec: { parentRefs: [{ name: "edge" }], hostnames: [hostOf(index)] },
+      }));
+      const results = await diagnose({
+        gatewayclasses: [classOf("ours", [accepted])],
+        gateways: [gateway],
+        httproutes,
+      });
+      return results.filter((line) => line.startsWith("warning"));
+    };
+    assert.deepEqual(await adviceFor((index) => `r${index}.test`), [
+      "warning listener tls of Gateway shop/edge has 1000 hostnames, and Envoy rebuilds all of them for each changed route",
+    ]);
+    assert.deepEqual(await adviceFor(() => "one.test"), []);
+    assert.deepEqual(await adviceFor((index) => `r${index}.test`, [condition("SplitRouteTable", "True")]), []);
   });
 
   it("name a Gateway that has an address and is not programmed, and listeners that lack something", async () => {

@@ -24,4 +24,8 @@ function problemsOf({ metadata: { namespace, name }, status }: Gateway): readonl
   );
 }
 
-const lacks: Readonly<Record<string, string>> = { Programmed: "is not programmed", HTTP3: "serves no HTTP/3" };
+const lacks: Readonly<Record<string, string>> = {
+  Programmed: "is not programmed",
+  HTTP3: "serves no HTTP/3",
+  SplitRouteTable: "is slow to change",
+};

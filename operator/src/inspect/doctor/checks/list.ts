@@ -15,6 +15,7 @@ import { checkNotes } from "./notes.ts";
 import { checkOperatorRights } from "./operator-rights.ts";
 import { checkOperator } from "./operator.ts";
 import { checkOwnCrds } from "./own-crds.ts";
+import { checkRouteTables } from "./route-tables.ts";
 import { checkSignatures } from "./signatures.ts";
 import { checkWebhook } from "./webhook.ts";
 
@@ -31,6 +32,7 @@ export const checks: Readonly<Record<string, Check>> = {
   "gateway-classes": checkGatewayClasses,
   "gateway-addresses": checkGatewayAddresses,
   gateways: checkGateways,
+  "route-tables": checkRouteTables,
   notes: checkNotes,
   logins: checkLogins,
   signatures: checkSignatures,

@@ -1,0 +1,117 @@
+// Decides which route tables are served in parts: docs/adr/0129-split-route-tables.md
+import {
+  filtersOfRoute,
+  formatOrigin,
+  gatewayOf,
+  isInEveryPart,
+  ownFolders,
+  parseRouteTableKey,
+  type Proxy,
+  type RouteTable,
+  type VirtualHost,
+} from "../../core/ir/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import type { Settings } from "../inputs.ts";
+import type { Problem } from "../problem.ts";
+import type { RouteTables } from "./tables.ts";
+
+/** What becomes of a table that is large enough to be split, at a Gateway that asks for it. */
+export type SplitView = { readonly kind: "split" } | { readonly kind: "whole"; readonly problem: Problem };
+
+type Sources = Pick<RouteTables, "routeTables" | "virtualHostsOf"> & { readonly virtualHosts: Table<VirtualHost> };
+
+const defaultMinHosts = 100;
+
+/** Envoy holds each route of a wildcard host 256 times. */
+const maxWildcardRoutes = 100;
+
+const whole = (message: string): SplitView => ({
+  kind: "whole",
+  problem: { reason: "Unsupported", message: `the route table is not split, because ${message}`, isWarning: true },
+});
+
+const limitsOf = ({ filters = [], routes }: VirtualHost) =>
+  [...filters, ...routes.flatMap(filtersOfRoute)].filter(({ counter }) => counter !== undefined);
+
+/** The first text in sorted order, so that a message does not depend on the order of edits. */
+const firstOf = (texts: ReadonlySet<string>): string =>
+  texts.values().reduce((left, right) => (right < left ? right : left));
+
+/** By the key of a route table. A table stays whole if its parts would treat a request differently. */
+export function createSplitViews(
+  graph: Graph,
+  proxies: Table<Proxy>,
+  { routeTables, virtualHostsOf, virtualHosts }: Sources,
+): Table<SplitView> {
+  const extended = graph.index("extendedHosts", virtualHosts, ({ routeTable, rerouting, modules }) =>
+    (rerouting ?? modules) ? [routeTable] : [],
+  );
+  const wildcards = graph.index("wildcardHosts", virtualHosts, ({ routeTable, host }) =>
+    isInEveryPart(host) ? [routeTable] : [],
+  );
+  const hostsOfLimits = graph.index("hostsOfLimits", virtualHosts, (host) =>
+    limitsOf(host).map(({ counter }) => `${host.routeTable} ${counter}`),
+  );
+  const minHosts = graph.map("minHostsOfSplitTables", {
+    from: proxies,
+    compute: ({ deployment: { splitRouteTables } }) =>
+      splitRouteTables && (splitRouteTables.minHosts ?? defaultMinHosts),
+  });
+  const minHostsOf = (table: string) => minHosts.get(gatewayOf(parseRouteTableKey(table).proxy));
+  const sharedLimits = graph.map("sharedLimits", {
+    from: hostsOfLimits,
+    compute: (keys, key) => {
+      const [table = ""] = key.split(" ", 1);
+      const [first = ""] = keys;
+      const host = minHostsOf(table) === undefined ? undefined : virtualHosts.get(first);
+      if (host === undefined || (keys.size === 1 && !isInEveryPart(host.host))) return undefined;
+      const origin = limitsOf(host).find(({ counter }) => key === `${table} ${counter}`)?.origin;
+      return { table, name: origin ? formatOrigin(origin) : "a limit" };
+    },
+  });
+  const sharedLimitsOf = graph.index("sharedLimitsOfTables", sharedLimits, ({ table }) => [table]);
+
+  function hasLargeWildcards(table: string): boolean {
+    const keys = wildcards.get(table) ?? new Set();
+    const sizeOf = (key: string) => Math.max(1, virtualHosts.get(key)?.routes.length ?? 0);
+    return (
+      keys.size > maxWildcardRoutes || keys.values().reduce((sum, key) => sum + sizeOf(key), 0) > maxWildcardRoutes
+    );
+  }
+
+  // Apart from the views, so that a new host does not repeat this search.
+  const obstacles = graph.map("obstaclesToSplitting", {
+    from: routeTables,
+    compute: (_, table) => {
+      if (minHostsOf(table) === undefined) return undefined;
+      if (extended.get(table)) return whole("a TrafficExtension can move its requests to other hosts");
+      const limits = sharedLimitsOf.get(table);
+      if (limits)
+        return whole(
+          `${sharedLimits.get(firstOf(limits))?.name} counts the requests of several hostnames, and each part would count its own`,
+        );
+      return hasLargeWildcards(table)
+        ? whole(`its wildcard hostnames have more than ${maxWildcardRoutes} matches, which each part would repeat`)
+        : undefined;
+    },
+  });
+  return graph.map("splitViews", {
+    from: routeTables,
+    compute: (_, table): SplitView | undefined => {
+      const least = minHostsOf(table);
+      if (least === undefined || (virtualHostsOf.get(table)?.size ?? 0) < least) return undefined;
+      return obstacles.get(table) ?? { kind: "split" };
+    },
+  });
+}
+
+export const withSplitting = (
+  graph: Graph,
+  tables: Table<RouteTable>,
+  views: Table<SplitView>,
+  { keyModuleFolder = ownFolders.config }: Settings,
+): Table<RouteTable> =>
+  graph.map("routeTablesWithSplitting", {
+    from: tables,
+    compute: (table, key): RouteTable => (views.get(key)?.kind === "split" ? { ...table, keyModuleFolder } : table),
+  });

@@ -1,0 +1,58 @@
+import { type Clock, growingPause, type Logger, rejectionMessage } from "../../core/lib/index.ts";
+import type { Resource } from "./resource.ts";
+import type { Draft } from "./type-session.ts";
+
+/** A kubelet needs up to two minutes to bring a new file of a ConfigMap into a running pod. */
+const pauses = { firstMs: 1_000, maxMs: 60_000 };
+
+type Options = {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Sends the listeners that have a preferred form again. */
+  readonly resend: () => void;
+};
+
+/**
+ * Gives one client the preferred form of its listeners. If the client cannot load that form, it gets the listeners
+ * themselves, and another try after growing pauses. A failed try changes nothing, since Envoy keeps the listener that it has.
+ */
+export class PreferredListeners {
+  readonly #options: Options;
+  #failures = 0;
+  /** Set during a pause. */
+  #cancelPause: (() => void) | undefined;
+  /** The preferred forms in the last response with listeners. */
+  #sent: readonly NonNullable<Resource["preferred"]>[] = [];
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  /** The response as the client is to get it. */
+  apply(draft: Draft): Draft {
+    if (draft.type !== "listener") return draft;
+    this.#sent = this.#cancelPause ? [] : draft.resources.flatMap(({ preferred }) => preferred ?? []);
+    if (this.#sent.length === 0) return draft;
+    return { ...draft, resources: draft.resources.map((each) => ({ ...each, ...each.preferred })) };
+  }
+
+  /** Call it when the client has rejected listeners. Returns true if their preferred form is the cause: they are then sent again. */
+  fallsBack(error: string): boolean {
+    if (!this.#sent.some(({ cannotLoad }) => cannotLoad.test(error))) return false;
+    const { clock, logger, resend } = this.#options;
+    if (this.#failures === 0)
+      logger.warn(
+        { envoy: rejectionMessage(error) },
+        "Envoy cannot load the module for split route tables; it gets whole tables until it can",
+      );
+    this.#cancelPause = clock.after(growingPause(this.#failures++, pauses), () => {
+      this.#cancelPause = undefined;
+      resend();
+    });
+    return true;
+  }
+
+  close(): void {
+    this.#cancelPause?.();
+  }
+}

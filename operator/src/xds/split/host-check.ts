@@ -1,0 +1,31 @@
+// Envoy reads the key again whenever it selects a route again. If a filter has changed the key, the request reaches a part that lacks
+// its host, and a wildcard host would take it without having run its guards. So the chain ends with a filter that denies everything.
+// The filter is off, except for requests that start at a host where the route can change, and that host exempts its own routes.
+import { create } from "@bufbuild/protobuf";
+import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import {
+  RBACPerRouteSchema,
+  RBACSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
+import { isInEveryPart, type VirtualHost } from "../../core/ir/index.ts";
+import { encode, packAny } from "../../core/proto/index.ts";
+import { needsPin } from "../route/index.ts";
+
+const name = "gatewright.host-check";
+
+export const hostCheckEntry = () =>
+  ({
+    name,
+    disabled: true,
+    configType: { case: "typedConfig", value: packAny(RBACSchema, { rules: {}, rulesStatPrefix: "host_check" }) },
+  }) as const;
+
+/** Whether a host's requests need the check. Those of a wildcard host find the same host in every part. */
+export const needsHostCheck = ({ host, filters, rerouting, routes }: VirtualHost): boolean =>
+  !isInEveryPart(host) && (filters !== undefined || rerouting !== undefined || routes.some(needsPin));
+
+/** Adds the check to an encoded virtual host. Protobuf merges messages that follow each other. */
+export function withHostCheck(body: Uint8Array): Uint8Array {
+  const exempt = create(VirtualHostSchema, { typedPerFilterConfig: { [name]: packAny(RBACPerRouteSchema, {}) } });
+  return Buffer.concat([body, encode(VirtualHostSchema, exempt)]);
+}
