@@ -14,7 +14,11 @@ const broken = (id: ShapeId, loss: string): Breaks => new Map([[`${id}${loss}`, 
 const at = (step: string, breaks: Breaks): Breaks =>
   breaks.size === 0 ? none : new Map([...breaks].map(([key, message]) => [key, step + message]));
 const all = (parts: readonly Breaks[]): Breaks => new Map(parts.toReversed().flatMap((part) => [...part]));
-const fewest = (parts: readonly Breaks[]) => parts.toSorted((one, other) => one.size - other.size)[0];
+const nowLacking = " may now be undefined";
+const countGrave = (breaks: Breaks) => [...breaks.values()].filter((message) => !message.endsWith(nowLacking)).length;
+/** The closest match. One whose fields have only become optional is closer than one that has lost a field or a case. */
+const fewest = (parts: readonly Breaks[]) =>
+  parts.toSorted((one, other) => countGrave(one) - countGrave(other) || one.size - other.size)[0];
 
 const shapeIn = (shapes: Shapes, id: ShapeId): Shape => shapes[id] ?? { kind: "open" };
 const isUndefined = (shape: Shape) => shape.kind === "primitive" && shape.name === "undefined";
@@ -74,7 +78,7 @@ function createComparison(was: Shapes, is: Shapes, isMadeByUs: (id: ShapeId) => 
       return fewest(matches) ?? broken(old, ` ${verb} ${describe(was, shapeIn(was, id))}`);
     });
     const isNowLacking = use === "read" && mayLack(is, now) && !mayLack(was, old);
-    return all([...found, isNowLacking ? broken(old, " may now be undefined") : none]);
+    return all([...found, isNowLacking ? broken(old, nowLacking) : none]);
   }
 
   /** Returns undefined if the two are different things. */
