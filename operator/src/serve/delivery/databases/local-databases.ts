@@ -1,7 +1,15 @@
 import { existsSync } from "node:fs";
 import { mkdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { type DatabaseKind, type Logger, messageOf, pause } from "../../../core/lib/index.ts";
+import {
+  createFetchStore,
+  type DatabaseKind,
+  type FetchJob,
+  type Logger,
+  messageOf,
+  pause,
+  systemClock,
+} from "../../../core/lib/index.ts";
 import type { DatabaseOffer } from "../../../modules/index.ts";
 import type { EnvoyDatabases } from "../../relay/index.ts";
 
@@ -37,8 +45,8 @@ export function createLocalDatabases(options: {
   const { folder, supply, pollMs, logger } = options;
   const closed = new AbortController();
   const { signal } = closed;
-  const listeners = new Set<() => void>();
-  const jobs = new Map<DatabaseKind, Promise<void>>();
+  const store = createFetchStore(systemClock);
+  const wanted = new Map<string, DatabaseKind>();
   /** The waits for first downloads. Each ends when its file has arrived. */
   const waits = new Map<DatabaseKind, { readonly end: () => void; readonly over: Promise<unknown> }>();
   const fileOf = (kind: DatabaseKind) => join(folder, `${kind}.mmdb`);
@@ -54,13 +62,13 @@ export function createLocalDatabases(options: {
     }
     logger.debug({ database: kind, sha256: offer.sha256 }, "Envoy has the database");
     waits.get(kind)?.end();
-    for (const listener of listeners) listener();
+    store.notify();
   }
 
-  async function follow(kind: DatabaseKind): Promise<void> {
+  function createJob(kind: DatabaseKind): FetchJob {
     let own: DatabaseOffer | undefined;
     let failure = "";
-    while (!signal.aborted) {
+    const attempt = async () => {
       try {
         const offer = await supply.offer(kind, signal);
         const isLost = !existsSync(fileOf(kind));
@@ -76,32 +84,30 @@ export function createLocalDatabases(options: {
           logger.warn({ database: kind, problem }, "the database cannot be brought to Envoy");
         failure = problem;
       }
-      await pause(waits.has(kind) ? impatientMs : pollMs, signal);
-    }
+      return { withinMs: waits.has(kind) ? impatientMs : pollMs };
+    };
+    return { attempt };
   }
 
   function pathOf(kind: DatabaseKind): string | undefined {
     const path = existsSync(fileOf(kind)) ? fileOf(kind) : undefined;
-    if (jobs.has(kind)) return path;
+    if (wanted.has(kind) || signal.aborted) return path;
     if (path === undefined) {
       const arrived = new AbortController();
       const over = pause(lateMs, AbortSignal.any([signal, arrived.signal])).then(() => waits.delete(kind));
       waits.set(kind, { end: () => arrived.abort(), over });
     }
-    jobs.set(kind, follow(kind));
+    store.want(wanted.set(kind, kind), createJob);
     return path;
   }
 
   return {
     pathOf,
     arrival: (kind) => waits.get(kind)?.over,
-    onArrival: (listener) => {
-      listeners.add(listener);
-      return () => listeners.delete(listener);
-    },
-    close: async () => {
+    onArrival: store.onChange,
+    close: () => {
       closed.abort();
-      await Promise.all(jobs.values());
+      return store.close();
     },
   };
 }
