@@ -11,7 +11,7 @@ import {
 } from "../../operator/src/commands/import/prove/proof.ts";
 import { withRig } from "../../operator/src/commands/import/prove/rig.ts";
 import { createCertificates } from "../../operator/src/commands/import/prove/stand-ins.ts";
-import { type Plan, planProof } from "../../operator/src/commands/import/prove/trials.ts";
+import { type Plan, planProof } from "../../operator/src/commands/import/prove/plan.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { type Example, examples, forwardedExamples, users } from "./support/examples.ts";
 import { configMap, deployment, objectsOf, secret, service, toYaml, withSnippets } from "./support/ingresses.ts";
@@ -25,9 +25,9 @@ import {
   type Workspace,
 } from "./support/workspace.ts";
 
-type Trial = { readonly probe: Probe; readonly expected: Expectation };
+type TestCase = { readonly probe: Probe; readonly expected: Expectation };
 
-const trialsOf = ({ ingresses: [first], requests }: Example): readonly Trial[] =>
+const testCasesOf = ({ ingresses: [first], requests }: Example): readonly TestCase[] =>
   requests.map(([url, expected, extra]) => {
     const { protocol, host, pathname, search } = new URL(url, `http://${first.host}`);
     return {
@@ -50,20 +50,20 @@ const decoded = <T extends Expectation>(outcome: T): T =>
     ? { ...outcome, location: outcome["location"].replace(/\?.*/, decodeURIComponent) }
     : outcome;
 
-type Answers = ReadonlyMap<Trial, Outcome | undefined>;
+type Answers = ReadonlyMap<TestCase, Outcome | undefined>;
 
-async function ask(trials: readonly Trial[], send: Nginx["send"]): Promise<Answers> {
-  const outcomes = await send(trials.map(({ probe }) => probe));
-  return new Map(trials.map((trial, index) => [trial, outcomes[index]]));
+async function ask(testCases: readonly TestCase[], send: Nginx["send"]): Promise<Answers> {
+  const outcomes = await send(testCases.map(({ probe }) => probe));
+  return new Map(testCases.map((testCase, index) => [testCase, outcomes[index]]));
 }
 
-const failures = (trials: readonly Trial[], answers: Answers): readonly string[] =>
-  trials.flatMap((trial) => {
-    const [expected, got] = [decoded(trial.expected), decoded(answers.get(trial) ?? {})];
+const failures = (testCases: readonly TestCase[], answers: Answers): readonly string[] =>
+  testCases.flatMap((testCase) => {
+    const [expected, got] = [decoded(testCase.expected), decoded(answers.get(testCase) ?? {})];
     const aspects = differingAspects(expected, got);
     return aspects.length === 0
       ? []
-      : `${formatProbe(trial.probe)}: expected ${formatAspects(expected, aspects)}, got ${formatAspects(got, aspects)}`;
+      : `${formatProbe(testCase.probe)}: expected ${formatAspects(expected, aspects)}, got ${formatAspects(got, aspects)}`;
   });
 
 function describeExamples(
@@ -74,9 +74,9 @@ function describeExamples(
 ): void {
   describe(`import: ${title}`, function () {
     this.timeout(240_000);
-    const cases = all.map((example) => ({ ...example, trials: trialsOf(example) }));
+    const cases = all.map((example) => ({ ...example, testCases: testCasesOf(example) }));
     const plain = cases.filter(({ isBeyondNginx }) => !isBeyondNginx);
-    const withoutOutages = (trials: readonly Trial[]) => trials.filter(({ probe }) => !probe.outage);
+    const withoutOutages = (testCases: readonly TestCase[]) => testCases.filter(({ probe }) => !probe.outage);
     let space: Workspace;
     let nginx: Nginx;
     let [fromNginx, fromEnvoy]: [Answers, Answers] = [new Map(), new Map()];
@@ -121,9 +121,9 @@ function describeExamples(
         async ({ problems, send }) => {
           assert.deepEqual(problems, []);
           [fromNginx, fromEnvoy] = await Promise.all([
-            ask(withoutOutages(plain.flatMap(({ trials }) => trials)), nginx.send),
+            ask(withoutOutages(plain.flatMap(({ testCases }) => testCases)), nginx.send),
             ask(
-              cases.flatMap(({ trials }) => trials),
+              cases.flatMap(({ testCases }) => testCases),
               (probes) => send("gatewright-ingress/nginx", probes),
             ),
           ]);
@@ -135,21 +135,21 @@ function describeExamples(
       await nginx.stop();
     });
 
-    for (const { title: what, trials, isBeyondNginx } of cases)
+    for (const { title: what, testCases, isBeyondNginx } of cases)
       it(`answers as nginx does: ${what}`, () => {
         assert.deepEqual(
           {
-            nginx: isBeyondNginx ? [] : failures(withoutOutages(trials), fromNginx),
-            envoy: failures(trials, fromEnvoy),
+            nginx: isBeyondNginx ? [] : failures(withoutOutages(testCases), fromNginx),
+            envoy: failures(testCases, fromEnvoy),
           },
           { nginx: [], envoy: [] },
         );
       });
 
     it("has a model that predicts the answer of nginx to every probe", async () => {
-      const trials = withoutOutages((await planOf(toYaml(objectsOf(installation)))).trials);
-      assert(trials.length > 10 * plain.length);
-      assert.deepEqual(failures(trials, await ask(trials, nginx.send)), []);
+      const testCases = withoutOutages((await planOf(toYaml(objectsOf(installation)))).testCases);
+      assert(testCases.length > 10 * plain.length);
+      assert.deepEqual(failures(testCases, await ask(testCases, nginx.send)), []);
     });
 
     it("proves the result, and finds the differences that the report names", async () => {

@@ -131,13 +131,15 @@ describe("import of arbitrary input", function () {
     try {
       space.give(objectsOf({ ingresses }));
       const objects = parseObjects(space.read("in.yaml"));
-      const trials = importObjects(objects, usualOptions).sites.flatMap((site) =>
+      const testCases = importObjects(objects, usualOptions).sites.flatMap((site) =>
         site.chosen.flatMap((server) =>
           probesOf(site, server).map((probe) => ({ host: server.host, probe, ...predict(site, probe) })),
         ),
       );
-      const answers = await nginx.send(trials.map(({ probe }) => probe));
-      const wrong = trials.filter(({ expected }, index) => differingAspects(expected, answers[index] ?? {}).length > 0);
+      const answers = await nginx.send(testCases.map(({ probe }) => probe));
+      const wrong = testCases.filter(
+        ({ expected }, index) => differingAspects(expected, answers[index] ?? {}).length > 0,
+      );
       const { proof } = await space.report("--prove");
       const failed = [
         ...wrong.map(({ host: name, probe }) => ({ host: name, model: formatProbe(probe) })),

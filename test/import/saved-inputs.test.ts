@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import { importObjects } from "../../operator/src/commands/import/import.ts";
-import { planProof } from "../../operator/src/commands/import/prove/trials.ts";
+import { planProof } from "../../operator/src/commands/import/prove/plan.ts";
 import { savedForms } from "../support/saved-forms.ts";
 import { ingress, objectsOf, secret, toYaml } from "./support/ingresses.ts";
 import { createWorkspace, gatewright, parseObjects, usualOptions, type Workspace } from "./support/workspace.ts";
@@ -53,8 +53,8 @@ describe("gatewright import, with files as others save them", function () {
       const log = space.path(form === "by gzip" ? "log.gz" : "log");
       writeFileSync(log, save(line));
       const objects = parseObjects(input());
-      const { trials } = await planProof(importObjects(objects, usualOptions), objects, log);
-      assert.ok(trials.some(({ probe }) => probe.path === "/logged"));
+      const { testCases } = await planProof(importObjects(objects, usualOptions), objects, log);
+      assert.ok(testCases.some(({ probe }) => probe.path === "/logged"));
     });
 
   it("names a log that is cut off", async () => {

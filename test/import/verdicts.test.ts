@@ -145,7 +145,7 @@ describe("import: verdicts beside a real nginx", function () {
     ...request,
     headers: { "x-request-id": "given", ...request.headers },
   });
-  const trials = cases.map((each, index) => {
+  const testCases = cases.map((each, index) => {
     const [set, unset] = [true, false].map((isSet) => {
       const host = `${isSet ? "set" : "unset"}-${index}.example`;
       return { ingress: ingressOf(host, each, isSet), probes: each[1].map((request) => probeOf(host, request)) };
@@ -159,7 +159,7 @@ describe("import: verdicts beside a real nginx", function () {
   let notes: readonly Note[];
 
   before(async () => {
-    const sides = trials.flatMap(({ set, unset }) => [set, unset]);
+    const sides = testCases.flatMap(({ set, unset }) => [set, unset]);
     const installation = {
       config: withSnippets,
       ingresses: [plain, ...sides.map(({ ingress }) => ingress)],
@@ -193,7 +193,7 @@ describe("import: verdicts beside a real nginx", function () {
       assert.equal(notes.find((note) => note.topic === topic && note.source === undefined)?.verdict, "differs");
     });
 
-  for (const { setting, set, unset } of trials)
+  for (const { setting, set, unset } of testCases)
     it(`tells the truth about ${setting}`, () => {
       const verdicts = notes
         .filter(

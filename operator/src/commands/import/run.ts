@@ -17,7 +17,7 @@ import {
 } from "./import.ts";
 import { parseInputs, type Sources, type Unreadable } from "./input/objects.ts";
 import { formatPlan, parsePlan } from "./prove/kept-probes.ts";
-import { type Plan, planProof } from "./prove/trials.ts";
+import { type Plan, planProof } from "./prove/plan.ts";
 import { parseDecisions, withQuestions } from "./report/decisions.ts";
 import { type Decisions, type Note, unusedDecisions } from "./report/notes.ts";
 import { entriesOf, hostStates, objectStates, type Report } from "./report/report.ts";
@@ -144,7 +144,7 @@ async function fromIngresses(sources: Sources, options: RunOptions): Promise<Rep
   const plan = options.prove && imported.sites.length > 0 ? await planProof(imported, objects, options.log) : undefined;
   const { proof, kept = [] } = plan ? await runProof(await inputs(), plan, options) : {};
   if (plan && out !== undefined && !check && !isIncomplete)
-    replaceFile(join(out, probesFile), formatPlan({ ...plan, trials: kept }));
+    replaceFile(join(out, probesFile), formatPlan({ ...plan, testCases: kept }));
   const notes = entriesOf(imported.notes);
   const hosts = hostStates(
     hostsOf(imported).filter((host) => host !== streamsHost),
@@ -196,7 +196,7 @@ async function runProof(inputs: readonly Input[], plan: Plan, options: RunOption
   if (envoy.kind === "unavailable") throw new ImportError(envoy.message);
   const { prove } = await import("./prove/prove.ts");
   const { objects, unreadable } = parseInputs(inputs);
-  tell(`Sending ${plan.trials.length} requests through Envoy ${envoy.version}`);
+  tell(`Sending ${plan.testCases.length} requests through Envoy ${envoy.version}`);
   const onProgress = (sent: number, total: number) => {
     if (sent % 2000 === 0) tell(`${sent} of ${total} sent`);
   };

@@ -52,19 +52,19 @@ export function admittedProbe({ controller }: Site, server: Server, location: Lo
  * Keeps rate limits from affecting other probes: each probe gets its own address, and the probes that need a certain
  * address stay within the burst.
  */
-export function withinLimits<T extends { readonly probe: Probe }>(site: Site, trials: readonly T[]): readonly T[] {
+export function withinLimits<T extends { readonly probe: Probe }>(site: Site, testCases: readonly T[]): readonly T[] {
   const counts = new Map<Settings, number>();
-  return trials.flatMap((trial, index) => {
-    const { probe } = trial;
+  return testCases.flatMap((testCase, index) => {
+    const { probe } = testCase;
     const { server, location } = predict(site, probe);
-    if (server === undefined || location === undefined || location.settings.limits.length === 0) return trial;
+    if (server === undefined || location === undefined || location.settings.limits.length === 0) return testCase;
     const { settings } = location;
     const address = ownAddress(index);
     if (probe.address === usualAddress && isAllowed(addressRulesAt(server, location), address))
-      return { ...trial, probe: { ...probe, address } };
+      return { ...testCase, probe: { ...probe, address } };
     const count = counts.get(settings) ?? 0;
     counts.set(settings, count + 1);
-    return probe.burst === undefined && settings.limits.every(({ burst }) => count < burst) ? trial : [];
+    return probe.burst === undefined && settings.limits.every(({ burst }) => count < burst) ? testCase : [];
   });
 }
 

@@ -11,7 +11,7 @@ import {
   usualAddress,
 } from "./proof.ts";
 import { type RigOptions, withRig } from "./rig.ts";
-import type { Plan, Trial } from "./trials.ts";
+import type { Plan, TestCase } from "./plan.ts";
 
 export type ProveOptions = Omit<RigOptions, "ports"> & {
   /** Addresses of the old controller: at most one for each scheme. */
@@ -19,41 +19,41 @@ export type ProveOptions = Omit<RigOptions, "ports"> & {
   readonly onProgress: (sent: number, total: number) => void;
 };
 
-type Result = { readonly trial: Trial; readonly got: Outcome };
+type Result = { readonly testCase: TestCase; readonly got: Outcome };
 
 /**
- * Sends the plan's probes through an Envoy, and compares the answers with the expected ones. `kept` are the trials to
+ * Sends the plan's probes through an Envoy, and compares the answers with the expected ones. `kept` are the test cases to
  * save for later runs: where the report names a difference from nginx, they expect Envoy's answer.
  */
 export async function prove(
   objects: readonly SourceObject[],
   plan: Plan,
   options: ProveOptions,
-): Promise<{ readonly proof: Proof; readonly kept: readonly Trial[] }> {
+): Promise<{ readonly proof: Proof; readonly kept: readonly TestCase[] }> {
   const results: Result[] = [];
   let sent = 0;
   const problems = await withRig(objects, { ...options, ports: plan.ports }, async (rig) => {
-    for (const [gateway, trials] of Map.groupBy(plan.trials, (trial) => trial.gateway)) {
+    for (const [gateway, testCases] of Map.groupBy(plan.testCases, (testCase) => testCase.gateway)) {
       const outcomes = await rig.send(
         gateway,
-        trials.map(({ probe }) => probe),
-        () => options.onProgress(++sent, plan.trials.length),
+        testCases.map(({ probe }) => probe),
+        () => options.onProgress(++sent, plan.testCases.length),
       );
-      for (const [index, trial] of trials.entries()) results.push({ trial, got: outcomes[index] ?? {} });
+      for (const [index, testCase] of testCases.entries()) results.push({ testCase, got: outcomes[index] ?? {} });
     }
     return rig.problems;
   });
   const old = await askOldController(results, options.against);
   const judged = results.map((result) => {
-    const { trial, got } = result;
-    const aspects = differingAspects(trial.expected, got);
-    const differences = aspects.map((aspect) => trial.explain?.(got, aspect));
+    const { testCase, got } = result;
+    const aspects = differingAspects(testCase.expected, got);
+    const differences = aspects.map((aspect) => testCase.explain?.(got, aspect));
     const wrong = aspects.filter((_, index) => differences[index] === undefined);
     const mismatch =
       wrong.length > 0
         ? mismatchOf(result, wrong)
         : aspects.length === 0
-          ? againstOld(result, old.get(trial))
+          ? againstOld(result, old.get(testCase))
           : undefined;
     return { ...result, aspects, mismatch, difference: mismatch ? undefined : differences[0] };
   });
@@ -67,28 +67,33 @@ export async function prove(
     mismatches: judged.flatMap(({ mismatch }) => mismatch ?? []),
     problems,
     skippedLines: plan.skippedLines,
-    sideBySide: results.flatMap(({ trial, got }) => {
-      const before = old.get(trial);
-      return before ? { request: formatProbe(trial.probe), old: brief(before), new: got["service"] ?? brief(got) } : [];
+    sideBySide: results.flatMap(({ testCase, got }) => {
+      const before = old.get(testCase);
+      return before
+        ? { request: formatProbe(testCase.probe), old: brief(before), new: got["service"] ?? brief(got) }
+        : [];
     }),
   };
   const kept = judged
-    .filter(({ trial }) => !trial.isFromLog)
-    .map(({ trial, got, aspects, difference }): Trial => {
+    .filter(({ testCase }) => !testCase.isFromLog)
+    .map(({ testCase, got, aspects, difference }): TestCase => {
       const changed = Object.fromEntries(
         aspects.map((aspect) => [aspect, aspect === "pods" ? ["1", "2"] : (got[aspect] ?? "")]),
       );
       return difference
         ? {
-            ...trial,
-            expected: "status" in changed || "service" in changed ? changed : { ...trial.expected, ...changed },
+            ...testCase,
+            expected: "status" in changed || "service" in changed ? changed : { ...testCase.expected, ...changed },
           }
-        : trial;
+        : testCase;
     });
   return { proof, kept };
 }
 
-const mismatchOf = ({ trial: { host, rule, probe, expected }, got }: Result, aspects: readonly string[]): Mismatch => ({
+const mismatchOf = (
+  { testCase: { host, rule, probe, expected }, got }: Result,
+  aspects: readonly string[],
+): Mismatch => ({
   host,
   rule,
   request: formatProbe(probe),
@@ -97,10 +102,10 @@ const mismatchOf = ({ trial: { host, rule, probe, expected }, got }: Result, asp
 });
 
 /**
- * Whether a trial may be sent to the running ingress-nginx. Real applications are behind it, so it gets only plain GET
+ * Whether a test case may be sent to the running ingress-nginx. Real applications are behind it, so it gets only plain GET
  * and HEAD requests, and none from logs.
  */
-const isHarmless = ({ probe, isFromLog }: Trial): boolean =>
+const isHarmless = ({ probe, isFromLog }: TestCase): boolean =>
   !isFromLog &&
   ["GET", "HEAD"].includes(probe.method) &&
   Object.keys(probe.headers).length === 0 &&
@@ -110,12 +115,12 @@ const isHarmless = ({ probe, isFromLog }: Trial): boolean =>
 async function askOldController(
   results: readonly Result[],
   urls: readonly URL[],
-): Promise<ReadonlyMap<Trial, Outcome | undefined>> {
-  const answers = new Map<Trial, Outcome | undefined>();
+): Promise<ReadonlyMap<TestCase, Outcome | undefined>> {
+  const answers = new Map<TestCase, Outcome | undefined>();
   for (const { protocol, hostname, port, origin } of urls) {
-    const trials = results
-      .map(({ trial }) => trial)
-      .filter((trial) => `${trial.probe.scheme}:` === protocol && isHarmless(trial));
+    const testCases = results
+      .map(({ testCase }) => testCase)
+      .filter((testCase) => `${testCase.probe.scheme}:` === protocol && isHarmless(testCase));
     const target = {
       address: hostname.replaceAll(/[[\]]/g, ""),
       portOf: () => Number(port || (protocol === "https:" ? 443 : 80)),
@@ -123,11 +128,11 @@ async function askOldController(
     };
     const outcomes = await sendAll(
       target,
-      trials.map(({ probe }) => probe),
+      testCases.map(({ probe }) => probe),
     );
     if (outcomes.length > 0 && outcomes.every(({ status }) => status === noAnswer))
       throw new ImportError(`--against ${origin}: no answer`);
-    for (const [index, trial] of trials.entries()) answers.set(trial, outcomes[index]);
+    for (const [index, testCase] of testCases.entries()) answers.set(testCase, outcomes[index]);
   }
   return answers;
 }
@@ -136,11 +141,14 @@ async function askOldController(
  * Compares an outcome with the old controller's. An application may answer anything, so a forwarded request is a
  * mismatch only if the old controller denies it.
  */
-function againstOld({ trial, got }: Result, old: Outcome | undefined): Mismatch | undefined {
+function againstOld({ testCase, got }: Result, old: Outcome | undefined): Mismatch | undefined {
   if (old === undefined || (got["service"] && !["401", "403"].includes(old["status"] ?? ""))) return undefined;
   const expected = { status: old["status"] ?? "", location: old["location"] ?? "" };
   const aspects = differingAspects(expected, got);
   return aspects.length === 0
     ? undefined
-    : mismatchOf({ trial: { ...trial, rule: `${trial.rule}, against the old controller`, expected }, got }, aspects);
+    : mismatchOf(
+        { testCase: { ...testCase, rule: `${testCase.rule}, against the old controller`, expected }, got },
+        aspects,
+      );
 }

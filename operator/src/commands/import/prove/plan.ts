@@ -1,4 +1,4 @@
-// Plans the trials of `--prove`. Here a trial is a probe (a test request) together with its expected outcome.
+// Plans the test cases of `--prove`. A test case is a probe (a test request) together with its expected outcome.
 import { compareText, type Fields, fieldsOf, listOf } from "../../../core/lib/index.ts";
 import { streamsOf } from "../convert/streams.ts";
 import { ImportError } from "../import-error.ts";
@@ -13,7 +13,7 @@ import { formatBackend, predict, type Prediction } from "./model.ts";
 import { outageProbes, probesOf, withinLimits } from "./probes.ts";
 import { type Expectation, type Outcome, type Probe, usualAddress } from "./proof.ts";
 
-export type Trial = {
+export type TestCase = {
   readonly gateway: string;
   readonly host: string;
   readonly rule: string;
@@ -25,7 +25,7 @@ export type Trial = {
 };
 
 export type Plan = {
-  readonly trials: readonly Trial[];
+  readonly testCases: readonly TestCase[];
   readonly ports: Readonly<Record<string, Fields>>;
   readonly skippedLines: Readonly<Record<string, number>>;
 };
@@ -41,7 +41,7 @@ export async function planProof(
     ({ host }) => host,
   );
 
-  function trialOf(site: ImportedSite, host: string, probe: Probe, prediction: Prediction): Trial {
+  function testCaseOf(site: ImportedSite, host: string, probe: Probe, prediction: Prediction): TestCase {
     const { location } = prediction;
     const isClosed = location !== undefined && site.closed.has(location);
     return {
@@ -60,7 +60,7 @@ export async function planProof(
   }
 
   const { entries, skippedLines } = log === undefined ? { entries: [], skippedLines: {} } : await readLog(log, sites);
-  const trials = sites.flatMap((site) => {
+  const testCases = sites.flatMap((site) => {
     const derived = site.chosen.flatMap((server) =>
       probesOf(site, server).map((probe) => ({ host: server.host, probe })),
     );
@@ -79,15 +79,15 @@ export async function planProof(
     ]);
     return [
       ...all.map(
-        ({ host, probe, expected }): Trial => ({
-          ...trialOf(site, host, probe, { ...predict(site, probe), ...(expected && { expected }) }),
+        ({ host, probe, expected }): TestCase => ({
+          ...testCaseOf(site, host, probe, { ...predict(site, probe), ...(expected && { expected }) }),
           ...(expected && { isFromLog: true }),
         }),
       ),
-      ...streamTrials(site),
+      ...streamTestCases(site),
     ];
   });
-  return { trials, ports: portsOf(objects), skippedLines };
+  return { testCases, ports: portsOf(objects), skippedLines };
 }
 
 /** Makes a probe bypass the cache, because the model has none and expects each probe to reach its Service. */
@@ -96,7 +96,7 @@ const pastCache = (probe: Probe, { server, location }: Prediction): Probe =>
     ? { ...probe, headers: { ...probe.headers, "cache-control": "no-store" } }
     : probe;
 
-const streamTrials = ({ controller, gateway, hasStreams }: ImportedSite): readonly Trial[] =>
+const streamTestCases = ({ controller, gateway, hasStreams }: ImportedSite): readonly TestCase[] =>
   streamsOf(controller)
     .filter(
       ({ protocol, isValid, encodes, backend }) =>
