@@ -45,8 +45,8 @@ describe("an HTTPFilter that targets a route", () => {
   it("gets a finding that says which requests stay open", async () => {
     const misspelled = { targetSelectors: [{ kind: "HTTPRoute", matchLabels: { guard: "true" } }] };
     assert.match(await check(misspelled), /^1 .*spec.targetSelectors\[0\].* selects no HTTPRoute .* stay open/);
-    const targetRefs = [{ kind: "TCPRoute", name: "app" }];
-    assert.match(await check({ targetRefs }), /^1 .*requests to TCPRoute team-a\/app stay open/);
+    const targetRefs = [{ kind: "Deployment", name: "app" }];
+    assert.match(await check({ targetRefs }), /^1 .*requests to Deployment team-a\/app stay open/);
     assert.match(webhook({ rbac, targetRefs }).problems[0]?.message ?? "", /stay open/);
   });
 
@@ -55,6 +55,60 @@ describe("an HTTPFilter that targets a route", () => {
     const io = captureIo(joinDocuments(base, guard({ targetSelectors })), {});
     await runCli(["translate", "-"], io);
     assert.match(io.written() + io.complaints(), /which guards the rule, cannot be used/);
+  });
+});
+
+describe("an HTTPFilter on TCP and UDP", () => {
+  const parentRefs = [{ name: "raw" }];
+  const listeners = ["TCP", "UDP"].map((protocol) => ({ name: protocol.toLowerCase(), protocol, port: 53 }));
+  const routes = joinDocuments(
+    manifest("Gateway", "team-a/raw", { gatewayClassName: "gatewright", listeners }),
+    ...["TCPRoute", "UDPRoute"].map((kind) => manifest(kind, "team-a/dns", { parentRefs, rules })),
+  );
+  const targetRefs = ["TCPRoute", "UDPRoute"].map((kind) => ({ kind, name: "dns" }));
+  const near = { rbac: { policies: [{ name: "near", principals: [{ cidr: "192.0.2.0/24" }] }] }, targetRefs };
+  const ask = async (spec: object, ...question: readonly string[]) =>
+    (await run([...question, "-"], joinDocuments(base, routes, guard(spec)))).text;
+
+  for (const url of ["tcp://a.io:53", "udp://a.io:53"])
+    it(`is followed by explain: ${url}`, async () => {
+      assert.match(await ask(near, url, "--from", "192.0.2.7"), /Route team-a\/dns.*team-a\/guard admits 192.0.2.7/);
+      assert.match(
+        await ask(near, url, "--from", "10.0.0.1"),
+        /(closed|Dropped): HTTPFilter team-a\/guard refuses 10.0.0.1/,
+      );
+      assert.match(await ask(near, url), /Route team-a\/dns.*if that filter refuses the client/);
+      assert.match(await ask({ targetRefs }, url), /refuses all clients.*only an rbac that enforces nothing but/);
+    });
+
+  it("is refused by the webhook if it is no address list", () => {
+    assert.deepEqual(webhook(near), { problems: [], warnings: [] });
+    assert.match(webhook({ rbac, targetRefs }).problems[0]?.message ?? "", /TCPRoute dns refuses all clients/);
+  });
+});
+
+describe("the settings of a Gateway", () => {
+  const settings = {
+    routeDefaults: { http: { timeouts: { request: "15s" }, retry: { attempts: 2, codes: [503] } } },
+    clients: {
+      trustedProxies: { addresses: ["10.0.0.0/8"], header: "X-Client", requireHeader: true },
+      maxConnectionAge: "30m",
+      http2: { streamWindowSize: "1Mi" },
+    },
+  };
+  const near = { rbac: { policies: [{ name: "near", principals: [{ cidr: "192.0.2.0/24" }] }] }, ...selected };
+  const policy = manifest("ServicePolicy", "team-a/app", { targetRefs: [{ name: "app" }], bufferSize: "64Ki" });
+  const files = joinDocuments(base.replace(gatewayClass, classWith("gatewright", settings)), guard(near), policy);
+  const ask = async (from: string, ...more: readonly string[]) =>
+    (await run(["http://a.io/", "--from", from, ...more, "-"], files)).text;
+
+  it("are followed by explain", async () => {
+    const text = await ask("10.0.0.1", "-H", "x-client: 10.0.0.2, 192.0.2.7:80");
+    assert.match(text, /the connection is drained after 1800s, and has an HTTP\/2 window of 1Mi a stream/);
+    assert.match(text, /policy near allows.*has a buffer of 64Ki/);
+    assert.match(text, /15s in all, 2 retries \(503.*with the Gateway's default timeouts and retry/);
+    assert.match(await ask("198.51.100.1", "-H", "x-client: 192.0.2.7"), /no policy allows/);
+    assert.match(await ask("10.0.0.1", "-H", "x-forwarded-for: 192.0.2.7"), /has no address where the trusted proxies/);
   });
 });
 

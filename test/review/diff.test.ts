@@ -369,6 +369,14 @@ describe("diff", () => {
         connections("TLSRoute", 443, "b", { hostnames: ["db.io"] }),
       ["udp://*:53: backends", "tcp://*:5432: backends", "tls://db.io:443: backends"],
     ],
+    "a lost address list of connections": [
+      tcp +
+        connections("TCPRoute", 5432, "a") +
+        connections("UDPRoute", 53, "a") +
+        filter("lan", { ...allowing("10.0.0.0/8"), targetSelectors: [{ kind: "TCPRoute" }, { kind: "UDPRoute" }] }),
+      tcp + connections("TCPRoute", 5432, "a") + connections("UDPRoute", 53, "a"),
+      ["udp://*:53: lost-guard guards", "tcp://*:5432: lost-guard guards"],
+    ],
     "a route in the mesh": [inMesh("a"), inMesh("b"), ["http://app.shop.svc/a from pods: backends"]],
     "a route without its Gateway": [plain, route("shop/shop", [rule("/", "b")]), ["http://shop.io/: backends"]],
     "another script": [

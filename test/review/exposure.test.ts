@@ -103,6 +103,15 @@ describe("exposure", () => {
       "/: guarded",
       "/a: guarded",
     ],
+    "address lists of connections": [
+      gatewayWith([listener("TCP", 5432), listener("UDP", 53)]) +
+        connections("TCPRoute", 5432, "a") +
+        connections("UDPRoute", 53, "a") +
+        filter("a", { ...allowing("10.0.0.0/8"), targetSelectors: [{ kind: "TCPRoute" }] }) +
+        filter("b", { ...rbac(near, { action: "DENY" }), targetSelectors: [{ kind: "UDPRoute" }] }),
+      "tcp://*:5432: guarded",
+      "udp://*:53: open",
+    ],
     "a rate limit": [guardedBy({ localRateLimit: { requests: 5, per: "1s" } }), "/: open"],
     "a policy that only audits": [guardedBy(rbac(near, { mode: "AUDIT" })), "/: open"],
     "a deny list": [guardedBy(rbac(near, { action: "DENY" })), "/: open"],

@@ -4,6 +4,7 @@ import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { HTTPRouteRule, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import type { Condition, LabelSelector } from "@gatewright/crd-types/meta/v1";
 import type {
+  AddressList,
   ClientSettings,
   ClientValidation,
   Cluster,
@@ -123,6 +124,8 @@ export type ListenerView = {
    * empty.
    */
   readonly attached?: readonly { readonly key: string; readonly problem?: Problem }[];
+  /** The guards of a TCP, TLS or UDP listener. Never empty. */
+  readonly addressLists?: readonly AddressList[];
   /** The Accepted condition: no conflicts, and a supported protocol. */
   readonly accepted: boolean;
   /** Envoy does not terminate TLS. */
@@ -236,6 +239,12 @@ export type RulesView = {
   /** Clusters with weighted endpoints, for traffic that Envoy cannot split between clusters. */
   readonly weighted?: readonly WeightedCluster[];
 };
+
+/**
+ * What an HTTPFilter can do to TCP, TLS and UDP. A `list` decides by the client's address. Any other `guard` cannot be
+ * enforced there. Filters that refuse nothing have the role `none`.
+ */
+export type ConnectionRole = "list" | "guard" | "none";
 
 /** An HTTPFilter that names or selects a route. */
 export type TargetingFilter = {
@@ -377,6 +386,8 @@ export type FilterView =
       readonly servers?: readonly (Server & { readonly backend: string })[];
       /** The requests that skip the filter. Never empty. */
       readonly except?: readonly FilterException[];
+      /** Set if the filter can guard TCP, TLS and UDP. */
+      readonly addressList?: Omit<AddressList, "origin">;
       /** The cluster of the server that the filter calls by URL. */
       readonly urlCluster?: Cluster;
       /** Set for a typed form, which cannot express anything unsafe and needs no entry in the allow-list. */

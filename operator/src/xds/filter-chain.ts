@@ -7,7 +7,7 @@ import { downstreamQuicSocket, downstreamTlsSocket } from "./downstream-tls.ts";
 import { buildHttpConnectionManager } from "./http-connection-manager.ts";
 import { cidrOf } from "./forwarding.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
-import { type ListenerChain, trustedRanges } from "./listener-chains.ts";
+import { type ListenerChain, refusingSuffix, trustedRanges } from "./listener-chains.ts";
 import { callerEntry, receiverSocket } from "./mesh/index.ts";
 import { type Encoded, encodeResource, type ProblemDetail } from "./resource.ts";
 import { withParts } from "./split/index.ts";
@@ -73,7 +73,7 @@ const serverNamesOf = ({ serverNames }: FilterChain): readonly string[] => [
  * have the same text.
  */
 export const matchesOf = (chain: ListenerChain): readonly string[] => {
-  const transport = `${isEncrypted(chain) ? "TLS" : "plain text"}${chain.isFromTrusted ? " of trusted proxies" : ""}`;
+  const transport = `${isEncrypted(chain) ? "TLS" : "plain text"}${chain.isFromTrusted ? " of trusted proxies" : ""}${chain.refuses ? refusingSuffix : ""}`;
   const serverNames = serverNamesOf(chain);
   return serverNames.length === 0 ? [`any ${transport}`] : serverNames.map((name) => `${transport} for ${name}`);
 };
@@ -98,11 +98,20 @@ function initOf(
   const extended = buildNetworkEntries(networkExtensions);
   return {
     ...extended,
+    ...(chain.listsVersion && {
+      metadata: {
+        filterMetadata: {
+          ...extended.metadata?.filterMetadata,
+          "gatewright.addresses": { version: chain.listsVersion },
+        },
+      },
+    }),
     name: chain.name,
     filterChainMatch: {
       serverNames: [...serverNamesOf(chain)],
       transportProtocol: isEncrypted(chain) && !place.quic ? "tls" : "",
       ...(chain.isFromTrusted && { sourcePrefixRanges: trustedRanges(place.clients).flatMap(halvedIfAll).map(cidrOf) }),
+      ...(chain.sources && { sourcePrefixRanges: chain.sources.map(cidrOf) }),
     },
     filters: [
       ...(chain.identifiesPods ? [callerEntry] : []),

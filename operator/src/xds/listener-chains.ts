@@ -5,22 +5,50 @@ import {
   type Listener,
   withMappedRanges,
 } from "../core/ir/index.ts";
+import { verdictsOf } from "./address-lists.ts";
 
 /** One of Envoy's filter chains. */
 export type ListenerChain = FilterChain & {
   /** Set if the chain is for trusted proxies only. A copy of it serves all other clients. */
   readonly isFromTrusted?: true;
+  /** Set if the chain has the same server names as another, and closes the connections that this other one does not admit. */
+  readonly refuses?: true;
+  /** Set if address lists divide the clients between two chains: the ranges of this one. */
+  readonly sources?: readonly AddressRange[];
+  /** The version of the address lists. A new one makes Envoy drain the connections that the old lists have admitted. */
+  readonly listsVersion?: string;
 };
 
-/** The filter chains of a listener. HTTP chains appear twice if some proxies are trusted by address. */
-export const chainsOf = ({ filterChains, clients }: Listener): readonly ListenerChain[] =>
-  trustedRanges(clients).length === 0
-    ? filterChains
-    : filterChains.flatMap((chain): readonly ListenerChain[] =>
-        chain.http === undefined
-          ? [chain]
-          : [chain, { ...chain, name: `${chain.name} of trusted proxies`, isFromTrusted: true }],
-      );
+/** The filter chains of a listener. HTTP chains appear twice if some proxies are trusted by address, and so do those with address lists. */
+export function chainsOf({ filterChains, clients }: Listener): readonly ListenerChain[] {
+  const hasTrusted = trustedRanges(clients).length > 0;
+  return filterChains.flatMap((chain): readonly ListenerChain[] =>
+    chain.http && hasTrusted
+      ? [chain, { ...chain, name: `${chain.name} of trusted proxies`, isFromTrusted: true }]
+      : divided(chain),
+  );
+}
+
+/** Ends the name of a chain for refused clients. */
+export const refusingSuffix = " for refused clients";
+
+function divided(chain: FilterChain): readonly ListenerChain[] {
+  const { name, serverNames, tcp, tls, passthrough } = chain;
+  if (tcp?.addressLists === undefined) return [chain];
+  const { admitted, refused, version: listsVersion } = verdictsOf(tcp.addressLists);
+  if (refused.length === 0) return [chain];
+  // It closes a TLS connection before the handshake.
+  const refusing = {
+    name: name + refusingSuffix,
+    serverNames,
+    ...((tls ?? passthrough) && { passthrough: true as const }),
+  };
+  if (admitted.length === 0) return [refusing];
+  return [
+    { ...chain, sources: admitted, listsVersion },
+    { ...refusing, sources: refused, refuses: true },
+  ];
+}
 
 export const trustedRanges = (clients: ClientSettings | undefined): readonly AddressRange[] =>
   clients?.trustedProxies?.kind === "addresses" ? withMappedRanges(clients.trustedProxies.ranges) : [];

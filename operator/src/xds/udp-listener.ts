@@ -6,7 +6,9 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import { RouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/udp/udp_proxy/v3/route_pb";
 import { UdpProxyConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/udp/udp_proxy/v3/udp_proxy_pb";
-import type { Listener, UdpProxy } from "../core/ir/index.ts";
+import { admitsNobody, type Listener, type UdpProxy } from "../core/ir/index.ts";
+import { admitsSender } from "./address-lists.ts";
+import { action, type MatcherInit, when } from "./filters/index.ts";
 import { boundAddress } from "./bound-address.ts";
 import { buildAccessLog } from "./access-log.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
@@ -37,13 +39,12 @@ export const overQuic = ({ bind }: Listener): Init<typeof ListenerSchema> => ({
 });
 
 /** Builds a listener for UDP. It has no filter chains: one listener filter handles all datagrams. */
-export function buildUdpListener({ name, bind, accessLog }: Listener, { cluster = nowhere }: UdpProxy): Message {
-  const action = { name: "route", typedConfig: packAny(RouteSchema, { cluster }) };
+export function buildUdpListener({ name, bind, accessLog }: Listener, udp: UdpProxy): Message {
   const proxy = packAny(UdpProxyConfigSchema, {
     statPrefix: name,
     routeSpecifier: {
       case: "matcher",
-      value: { onNoMatch: { onMatch: { case: "action", value: action } } },
+      value: routeOf(udp),
     },
     upstreamSocketConfig: anySize,
     accessLog: accessLog === undefined ? [] : [buildAccessLog(accessLog)],
@@ -57,4 +58,11 @@ export function buildUdpListener({ name, bind, accessLog }: Listener, { cluster 
       { name: "envoy.filters.udp_listener.udp_proxy", configType: { case: "typedConfig", value: proxy } },
     ],
   });
+}
+
+/** Envoy drops a datagram for which the matcher has no route. */
+function routeOf({ cluster = nowhere, addressLists = [] }: UdpProxy): MatcherInit {
+  const route = action("route", packAny(RouteSchema, { cluster }));
+  if (addressLists.length === 0) return { onNoMatch: route };
+  return addressLists.some(admitsNobody) ? {} : when(admitsSender(addressLists), route);
 }

@@ -61,6 +61,7 @@ export function manifest(kind: string, key: string, spec: object, metadata: obje
     {
       HTTPFilter: "config.aether.io/v1",
       MeshConfig: "config.aether.io/v1",
+      ServicePolicy: "config.aether.io/v1",
       TrafficExtension: "extensions.istio.io/v1alpha1",
       Secret: "v1",
       Service: "v1",

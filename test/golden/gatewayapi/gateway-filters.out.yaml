@@ -131,8 +131,9 @@ statuses:
     conditions:
       - "Accepted=True ListenersNotValid: listener opaque: HTTPFilter edge/not-allowed, which guards the listener, cannot be used; requests
         are answered 500; listener outside: HTTPFilter edge/denied-server, which guards the listener, cannot be used; requests are answered
-        500"
-      - "ResolvedRefs=False ListenersNotResolved: listeners with unresolved references: opaque, outside"
+        500; listener db: all clients are refused, because the guard HTTPFilter edge/for-tcp cannot be used: only an rbac that enforces
+        nothing but principals with cidr applies to TCP, TLS and UDP"
+      - "ResolvedRefs=False ListenersNotResolved: listeners with unresolved references: opaque, outside, db"
       - Programmed=True Programmed
       - AddressesAssigned=True AddressesAssigned
     listeners:
@@ -182,8 +183,10 @@ statuses:
         conditions:
           - Accepted=True Accepted
           - Conflicted=False NoConflicts
-          - ResolvedRefs=True ResolvedRefs
-          - Programmed=True Programmed
+          - "ResolvedRefs=False InvalidFilter: all clients are refused, because the guard HTTPFilter edge/for-tcp cannot be used: only an
+            rbac that enforces nothing but principals with cidr applies to TCP, TLS and UDP"
+          - "Programmed=False Invalid: all clients are refused, because the guard HTTPFilter edge/for-tcp cannot be used: only an rbac that
+            enforces nothing but principals with cidr applies to TCP, TLS and UDP"
     attachedListenerSets: 0
   GatewayClass gatewright:
     conditions:
@@ -205,7 +208,8 @@ statuses:
   HTTPFilter edge/b-guard:
     filter: envoy.filters.http.rbac
     conditions:
-      - "Accepted=True Accepted: spec.targetRefs[0]: HTTPFilters apply only to HTTP and HTTPS, so not to listener db of Gateway edge/web"
+      - "Accepted=True Accepted: spec.targetRefs[0]: only an rbac that enforces nothing but principals with cidr applies to TCP, TLS and
+        UDP, so this filter does not apply to listener db of Gateway edge/web"
     ancestors:
       - ancestorRef:
           group: gateway.networking.k8s.io
@@ -214,7 +218,8 @@ statuses:
           name: web
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - "Accepted=True Accepted: spec.targetRefs[0]: HTTPFilters apply only to HTTP and HTTPS, so not to listener db of Gateway edge/web"
+          - "Accepted=True Accepted: spec.targetRefs[0]: only an rbac that enforces nothing but principals with cidr applies to TCP, TLS and
+            UDP, so this filter does not apply to listener db of Gateway edge/web"
   HTTPFilter edge/c-pages:
     filter: errorPages
     conditions:
@@ -269,8 +274,8 @@ statuses:
   HTTPFilter edge/for-tcp:
     filter: envoy.filters.http.rbac
     conditions:
-      - "Accepted=False InvalidTarget: spec.targetRefs[0].sectionName: HTTPFilters apply only to HTTP and HTTPS, so not to listener db of
-        Gateway edge/web; requests to Gateway edge/web stay open"
+      - "Accepted=False InvalidTarget: spec.targetRefs[0].sectionName: only an rbac that enforces nothing but principals with cidr applies
+        to TCP, TLS and UDP, so listener db of Gateway edge/web refuses all clients"
   HTTPFilter edge/not-allowed:
     filter: envoy.filters.http.csrf
     conditions:

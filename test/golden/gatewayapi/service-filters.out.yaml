@@ -595,8 +595,8 @@ statuses:
     filter: envoy.filters.http.header_mutation
     conditions:
       - 'Accepted=False InvalidTarget: spec.targetRefs[2]: "Deployment.apps" is not supported as a target; Gateway, ListenerSet, HTTPRoute,
-        GRPCRoute, Service, ServiceImport, XBackend and InferencePool are; spec.targetRefs[0]: Service team-a/nobody does not exist;
-        spec.targetRefs[1].sectionName: Service team-a/app has no port named none'
+        GRPCRoute, TCPRoute, TLSRoute, UDPRoute, Service, ServiceImport, XBackend and InferencePool are; spec.targetRefs[0]: Service
+        team-a/nobody does not exist; spec.targetRefs[1].sectionName: Service team-a/app has no port named none'
     ancestors:
       - ancestorRef:
           group: gateway.networking.k8s.io
@@ -606,8 +606,8 @@ statuses:
         controllerName: gatewright.dev/gateway-controller
         conditions:
           - 'Accepted=False InvalidTarget: spec.targetRefs[2]: "Deployment.apps" is not supported as a target; Gateway, ListenerSet,
-            HTTPRoute, GRPCRoute, Service, ServiceImport, XBackend and InferencePool are; spec.targetRefs[0]: Service team-a/nobody does not
-            exist; spec.targetRefs[1].sectionName: Service team-a/app has no port named none'
+            HTTPRoute, GRPCRoute, TCPRoute, TLSRoute, UDPRoute, Service, ServiceImport, XBackend and InferencePool are; spec.targetRefs[0]:
+            Service team-a/nobody does not exist; spec.targetRefs[1].sectionName: Service team-a/app has no port named none'
       - ancestorRef:
           group: gateway.networking.k8s.io
           kind: Gateway
@@ -616,8 +616,8 @@ statuses:
         controllerName: gatewright.dev/gateway-controller
         conditions:
           - 'Accepted=False InvalidTarget: spec.targetRefs[2]: "Deployment.apps" is not supported as a target; Gateway, ListenerSet,
-            HTTPRoute, GRPCRoute, Service, ServiceImport, XBackend and InferencePool are; spec.targetRefs[0]: Service team-a/nobody does not
-            exist; spec.targetRefs[1].sectionName: Service team-a/app has no port named none'
+            HTTPRoute, GRPCRoute, TCPRoute, TLSRoute, UDPRoute, Service, ServiceImport, XBackend and InferencePool are; spec.targetRefs[0]:
+            Service team-a/nobody does not exist; spec.targetRefs[1].sectionName: Service team-a/app has no port named none'
   HTTPFilter team-a/older:
     filter: envoy.filters.http.csrf
     conditions:

@@ -1,3 +1,4 @@
+export { type AddressList, admitsNobody } from "./address-list.ts";
 export type { Buffers } from "./buffers.ts";
 export {
   type ClientSettings,

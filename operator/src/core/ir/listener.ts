@@ -1,3 +1,4 @@
+import type { AddressList } from "./address-list.ts";
 import type { CapturedConnections } from "./capture.ts";
 import type { ClientSettings } from "./client-settings.ts";
 import type { HttpConnectionManager } from "./http-connection-manager.ts";
@@ -83,10 +84,12 @@ export type TcpProxy = {
   readonly backends: readonly Pick<WeightedBackend, "cluster" | "weight" | "members">[];
   /** The weight of backends that are invalid: connections that they would get are closed. */
   readonly failingWeight: number;
+  /** All of these must admit the client. Never empty. */
+  readonly addressLists?: readonly AddressList[];
 };
 
 /** Datagrams of one client go to one endpoint of the cluster, until it is silent for a while. Without a cluster they are dropped. */
-export type UdpProxy = { readonly cluster?: string };
+export type UdpProxy = { readonly cluster?: string } & Pick<TcpProxy, "addressLists">;
 
 export type DownstreamTls = {
   /** Names of server certificates in the `secrets` table, in the Gateway's order. Never empty. */

@@ -85,3 +85,4 @@ export { createRivals } from "./rivals.ts";
 export { type DatabaseKind, databaseKinds, type Lookup, lookupScript } from "./databases.ts";
 export { type Adaptation, type Amendment, appending, preferring } from "./xds-resource.ts";
 export { getText } from "./get-text.ts";
+export { type IpRange, parseIpRange } from "./ip-range.ts";

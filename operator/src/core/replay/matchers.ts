@@ -82,7 +82,10 @@ export function matchesHeader(matcher: HeaderMatcher, lines: readonly (string | 
 
 const familyOf = (address: string) => (isIPv6(address) ? "ipv6" : "ipv4");
 
-export function isInRanges(ranges: readonly CidrRange[], address: string | undefined): Maybe {
+export function isInRanges(
+  ranges: readonly Pick<CidrRange, "addressPrefix" | "prefixLen">[],
+  address: string | undefined,
+): Maybe {
   if (address === undefined) return undefined;
   const family = familyOf(address);
   const list = new BlockList();

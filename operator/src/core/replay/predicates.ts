@@ -1,4 +1,4 @@
-// The predicates of Envoy's matchers, as far as the exceptions of filters use them.
+// The predicates of Envoy's matchers, as far as the exceptions of filters and address lists use them.
 import {
   FilterStateInputSchema,
   SourceIPInputSchema,
@@ -13,7 +13,10 @@ import { CannotSay, holds, unpack } from "./known-fields.ts";
 import { every, isInRanges, matchesRegex, type Maybe, not, some } from "./matchers.ts";
 import { headerOf, type Request } from "./request.ts";
 
-export function matchesPredicate(predicate: Matcher_MatcherList_Predicate | undefined, request: Request): Maybe {
+/** A datagram or connection has only a client. */
+type Subject = Request | Pick<Request, "client">;
+
+export function matchesPredicate(predicate: Matcher_MatcherList_Predicate | undefined, request: Subject): Maybe {
   const type = predicate?.matchType;
   switch (type?.case) {
     case "andMatcher":
@@ -29,10 +32,11 @@ export function matchesPredicate(predicate: Matcher_MatcherList_Predicate | unde
   }
 }
 
-function matchesSingle({ input, matcher }: Matcher_MatcherList_Predicate_SinglePredicate, request: Request): Maybe {
+function matchesSingle({ input, matcher }: Matcher_MatcherList_Predicate_SinglePredicate, request: Subject): Maybe {
   const source = input?.typedConfig;
   if (matcher.case === "customMatch" && holds(SourceIPInputSchema, source))
     return isInRanges(unpack(IpSchema, matcher.value.typedConfig).cidrRanges, request.client);
+  if (!("headers" in request)) throw new CannotSay("this predicate outside of HTTP");
   const pattern = matcher.case === "valueMatch" ? matcher.value.matchPattern : undefined;
   if (pattern?.case === "exact")
     return request.filterState.get(unpack(FilterStateInputSchema, source).key) === pattern.value;

@@ -136,4 +136,13 @@ export function storedKindOf(apiVersion: string, kind: string): StoredKind | und
 export const activePortsAnnotations = ["llm-d.ai/active-ports", "inference.networking.k8s.io/active-ports"] as const;
 
 /** The kinds that the `targetSelectors` of an HTTPFilter can choose. */
-export const selectableKinds: readonly string[] = ["Gateway", "ListenerSet", "HTTPRoute", "GRPCRoute", "Service"];
+export const selectableKinds: readonly string[] = [
+  "Gateway",
+  "ListenerSet",
+  "HTTPRoute",
+  "GRPCRoute",
+  "TCPRoute",
+  "TLSRoute",
+  "UDPRoute",
+  "Service",
+];

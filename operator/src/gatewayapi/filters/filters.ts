@@ -8,6 +8,7 @@ import { type BackendReader, createBackendReader, resolverFor, withGuards } from
 import type { ExtensionCheck, Inputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import type { FilterView } from "../views.ts";
+import { connectionRoleOf, translateAddressList } from "./address-lists.ts";
 import { translateExceptions } from "./exceptions.ts";
 import { parseForm } from "./form.ts";
 import { withFallback } from "./key-servers.ts";
@@ -124,5 +125,6 @@ export function translateFilter({ spec }: HTTPFilter, check: ExtensionCheck, val
     });
     return invalid(reason, ...problems);
   }
-  return { ...valid, config: result.config };
+  const addressList = spec.rbac && connectionRoleOf(spec) === "list" && translateAddressList(spec.rbac, except);
+  return { ...valid, config: result.config, ...(addressList && { addressList }) };
 }

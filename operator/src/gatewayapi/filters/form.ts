@@ -50,9 +50,16 @@ const problem = (field: string, message: string): Form => ({ kind: "problem", fi
 export const backendOf = (ref: TargetRef, namespace: string): string | undefined =>
   targetedBackend(ref.group === "core" ? { ...ref, group: "" } : ref, namespace);
 
-/** The kind of a target that is a route with requests. The group may be left out, since the core group has no such kinds. */
-export const routeKindOf = ({ group = "", kind }: Partial<TargetRef>): "HTTPRoute" | "GRPCRoute" | undefined =>
-  (group === "" || group === GroupName) && (kind === "HTTPRoute" || kind === "GRPCRoute") ? kind : undefined;
+const connectionKinds = ["TCPRoute", "TLSRoute", "UDPRoute"] as const;
+
+export const routeKinds = ["HTTPRoute", "GRPCRoute", ...connectionKinds] as const;
+
+/** Whether this is a kind of route for TCP, TLS or UDP. */
+export const carriesConnections = (kind: string): boolean => connectionKinds.some((each) => each === kind);
+
+/** The kind of a target that is a route. The group may be left out, since the core group has no such kinds. */
+export const routeKindOf = ({ group = "", kind }: Partial<TargetRef>): (typeof routeKinds)[number] | undefined =>
+  group === "" || group === GroupName ? routeKinds.find((each) => each === kind) : undefined;
 
 /** What an HTTPFilter names and selects, each with the field that has it. */
 export const placesOf = ({ targetRefs = [], targetSelectors = [] }: HTTPFilterSpec) => [

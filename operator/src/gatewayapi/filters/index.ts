@@ -5,6 +5,7 @@ export {
   type ServiceFilter,
   type ServiceFilters,
 } from "./service-filters.ts";
+export { connectionRoleOf, guardConnections, notInMesh, onlyLists } from "./address-lists.ts";
 export { conflictProblem, hasChainScope } from "./chain-conflicts.ts";
 export { isMeantToGuard, isMeantToRestrict } from "./guard.ts";
 export {
@@ -17,11 +18,12 @@ export {
   routeTargetsOf,
   strangeTargets,
   targetsOf,
+  unfitTargets,
   withOpenRequests,
 } from "./targets.ts";
 export { createFilterTargets, type FilterTargets } from "./target-tables.ts";
 export { selects } from "./selectors.ts";
-export { filterNameOf, formWarnings, isInbound } from "./form.ts";
+export { carriesConnections, filterNameOf, formWarnings, isInbound } from "./form.ts";
 export { createFilters } from "./filters.ts";
 export { validateFilter } from "./validate-filter.ts";
 export type { ClassFilters, FilterNeed } from "../views.ts";

@@ -5,6 +5,8 @@ import { keyOf, type Store } from "../../core/store/index.ts";
 import { parentKey, parseParentKey } from "../listener-parents.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import type { TargetingFilter } from "../views.ts";
+import { connectionRoleOf } from "./address-lists.ts";
+import { carriesConnections } from "./form.ts";
 import { isMeantToGuard } from "./guard.ts";
 import { createSelectors, type Selection } from "./selectors.ts";
 import { type FilterTarget, type ParentTarget, parentTargetsOf, routeTargetsOf, targetsOf } from "./targets.ts";
@@ -14,7 +16,7 @@ export type FilterTargets = {
   readonly atBackend: Table<readonly { readonly filter: string; readonly port?: string }[]>;
   /** The selectors that choose each Gateway or ListenerSet, by `parentKey`. */
   readonly selectingParent: Table<readonly Selection[]>;
-  /** The HTTPFilters that target a route or its rules, sorted by key. The argument is a `routeKey`. */
+  /** The HTTPFilters that target a route or its rules, sorted by key. The argument is a `routeKey`. A route for connections gets only guards. */
   readonly atRoute: (route: string) => readonly TargetingFilter[];
   readonly backendsOf: (filter: HTTPFilter) => readonly FilterTarget[];
   readonly parentsOf: (filter: HTTPFilter) => readonly ParentTarget[];
@@ -101,18 +103,19 @@ function createRouteTargets(
   );
   // The routes of other namespaces depend on this entry alone, which changes only with the first and the last filter.
   const hasAny = graph.join<true>("namespacesWithRouteTargets", { keysOf: [inNamespace], compute: () => true });
-  const isGuard = (filter: string) => isMeantToGuard(filters.get(filter)?.spec ?? {});
+  const specOf = (filter: string) => filters.get(filter)?.spec ?? {};
 
   return (route) => {
     const { kind, key } = parseRouteKey(route);
-    if ((kind !== "HTTPRoute" && kind !== "GRPCRoute") || hasAny.get(namespaceOf(key)) === undefined) return none;
+    if (hasAny.get(namespaceOf(key)) === undefined) return none;
     const named = [...(naming.get(route) ?? [])].flatMap((filter) => {
       const object = filters.get(filter);
       const own = (object ? routeTargetsOf(object) : []).filter((target) => target.route === route);
       return own.map(({ rule, field }) => ({ filter, field, ...(rule !== undefined && { rule }) }));
     });
     return [...named, ...selectorsOf(kind, key)]
-      .map((each) => ({ ...each, isGuard: isGuard(each.filter) }))
+      .filter(({ filter }) => !carriesConnections(kind) || connectionRoleOf(specOf(filter)) !== "none")
+      .map((each) => ({ ...each, isGuard: isMeantToGuard(specOf(each.filter)) }))
       .toSorted((left, right) => compareText(left.filter, right.filter));
   };
 }

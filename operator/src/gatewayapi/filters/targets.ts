@@ -13,7 +13,17 @@ import { describeKind } from "../backends/index.ts";
 import { type ListenerParentKind, type ParentKey, parentKey } from "../listener-parents.ts";
 import type { Problem } from "../problem.ts";
 import { routeKey } from "../route-objects.ts";
-import { backendOf, filterNameOf, isInbound, placesOf, routeKindOf, scopeOf } from "./form.ts";
+import { connectionRoleOf, onlyLists } from "./address-lists.ts";
+import {
+  backendOf,
+  carriesConnections,
+  filterNameOf,
+  isInbound,
+  placesOf,
+  routeKindOf,
+  routeKinds,
+  scopeOf,
+} from "./form.ts";
 import { isMeantToGuard } from "./guard.ts";
 import { absentBackend, describeBackend } from "../backend-objects.ts";
 
@@ -37,7 +47,7 @@ export const targetsOf = ({ metadata: { namespace = "" }, spec }: HTTPFilter): r
 export type ParentTarget = {
   readonly parent: ParentKey;
   /**
-   * The name of the listener. If undefined, the target is every HTTP and HTTPS listener, for a Gateway also those of
+   * The name of the listener. If undefined, the target is every listener, for a Gateway also those of
    * its ListenerSets.
    */
   readonly listener?: string;
@@ -95,7 +105,7 @@ export function withOpenRequests({ metadata: { namespace = "" }, spec }: HTTPFil
   return { ...problem, message: `${problem.message}; ${requests} stay open${unless}` };
 }
 
-const targetKinds = ["Gateway", "ListenerSet", "HTTPRoute", "GRPCRoute", ...backendKinds];
+const targetKinds = ["Gateway", "ListenerSet", ...routeKinds, ...backendKinds];
 
 /** Reports targets of unsupported kinds. */
 export const strangeTargets = ({ spec }: HTTPFilter): readonly Problem[] =>
@@ -104,6 +114,29 @@ export const strangeTargets = ({ spec }: HTTPFilter): readonly Problem[] =>
     const message = `${describeKind(ref)} is not supported as a target; ${targetKinds.slice(0, -1).join(", ")} and ${targetKinds.at(-1)} are`;
     return [{ reason: HTTPFilterReasonInvalidTarget, field: `spec.targetRefs[${index}]`, message }];
   });
+
+/** Reports the targets that are routes for TCP, TLS or UDP, unless the filter can be enforced there. */
+export function unfitTargets({ spec }: HTTPFilter): readonly Problem[] {
+  const role = connectionRoleOf(spec);
+  if (role === "list") return [];
+  const named = (spec.targetRefs ?? []).map((ref, index) => ({
+    field: `spec.targetRefs[${index}]`,
+    kind: routeKindOf(ref) ?? "",
+    what: `${ref.kind} ${ref.name}`,
+  }));
+  const selected = (spec.targetSelectors ?? []).map(({ kind }, index) => ({
+    field: `spec.targetSelectors[${index}]`,
+    kind,
+    what: `each ${kind} that it selects`,
+  }));
+  return [...named, ...selected]
+    .filter(({ kind }) => carriesConnections(kind))
+    .map(({ field, what }) => ({
+      reason: HTTPFilterReasonInvalidTarget,
+      field,
+      message: `${onlyLists}, so ${what} ${role === "guard" ? "refuses all clients" : "is served without this filter"}`,
+    }));
+}
 
 /** Why a filter cannot have any effect on its targets, whichever Services exist. Undefined if it can have one. */
 export function misplacement(filter: HTTPFilter): Problem | undefined {

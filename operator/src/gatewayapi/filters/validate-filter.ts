@@ -6,7 +6,7 @@ import type { Problem } from "../problem.ts";
 import { chainConflicts } from "./chain-conflicts.ts";
 import { translateFilter } from "./filters.ts";
 import { formWarnings, placesOf } from "./form.ts";
-import { misplacement, strangeTargets, withOpenRequests } from "./targets.ts";
+import { misplacement, strangeTargets, unfitTargets, withOpenRequests } from "./targets.ts";
 import { isOfFilledField } from "./values-from.ts";
 import type { ValueNotes } from "./values.ts";
 
@@ -32,7 +32,10 @@ export function validateFilter(
   const isOfValue = (field = "") =>
     elsewhere.has(field) || (spec.valuesFrom ?? []).some((value) => isOfFilledField(value, field));
   const ofConfig = view.kind === "invalid" ? view.problems.filter(({ field }) => !isOfValue(field)) : [];
-  const strange = strangeTargets(filter).map((problem) => withOpenRequests(filter, problem));
+  const strange = [
+    ...strangeTargets(filter).map((problem) => withOpenRequests(filter, problem)),
+    ...unfitTargets(filter),
+  ];
   const isWithoutTarget = strange.length > 0 && strange.length === placesOf(spec).length;
   const ofTargets = [...(isWithoutTarget ? strange : []), ...chainConflicts(filter, older)];
   return {

@@ -2,14 +2,18 @@
 // a route is selected: docs/adr/0119-routes-and-selectors-as-targets.md.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
-import { type FilterTargets, isMeantToGuard, parentTargetsOf } from "../filters/index.ts";
+import { connectionRoleOf, type FilterTargets, isMeantToGuard, parentTargetsOf } from "../filters/index.ts";
 import { type ParentKey, parentKey } from "../listener-parents.ts";
+import type { ConnectionRole } from "../views.ts";
 
 export type AttachedFilter = {
   /** The key of the HTTPFilter. */
   readonly key: string;
   /** Whether the filter is a guard: if it is unusable, requests must not be served without it. */
   readonly isGuard: boolean;
+  readonly role?: ConnectionRole;
+  /** Set if the filter names the listener itself. */
+  readonly namesListener?: true;
   /** The target as a text. A rate limit counts all requests of one target together. */
   readonly target: string;
 };
@@ -41,14 +45,21 @@ export function createAttachedFilters(
     compute: (target) =>
       [...(naming.get(target) ?? []), ...(selected?.get(target) ?? []).map(({ filter }) => filter)]
         .toSorted(compareText)
-        .map((key) => ({ key, target, isGuard: isMeantToGuard(filters.get(key)?.spec ?? {}) })),
+        .map((key) => {
+          const spec = filters.get(key)?.spec ?? {};
+          return { key, target, isGuard: isMeantToGuard(spec), role: connectionRoleOf(spec) };
+        }),
   });
 
   return (gateway, parent, listener) => {
     const seen = new Set<string>();
+    const named = new Set(atTarget.get(formatTarget(parent, listener))?.map(({ key }) => key));
     /** A filter that names several of the targets runs once. */
     const at = (...targets: readonly string[]) =>
-      targets.flatMap((target) => atTarget.get(target) ?? []).filter(({ key }) => !seen.has(key) && seen.add(key));
+      targets
+        .flatMap((target) => atTarget.get(target) ?? [])
+        .filter(({ key }) => !seen.has(key) && seen.add(key))
+        .map((each): AttachedFilter => (named.has(each.key) ? { ...each, namesListener: true } : each));
     const whole = parentKey("Gateway", gateway);
     return [parent === whole ? [] : at(whole), at(parent, formatTarget(parent, listener))];
   };

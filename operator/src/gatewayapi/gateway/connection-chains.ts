@@ -72,7 +72,7 @@ export function createConnectionChains(
     const hosts = new Set([hostname, ...winners.keys()]);
     return [...hosts].toSorted().map((host): FilterChain => {
       const winner = winners.get(host);
-      const tcp = winner?.tcp ?? nowhere;
+      const tcp = winner ? guardedAt(listener, winner.tcp) : nowhere;
       const certificate = clientCertificates.get(gatewayOf(parseRouteTableKey(routeTable).proxy));
       if (protocol !== TLSProtocolType) return { name: id, serverNames: [], tcp: presentingTcp(tcp, certificate) };
       const chain = { name: `${id}/${host}`, serverNames: host === anyHost ? [] : [host] };
@@ -80,7 +80,7 @@ export function createConnectionChains(
       if (passthrough) return { ...chain, tcp, passthrough: true };
       return {
         ...chain,
-        tcp: presentingTcp(winner?.reencrypted ?? nowhere, certificate),
+        tcp: presentingTcp(winner ? guardedAt(listener, winner.reencrypted) : nowhere, certificate),
         tls: downstreamTlsOf(listener, []),
       };
     });
@@ -88,20 +88,26 @@ export function createConnectionChains(
 
   return {
     chainsOf,
-    datagramsOf: ({ protocol, routeTable }) =>
-      protocol === UDPProtocolType && routeTable !== undefined
-        ? (winnersOf(routeTable).get(anyHost)?.udp ?? {})
+    datagramsOf: (listener) =>
+      listener.protocol === UDPProtocolType && listener.routeTable !== undefined
+        ? guardedAt(listener, winnersOf(listener.routeTable).get(anyHost)?.udp ?? {})
         : undefined,
   };
 }
 
-const presentingTcp = ({ backends, failingWeight }: TcpProxy, certificate: string | undefined): TcpProxy => ({
+/** Puts the address lists of a listener before those of its route. */
+function guardedAt<Proxy extends TcpProxy | UdpProxy>({ addressLists }: ListenerView, proxy: Proxy): Proxy {
+  if (addressLists === undefined) return proxy;
+  return { ...proxy, addressLists: proxy.addressLists ? [...addressLists, ...proxy.addressLists] : addressLists };
+}
+
+const presentingTcp = ({ backends, ...rest }: TcpProxy, certificate: string | undefined): TcpProxy => ({
   backends: backends.map(({ cluster, weight, members }) => ({
     cluster: presenting(cluster, certificate),
     weight,
     ...(members && { members: members.map((name) => presenting(name, certificate)) }),
   })),
-  failingWeight,
+  ...rest,
 });
 
 const compareCandidates = (left: Candidate, right: Candidate): number =>

@@ -1,5 +1,6 @@
 import {
   type HTTPExternalAuthFilter,
+  HTTPProtocolType,
   type Listener,
   type ListenerEntry,
   type ListenerFilter,
@@ -16,7 +17,7 @@ import { refuseAll, traitsOf } from "../../filters/index.ts";
 import { isHttp } from "../attach/index.ts";
 import type { BackendView } from "../backends/index.ts";
 import { joinProblems, type Problem } from "../problem.ts";
-import { type ClassFilters, countedFor, disallowance } from "../filters/index.ts";
+import { type ClassFilters, countedFor, disallowance, guardConnections } from "../filters/index.ts";
 import { type ListenerParentKind, parentKey } from "../listener-parents.ts";
 import { lacksClaims, limitsLast, obstaclesIn, orderFilters, swapsIn, writtenAs } from "../order/index.ts";
 import type { Grants } from "../refs/index.ts";
@@ -40,6 +41,7 @@ export type CheckedFilters = {
   readonly blocked?: true;
   /** The HTTPFilters that target the listener. Never empty. */
   readonly attached?: ListenerView["attached"];
+  readonly addressLists?: ListenerView["addressLists"];
   /** Set if a guard targets this listener alone, so that the other listeners of its port may lack that guard. */
   readonly hasOwnGuard?: true;
   /** Why the listener is not accepted. */
@@ -84,9 +86,10 @@ export function checkListenerFilters(
   grants: Grants,
   { filters, classFilters, listenerBackends, attachedFilters }: FilterTables,
 ): CheckedFilters {
-  const { name = "", protocol = "", hostname = "*" } = listener;
+  const { name = "", protocol = HTTPProtocolType, hostname = "*" } = listener;
   const parent = parentKey(owner.kind, owner.set ?? owner.gateway);
-  const lists = (isHttp(protocol) ? attachedFilters?.(owner.gateway, parent, name) : undefined) ?? [];
+  const lists = attachedFilters?.(owner.gateway, parent, name) ?? [];
+  if (!isHttp(protocol)) return checkConnectionGuards(lists.flat(), owner, filters);
   const stated = filtersOf(listener);
   if (stated.length === 0 && lists.every((list) => list.length === 0)) return none;
   const references = createReferences(owner.namespace, { grants, filters, backends: listenerBackends }, owner.kind);
@@ -107,7 +110,6 @@ export function checkListenerFilters(
     entries.push(writtenAs(targeting?.filter ?? own.filter, field));
     return targeting ? [] : [own];
   });
-  const isOwnGuard = ({ isGuard, target }: AttachedFilter) => isGuard && target !== parentKey("Gateway", owner.gateway);
   const outcomes = attached.flat().map(({ key, problem }) => ({ key, ...(problem && { problem }) }));
   const checked = [...ofGateway, ...ofParent, ...listed];
   const settings = context.allowed();
@@ -125,12 +127,36 @@ export function checkListenerFilters(
   return {
     requests: isBlocked ? [refuseAll] : requests,
     ...(isBlocked && { blocked: true }),
-    ...(lists.flat().some(isOwnGuard) && { hasOwnGuard: true }),
+    ...(hasOwnGuard(lists.flat(), owner) && { hasOwnGuard: true }),
     ...(outcomes.length > 0 && { attached: outcomes }),
     ...(refusal && { refusal }),
     ...(unresolved && { unresolved }),
     ...(!isBlocked && closedByClaims(requests)),
     swaps,
+  };
+}
+
+const hasOwnGuard = (attached: readonly AttachedFilter[], { gateway }: Owner): boolean =>
+  attached.some(({ isGuard, target }) => isGuard && target !== parentKey("Gateway", gateway));
+
+/**
+ * The guards of a TCP, TLS or UDP listener. A guard for requests closes such a listener only if it names it: on a whole
+ * Gateway, it is meant for the HTTP listeners.
+ */
+function checkConnectionGuards(
+  all: readonly AttachedFilter[],
+  owner: Owner,
+  filters: Table<FilterView>,
+): CheckedFilters {
+  const attached = all.filter(({ role, namesListener }) => role === "list" || (role === "guard" && namesListener));
+  if (attached.length === 0) return none;
+  const guards = attached.map(({ key }) => guardConnections(key, filters.get(key)));
+  const unresolved = joinProblems(guards.flatMap(({ problem }) => problem ?? []));
+  return {
+    requests: [],
+    addressLists: guards.map(({ list }) => list),
+    ...(hasOwnGuard(attached, owner) && { hasOwnGuard: true }),
+    ...(unresolved && { unresolved, blocked: true }),
   };
 }
 

@@ -49,6 +49,7 @@ export function viewListener(checked: CheckedListener, around: Surroundings): Li
     ...(filters.blocked && { blocked: true }),
     ...(filters.requests.length > 0 && { filters: filters.requests }),
     ...(filters.attached && { attached: filters.attached }),
+    ...(filters.addressLists && { addressLists: filters.addressLists }),
     ...(checked.passthrough && { passthrough: true }),
     certificates,
     ...(clients && { clients }),

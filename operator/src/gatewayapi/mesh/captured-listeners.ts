@@ -75,14 +75,18 @@ export function createCapturedListeners(
       const chain = (name: string, client?: string): FilterChain => {
         const route = routesIn(key, client ?? own).find(isTcpRoute);
         const tcp = route === undefined ? undefined : rules.get(route)?.tcp;
-        if (tcp !== undefined) return { name, serverNames: [], tcp };
+        // These chains are not chosen by ranges of addresses, so a route with a guard is closed. The guard's status says so.
+        if (tcp !== undefined)
+          return { name, serverNames: [], tcp: tcp.addressLists ? { backends: [], failingWeight: 0 } : tcp };
         const routeTable = capturedRouteTable({ service, port }, client);
         return { name, serverNames: [], http: { routeTable, ...keptSlashes(view.config?.spec?.paths) } };
       };
       const consumers = [...namespaces].toSorted();
       const isFiltered =
         filteredPorts.get(service)?.some((each) => each.port === port) === true ||
-        routesIn(key, own).some((route) => canReject(routeObjects.get(route)));
+        routesIn(key, own).some(
+          (route) => canReject(routeObjects.get(route)) || (isTcpRoute(route) && rules.get(route)?.tcp?.addressLists),
+        );
       const captures: CapturedConnections = {
         furtherAddresses,
         consumers,

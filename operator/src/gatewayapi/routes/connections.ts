@@ -1,13 +1,17 @@
 import type { BackendRef } from "@gatewright/crd-types/gateway/v1";
 import type { Cluster, TcpProxy } from "../../core/ir/index.ts";
+import type { Table } from "../../core/lib/index.ts";
 import { weightedClusterName } from "../backends/index.ts";
 import { createdAt } from "../created-at.ts";
+import { guardConnections } from "../filters/index.ts";
+import { describeProblems } from "../problem.ts";
 import type { RouteObject } from "../route-objects.ts";
-import type { RulesView } from "../views.ts";
+import type { FilterView, RulesView, TargetingFilter } from "../views.ts";
 import { namesOf } from "./clusters-of.ts";
 import type { References } from "./references.ts";
 import { createRuleReport, type RuleReport } from "./report.ts";
 import { conditionsOfRules } from "./rule-conditions.ts";
+import { isMet, missedRules, targetedBy } from "./targeting.ts";
 import type { HttpRouteKind } from "./unavailable.ts";
 import { unreadFieldsOf } from "../../core/store/index.ts";
 
@@ -98,6 +102,35 @@ function datagrams(
     udp: { cluster: cluster.name },
     weighted: [{ cluster, shares: backends, failingWeight }],
     clusters: [...clusters, cluster],
+  };
+}
+
+/** Adds the guards that target a route for connections. One that cannot be enforced admits nobody. */
+export function withConnectionGuards(
+  view: RulesView,
+  { object: { spec } }: ConnectionRoute,
+  targeting: readonly TargetingFilter[],
+  filters: Table<FilterView>,
+): RulesView {
+  if (targeting.length === 0) return view;
+  const keys = new Set(targeting.filter((each) => isMet(each, spec.rules)).map(({ filter }) => filter));
+  const guards = [...keys].map((key) => guardConnections(key, filters.get(key)));
+  const own = guards.length > 0 && { addressLists: guards.map(({ list }) => list) };
+  const problems = guards.flatMap(({ problem }) => (problem ? { ...problem, field: "spec.rules[0]" } : []));
+  const [first] = problems;
+  const remarks = [...(view.remarks ?? []), ...missedRules(spec.rules, targeting)];
+  const { tcp, reencrypted, udp } = view;
+  return {
+    ...view,
+    ...(tcp && { tcp: { ...tcp, ...own } }),
+    ...(reencrypted && { reencrypted: { ...reencrypted, ...own } }),
+    ...(udp && { udp: { ...udp, ...own } }),
+    ...(first && {
+      resolvedRefs: { kind: "problem", reason: first.reason, message: describeProblems(problems) },
+      problems: [...problems, ...(view.problems ?? [])],
+    }),
+    ...(remarks.length > 0 && { remarks }),
+    ...targetedBy(spec.rules, targeting),
   };
 }
 

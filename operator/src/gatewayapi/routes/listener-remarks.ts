@@ -1,7 +1,8 @@
 // Reports how the filters of a listener affect the rules that attach to it, such as header changes that are undone.
 // `guarded-headers.ts` enforces these effects.
-import type { ClientSettings, RequestFilter } from "../../core/ir/index.ts";
+import { type ClientSettings, configurationTraits, type RequestFilter } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
+import { notInMesh } from "../filters/index.ts";
 import type { ListenerGroup, ParentView, RulesView } from "../views.ts";
 import { additionsOf, backendsOf, loginsIn } from "./additions.ts";
 import { certificateHeader, changesCertificateHeader } from "./certificate-header.ts";
@@ -36,7 +37,16 @@ export const remarksAt = (
   parent: ParentView,
   remarkable: RemarkableFilters | undefined,
   settings?: Table<ClientSettings>,
-): readonly Remark[] => [...remarksByFilters(view, parent, remarkable), ...remarksBySettings(view, parent, settings)];
+): readonly Remark[] => [
+  ...remarksByFilters(view, parent, remarkable),
+  ...remarksBySettings(view, parent, settings),
+  ...remarksInMesh(view, parent),
+];
+
+const remarksInMesh = ({ tcp }: RulesView, { gateway }: ParentView): readonly Remark[] =>
+  tcp?.addressLists && configurationTraits(gateway).parentKind === "Service"
+    ? [{ field: "spec.rules[0]", message: `all clients of this Service are refused, because ${notInMesh}` }]
+    : [];
 
 /**
  * Remarks on rules that change the header with the client's certificate. The settings are read only for such rules, so

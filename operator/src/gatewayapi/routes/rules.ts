@@ -10,6 +10,7 @@ import type { RouteObject } from "../route-objects.ts";
 import { httpRulesOf } from "./grpc.ts";
 import type { HttpRouteKind } from "./unavailable.ts";
 import { failRule, translateRule } from "./rule.ts";
+import { missedRules, targetedBy } from "./targeting.ts";
 import { conditionsOfRules } from "./rule-conditions.ts";
 import { type MaybeUnread, unreadFieldsOf } from "../../core/store/index.ts";
 
@@ -68,26 +69,6 @@ export function translateRules(
     ...targetedBy(rules, targeting),
   };
 }
-
-const isMet = ({ rule }: TargetingFilter, rules: readonly HTTPRouteRule[]): boolean =>
-  rule === undefined || rules.some(({ name }) => name === rule);
-
-function targetedBy(
-  rules: readonly HTTPRouteRule[],
-  targeting: readonly TargetingFilter[],
-): Pick<RulesView, "targetedBy"> {
-  const met = targeting.filter((each) => isMet(each, rules));
-  return met.length === 0 ? {} : { targetedBy: met };
-}
-
-/** Tells a route's author of the guards that name a rule which the route lacks, as after a renaming. */
-const missedRules = (rules: readonly HTTPRouteRule[], targeting: readonly TargetingFilter[]) =>
-  targeting
-    .filter((each) => each.isGuard && !isMet(each, rules))
-    .map(({ filter, rule }) => ({
-      field: "spec.rules",
-      message: `no rule is named ${rule}, so the requests that HTTPFilter ${filter} is meant to guard there stay open`,
-    }));
 
 /** The rules of a route that Envoy rejected. It keeps its hosts, and every request that it matches gets a 500. */
 export function failRules(route: RuledRoute, rejection: string, targeting: readonly TargetingFilter[] = []): RulesView {

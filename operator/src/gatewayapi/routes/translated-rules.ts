@@ -5,7 +5,7 @@ import type { Inputs } from "../inputs.ts";
 import { type Grants, rejectionOf } from "../refs/index.ts";
 import type { RouteObject, RouteObjects } from "../route-objects.ts";
 import type { FilterView, RulesView, TargetingFilter } from "../views.ts";
-import { failConnections, translateConnections } from "./connections.ts";
+import { failConnections, translateConnections, withConnectionGuards } from "./connections.ts";
 import { createReferences } from "./references.ts";
 import { failRules, isRuled, ruledRoute, translateRules } from "./rules.ts";
 
@@ -44,8 +44,11 @@ export const createRules = (
         return rejection === undefined
           ? translateRules(ruledRoute(route), references, filtersAt?.(key))
           : failRules(ruledRoute(route), rejection, filtersAt?.(key));
-      if (rejection !== undefined) return failConnections(route, rejection);
       const reencrypting = kind === "TLSRoute" ? referencesOf("reencrypt") : undefined;
-      return translateConnections(route, references, reencrypting);
+      const view =
+        rejection === undefined
+          ? translateConnections(route, references, reencrypting)
+          : failConnections(route, rejection);
+      return withConnectionGuards(view, route, filtersAt?.(key) ?? [], tables.filters);
     },
   });

@@ -5,7 +5,7 @@ import type { Gateway, HTTPRouteFilter, ListenerSet } from "@gatewright/crd-type
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { keyOf, objectKey } from "../../core/store/index.ts";
 import { absentEnvoys } from "../envoys.ts";
-import { type FilterTarget, type FilterTargets, routeTargetsOf } from "../filters/index.ts";
+import { connectionRoleOf, type FilterTarget, type FilterTargets, routeTargetsOf } from "../filters/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { parentKey } from "../listener-parents.ts";
 import type { Problem } from "../problem.ts";
@@ -50,13 +50,13 @@ export function createGuardGaps(graph: Graph, inputs: Inputs, sources: Sources, 
     );
   }
 
-  function servingAt(parent: string, listener: string | undefined): readonly string[] {
+  function servingAt(guard: HTTPFilter, parent: string, listener: string | undefined): readonly string[] {
     const group = sources.listenerGroups.get(parent);
     if (group === undefined) return [];
     // A Gateway's guard also applies to the listeners of its ListenerSets.
     const isServing =
       listener === undefined
-        ? usersOf.isServing(parent)
+        ? usersOf.isServing(parent, connectionRoleOf(guard.spec) === "list")
         : group.listeners.some((each) => each.name === listener && each.programmable);
     return isServing ? [group.gateway] : [];
   }
@@ -87,7 +87,7 @@ export function createGuardGaps(graph: Graph, inputs: Inputs, sources: Sources, 
         idle: `no served route sends requests to ${target.port === undefined ? "" : `port ${target.port} of `}${describeBackend(target.service)}`,
       })),
       ...sources.targets.parentsOf(guard).map(({ parent, listener }) => ({
-        gateways: servingAt(parent, listener),
+        gateways: servingAt(guard, parent, listener),
         idle: `${listener === undefined ? "" : `listener ${listener} of `}${parent} serves no requests`,
       })),
     ];
@@ -136,8 +136,12 @@ function createUsers(graph: Graph, { store: { objects } }: Inputs, { attachments
       ? [parent, parentKey("Gateway", gateway)]
       : [],
   );
+  const listening = graph.index("parentsWithListeners", listenerGroups, ({ gateway, listeners }, parent) =>
+    listeners.some(({ programmable }) => programmable) ? [parent, parentKey("Gateway", gateway)] : [],
+  );
   return {
-    isServing: (parent: string): boolean => serving.get(parent) !== undefined,
+    isServing: (parent: string, anyProtocol: boolean): boolean =>
+      (anyProtocol ? listening : serving).get(parent) !== undefined,
     /**
      * The Gateways whose served routes and listeners refer to a filter. This is a generator, so that a caller that
      * stops at the first match depends on only a few of possibly many routes.

@@ -11,6 +11,7 @@ import type { Graph, Table } from "../../core/lib/index.ts";
 import { defaultExtensionFilters, isRefilledByEdits, traitsOfName } from "../../filters/index.ts";
 import { isFalse, isTrue, observedAt, problemsIn } from "../conditions.ts";
 import {
+  carriesConnections,
   type ClassFilters,
   classFiltersOf,
   conflictProblem,
@@ -136,10 +137,14 @@ export function createFilterStatus(
     const lost = [
       ...strangeTargets(filter),
       ...backends.flatMap((target) => missingTarget(target, service(target.service)) ?? []),
-      ...reaches.flatMap((reach) => (reach.kind === "lost" ? [reach.problem] : [])),
+      ...reaches.flatMap((reach) => (reach.kind === "lost" && !reach.closes ? [reach.problem] : [])),
       ...routes.lostOf(filter),
     ].map((problem) => withOpenRequests(filter, problem));
-    return { backends, parents, reaches, places: routes.placesOf(key), lost };
+    const unfit = [
+      ...reaches.flatMap((reach) => (reach.kind === "lost" && reach.closes ? [reach.problem] : [])),
+      ...routes.unfitOf(filter),
+    ];
+    return { backends, parents, reaches, places: routes.placesOf(key), lost: [...lost, ...unfit] };
   }
 
   function problemOf(key: string, filter: HTTPFilter, view: FilterView, all: Targets): Problem | undefined {
@@ -152,7 +157,8 @@ export function createFilterStatus(
     const conflict = joinProblems(backends.flatMap((target) => conflictAt(key, filter, target)));
     if (conflict !== undefined) return conflict;
     const { targetRefs = [], targetSelectors = [] } = filter.spec;
-    if (lost.length > 0 && lost.length === targetRefs.length && targetSelectors.length === 0) return joinProblems(lost);
+    const useless = lost.filter(({ isWarning }) => !isWarning).length;
+    if (useless > 0 && useless === targetRefs.length && targetSelectors.length === 0) return joinProblems(lost);
     if (view.kind === "built-in") return undefined;
     return misplacement(filter) ?? notAllowedAnywhere(key, view) ?? joinProblems(lostPathsAt(key, true));
   }
@@ -264,8 +270,8 @@ const refillWarnings = (view: FilterView): readonly Problem[] =>
 const servicesOf = ({ backends }: Targets): readonly string[] => [...new Set(backends.map(({ service }) => service))];
 
 /** Warns of the selectors that choose nothing, since a label may be misspelled. */
-function idleSelectors(filter: HTTPFilter, { backends, parents, places }: Targets): readonly Problem[] {
-  const used = new Set([...backends, ...parents, ...places].map(({ field }) => field));
+function idleSelectors(filter: HTTPFilter, { backends, parents, places, lost }: Targets): readonly Problem[] {
+  const used = new Set([...backends, ...parents, ...places, ...lost].map(({ field }) => field));
   const open = isMeantToGuard(filter.spec) ? "; the requests that it is meant to guard stay open" : "";
   return (filter.spec.targetSelectors ?? []).flatMap(({ kind }, index) => {
     const field = `spec.targetSelectors[${index}]`;
@@ -318,5 +324,11 @@ function consequence(filter: HTTPFilter, all: Targets): string {
   const isCredential = isMeantAsCredential(filter.spec);
   const targets = listed([...(isCredential ? [] : others), ...services]);
   if (targets === "") return "";
-  return `; requests to ${targets} are ${isCredential || isMeantToGuard(filter.spec) ? "answered 500" : "served without it"}`;
+  if (!isCredential && !isMeantToGuard(filter.spec)) return `; requests to ${targets} are served without it`;
+  const hasConnections =
+    all.reaches.some((reach) => reach.kind === "attached" && reach.guardsConnections) ||
+    [...(filter.spec.targetRefs ?? []), ...(filter.spec.targetSelectors ?? [])].some(({ kind = "" }) =>
+      carriesConnections(kind),
+    );
+  return `; requests to ${targets} are answered 500${hasConnections ? ", and clients of TCP, TLS and UDP are refused" : ""}`;
 }

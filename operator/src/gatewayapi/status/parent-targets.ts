@@ -1,7 +1,7 @@
 import { HTTPFilterReasonInvalidTarget, HTTPFilterReasonTargetNotFound } from "@gatewright/crd-types/config/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { isHttp } from "../attach/index.ts";
-import type { ParentTarget } from "../filters/index.ts";
+import { connectionRoleOf, onlyLists, type ParentTarget } from "../filters/index.ts";
 import type { Inputs } from "../inputs.ts";
 import { parentKey, parseParentKey } from "../listener-parents.ts";
 import { listed } from "../messages.ts";
@@ -10,7 +10,8 @@ import type { ListenerGroup, ListenerView } from "../views.ts";
 
 /** What becomes of an HTTPFilter at a Gateway or ListenerSet that it targets. */
 export type Reach =
-  | { readonly kind: "lost"; readonly problem: Problem }
+  /** `closes` is set if the target refuses all clients, because the filter cannot be enforced there. */
+  | { readonly kind: "lost"; readonly problem: Problem; readonly closes?: true }
   | {
       readonly kind: "attached";
       readonly gateway: string;
@@ -18,6 +19,8 @@ export type Reach =
       readonly problem: Problem | undefined;
       /** A problem that names the listeners whose traffic does not pass the filter. */
       readonly gap: Problem | undefined;
+      /** Set if the filter guards TCP, TLS or UDP there. */
+      readonly guardsConnections?: true;
     };
 
 export function createReach(
@@ -59,12 +62,18 @@ export function createReach(
       return lost(HTTPFilterReasonTargetNotFound, message, section);
     }
     const others = chosen.filter((each) => !takesRequests(each));
-    const skips = `HTTPFilters apply only to HTTP and HTTPS, so not to ${namesOf(others)} of ${parent}`;
+    const role = connectionRoleOf(store.objects.HTTPFilter.get(filter)?.spec ?? {});
+    const attached = { kind: "attached", gateway: group.gateway, problem: undefined, gap: undefined } as const;
+    if (role === "list") return others.length === 0 ? attached : { ...attached, guardsConnections: true };
+    if (role === "guard" && listener !== undefined && others.length > 0) {
+      const message = `${onlyLists}, so ${namesOf(others)} of ${parent} refuses all clients`;
+      return { kind: "lost", problem: { reason: HTTPFilterReasonInvalidTarget, ...section, message }, closes: true };
+    }
+    const skips = `${onlyLists}, so this filter does not apply to ${namesOf(others)} of ${parent}`;
     const served = chosen.find(takesRequests) ?? (listener === undefined ? listenerOfSets(parent) : undefined);
     if (served === undefined) return lost(HTTPFilterReasonInvalidTarget, skips, section);
     return {
-      kind: "attached",
-      gateway: group.gateway,
+      ...attached,
       problem: served.attached?.find((each) => each.key === filter)?.problem,
       gap: others.length === 0 ? undefined : { reason: HTTPFilterReasonInvalidTarget, field, message: skips },
     };

@@ -1,5 +1,6 @@
 import { compareSpecificity, covers, meshSettingsOf, ownerOfHost, problemsIn } from "../../gatewayapi/index.ts";
 import { routeTableKeyOf, secretOfCertificate } from "../../core/ir/index.ts";
+import { tellAddressLists } from "./address-lists.ts";
 import { describeCluster, shareLabel } from "./backends.ts";
 import { findMalformed } from "./codec.ts";
 import { tellConnection } from "./connections.ts";
@@ -197,7 +198,8 @@ function handle(at: Attempt, entry: Entry, accepted: Accepted): void {
     position.listener?.routeTable ?? (entry.listener && capturedTableOf(entry.listener, accepted.chain));
   if (handler.kind === "proxy") {
     tellEntry(at, entry, accepted);
-    return tellProxy(at, proxy, handler.clusters);
+    tellAddressLists(context, draft, entry, accepted);
+    return accepted.isRefused ? undefined : tellProxy(at, proxy, handler.clusters);
   }
   const failsHandshake = isEncrypted(target) && certificates.length === 0;
   if (failsHandshake || !isHttp(target)) {

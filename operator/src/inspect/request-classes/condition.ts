@@ -1,6 +1,6 @@
 import { RE2JS } from "re2js";
 import { isIPv6 } from "node:net";
-import { parseRange } from "./addresses.ts";
+import { parseIpRange } from "../../core/lib/index.ts";
 
 /** A part of a request: `path`, `method`, `host`, `client`, `header NAME` or `query NAME`. */
 export type Subject = string;
@@ -75,7 +75,7 @@ export function accepts({ by, value: wanted }: Test, value: string): boolean {
     case "present":
       return true;
     case "range": {
-      const [{ first, last }, address] = [parseRange(wanted), parseRange(value).first];
+      const [{ first, last }, address] = [parseIpRange(wanted), parseIpRange(value).first];
       return wanted.includes(":") === isIPv6(value) && first <= address && address <= last;
     }
   }

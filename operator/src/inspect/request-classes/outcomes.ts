@@ -1,5 +1,6 @@
 // What a rule does with its requests. Exceptions and policies of its filters divide them further.
 import {
+  admitsNobody,
   type FilterChain,
   filtersOnWay,
   type ForwardAction,
@@ -14,6 +15,7 @@ import { gateName, hasSettings } from "../../filters/index.ts";
 import { listenersOfGateway, ownerOfHost } from "../../gatewayapi/index.ts";
 import { connectionWinner, labelOf, problemsOfRule, refOf } from "../explain/index.ts";
 import type { Ref } from "../overview/index.ts";
+import { describeAddressList } from "./address-lists.ts";
 import { type Backend, backendOf, partsOf } from "./backends.ts";
 import { all, always, type Condition, type Described, not } from "./condition.ts";
 import type { Configuration } from "./configuration.ts";
@@ -48,10 +50,14 @@ type Plan = Omit<Share, "filters"> & {
   readonly ofResponses?: readonly Setting[];
 };
 
-/** The guards of a whole filter chain: client certificates and TrafficExtensions. */
+const addressListsAt = ({ listener, chain }: Pick<Entrance, "listener" | "chain">) =>
+  (listener?.udp ?? chain?.tcp)?.addressLists ?? [];
+
+/** The guards of a whole filter chain: address lists, client certificates and TrafficExtensions. */
 export function filtersOfChain({ configuration, listener, chain }: Entrance): readonly Filter[] {
   const extensions = (chain && listener?.extensions) ?? [];
   return [
+    ...addressListsAt({ listener, chain }).map(describeAddressList),
     ...clientCertificates(chain),
     ...extensions.filter(({ stage }) => chain?.http ?? stage === "network").map((each) => program(configuration, each)),
   ];
@@ -241,7 +247,8 @@ export function outcomeOfConnections(entrance: Entrance, host: string, port: num
   }
   const cluster = listener?.udp?.cluster;
   const { backends = cluster ? [{ cluster, weight: 1 }] : [], failingWeight = 0 } = chain?.tcp ?? {};
-  if (listener === undefined || backends.length === 0) return whole(undefined, [closed]);
+  if (listener === undefined || backends.length === 0 || addressListsAt(entrance).some(admitsNobody))
+    return whole(undefined, [closed]);
   const stated = listenersOfGateway(configuration.listenerGroups, listener.proxy).filter(
     (each) => each.port === port && (each.protocol === "UDP") === (listener.udp !== undefined),
   );

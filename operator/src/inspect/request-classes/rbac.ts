@@ -83,7 +83,7 @@ const rangeIn = (term: Term): string | undefined =>
     : undefined;
 
 /** Whether a range is so large that a stranger may well be in it, as with `0.0.0.0/0` or `2000::/3`. */
-const isWide = (range: string): boolean => /\/[0-6]$|^::ffff:.*\/(9[6-9]|10[0-2])$/.test(range);
+export const isWide = (range: string): boolean => /\/[0-6]$|^::ffff:.*\/(9[6-9]|10[0-2])$/.test(range);
 
 /** Whether a stranger cannot make the term true. */
 function isCredential(term: Term, isSecret: boolean): boolean {

@@ -27,4 +27,14 @@ export { upgradeTypes } from "./upgrades.ts";
 export type { NamedFilter } from "../../filters/index.ts";
 export { filtersOfRoute, filtersOfRule } from "../../core/ir/index.ts";
 export { countingMark } from "./counting-route.ts";
-export { action, type MatcherInit, not, type Predicate, stateIsTrue, when } from "./predicates.ts";
+export {
+  action,
+  allOf,
+  anyOf,
+  clientIsIn,
+  type MatcherInit,
+  not,
+  type Predicate,
+  stateIsTrue,
+  when,
+} from "./predicates.ts";

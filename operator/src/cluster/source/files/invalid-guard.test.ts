@@ -39,7 +39,7 @@ describe("an invalid guard in a file", () => {
     });
 
   const open = {
-    "a selector for another kind": selecting("TCPRoute"),
+    "a selector for another kind": selecting("ConfigMap"),
     "a syntax error": filter(`${valid}, [`),
     "misspelled targets": filter(valid.replace("targetRefs", "tagets")),
     "a name that is a path": filter(valid, "../a"),

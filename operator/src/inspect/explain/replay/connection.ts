@@ -24,9 +24,11 @@ import {
   holds,
   isInRanges,
   lookupNames,
+  matchesPredicate,
   selectAction,
   unpack,
 } from "../../../core/replay/index.ts";
+import { refusingSuffix } from "../../../xds/index.ts";
 import { readFilter, type Sent } from "./sent.ts";
 
 export type Connection = {
@@ -53,6 +55,8 @@ export type Accepted = {
   readonly handler: Handler;
   /** A network filter closes the connection before the handler gets it. */
   readonly isDenied?: boolean;
+  /** An address list refuses the client. If the client is not known, this is set only if the list refuses all. */
+  readonly isRefused?: boolean;
   /** Names of the secrets with which Envoy terminates TLS. */
   readonly certificates: readonly string[];
   readonly events: readonly Event[];
@@ -65,7 +69,7 @@ const configOf = (filter: Filter | ListenerFilter | undefined): Any | undefined 
 export function acceptConnection(sent: Sent, listener: Listener, connection: Connection): Accepted | undefined {
   const filters = listener.listenerFilters.map(configOf);
   if (listener.udpListenerConfig !== undefined)
-    return { chain: "", handler: datagramHandler(filters[0], connection), certificates: [], events: [] };
+    return { chain: "", ...datagramHandler(filters[0], connection), certificates: [], events: [] };
   const events: Event[] = [];
   for (const filter of filters)
     if (!holds(TlsInspectorSchema, filter) && !unpack(ProxyProtocolSchema, filter).allowRequestsWithoutProxyProtocol)
@@ -85,7 +89,14 @@ export function acceptConnection(sent: Sent, listener: Listener, connection: Con
     .slice(0, -1)
     .filter(({ name }) => name !== callerFilter)
     .some((filter) => denies(sent, filter, events));
-  return { chain: chain.name, isDenied, handler: handlerOf(chain), certificates, events };
+  return {
+    chain: chain.name,
+    isDenied,
+    isRefused: chain.name.endsWith(refusingSuffix),
+    handler: handlerOf(chain),
+    certificates,
+    events,
+  };
 }
 
 /** Runs a network filter: a program, or the RBAC filter that stands in for one that cannot run. */
@@ -131,16 +142,18 @@ function selectChain(
     [chain.filterChainMatch?.transportProtocol ?? ""].filter(Boolean),
   );
   const rangesOf = (chain: FilterChain) => chain.filterChainMatch?.sourcePrefixRanges ?? [];
+  if (connection.peer === undefined && chains.some(({ name }) => name.endsWith(refusingSuffix))) return chains[0];
   if (connection.peer === undefined && chains.length > 1)
     events.push({
       label: "or",
       on: "client",
       text: "forwarding headers are kept, if a trusted proxy sends the request (see --from)",
     });
-  return (
-    chains.find((chain) => isInRanges(rangesOf(chain), connection.peer)) ??
-    chains.find((chain) => rangesOf(chain).length === 0)
-  );
+  const [narrowest] = chains
+    .flatMap((chain) => rangesOf(chain).map((range) => ({ chain, range })))
+    .filter(({ range }) => isInRanges([range], connection.peer))
+    .toSorted((left, right) => (right.range.prefixLen ?? 0) - (left.range.prefixLen ?? 0));
+  return narrowest?.chain ?? chains.find((chain) => rangesOf(chain).length === 0);
 }
 
 function narrow(
@@ -163,8 +176,13 @@ export function handlerOf({ filters }: FilterChain): Handler {
   };
 }
 
-function datagramHandler(config: Any | undefined, connection: Connection): Handler {
+function datagramHandler(config: Any | undefined, connection: Connection): Pick<Accepted, "handler" | "isRefused"> {
   const { routeSpecifier: to } = unpack(UdpProxyConfigSchema, config);
-  const action = selectAction(to.case === "matcher" ? to.value : undefined, sourceOf(connection));
-  return { kind: "proxy", clusters: [{ name: unpack(RouteSchema, action).cluster, weight: 1 }] };
+  const action = selectAction(
+    to.case === "matcher" ? to.value : undefined,
+    sourceOf(connection),
+    (predicate) => matchesPredicate(predicate, { client: connection.peer }) !== false,
+  );
+  const clusters = action ? [{ name: unpack(RouteSchema, action).cluster, weight: 1 }] : [];
+  return { handler: { kind: "proxy", clusters }, isRefused: action === undefined };
 }

@@ -1,0 +1,65 @@
+// What HTTPFilters do to TCP, TLS and UDP: docs/adr/0123-address-lists-guard-connections.md
+import type { HTTPFilterSpec, RBAC } from "@gatewright/crd-types/config/v1";
+import { type AddressList, type FilterException, parseRanges } from "../../core/ir/index.ts";
+import { fieldOf, namespaceOf } from "../../core/lib/index.ts";
+import type { Problem } from "../problem.ts";
+import type { ConnectionRole, FilterView } from "../views.ts";
+import { filterNameOf } from "./form.ts";
+import { isMeantToGuard } from "./guard.ts";
+
+const itemsOf = (value: unknown, field: string): readonly unknown[] => [fieldOf(value, field) ?? []].flat();
+
+const needsRequest = (policy: unknown): boolean =>
+  itemsOf(policy, "permissions").length > 0 ||
+  itemsOf(policy, "principals").some((principal) =>
+    ["spiffeId", "namespace", "countries", "asns", "claim"].some((field) => fieldOf(principal, field) !== undefined),
+  );
+
+/** The role of an HTTPFilter, valid or not. An `rbac` is a `list` unless it is known to need more than an address. */
+export function connectionRoleOf(spec: HTTPFilterSpec): ConnectionRole {
+  const { rbac } = spec;
+  if (!isMeantToGuard(spec) || rbac?.mode === "AUDIT" || rbac?.mode === "MODE_AUDIT") return "none";
+  // A form that we cannot read may be a misspelled `rbac`.
+  if (rbac === undefined) return filterNameOf(spec) === undefined ? "list" : "guard";
+  return itemsOf(rbac, "policies").some(needsRequest) ? "guard" : "list";
+}
+
+/** Why a route with an address list is closed in the mesh. */
+export const notInMesh = "the mesh enforces no address lists";
+
+/** The start of each message about a filter that is no `list`. */
+export const onlyLists = "only an rbac that enforces nothing but principals with cidr applies to TCP, TLS and UDP";
+
+const everybody = ["0.0.0.0/0", "::/0"];
+
+/** Translates a valid `rbac` with the role `list`. An exception that names a host, path or method matches no connection. */
+export const translateAddressList = (
+  { action = "ALLOW", policies }: RBAC,
+  exceptions: readonly FilterException[],
+): Omit<AddressList, "origin"> => ({
+  action: action.endsWith("DENY") ? "deny" : "allow",
+  ranges: parseRanges(
+    policies.flatMap(({ principals = [] }) =>
+      principals.length === 0 ? everybody : principals.flatMap(({ cidr }) => cidr ?? []),
+    ),
+  ),
+  except: exceptions.flatMap(({ clients = [], ...others }) => (Object.keys(others).length === 0 ? clients : [])),
+});
+
+export type ConnectionGuard = { readonly list: AddressList; readonly problem?: Problem };
+
+/** The list by which a guard decides about connections. If it has none, the result admits nobody, and says why. */
+export function guardConnections(key: string, view: FilterView | undefined): ConnectionGuard {
+  const origin = { kind: "HTTPFilter", namespace: namespaceOf(key), name: key.slice(key.indexOf("/") + 1) };
+  if (view?.kind === "valid" && view.addressList) return { list: { origin, ...view.addressList } };
+  // The filter's own status has the details, which the owner of a ListenerSet must not see.
+  const cause = view?.kind === "invalid" ? "it is invalid" : onlyLists;
+  return {
+    list: { origin, action: "allow", ranges: [], except: [] },
+    problem: {
+      reason: "InvalidFilter",
+      subject: { kind: "HTTPFilter", key, trouble: "invalid" },
+      message: `all clients are refused, because the guard HTTPFilter ${key} cannot be used: ${cause}`,
+    },
+  };
+}

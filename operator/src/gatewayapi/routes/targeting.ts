@@ -1,0 +1,24 @@
+// The HTTPFilters that target a route, and whether it has the rules that they name.
+import type { RulesView, TargetingFilter } from "../views.ts";
+
+type Named = { readonly name?: string };
+
+export const isMet = ({ rule }: TargetingFilter, rules: readonly Named[]): boolean =>
+  rule === undefined || rules.some(({ name }) => name === rule);
+
+export function targetedBy(
+  rules: readonly Named[],
+  targeting: readonly TargetingFilter[],
+): Pick<RulesView, "targetedBy"> {
+  const met = targeting.filter((each) => isMet(each, rules));
+  return met.length === 0 ? {} : { targetedBy: met };
+}
+
+/** Tells a route's author of the guards that name a rule which the route lacks, as after a renaming. */
+export const missedRules = (rules: readonly Named[], targeting: readonly TargetingFilter[]) =>
+  targeting
+    .filter((each) => each.isGuard && !isMet(each, rules))
+    .map(({ filter, rule }) => ({
+      field: "spec.rules",
+      message: `no rule is named ${rule}, so the requests that HTTPFilter ${filter} is meant to guard there stay open`,
+    }));

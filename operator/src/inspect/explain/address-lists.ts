@@ -1,0 +1,58 @@
+import { type AddressList, type AddressRange, admitsNobody, withMappedRanges } from "../../core/ir/index.ts";
+import { isInRanges, type Maybe, not, some } from "../../core/replay/index.ts";
+import { refusingSuffix } from "../../xds/index.ts";
+import { type Context, nameOf, refOf, sourceOf } from "./context.ts";
+import { addBranch, type Draft } from "./draft.ts";
+import type { Entry } from "./entry.ts";
+import { failedConditions, problemStep } from "./problems.ts";
+import type { Accepted } from "./replay/index.ts";
+
+function admits(list: AddressList, client: string | undefined): Maybe {
+  if (admitsNobody(list)) return false;
+  const isIn = (ranges: readonly AddressRange[]) =>
+    isInRanges(
+      withMappedRanges(ranges).map(({ address, prefixLength }) => ({
+        addressPrefix: address,
+        prefixLen: prefixLength,
+      })),
+      client,
+    );
+  return some([isIn(list.except), list.action === "allow" ? isIn(list.ranges) : not(isIn(list.ranges))]);
+}
+
+/** Adds what each address list makes of the client. The replay has decided; this names the HTTPFilters behind the decision. */
+export function tellAddressLists(
+  context: Context,
+  draft: Draft,
+  { listener, peer }: Entry,
+  { chain, isRefused }: Accepted,
+): void {
+  const proxy =
+    listener?.udp ?? listener?.filterChains.find(({ name }) => name === chain.replace(refusingSuffix, ""))?.tcp;
+  const ending = listener?.udp ? "Dropped" : "Connection closed";
+  if (isRefused) draft.summary = `${ending}: the address lists admit no client.`;
+  for (const list of proxy?.addressLists ?? []) {
+    const ref = refOf(list.origin);
+    const [name, source, verdict] = [nameOf(context, ref), sourceOf(context, ref), admits(list, peer)];
+    if (verdict === undefined) {
+      draft.steps.push({ label: "filter", text: `${name} decides by the client's address`, ...source });
+      if (!isRefused)
+        addBranch(draft, {
+          on: "client",
+          text: `${ending.toLowerCase()}, if that filter refuses the client (see --from)`,
+        });
+      continue;
+    }
+    const text = `${name} ${verdict ? "admits" : "refuses"} ${admitsNobody(list) ? "all clients" : peer}`;
+    draft.steps.push({ label: "filter", text, ...source });
+    if (verdict) continue;
+    draft.summary = `${ending}: ${text}.`;
+    if (admitsNobody(list))
+      draft.steps.push(
+        ...failedConditions(context, ref)
+          .slice(0, 1)
+          .map((problem) => problemStep(context, ref, problem)),
+      );
+    return;
+  }
+}

@@ -1,0 +1,64 @@
+// Envoy's RBAC filter for TCP waits for the client's first byte, by when a backend that speaks first has answered. So the
+// choice of the filter chain decides instead: docs/adr/0123-address-lists-guard-connections.md
+import { hash } from "node:crypto";
+import { type AddressList, type AddressRange, withMappedRanges } from "../core/ir/index.ts";
+import { parseIpRange } from "../core/lib/index.ts";
+import { allOf, anyOf, clientIsIn, not, type Predicate } from "./filters/index.ts";
+
+/** Ranges that cover all addresses together. The narrowest range that has an address decides about it. */
+export type Verdicts = {
+  readonly admitted: readonly AddressRange[];
+  readonly refused: readonly AddressRange[];
+  /** Differs if any client's verdict does. */
+  readonly version: string;
+};
+
+/** The family and the leading bits of a range. A range contains those whose text starts with its own. */
+function bitsOf({ address, prefixLength }: AddressRange): string {
+  const { first, bits } = parseIpRange(address);
+  return (bits === 32 ? "4" : "6") + first.toString(2).padStart(bits, "0").slice(0, prefixLength);
+}
+
+function containment(ranges: readonly AddressRange[]): (bits: string) => boolean {
+  const own = new Set(ranges.map(bitsOf));
+  const lengths = [...new Set([...own].map(({ length }) => length))];
+  return (bits) => lengths.some((length) => own.has(bits.slice(0, length)));
+}
+
+const everybody = ["0.0.0.0", "::"].map((address) => ({ address, prefixLength: 0 }));
+
+/** All hosts of a TLS listener share the listener's lists. */
+const known = new WeakMap<readonly AddressList[], Verdicts>();
+
+/** Combines lists. Two ranges are either apart or nested, so all addresses with the same narrowest range fare alike. */
+export function verdictsOf(lists: readonly AddressList[]): Verdicts {
+  const earlier = known.get(lists);
+  if (earlier !== undefined) return earlier;
+  const stated = lists.map(({ action, ranges, except }) => ({
+    action,
+    ranges: withMappedRanges(ranges),
+    except: withMappedRanges(except),
+  }));
+  const tests = stated.map(({ action, ranges, except }) => {
+    const [isListed, isExcepted] = [containment(ranges), containment(except)];
+    return (bits: string) => isExcepted(bits) || isListed(bits) === (action === "allow");
+  });
+  // Envoy rejects a listener that has a range twice, in any notation.
+  const all = [...everybody, ...stated.flatMap(({ ranges, except }) => [...ranges, ...except])];
+  const [admitted, refused]: [AddressRange[], AddressRange[]] = [[], []];
+  for (const [bits, range] of new Map(all.map((each) => [bitsOf(each), each])))
+    (tests.every((admits) => admits(bits)) ? admitted : refused).push(range);
+  const verdicts = { admitted, refused, version: hash("sha256", JSON.stringify([admitted, refused])).slice(0, 16) };
+  known.set(lists, verdicts);
+  return verdicts;
+}
+
+/** Whether all lists admit the sender of a datagram. Each list must admit somebody. */
+export const admitsSender = (lists: readonly AddressList[]): Predicate =>
+  allOf(
+    lists.map(({ action, ranges, except }) =>
+      action === "allow"
+        ? clientIsIn([...ranges, ...except])
+        : anyOf([not(clientIsIn(ranges)), ...(except.length > 0 ? [clientIsIn(except)] : [])]),
+    ),
+  );
