@@ -32,6 +32,26 @@ const shop = (picked: object = {}) => [
   rule("/", []),
 ];
 
+/** Most of these rules start with the same large filter, which their virtual host then has for them. */
+const sharing = [
+  rule("/same", ["login-0"]),
+  rule("/more", ["login-0", "guard"]),
+  rule("/twice", ["login-0", "login-1"]),
+  rule("/other", ["login-1", "login-0"]),
+  rule("/open", []),
+  rule("/slots", ["login-2", "uploads"]),
+  rule("/same-slots", ["login-2", "uploads"]),
+  rule("/other-slots", ["login-3", "uploads"]),
+  rule("/fewer-slots", ["uploads"]),
+  {
+    ...atPath("/split"),
+    backendRefs: [
+      { name: "app", port: 80, filters: ["login-0", "pick"].map(filterRef) },
+      { name: "app", port: 80 },
+    ],
+  },
+];
+
 describe("many filters", function () {
   this.timeout(120_000);
   let gateway: Standalone;
@@ -87,6 +107,7 @@ describe("many filters", function () {
       typedFilter("brotli", { compression: { algorithm: "Brotli" } }),
       httpRoute("plain", "plain.test", rules(...shop())),
       httpRoute("moved", "moved.test", rules(...shop({ headers: [{ name: "x-picked", value: "1" }] }))),
+      httpRoute("sharing", "sharing.test", rules(...sharing)),
       httpRoute("rest", undefined, rules({ ...rule("/", []), matches: [{ method: "GET" }, { method: "POST" }] })),
     );
     gateway = await startStandalone({ files: { "all.yaml": all } });
@@ -129,6 +150,27 @@ describe("many filters", function () {
       assert.equal((await ask({})).status, 429);
     });
   }
+
+  it("runs only its own filters for each rule of a host whose rules have some in common", async () => {
+    for (const [path, ...expected] of [
+      ["/same", 200, ["/0"]],
+      ["/more", 403, ["/0"]],
+      ["/twice", 200, ["/0", "/1"]],
+      ["/other", 200, ["/1", "/0"]],
+      ["/open", 200, []],
+      ["/slots", 200, ["/2"]],
+      ["/same-slots", 200, ["/2"]],
+      ["/other-slots", 200, ["/3"]],
+      ["/fewer-slots", 200, []],
+    ] as const)
+      assert.deepEqual(await outcome("sharing.test", path, {}), expected, path);
+    const ask = (path: string, method: string) =>
+      send({ port, host: "sharing.test" }, path, { method, headers: { authorization: "no" } });
+    assert.equal((await ask("/none", "PUT")).status, 404);
+    const statuses = new Set<number>();
+    for (let count = 0; count < 40; count++) statuses.add((await ask("/split", "GET")).status);
+    assert.deepEqual(statuses, new Set([200, 401]));
+  });
 
   it("runs twelve that wait in order on a listener, and the guard behind them", async () => {
     assert.deepEqual(await outcome("door.test", "/", { "x-ok": "1" }), [200, paths]);

@@ -18,6 +18,7 @@ export {
 } from "./earlier-layout.ts";
 export { hasLimits, type Layout, limitsOf } from "./layout.ts";
 export { entriesWithLimits, sharedEntries, withoutUnusedSlots } from "./sections.ts";
+export { shareFilters } from "./sharing.ts";
 export { backendFiltersOf, filtersOfBackends } from "./steps.ts";
 export { maxPageBytes } from "../../filters/index.ts";
 export { buildRequestFilter } from "./steps.ts";

@@ -71,6 +71,10 @@ const listenerSection: Section = {
   last: { name: "gatewright.listener", slots: [] },
 };
 
+export const listEntry = routeLists.first.name;
+export const slotEntry = routeSection.first.name;
+export const slotNames = Object.values(routeSection).flatMap(({ slots }) => slots);
+
 const earlySlot = "gatewright.early";
 
 export const earlyEntry: ChainBuilder = () => [disabledEntry(earlySlot, emptySlot)];
@@ -213,6 +217,13 @@ function listOf(entry: Part, steps: readonly Step[]): Placed {
     ),
   };
 }
+
+export const inListEntry = (filters: readonly NamedFilter[]): FilterConfigs =>
+  listOf(routeLists.first, [{ filters }]).configs;
+
+/** A list in place of the slots. It runs after the one of `inListEntry`. */
+export const inSlotEntry = (filters: readonly NamedFilter[]): FilterConfigs =>
+  listOf(routeSection.first, [{ filters }]).configs;
 
 /**
  * Puts the filters of a route into slots. Filters beyond the last slot are left out, so the caller must first check

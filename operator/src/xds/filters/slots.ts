@@ -125,3 +125,6 @@ const running = (filters: readonly NamedFilter[], matcherType?: ReturnType<typeo
 });
 
 const holding = (matcher: MatcherInit): Any => packAny(CompositePerRouteSchema, { matcher });
+
+/** Keeps a slot empty for a route, although its virtual host fills it. */
+export const idleSlot = holding({});

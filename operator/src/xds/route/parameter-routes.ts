@@ -45,6 +45,8 @@ export function createParameterRoutes(
   return (index, built, build) => {
     const own = all[index];
     if (own === undefined || (own.guards.some.length === 0 && own.route.match.path.kind !== "regex")) return built;
+    // A login's callback or logout has no backend that could read its path in another way.
+    if (own.route.origin.kind === "HTTPFilter") return built;
     const rivals = (overlaps.get(own.start) ?? []).flatMap(
       (start) => byStart.get(start)?.filter((other) => other.index > index && shareMethod(own, other)) ?? [],
     );

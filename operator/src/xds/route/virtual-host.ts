@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { type Route, type VirtualHost, virtualHostName } from "../../core/ir/index.ts";
-import { currentLayout, earlierLayout, type Layout, withoutUnusedSlots } from "../filters/index.ts";
+import { currentLayout, earlierLayout, type Layout, shareFilters, withoutUnusedSlots } from "../filters/index.ts";
 import { admitting } from "../mesh/index.ts";
 import { variesByOrigin, varyByOrigin } from "./cors.ts";
 import { type Build, encodeResource, type ProblemDetail, type XdsProblem } from "../resource.ts";
@@ -34,7 +34,9 @@ export function buildVirtualHost(
     routes: withAttributes(buildChecked(host, name, route, layout), route, routeAttributes),
     details: codeViolations(route, layout),
   }));
-  return { encoded: encodeResource(VirtualHostSchema, assemble(name, host, routes, layout)), problems };
+  const message = assemble(name, host, routes, layout);
+  if (!isEarlier) shareFilters(message);
+  return { encoded: encodeResource(VirtualHostSchema, message), problems };
 }
 
 function buildChecked(host: VirtualHost, name: string, route: Route, layout: Layout): readonly RouteInit[] {

@@ -1,0 +1,103 @@
+// Envoy builds the filters of each route separately, and builds them all again for any edit of the table. So the filters
+// that routes have in common move to their virtual host: docs/adr/0131-routes-share-filters-in-their-host.md
+import { fromBinary } from "@bufbuild/protobuf";
+import type { Any } from "@bufbuild/protobuf/wkt";
+import type { Route, VirtualHost } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import { FilterChainConfigPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
+import { switchedOff, switchedOn } from "./chain.ts";
+import { inListEntry, inSlotEntry, listEntry, slotEntry, slotNames } from "./sections.ts";
+import { idleSlot } from "./slots.ts";
+
+/** Sharing must save so many bytes of filters, since it makes the other routes of the host a little dearer. */
+const leastSavedBytes = 1_000;
+
+/** A virtual host, a route or a weighted cluster. */
+type Holder = { readonly typedPerFilterConfig: Record<string, Any> };
+
+/** Changes a finished host in place. Each request passes the same filters as before, in the same order. */
+export function shareFilters(host: VirtualHost): void {
+  if (host.routes.length < 2) return;
+  const holders = [...new Set(host.routes.flatMap(holdersOf))];
+  shareList(host, holders);
+  shareSlots(host, holders);
+}
+
+const hasFilters = ({ typedPerFilterConfig: configs }: Holder): boolean => listEntry in configs || slotEntry in configs;
+
+/** Either a route holds the filters of its requests, or its weighted clusters do. */
+function holdersOf(route: Route): readonly Holder[] {
+  const to = route.action.case === "route" ? route.action.value.clusterSpecifier : undefined;
+  return to?.case === "weightedClusters" && to.value.clusters.some(hasFilters) ? to.value.clusters : [route];
+}
+
+const bytesOf = (config: Any | undefined): number => config?.value.length ?? 0;
+
+const keyOf = (config: Any | undefined): string =>
+  config ? `${config.typeUrl} ${Buffer.from(config.value).toString("latin1")}` : "";
+
+type Filter = { readonly name: string; readonly typedConfig: Any | undefined };
+
+type List = { readonly holder: Holder; readonly filters: readonly Filter[] };
+
+/** The filters with which some lists start. */
+type Start = { readonly filters: List["filters"]; readonly lists: readonly List[]; readonly savedBytes: number };
+
+/** Of the starts that have at least the first `length` filters, which all `lists` share, the one that saves most. */
+function bestStart(lists: readonly List[], length: number): Start {
+  const filters = lists[0]?.filters.slice(0, length) ?? [];
+  const savedBytes = (lists.length - 1) * filters.reduce((sum, { typedConfig }) => sum + bytesOf(typedConfig), 0);
+  const byNext = Map.groupBy(
+    lists.filter((list) => list.filters.length > length),
+    ({ filters: { [length]: next } }) => `${next?.name} ${keyOf(next?.typedConfig)}`,
+  );
+  return byNext
+    .values()
+    .filter((group) => group.length > 1)
+    .map((group) => bestStart(group, length + 1))
+    .reduce((best, other) => (other.savedBytes > best.savedBytes ? other : best), { filters, lists, savedBytes });
+}
+
+/**
+ * Envoy runs the list of the host, and then that of the route. A route that does not start with the host's list switches
+ * the entry off, and has its own list in the next entry.
+ */
+function shareList(host: Holder, holders: readonly Holder[]): void {
+  const lists = holders.map((holder): List => {
+    const list = holder.typedPerFilterConfig[listEntry];
+    const filters = list && fromBinary(FilterChainConfigPerRouteSchema, list.value).filterChain?.filters;
+    return { holder, filters: filters?.map(({ name, typedConfig }) => ({ name, typedConfig })) ?? [] };
+  });
+  const start = bestStart(lists, 0);
+  if (start.savedBytes < leastSavedBytes) return;
+  Object.assign(host.typedPerFilterConfig, inListEntry(start.filters));
+  const [sharing, names] = [new Set(start.lists), new Set(start.filters.map(({ name }) => name))];
+  for (const list of lists) {
+    const configs = list.holder.typedPerFilterConfig;
+    delete configs[listEntry];
+    const rest = list.filters.slice(start.filters.length);
+    if (!sharing.has(list)) Object.assign(configs, { [listEntry]: switchedOff }, inSlotEntry(list.filters));
+    // In the same entry, a filter of the route would replace one of the host that has its name.
+    else Object.assign(configs, rest.some(({ name }) => names.has(name)) ? inSlotEntry(rest) : inListEntry(rest));
+  }
+}
+
+/** A slot runs the filters of the host unless the route has others for it. */
+function shareSlots(host: Holder, holders: readonly Holder[]): void {
+  const enables = ({ typedPerFilterConfig }: Holder) => typedPerFilterConfig[slotEntry] === switchedOn;
+  const withSlots = enables(host) ? holders : holders.filter(enables);
+  if (withSlots.length < 2) return;
+  for (const slot of slotNames) {
+    const contentOf = ({ typedPerFilterConfig }: Holder) => typedPerFilterConfig[slot];
+    const filling = withSlots.filter(contentOf);
+    // The route table fills the slot of a limit, and the host must not hide that.
+    if (filling.length < 2 || filling.some((holder) => contentOf(holder) === switchedOn)) continue;
+    const [best] = [...Map.groupBy(filling, (holder) => keyOf(contentOf(holder))).values()]
+      .map((group) => ({ group, content: group[0] && contentOf(group[0]) }))
+      .map((each) => ({ ...each, savedBytes: (each.group.length - 1) * bytesOf(each.content) }))
+      .toSorted((left, right) => right.savedBytes - left.savedBytes);
+    if (best?.content === undefined || best.savedBytes < leastSavedBytes) continue;
+    host.typedPerFilterConfig[slot] = best.content;
+    for (const { typedPerFilterConfig } of withSlots) typedPerFilterConfig[slot] ??= idleSlot;
+    for (const { typedPerFilterConfig } of best.group) delete typedPerFilterConfig[slot];
+  }
+}
