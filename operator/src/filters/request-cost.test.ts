@@ -38,6 +38,6 @@ describe("the cost of a request", () => {
     const lists = { scopes: [], claimsToHeaders: [], tokenIssuers: ["a"] };
     const login = { ...lists, keys: "{}", clientId: "a", tokenEndpoint: "", clientSecret: secret, rootKey: secret };
     const verifier = create(AnySchema, built("oidc", login).at(-1)?.typedConfig);
-    assert.equal(unpack(JwtAuthenticationSchema, verifier).providers["login"]?.jwtCacheConfig?.jwtCacheSize, 32);
+    assert.equal(unpack(JwtAuthenticationSchema, verifier).providers["login"]?.jwtCacheConfig?.jwtCacheSize, 512);
   });
 });

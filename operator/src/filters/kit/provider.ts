@@ -54,10 +54,10 @@ function isFetchable(text: string): boolean {
 
 /**
  * The cache of verified tokens. With it, Envoy verifies the signature of a recent token only once, but its times,
- * issuer and audience always. New keys come with a new, empty cache. It is small, because each worker has one for each
- * route. A provider with remote keys must have none: its cache would outlast the removal of a key.
+ * issuer and audience always. New keys come with a new, empty cache. Each worker has one for each host, which takes a few
+ * kilobytes for each token in it. A provider with remote keys must have none: its cache would outlast the removal of a key.
  */
-export const tokenCache = { jwtCacheSize: 32 };
+export const tokenCache = { jwtCacheSize: 512 };
 
 /** A public key that verifies no token. Nobody has its private key: `x` is the SHA-256 of "nobody". */
 const unusableKey = {

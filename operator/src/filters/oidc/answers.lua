@@ -110,9 +110,9 @@ local function answer_logout(login, endpoint)
   login.response:replace("location", location)
 end
 
-local function sets_cookie(handle, response, name)
+local function sets_cookie(response, name)
   for index = 0, response:getNumValues("set-cookie") - 1 do
-    local start = handle:filterContext():get("prefix") .. name
+    local start = cookie_prefix .. name
     if response:getAtIndex("set-cookie", index):sub(1, #start) == start then return true end
   end
 end
@@ -149,7 +149,7 @@ local function read_login(handle, request)
   local path, query = (request:get(":path") or ""):match("^([^?]*)(.*)$")
   return {
     response = handle:headers(), path = path, query = query, cookies = request:get("cookie") or "",
-    prefix = context:get("prefix"), domain = context:get("domain"), filter = context:get("filter"),
+    prefix = cookie_prefix, domain = context:get("domain"), filter = context:get("filter"),
     origin = (request:get("x-forwarded-proto") or "") .. "://" .. (request:get("x-forwarded-host") or request:get(":authority") or ""),
     is_page = request:get(":method") == "GET" and (request:get("accept") or ""):find("text/html", 1, true) ~= nil
       and (request:get("sec-fetch-mode") or "navigate") == "navigate",
@@ -158,9 +158,9 @@ end
 
 function envoy_on_response(handle)
   local response = handle:headers()
-  if sets_cookie(handle, response, "hmac=") then
+  if sets_cookie(response, "hmac=") then
     keep_from_caches(response)
-    if handle:filterContext():get("endSession") then keep_hint(response, handle:filterContext():get("prefix")) end
+    if handle:filterContext():get("endSession") then keep_hint(response, cookie_prefix) end
   end
   local status = response:get(":status")
   if status ~= "302" and status ~= "401" and status ~= "403" and status ~= "503" then return end
@@ -169,7 +169,7 @@ function envoy_on_response(handle)
   local login, context = read_login(handle, request)
   local is_callback = login.path == context:get("callback")
   local is_logout = status == "302" and login.path == context:get("logout")
-  local is_start = status == "302" and sets_cookie(handle, login.response, "nonce")
+  local is_start = status == "302" and sets_cookie(login.response, "nonce")
   -- On Back, a browser would repeat a stored redirect to the provider without end.
   if is_callback or is_logout or is_start then login.response:replace("cache-control", "no-store") end
   if is_callback then return answer_callback(handle, login, status) end

@@ -20,7 +20,7 @@ import {
 } from "../kit/index.ts";
 import { form, idTokenHeader, type Login } from "./form.ts";
 import { replayLogin } from "./replay.ts";
-import { prepareRequest, restoreCookies } from "./request.ts";
+import { restoreCookies } from "./request.ts";
 import { cookiePrefixOf, formEncoded, keyOf, pathsOf, secretsOf } from "./session.ts";
 import { buildVerifier } from "./verifier.ts";
 
@@ -140,14 +140,16 @@ function buildLogin(filter: RequestFilter<Login>): NamedFilter {
   return { name: "envoy.filters.http.oauth2", typedConfig };
 }
 
-const answers = luaFiles("oidc/report.lua", "oidc/answers.lua");
+const source = luaFiles("kit/cookies.lua", "oidc/request.lua", "oidc/report.lua", "oidc/answers.lua");
 
-function buildAnswers(filter: RequestFilter<Login>): NamedFilter {
+/** Prepares requests for `oauth2`, and corrects its responses. Two scripts would cost each request more than one. */
+function buildLoginScript(filter: RequestFilter<Login>): NamedFilter {
   const { cookieDomain, endSessionEndpoint } = filter.config;
   const [callback, logout] = pathsOf(filter);
-  return buildScript("login_answers", answers, {
+  // To read the context costs a request 1.5 %, so the prefix is in the code. It is a digest, and no text of a user.
+  const code = () => `local cookie_prefix = "${cookiePrefixOf(filter)}"\n${source()}`;
+  return buildScript("login_answers", code, {
     filter: keyOf(filter),
-    prefix: cookiePrefixOf(filter),
     domain: cookieDomain === undefined ? "" : `; Domain=${cookieDomain}`,
     callback: callback.path,
     logout: logout.path,
@@ -155,10 +157,14 @@ function buildAnswers(filter: RequestFilter<Login>): NamedFilter {
   });
 }
 
-const identityHeadersOf = ({ claimsToHeaders }: Login): readonly string[] => [
-  idTokenHeader,
-  ...claimsToHeaders.map(({ header }) => header.toLowerCase()),
-];
+const claimHeadersOf = ({ claimsToHeaders }: Login) => claimsToHeaders.map(({ header }) => header.toLowerCase());
+
+const identityHeadersOf = (login: Login): readonly string[] => [idTokenHeader, ...claimHeadersOf(login)];
+
+function removingClaimHeaders(login: Login) {
+  const before = removeForgedHeaders({ sets: claimHeadersOf(login), reads: [] });
+  return before.length > 0 && { before };
+}
 
 export const oidc: Filter<Login> = {
   name: "oidc",
@@ -166,11 +172,8 @@ export const oidc: Filter<Login> = {
   traits: { keepsPath: true, isGuard: true, authenticates: true, provides: "claims" },
   form,
   build: (filter) => ({
-    before: [
-      ...removeForgedHeaders({ sets: identityHeadersOf(filter.config), reads: [] }),
-      prepareRequest(cookiePrefixOf(filter)),
-    ],
-    filters: [buildAnswers(filter), buildLogin(filter)],
+    ...removingClaimHeaders(filter.config),
+    filters: [buildLoginScript(filter), buildLogin(filter)],
     after: [
       restoreCookies(),
       ...normalizeSchemes(filter.config.bearerAudiences && [{ header: "authorization", scheme: "Bearer" }]),
@@ -191,5 +194,5 @@ export const oidc: Filter<Login> = {
     writes: [...identityHeadersOf(login), ...(login.forwardsAccessToken ? ["authorization"] : [])],
     reads: (header) => header === "cookie",
   }),
-  replays: { oauth2: replayLogin, login_answers: passes, login_cookies: passes, login_request: passes },
+  replays: { oauth2: replayLogin, login_answers: passes, login_cookies: passes },
 };

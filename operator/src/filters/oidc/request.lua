@@ -6,8 +6,10 @@ end
 
 function envoy_on_request(handle)
   local headers = handle:headers()
-  local kept = other_cookies(headers, { handle:filterContext():get("prefix") })
+  local kept = other_cookies(headers, { cookie_prefix })
   if kept == "" then headers:remove("x-gatewright-cookies") else headers:replace("x-gatewright-cookies", kept) end
+  -- Only `oauth2` may set the header from which the verifier takes the ID token.
+  headers:remove("x-id-token")
   keep_first(headers, "x-forwarded-proto")
   keep_first(headers, "x-forwarded-host")
 end

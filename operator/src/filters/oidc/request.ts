@@ -1,27 +1,36 @@
-// `oauth2` writes the header `Cookie` anew: with the decrypted tokens, in another order, and without quotes. So the
-// application's cookies wait in another header meanwhile, which then replaces `Cookie`.
+// `oauth2` writes the header `Cookie` anew: with the decrypted tokens, in another order, and without quotes. So
+// `request.lua` sets the application's cookies aside in another header, which then replaces `Cookie`.
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import { packAny } from "../../core/proto/index.ts";
-import { buildScript, luaFiles, type NamedFilter } from "../kit/index.ts";
+import type { NamedFilter } from "../kit/index.ts";
+import { idTokenHeader } from "./form.ts";
 
 /** `request.lua` has this name too. */
 const aside = "x-gatewright-cookies";
 
-const source = luaFiles("kit/cookies.lua", "oidc/request.lua");
-
-/** Runs before `oauth2`. It sets aside the cookies without this prefix, and leaves one scheme and host for redirects. */
-export const prepareRequest = (prefix: string): NamedFilter => buildScript("login_request", source, { prefix });
-
 export const restoredCookiesFilter = "gatewright.cookies";
 
+/** The other names that a backend may read as the ID token's header. To remove each is cheaper than to match a pattern. */
+const otherSpellings = idTokenHeader
+  .split("-")
+  .reduce<readonly string[]>(
+    (starts, word, at) =>
+      at === 0 ? [word] : starts.flatMap((start) => ["-", "_", "."].map((mark) => start + mark + word)),
+    [],
+  )
+  .filter((name) => name !== idTokenHeader);
+
+const remove = (value: string) => ({ action: { case: "remove", value } }) as const;
+
+/** Runs after `oauth2`. It also removes forged ID tokens, which saves each request a filter. */
 export const restoreCookies = (): NamedFilter => ({
   name: restoredCookiesFilter,
   typedConfig: packAny(HeaderMutationSchema, {
     mutations: {
       requestMutations: [
-        { action: { case: "remove", value: "cookie" } },
+        remove("cookie"),
         { action: { case: "append", value: { header: { key: "cookie", value: `%REQ(${aside})%` } } } },
-        { action: { case: "remove", value: aside } },
+        ...[aside, ...otherSpellings].map(remove),
       ],
     },
   }),
