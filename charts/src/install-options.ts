@@ -15,6 +15,8 @@ export type Extras = {
   readonly rateLimit?: boolean;
   readonly serviceMonitor: boolean;
   readonly alerts: boolean;
+  /** Whether the PodMonitor of `monitoring` collects only the main metrics of each backend. */
+  readonly fewerSeries?: boolean;
   readonly monitoringLabels: Readonly<Record<string, string>>;
 };
 
@@ -157,6 +159,7 @@ export function optionsOf(props: InstallationProps): InstallOptions {
     rateLimit = false,
     serviceMonitor,
     alerts,
+    fewerSeries,
     monitoringLabels,
     sharedCrds,
     ...operator
@@ -167,6 +170,16 @@ export function optionsOf(props: InstallationProps): InstallOptions {
     // The values already include the default resources and affinity. If the user has removed them with null, `{}`
     // keeps the cdk8s charts from applying the defaults again.
     operator: { resources: {}, meshResources: {}, affinity: {}, ...operator, namespace },
-    extras: { guard, webhook, userRoles, networkPolicy, rateLimit, serviceMonitor, alerts, monitoringLabels },
+    extras: {
+      guard,
+      webhook,
+      userRoles,
+      networkPolicy,
+      rateLimit,
+      serviceMonitor,
+      alerts,
+      monitoringLabels,
+      ...(fewerSeries && { fewerSeries }),
+    },
   };
 }

@@ -39,7 +39,11 @@ export class Installation extends Chart {
  */
 export function partsOf({ channel, overlay, extensionCrds, operator, extras }: InstallOptions): readonly Chart[] {
   const app = new App();
-  const monitoring = { ...operator, monitoringLabels: extras.monitoringLabels };
+  const monitoring = {
+    ...operator,
+    monitoringLabels: extras.monitoringLabels,
+    fewerSeries: extras.fewerSeries ?? false,
+  };
   return [
     ...(channel === undefined ? [] : [new Crds(app, "crds", channel, overlay)]),
     ...(extensionCrds ? [new ExtensionCrds(app, "extension-crds")] : []),

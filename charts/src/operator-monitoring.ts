@@ -125,6 +125,8 @@ const alerts: readonly Alert[] = [
 export type MonitoringOptions = Pick<OperatorOptions, "namespace"> & {
   /** The labels by which Prometheus selects monitors and rules. */
   readonly monitoringLabels?: Readonly<Record<string, string>>;
+  /** Whether `EnvoyPodMonitor` collects only the main metrics of each backend. */
+  readonly fewerSeries?: boolean;
 };
 
 /** Has the Prometheus operator collect the operator's metrics. */

@@ -96,7 +96,11 @@ function describeMonitoring(): void {
     await kubectl(applying, await charts("crds"));
     await untilEstablished(lab);
     const values = path.join(folder, "values.yaml");
-    await writeFile(values, "{monitoring: true, mesh: true, replicas: 1, webhook: false, gatewayClass: ''}");
+    // What works with fewer series works with all of them.
+    await writeFile(
+      values,
+      "{monitoring: true, fewerSeries: true, mesh: true, replicas: 1, webhook: false, gatewayClass: ''}",
+    );
     const text = await charts("install", "--no-crds", `--image=${image}`, `--values=${values}`);
     const objects: readonly Installed[] = parseAllDocuments(text).map((document) => document.toJS());
     const { others = [], monitoring = [] } = Object.groupBy(objects, ({ apiVersion }) =>
@@ -214,6 +218,18 @@ function describeMonitoring(): void {
       "The certificate in the Secret shop/old.tls expires within a week, or has expired",
       "The certificate in the Secret shop/over.tls expires within a week, or has expired",
     ]);
+  });
+
+  it("has at most 50 series for a Service and its route, which makes 250,000 for 5,000", async () => {
+    for (const [at, name] of [
+      ["shop/edge", "failing.v1"],
+      ["mesh", "to.echo"],
+    ]) {
+      const ofBackend = await results(`{gateway="${at}", envoy_cluster_name=~"shop/echo[|].*"}`);
+      const ofRoute = await results(`{gateway="${at}", route_name="${name}"}`);
+      assert.ok(ofBackend.some(({ __name__ }) => __name__ === "envoy_cluster_upstream_rq_xx"));
+      assert.ok(ofBackend.length + ofRoute.length <= 50, `${at}: ${ofBackend.length} + ${ofRoute.length}`);
+    }
   });
 
   it("records an event with the cause for a Service without endpoints, an expired certificate and a failed fetch", async () => {

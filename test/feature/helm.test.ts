@@ -65,6 +65,7 @@ const cases: Readonly<Record<string, object>> = {
     guard: null,
   },
   monitoring: { monitoring: true, monitoringLabels: { release: "prometheus" } },
+  "fewer series": { monitoring: true, fewerSeries: true },
   "users that the platform assigns": { rateLimit: true, assignedUsers: true },
   "a list of namespaces": { watchNamespaces: ["shop", "gateways", "2026"], mesh: true },
   "a label of namespaces": { watchNamespaceLabel: "example.com/edge=true" },

@@ -123,7 +123,14 @@ function commonFiles(app: App, image: string): readonly File[] {
       "or .Values.monitoring .Values.serviceMonitor",
     ),
     alerts: templateOfChart(new OperatorAlerts(app, "alerts", markedOptions), "or .Values.monitoring .Values.alerts"),
-    "pod-monitor": templateOfChart(new EnvoyPodMonitor(app, "pod-monitor", markedOptions), ".Values.monitoring"),
+    "pod-monitor": templateOfChart(
+      new EnvoyPodMonitor(app, "pod-monitor", markedOptions),
+      "and .Values.monitoring (not .Values.fewerSeries)",
+    ),
+    "pod-monitor-fewer-series": templateOfChart(
+      new EnvoyPodMonitor(app, "fewer-series", { ...markedOptions, fewerSeries: true }),
+      "and .Values.monitoring .Values.fewerSeries",
+    ),
     grafana: templateOfChart(new GrafanaDashboards(app, "grafana", markedOptions), ".Values.monitoring"),
   };
   return [

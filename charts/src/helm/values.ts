@@ -161,6 +161,12 @@ export const valuesOf = (image: string) =>
         "Metrics by route, a PodMonitor for Envoys, Grafana dashboards, and the next two. Enable it once in a cluster",
       schema: flag,
     },
+    fewerSeries: {
+      default: false,
+      description:
+        "With monitoring: Prometheus gets only the main metrics of each backend, about a tenth of the series",
+      schema: flag,
+    },
     serviceMonitor: { default: false, description: "A ServiceMonitor for the Prometheus operator", schema: flag },
     alerts: { default: false, description: "Alerts, as a PrometheusRule", schema: flag },
     monitoringLabels: {

@@ -34,9 +34,48 @@ const proxies = {
 
 const nodes = { port: "metrics", relabelings: [{ targetLabel: "gateway", replacement: "mesh" }], metricRelabelings };
 
+/**
+ * The statistics of a backend that `fewerSeries` keeps, by Envoy's names. Those of a rate limit service or an
+ * authorization server exist only for backends whose routes use one.
+ */
+const mainStatistics = [
+  "membership_(healthy|total)",
+  "outlier_detection.ejections_active",
+  "upstream_cx_(active|connect_fail|none_healthy)",
+  // Prometheus gets the class of a response in a label, so its name lacks the digit.
+  "upstream_rq_([1-5]?xx|active|pending_overflow|retry|timeout|total)",
+  "(ext_authz|ratelimit).+",
+].join("|");
+
+/** Matches the texts that do not start with `prefix`, since RE2 has no lookahead. */
+const notStartingWith = (prefix: string): string =>
+  prefix
+    .split("")
+    .map((letter, at) => `${prefix.slice(0, at)}[^${letter}]`)
+    .join("|");
+
+/** Envoy leaves the other statistics out itself, which also makes a scrape smaller. Names of clusters have no dots. */
+const fewerOfProxies = {
+  ...proxies,
+  params: { filter: [`^(${notStartingWith("cluster.")}|cluster[.][^.]+[.](${mainStatistics})$)`] },
+};
+
+/** A node takes no parameters, so Prometheus drops the others. */
+const fewerOfNodes = {
+  ...nodes,
+  metricRelabelings: [
+    {
+      action: "keep",
+      sourceLabels: ["envoy_cluster_name", "__name__"],
+      regex: `;.*|.*;envoy_cluster_(${mainStatistics})`,
+    },
+    ...metricRelabelings,
+  ],
+};
+
 /** Has the Prometheus operator collect the metrics of all Envoys in the cluster: those of Gateways and of the mesh's nodes. */
 export class EnvoyPodMonitor extends Chart {
-  constructor(scope: Construct, id: string, { namespace, monitoringLabels }: MonitoringOptions) {
+  constructor(scope: Construct, id: string, { namespace, monitoringLabels, fewerSeries }: MonitoringOptions) {
     super(scope, id);
     new ApiObject(this, "pod-monitor", {
       apiVersion: "monitoring.coreos.com/v1",
@@ -50,7 +89,7 @@ export class EnvoyPodMonitor extends Chart {
             { key: "app.kubernetes.io/component", operator: "In", values: ["proxy", "node"] },
           ],
         },
-        podMetricsEndpoints: [proxies, nodes],
+        podMetricsEndpoints: fewerSeries ? [fewerOfProxies, fewerOfNodes] : [proxies, nodes],
       },
     });
   }

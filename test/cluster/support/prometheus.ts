@@ -11,6 +11,7 @@ import { type Lab, mustRun } from "../../lab/index.ts";
 type Endpoint = {
   readonly port: string;
   readonly path?: string;
+  readonly params?: Readonly<Record<string, readonly string[]>>;
   readonly relabelings?: readonly object[];
   readonly metricRelabelings?: readonly object[];
 };
@@ -98,6 +99,7 @@ function scrapeConfigs({ kind, metadata: { name, namespace }, spec }: Monitoring
   return (spec.podMetricsEndpoints ?? spec.endpoints ?? []).map((endpoint, index) => ({
     job_name: `${kind}/${name}/${index}`,
     metrics_path: endpoint.path,
+    params: endpoint.params,
     static_configs: (isForPods ? targets.ofPods : targets.ofServices).filter(
       ({ labels }) => spec.namespaceSelector?.any ?? labels[meta("namespace")] === namespace,
     ),
