@@ -6,8 +6,9 @@ import { type Cell, type CellOptions, measureCell, type Outcome } from "./cluste
 import { runBenchmark } from "./cluster/main.ts";
 import { formatCircumstances } from "./cluster/report-tables.ts";
 import { fillParts } from "./cluster/report.ts";
-import { readResults } from "./cluster/results.ts";
+import { readResults, type Results } from "./cluster/results.ts";
 import type { SideName } from "./cluster/sides/side.ts";
+import { published, updateReadme } from "./readme.ts";
 
 export type Comparison = {
   /** Of the command, its folder of results and its page. */
@@ -104,20 +105,23 @@ const countsOf = ({ routes, fewerRoutes }: Comparison): readonly number[] =>
   fewerRoutes === undefined ? [routes] : [fewerRoutes, routes];
 
 async function writePage(comparison: Comparison, out: string): Promise<number> {
-  const { name, labels, parts } = comparison;
   const results = await readResults([out]);
-  const cells = results.flatMap((one) => one.cells);
-  if (cells.some((cell) => !countsOf(comparison).includes(cell.routes))) {
+  if (results.some(({ cells }) => cells.some((cell) => !countsOf(comparison).includes(cell.routes)))) {
     console.error(`${out} has results of a smoke run, which do not belong on the page`);
     return 1;
   }
-  const base = path.resolve(import.meta.dirname, "../../docs/performance", name);
-  const page = await readFile(`${base}.md`, "utf8");
-  await writeFile(
-    `${base}.md`,
-    fillParts(page, { circumstances: formatCircumstances(results, labels), ...parts(cells) }),
-  );
-  await writeFile(`${base}-results.json`, `${JSON.stringify(results, undefined, 1)}\n`);
-  console.log(`wrote ${base}.md`);
+  await fillPage(comparison, results);
+  await writeFile(published(`${comparison.name}-results.json`), `${JSON.stringify(results, undefined, 1)}\n`);
+  await updateReadme();
+  console.log(`wrote docs/performance/${comparison.name}.md`);
   return 0;
+}
+
+export async function fillPage({ name, labels, parts }: Comparison, results: readonly Results[]): Promise<void> {
+  const page = published(`${name}.md`);
+  const generated = {
+    circumstances: formatCircumstances(results, labels),
+    ...parts(results.flatMap(({ cells }) => cells)),
+  };
+  await writeFile(page, fillParts(await readFile(page, "utf8"), generated));
 }

@@ -12,11 +12,13 @@ import { benchUnused } from "./counts/unused.ts";
 import { benchDashboard } from "./dashboard.ts";
 import { benchEndpoints } from "./endpoints.ts";
 import { failover } from "./failover/index.ts";
+import { benchFilterEdits } from "./filter-edits.ts";
 import { benchImport } from "./import.ts";
 import { listenerSets } from "./listener-sets.ts";
 import { benchModules } from "./modules.ts";
 import { benchMesh } from "./mesh.ts";
 import { benchMtls } from "./mtls.ts";
+import { writePages } from "./pages.ts";
 import { runProperty } from "./property.ts";
 import { publicBenchmark } from "./public/index.ts";
 import { throughput } from "./public/throughput.ts";
@@ -30,6 +32,7 @@ Measures standalone mode with a real Envoy: start-up, and edits of one route amo
 beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,10000]\`: \`gatewright check\` of so many routes. Likewise \`explain\`.
 \`npm run bench -- diff [10000]\`: \`gatewright diff\` of one edit among so many routes, beside \`check\`.
 \`npm run bench -- endpoints [routes [created a second [changes]]]\`: how soon a changed endpoint is served while routes are created.
+\`npm run bench -- filters [all|oidc,jwt [/,/api]]\`: what an edit costs Envoy beside 100 hosts with each typed filter, on rules for these paths.
 \`npm run bench -- chain [--instructions]\`: what each part of our configuration costs Envoy for a request.
 \`npm run bench -- requests [commit]\`: the instructions of a plain, guarded, logged-in and traced request, with these sources or those of a commit.
 \`npm run bench -- unused [commit]\`: those of a request without filters, also while other rules have a cache, transform and directResponse.
@@ -38,6 +41,7 @@ beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,
 \`npm run bench -- scale --help\`: 100,000 routes and 50,000 endpoints. \`npm run bench -- failover --help\`: a primary dies and returns.
 \`npm run bench -- public --help\`: the tests of gateway-api-bench, beside Envoy Gateway and Traefik.
 \`npm run bench -- throughput --help\`: the most requests that two workers answer, beside the same peers.
+\`npm run bench -- pages\`: measures nothing; writes the tables of docs/performance and the README's figures from the published results.
 \`npm run bench -- dashboard [routes]\`: how soon the dashboard opens, searches, explains and shows an edit.
 \`npm run bench -- modules [proxies [MiB]]\`: how soon a changed dynamic module serves, and what that costs.
 \`npm run bench -- mesh\`: latency, CPU and memory of the mesh on one node (needs root).
@@ -54,9 +58,9 @@ CPU times are those of the scheduler and steady on a busy machine; wall times ar
 
 const [verb, ...verbArgs] = process.argv.slice(2);
 if (verb === "cluster") process.exit(await benchCluster(verbArgs));
-const comparison = [traffic, listenerSets, scale, failover, publicBenchmark, throughput].find(
-  ({ name }) => name === verb,
-);
+const comparisons = [traffic, listenerSets, scale, failover, publicBenchmark, throughput];
+if (verb === "pages") process.exit(await writePages(comparisons));
+const comparison = comparisons.find(({ name }) => name === verb);
 if (comparison !== undefined) process.exit(await runComparison(comparison, verbArgs));
 if (process.argv.includes("--help")) {
   console.log(usage);
@@ -70,10 +74,11 @@ if (verb === "endpoints") {
   console.log(JSON.stringify(await benchEndpoints(routes, perSecond, changes), undefined, 2));
   process.exit(0);
 }
+if (verb === "filters") process.exit(await benchFilterEdits(...verbArgs));
 if (verb === "import") process.exit(await benchImport());
 if (verb === "chain") process.exit(await benchChain(verbArgs));
 if (verb === "requests") {
-  console.table(await countRequests(verbArgs[0]));
+  console.table(await countRequests(verbArgs[0], 300));
   process.exit(0);
 }
 if (verb === "unused") process.exit(await benchUnused(verbArgs[0]));

@@ -2,6 +2,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { updateReadme } from "../readme.ts";
 import { parseArguments, type RunArguments, usage } from "./arguments.ts";
 import type { Cell } from "./cell.ts";
 import { enterOwnNetwork } from "./own-network.ts";
@@ -25,6 +26,7 @@ export async function benchCluster(args: readonly string[]): Promise<number> {
       return 2;
     case "report":
       await writeReport(parsed.to, await readResults(parsed.folders));
+      await updateReadme();
       return 0;
     case "run":
       return await runBenchmark(parsed.run, `npm run bench -- cluster ${args.join(" ")}`.trim());

@@ -47,7 +47,9 @@ function usual(side: SideName, routes: number, round: number): readonly string[]
   if (routes === allAt && round > 1) return side === "null" ? [] : ["W10"];
   if (side === "null") return routes > mostCreated ? [...always, "W10"] : always;
   if (routes === allAt) return [...always, "W3", "W5", "W6", "W7", "W8-checked", "W12", "W10", "W11"];
-  return routes === 1 || routes > mostCreated ? [...always, "W12", "W10"] : always;
+  // Other routes would hide what the hosts with a login cost.
+  if (routes === 1) return [...always, "W14", "W12", "W10"];
+  return routes > mostCreated ? [...always, "W12", "W10"] : always;
 }
 
 function probesOf(side: SideName, routes: number): number {

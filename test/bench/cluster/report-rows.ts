@@ -142,6 +142,7 @@ export const groups: readonly Group[] = [
       { title: "updated listeners (each drains connections)", workload: "W7", figure: "listeners", format: count },
     ],
   },
+  { title: "A changed route beside 100 hosts with a login", rows: [...seen("W14"), ...costs("W14")] },
   {
     title: "A new route beside an invalid one",
     rows: [

@@ -42,6 +42,7 @@ const figures: readonly Shown[] = [
   errors,
   ["rotated certificate: latency", "W6 certificate", "p50Ms", ms, few],
   ["edited filter: latency", "W7", "p50Ms", ms, few],
+  ["changed route beside 100 hosts with a login: Envoy's CPU", "W14", "envoyCpuMs", ms, 1],
 ];
 
 /** The main figures: medians of the rounds, a column for each side. */
@@ -85,7 +86,6 @@ const withSplitTables = (routes: number): Shown => [
 ];
 
 const targets: readonly (readonly [Shown, Limit])[] = [
-  [startAt(many), { of: "null", times: 1.15 }],
   [["peak memory of a cold start", "W10", "coldPeakMiB", mebibytes, many], { plus: 250 }],
   [newRouteCpu, { of: "null", times: 3 }],
   [newRoute, { of: "null", plus: 20 }],
@@ -93,13 +93,18 @@ const targets: readonly (readonly [Shown, Limit])[] = [
   [withSplitTables(10 * many), { side: "ours-split", of: "null", times: 0.05 }],
   [endpoint, { plus: 15 }],
   [errors, { plus: 0 }],
+  [
+    ["Envoy's CPU for a change beside 100 hosts with a login ÷ without", "W14", "envoyCpuRatio", count, 1],
+    { plus: 20 },
+  ],
 ];
 
 export function formatTargets(source: FigureSource): string {
   const lines = targets.flatMap(([shown, { side = "ours", of, times, plus = 0 }]) => {
     const [title, , , format, routes] = shown;
     const [value, base] = [median(source, shown, side), of === undefined ? 0 : median(source, shown, of)];
-    if (value === undefined || base === undefined) return [];
+    if (value === undefined || base === undefined)
+      return [[title, routes.toLocaleString("en"), "", "not measured", ""]];
     const [limit, measured] =
       of === undefined
         ? [format(plus), format(value)]

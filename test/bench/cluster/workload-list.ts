@@ -5,6 +5,7 @@ import { churn } from "./churn.ts";
 import { filterEdit } from "./filter-edit.ts";
 import { fleet } from "./fleet.ts";
 import { idle } from "./idle.ts";
+import { besideLogins } from "./logins.ts";
 import { poison } from "./poison.ts";
 import { probeChange, probeEndpoints, probeNew } from "./probes.ts";
 import { restart } from "./restart.ts";
@@ -44,6 +45,7 @@ export const workloads: readonly Workload[] = [
   },
   rotation,
   filterEdit,
+  besideLogins,
   badFilter,
   poison,
   fleet,

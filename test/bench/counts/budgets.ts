@@ -11,9 +11,9 @@ export const requestBudgets: Readonly<Record<Exclude<RequestKind, "bare">, Budge
   guarded: { figure: 12_600, margin: 1_400, why: "rbac in a list, and the checks of path and method that guards need" },
   withToken: { figure: 80_300, margin: 3_000, why: "jwt_authn with a cached token, between two scripts" },
   loggedIn: {
-    figure: 235_000,
-    margin: 5_000,
-    why: "oauth2, jwt_authn with a cached token, two scripts, and a header mutation",
+    figure: 218_200,
+    margin: 4_000,
+    why: "oauth2, jwt_authn with a cached token, a script, and a header mutation",
   },
   traced: { figure: 36_600, margin: 2_000, why: "a span that is not sampled, a UUID and one CEL expression" },
   tracedWithParent: { figure: 62_600, margin: 3_000, why: "the same, and two matches of traceparent" },
@@ -50,4 +50,35 @@ export const changeBudgets = {
   changedLabel: change(4, 0, "the tables that read the route"),
   sameRoute: change(0, 0, "the store drops an equal object"),
   removedRoute: change(4, 0, "the removal of a virtual host, and two statuses"),
+};
+
+const built = (filters: number, why: string): Budget => ({ figure: filters, margin: 0, why });
+const inHost = (filters: number) => built(filters, "once, in the virtual host");
+const inRoutes = (filters: number) => built(filters, "in each route, since they are too small for sharing to pay");
+const ofRoute = built(0, "a setting of the route");
+
+/**
+ * The filters that Envoy builds for a host with five rules, if each rule has the same HTTPFilter of this form. Envoy builds
+ * them again for any edit of the port.
+ */
+export const editBudgets: Readonly<Record<string, Budget>> = {
+  apiKeyAuth: inRoutes(15),
+  basicAuth: inHost(3),
+  bodyLimit: inHost(3),
+  cache: built(10, "a script and its settings in each route"),
+  compression: inRoutes(5),
+  directResponse: ofRoute,
+  errorPages: inHost(2),
+  externalProcessor: inHost(3),
+  forwardAuth: inHost(1),
+  globalRateLimit: inHost(3),
+  headerMutation: inRoutes(5),
+  headerToMetadata: inRoutes(5),
+  idleTimeout: ofRoute,
+  jwt: inHost(5),
+  localRateLimit: built(40, "in each route, since each rule has a count of its own"),
+  lua: inHost(1),
+  oidc: inHost(4),
+  pathRewrite: ofRoute,
+  rbac: inRoutes(5),
 };

@@ -29,7 +29,10 @@ export const slowTimers = {
   ),
 };
 
-export type CountedRequest = Target & { readonly path?: string; readonly headers?: Readonly<Record<string, string>> };
+type Headers = Readonly<Record<string, string>>;
+
+/** With a list of `headers`, the requests take turns with them. */
+export type CountedRequest = Target & { readonly path?: string; readonly headers?: Headers | readonly Headers[] };
 
 const requests = 30;
 
@@ -38,7 +41,8 @@ const requests = 30;
  * only ever adds to a request.
  */
 export async function countInstructions(folder: string, request: CountedRequest): Promise<number> {
-  const { host, path = "/", headers = {} } = request;
+  const { host, path = "/" } = request;
+  const turns = [request.headers ?? {}].flat();
   const pid = (await readFile(`${folder}/pid`, "utf8")).trim();
   await mustRun(["vgdb", `--vgdb-prefix=${folder}/vgdb`, `--pid=${pid}`, "instrumentation", "on"]);
   const file = `${folder}/counts`;
@@ -46,6 +50,7 @@ export async function countInstructions(folder: string, request: CountedRequest)
   const ends: number[] = [];
   try {
     while (ends.length <= requests) {
+      const headers = turns[ends.length % turns.length] ?? {};
       const { status, body } = await send(request, path, { agent, headers, timeoutMs: 300_000 });
       // A refused request would be cheap.
       assert.equal(status, 200, `${host}${path}: ${body}`);

@@ -7,6 +7,7 @@ import { httpGateway, httpRoute, joinDocuments, service } from "../../e2e/suppor
 import { type Answer, eventually } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
 import { makeSigningKey } from "../../support/key-provider.ts";
+import { providerDocument } from "../filtered-hosts.ts";
 import { patience, startCountedGateway } from "./counted-gateway.ts";
 
 export type RequestKind = "bare" | "plain" | "guarded" | "withToken" | "loggedIn" | "traced" | "tracedWithParent";
@@ -46,22 +47,19 @@ function tracingClass(collectorPort: number): string {
   );
 }
 
-/** One document serves for discovery, keys and tokens. */
+/** One document serves for discovery, keys and tokens. Each login is that of another user. */
 async function startProvider() {
   const key = makeSigningKey("one", "RS256");
-  const server = await startHttpServer((_, response) => response.end(JSON.stringify(document)));
-  const issuer = `http://127.0.0.1:${server.port}`;
-  const token = key.tokenOf({ iss: issuer, aud: "app", sub: "ann", exp: Math.round(Date.now() / 1_000) + 86_400 });
-  const endpoints = ["jwks_uri", "authorization_endpoint", "token_endpoint", "end_session_endpoint"];
-  const document = {
-    ...Object.fromEntries(["issuer", ...endpoints].map((name) => [name, issuer])),
-    keys: [key.jwk],
-    access_token: token,
-    id_token: token,
-    refresh_token: "refresh",
-    expires_in: 86_400,
-  };
-  return { issuer, token, close: server.close };
+  const exp = Math.round(Date.now() / 1_000) + 86_400;
+  let users = 0;
+  const newToken = () => key.tokenOf({ iss: issuer, aud: "app", sub: `${users++}`.padStart(3, "0"), exp });
+  const server = await startHttpServer((_, response) => {
+    const token = newToken();
+    const tokens = { access_token: token, id_token: token, refresh_token: "refresh", expires_in: 86_400 };
+    response.end(JSON.stringify({ ...providerDocument(issuer, [key.jwk]), ...tokens }));
+  });
+  const issuer: string = `http://127.0.0.1:${server.port}`;
+  return { issuer, token: newToken(), close: server.close };
 }
 
 /** Takes spans, and drops them. */
@@ -75,8 +73,8 @@ async function startCollector(started: AsyncDisposableStack): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-/** Measures the sources of `commit`, or else these. */
-export async function countRequests(commit?: string): Promise<Readonly<Record<RequestKind, number>>> {
+/** Measures the sources of `commit`, or else these. With more `users` than one, it also counts their logged-in requests. */
+export async function countRequests(commit?: string, users = 1): Promise<Readonly<Record<string, number>>> {
   await using started = new AsyncDisposableStack();
   const provider = await startProvider();
   started.defer(provider.close);
@@ -92,7 +90,12 @@ export async function countRequests(commit?: string): Promise<Readonly<Record<Re
   const start = await answer("login.test", "/", 302, { accept: "text/html" });
   const state = /state=([^&]+)/.exec(String(start.headers["location"]))?.[1];
   const callback = `/oauth2/login/callback?code=1&state=${state}`;
-  const session = { cookie: cookiesOf(await answer("login.test", callback, 302, { cookie: cookiesOf(start) })) };
+  const logIn = async () => ({
+    cookie: cookiesOf(await answer("login.test", callback, 302, { cookie: cookiesOf(start) })),
+  });
+  const sessions = [];
+  while (sessions.length < users) sessions.push(await logIn());
+  for (const session of sessions) await answer("login.test", "/", 200, session);
   const bearer = { authorization: `Bearer ${provider.token}` };
   await answer("token.test", "/", 200, bearer);
   const counts = {
@@ -100,7 +103,8 @@ export async function countRequests(commit?: string): Promise<Readonly<Record<Re
     plain: await count("plain.test"),
     guarded: await count("guard.test"),
     withToken: await count("token.test", { headers: bearer }),
-    loggedIn: await count("login.test", { headers: session }),
+    ...(users > 1 && { [`loggedIn, ${users} users`]: await count("login.test", { headers: sessions }) }),
+    loggedIn: await count("login.test", { headers: sessions.slice(0, 1) }),
   };
   await gateway.write("class.yaml", tracingClass(collectorPort));
   await eventually({ port, host: "plain.test" }, "/headers", ({ body }) => body.includes("traceparent"), patience);

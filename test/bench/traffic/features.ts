@@ -4,8 +4,9 @@ import { hostOf, type KubernetesObject, route } from "../cluster/objects.ts";
 import { until } from "../cluster/program.ts";
 import type { Session } from "../cluster/session.ts";
 import { callbackPath, type Dialect, processor, requestsPerDay, type Setup } from "./dialects/dialect.ts";
+import type { Job } from "./generator.ts";
 import { grpcService, podPort } from "./objects.ts";
-import type { SteadyName } from "./scenarios.ts";
+import { manyUsers, type SteadyName } from "./scenarios.ts";
 import { answerOf, applied, hasStatus, patience, untilBackendGets } from "./serve.ts";
 import { serveCollector, serveIdentityProvider, serveRateLimits } from "./servers.ts";
 import { measureSteady, type Rig } from "./steady.ts";
@@ -21,7 +22,7 @@ type Context = {
   /** Creates the route, with the feature. */
   readonly turnOn: (setup: Setup) => Promise<void>;
   /** Returns the number of requests. Each must be answered 200. */
-  readonly measure: (headers?: Readonly<Record<string, string>>) => Promise<number>;
+  readonly measure: (headers?: Job["headers"]) => Promise<number>;
 };
 
 const logFormat =
@@ -44,8 +45,10 @@ function required<T>(part: T | undefined): T {
 const rows: readonly (readonly [SteadyName, (context: Context) => Promise<unknown>])[] = [
   ["filter", filter],
   ["guard", guard],
-  ["jwt", jwt],
-  ["oidc", oidc],
+  ["jwt", (context) => jwt(context, 1)],
+  ["jwtUsers", (context) => jwt(context, manyUsers)],
+  ["oidc", (context) => oidc(context, 1)],
+  ["oidcUsers", (context) => oidc(context, manyUsers)],
   ["globalRateLimit", globalRateLimit],
   ["externalProcessor", externalProcessor],
   ["accessLog", accessLog],
@@ -67,24 +70,30 @@ async function guard({ session, name, turnOn, measure }: Context) {
   await measure();
 }
 
-async function jwt({ session, dialect, name, started, turnOn, measure }: Context) {
-  const headers = { authorization: `Bearer ${await serveIdentityProvider(started, session)}` };
+async function jwt({ session, dialect, name, started, turnOn, measure }: Context, users: number) {
+  const newToken = await serveIdentityProvider(started, session);
+  const newUser = () => ({ authorization: `Bearer ${newToken()}` });
+  const headers = newUser();
   await turnOn(dialect.jwt(name));
   const forged = { authorization: `${headers.authorization.slice(0, -8)}AAAAAAAA` };
   await answerOf(name, "refuses a forged token", hasStatus(401), { headers: forged });
   await answerOf(name, "accepts a token", hasStatus(200), { headers });
-  await measure(headers);
+  await measure(Array.from({ length: users }, newUser));
 }
 
-async function oidc({ session, dialect, isProtected, name, started, turnOn, measure }: Context) {
+async function oidc({ session, dialect, isProtected, name, started, turnOn, measure }: Context, users: number) {
   await serveIdentityProvider(started, session);
   await turnOn(dialect.oidc(name, isProtected));
   const start = await answerOf(name, "asks for a login", hasStatus(302), { headers: { accept: "text/html" } });
   const state = /state=([^&]+)/.exec(String(start.headers["location"]))?.[1];
   const callback = { path: `${callbackPath}?code=1&state=${state}`, headers: { cookie: cookiesOf(start) } };
-  const headers = { cookie: cookiesOf(await answerOf(name, "ends the login", hasStatus(302), callback)) };
-  await answerOf(name, "accepts the session", hasStatus(200), { headers });
-  await measure(headers);
+  const sessions = [];
+  while (sessions.length < users) {
+    const headers = { cookie: cookiesOf(await answerOf(name, "ends the login", hasStatus(302), callback)) };
+    await answerOf(name, "accepts the session", hasStatus(200), { headers });
+    sessions.push(headers);
+  }
+  await measure(sessions);
 }
 
 async function globalRateLimit({ session, dialect, name, started, turnOn, measure }: Context) {
@@ -162,7 +171,8 @@ export async function measureFeatures(
         started.defer(() => resetParameters(session));
         await replace(session, parameters);
       };
-      const measure = (headers = {}) => measureSteady(rig, scenario, { hosts: [hostOf(name)], headers });
+      const measure: Context["measure"] = (headers = []) =>
+        measureSteady(rig, scenario, { hosts: [hostOf(name)], headers });
       await row({ ...given, name, started, turnOn, measure });
     });
 }

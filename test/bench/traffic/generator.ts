@@ -18,8 +18,8 @@ export type Job = {
   readonly hosts: readonly string[];
   /** A backend answers `/slow` after 5 ms, and everything else at once: `/headers` with those that it got. Default: `/`. */
   readonly path?: string;
-  /** Of each request with HTTP/1.1, beside `Host`, `User-Agent` and `Accept`. */
-  readonly headers?: Readonly<Record<string, string>>;
+  /** Of each request with HTTP/1.1, beside `Host`, `User-Agent` and `Accept`. Requests take turns with the entries. */
+  readonly headers?: readonly Readonly<Record<string, string>>[];
   readonly connections: number;
   /** Requests per second. Default: as many as the target answers. */
   readonly rate?: number;

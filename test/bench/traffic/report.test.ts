@@ -61,8 +61,15 @@ describe("the report of the traffic benchmark", () => {
   });
 
   it("meets no target that was not measured, or only in part", () => {
-    const peer = cell("envoy-gateway", { [protectedName("tls")]: { cpuRatio: 2 } });
+    const peer = cell("envoy-gateway", { [protectedName("grpc")]: { cpuRatio: 2 } });
     assert.doesNotMatch(targets(cell("ours", { roll: { errors: 0 }, tls: { cpuRatio: 1 } }), peer), /yes/);
+  });
+
+  it("compares many users with one, and names the kind of request in which the peer leads most", () => {
+    const own = cell("ours", { oidc: { cpuRatio: 2 }, oidcUsers: { cpuRatio: 2.2 }, tls: { cpuRatio: 1.2 } });
+    const text = targets(own, cell("envoy-gateway", each(["oidc", "tls"].map(protectedName), { cpuRatio: 1.9 })));
+    assert.match(text, /with one \| 1.05 \| 1.10 \| \*\*no/);
+    assert.match(text, /the highest is `oidc`, one user \| 1.00 \| 1.05 \| \*\*no/);
   });
 
   it("marks where the peer is better", () => {

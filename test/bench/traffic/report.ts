@@ -80,7 +80,8 @@ function formatTable(cells: readonly Cell[], { titles, columns, figures }: Table
   const lines = Object.entries(titles).map(([scenario, title]) =>
     [title].concat(columns.map((column) => figures.flatMap((figure) => textOf(scenario, column, figure)).join(", "))),
   );
-  return table(["", ...columns.map(({ title }) => title)], lines);
+  const measured = lines.filter(([, ...texts]) => texts.join("") !== "");
+  return table(["", ...columns.map(({ title }) => title)], measured);
 }
 
 type Target = readonly [text: string, format: Figure["format"], limit: number | undefined, value: number | undefined];
@@ -89,12 +90,21 @@ type Target = readonly [text: string, format: Figure["format"], limit: number | 
 const sumOf = (parts: readonly (number | undefined)[]) =>
   parts.includes(undefined) ? undefined : parts.reduce((sum = 0, part = 0) => sum + part, 0);
 
+const quotient = (part: number | undefined, whole: number | undefined) =>
+  part === undefined || whole === undefined ? undefined : part / whole;
+
 const faultless: readonly ChurnName[] = ["edits", "roll", "flap", "rotation", "crashRetried"];
 
 function targetsOf(cells: readonly Cell[]): readonly Target[] {
   const cpuOf = (scenario: string, column = ours) => spreadIn(cells, column, scenario, cpuRatio)?.median;
   // An error in any round counts.
   const worst = (scenario: ChurnName, figure: Figure) => spreadIn(cells, ours, scenario, figure)?.high;
+  const [dearest] = Object.entries(steadyTitles)
+    .flatMap(([name, title]) => {
+      const value = quotient(cpuOf(name), cpuOf(name, protectedPeer));
+      return value === undefined ? [] : { title, value };
+    })
+    .toSorted((left, right) => right.value - left.value);
   return [
     ["CPU of a request ÷ bare Envoy, with one route", ratio, 1.07, cpuOf("http1")],
     [
@@ -103,8 +113,14 @@ function targetsOf(cells: readonly Cell[]): readonly Target[] {
       cpuOf("manyRoutes", protectedPeer),
       cpuOf("manyRoutes"),
     ],
-    ["… for a user who is logged in with `oidc`", ratio, 1.55, cpuOf("oidc")],
     ["… with 1 % tracing; the limit is what Envoy Gateway needs", ratio, cpuOf("tracing", peer), cpuOf("tracing")],
+    ["CPU of a logged-in request with 300 users ÷ with one", ratio, 1.05, quotient(cpuOf("oidcUsers"), cpuOf("oidc"))],
+    [
+      `CPU of each kind of request ÷ Envoy Gateway with the same protections; the highest is ${dearest?.title ?? "unknown"}`,
+      ratio,
+      1,
+      dearest?.value,
+    ],
     [
       "failed requests while things change, and when a pod crashes behind a rule with `retry`",
       String,

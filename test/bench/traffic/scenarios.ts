@@ -10,8 +10,10 @@ export const steadyTitles = {
   grpc: "gRPC",
   filter: "a header filter",
   guard: "a guard by address",
-  jwt: "`jwt`, fetched keys",
-  oidc: "`oidc`, logged in",
+  jwt: "`jwt`, one token",
+  jwtUsers: "`jwt`, 300 tokens",
+  oidc: "`oidc`, one user",
+  oidcUsers: "`oidc`, 300 users",
   globalRateLimit: "`globalRateLimit`",
   externalProcessor: "`externalProcessor`",
   accessLog: "an access log",
@@ -43,6 +45,9 @@ export const timedRows: readonly SteadyName[] = ["http1", "tls", "manyRoutes"];
 
 /** Of `manyRoutes`. A tenth of them is there for `someRoutes` and all churn. */
 export const mostRoutes = 10_000;
+
+/** Of `jwtUsers` and `oidcUsers`. Each request is that of the next user. */
+export const manyUsers = 300;
 
 /** The load under which latency is measured. */
 export const fixedRate = { rate: 2_000, connections: 32, turns: 1 } as const;

@@ -12,18 +12,21 @@ import { clientId, clientSecret, collector, type Dialect, identityProvider, issu
 import { grpcService, httpService } from "./objects.ts";
 import { applied } from "./serve.ts";
 
-/** Gives every caller a token, which it also returns. One document serves as key set and as token response. */
-export async function serveIdentityProvider(started: AsyncDisposableStack, session: Session): Promise<string> {
+/** Gives each caller the token of a new user, as the returned function does. One document serves for keys and tokens. */
+export async function serveIdentityProvider(started: AsyncDisposableStack, session: Session): Promise<() => string> {
   const key = makeSigningKey("one", "RS256");
-  const token = key.tokenOf({ iss: issuer, aud: clientId, sub: "user", exp: Math.round(Date.now() / 1000) + 3600 });
-  const body = JSON.stringify({ keys: [key.jwk], access_token: "access", id_token: token, expires_in: 3600 });
-  const server = createServer((_, response) => response.end(body)).listen(0, hostAddress);
+  const exp = Math.round(Date.now() / 1000) + 3600;
+  let users = 0;
+  const newToken = () => key.tokenOf({ iss: issuer, aud: clientId, sub: `user-${users++}`, exp });
+  const body = () =>
+    JSON.stringify({ keys: [key.jwk], access_token: "access", id_token: newToken(), expires_in: 3600 });
+  const server = createServer((_, response) => response.end(body())).listen(0, hostAddress);
   started.defer(() => server.close().closeAllConnections());
   await once(server, "listening");
   const secret = { metadata: { ...clientSecret, namespace }, stringData: { "client-secret": "secret" } };
   const objects = httpService(identityProvider.name, (server.address() as AddressInfo).port);
   started.use(await applied(session, [{ apiVersion: "v1", kind: "Secret", ...secret }, ...objects]));
-  return token;
+  return newToken;
 }
 
 export async function serveRateLimits(started: AsyncDisposableStack, session: Session, dialect: Dialect) {

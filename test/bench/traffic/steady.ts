@@ -21,7 +21,7 @@ export type Rig = {
 };
 
 /** They have a target, so they get twice the turns. */
-const precise: ReadonlySet<SteadyName> = new Set(["http1", "guard", "manyRoutes"]);
+const precise: ReadonlySet<SteadyName> = new Set(["http1", "guard", "oidc", "oidcUsers", "manyRoutes"]);
 
 /** Returns the number of requests to the proxy under full load. */
 export async function measureSteady(rig: Rig, name: SteadyName, options: Partial<Job> = {}): Promise<number> {

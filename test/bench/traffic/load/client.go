@@ -22,25 +22,33 @@ const (
 
 // A connection carries one request at a time. Unlike http.Client it never retries, which would hide errors.
 type connection interface {
-	send(host, path string) error
+	// Only HTTP/1.1 sends the lines of headers.
+	send(host, path, headers string) error
 	io.Closer
 }
 
-func dial(protocol string, port int, serverName string, headers map[string]string) (connection, error) {
-	lines := "User-Agent: load\r\nAccept: */*\r\n"
-	for name, value := range headers {
-		lines += name + ": " + value + "\r\n"
+// headerLines has an entry for each set of headers, and at least one.
+func headerLines(sets []map[string]string) []string {
+	all := make([]string, max(1, len(sets)))
+	for index, headers := range sets {
+		for name, value := range headers {
+			all[index] += name + ": " + value + "\r\n"
+		}
 	}
+	return all
+}
+
+func dial(protocol string, port int, serverName string) (connection, error) {
 	address := fmt.Sprintf("127.0.0.1:%d", port)
 	dialer := &net.Dialer{Timeout: timeout}
 	switch protocol {
 	case "http1":
 		conn, err := dialer.Dial("tcp", address)
-		return http1{conn, bufio.NewReader(conn), lines}, err
+		return http1{conn, bufio.NewReader(conn)}, err
 	case "tls":
 		// The benchmark makes up the certificates, and replaces them while this runs.
 		conn, err := tls.DialWithDialer(dialer, "tcp", address, &tls.Config{ServerName: serverName, InsecureSkipVerify: true})
-		return http1{conn, bufio.NewReader(conn), lines}, err
+		return http1{conn, bufio.NewReader(conn)}, err
 	case "http2", "grpc":
 		transport := &http.Transport{Protocols: new(http.Protocols), DisableCompression: true, ResponseHeaderTimeout: timeout}
 		transport.Protocols.SetUnencryptedHTTP2(true)
@@ -52,13 +60,12 @@ func dial(protocol string, port int, serverName string, headers map[string]strin
 
 type http1 struct {
 	net.Conn
-	reader  *bufio.Reader
-	headers string
+	reader *bufio.Reader
 }
 
-func (c http1) send(host, path string) error {
+func (c http1) send(host, path, headers string) error {
 	c.SetDeadline(time.Now().Add(timeout))
-	if _, err := fmt.Fprintf(c, "GET %s HTTP/1.1\r\nHost: %s\r\n%s\r\n", path, host, c.headers); err != nil {
+	if _, err := fmt.Fprintf(c, "GET %s HTTP/1.1\r\nHost: %s\r\nUser-Agent: load\r\nAccept: */*\r\n%s\r\n", path, host, headers); err != nil {
 		return err
 	}
 	return consume(http.ReadResponse(c.reader, nil))
@@ -69,7 +76,7 @@ type http2 struct {
 	isGRPC bool
 }
 
-func (c http2) send(host, path string) error {
+func (c http2) send(host, path, _ string) error {
 	if !c.isGRPC {
 		request, err := http.NewRequest("GET", "http://"+host+path, nil)
 		must(err)

@@ -14,7 +14,7 @@ type job struct {
 	Targets                          []endpoint
 	Protocol, Path                   string
 	Hosts                            []string
-	Headers                          map[string]string
+	Headers                          []map[string]string
 	Connections, Rate, Turns, TurnMs int
 	ReconnectEvery                   int
 }
@@ -35,6 +35,7 @@ type target struct {
 	*job
 	port, pid   int
 	hosts       []string
+	headers     []string
 	connections []connection
 	sent        atomic.Int64
 
@@ -56,7 +57,7 @@ type endpoint struct {
 func (j *job) run() []result {
 	var targets []*target
 	for _, given := range j.Targets {
-		t := &target{job: j, port: given.Port, pid: given.Pid, connections: make([]connection, j.Connections)}
+		t := &target{job: j, port: given.Port, pid: given.Pid, headers: headerLines(j.Headers), connections: make([]connection, j.Connections)}
 		if t.hosts = given.Hosts; t.hosts == nil {
 			t.hosts = j.Hosts
 		}
@@ -127,13 +128,13 @@ func (t *target) request(slot int) error {
 	// A prime stride, so that successive requests do not go to routes that are neighbours in memory.
 	host := t.hosts[number*7919%len(t.hosts)]
 	if t.connections[slot] == nil {
-		conn, err := dial(t.Protocol, t.port, host, t.Headers)
+		conn, err := dial(t.Protocol, t.port, host)
 		if err != nil {
 			return err
 		}
 		t.connections[slot] = conn
 	}
-	err := t.connections[slot].send(host, t.Path)
+	err := t.connections[slot].send(host, t.Path, t.headers[number%len(t.headers)])
 	if err != nil || t.ReconnectEvery > 0 && number%t.ReconnectEvery == 0 {
 		t.connections[slot].Close()
 		t.connections[slot] = nil

@@ -1,0 +1,21 @@
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { readme, withFigures } from "./readme.ts";
+
+describe("the figures of the README", () => {
+  let page = "";
+  before(async () => (page = await readFile(readme, "utf8")));
+
+  it("are those of the published results; `npm run bench -- pages` writes them", async () => {
+    assert.equal(page, await withFigures(page));
+  });
+
+  it("are corrected where they differ", async () => {
+    const wrong = page.replace(/(is served in\s+)[\d.]+ m?s/, "$10.001 s");
+    assert.notEqual(wrong, page);
+    assert.equal(await withFigures(wrong), page);
+  });
+
+  it("cannot leave the check by a new wording", () =>
+    assert.rejects(withFigures(page.replace("is served in", "is ready in")), /lacks "a new route is served in/));
+});
