@@ -27,7 +27,8 @@ const tables = async () => ({
   HTTPFilter: `### Where each form attaches
 
 An HTTPFilter has exactly one [form](httpfilter.md#two-forms). A rule, backendRef or listener lists the filter by an \`ExtensionRef\`, or the filter targets
-objects by \`targetRefs\` or \`targetSelectors\`. Where the table says no, a status reports the mistake.
+objects by \`targetRefs\` or \`targetSelectors\`. Where the table says no, a status reports the mistake. The table is for HTTP and gRPC: only an
+[address list](filters/rbac.md#tcp-tls-and-udp) also attaches to TCP, TLS and UDP.
 
 ${await attachmentTable()}`,
   MeshConfig: `### What a Gateway may set
