@@ -38,6 +38,7 @@ export {
   readObjects,
   type ServedKinds,
   type SourceProblem,
+  type Substitute,
   splitDocuments,
 } from "./files/index.ts";
 export {

@@ -110,13 +110,12 @@ describe("gatewright check", () => {
   });
 
   const targets = {
-    "targetRef: {group: gateway.networking.k8s.io, kind: HTTPRoute, name: b}": "HTTPRoute default/b is",
-    "targetRefs: [{kind: Gateway, name: web, sectionName: http}]": "HTTPRoute default/a, HTTPRoute default/b are",
-    "targetSelectors: [{group: gateway.networking.k8s.io, kind: Gateway}]":
-      "HTTPRoute default/a, HTTPRoute default/b are",
-    "targetSelectors: [{kind: HTTPRoute, matchLabels: {app: a}}]": "HTTPRoute default/a is",
+    "targetRef: {group: gateway.networking.k8s.io, kind: HTTPRoute, name: b}": "HTTPRoute default/b",
+    "targetRefs: [{kind: Gateway, name: web, sectionName: http}]": "HTTPRoute default/a, HTTPRoute default/b",
+    "targetSelectors: [{group: gateway.networking.k8s.io, kind: Gateway}]": "HTTPRoute default/a, HTTPRoute default/b",
+    "targetSelectors: [{kind: HTTPRoute, matchLabels: {app: a}}]": "HTTPRoute default/a",
     "targetSelectors: [{kind: HTTPRoute, matchExpressions: [{key: app, operator: NotIn, values: [a]}]}]":
-      "HTTPRoute default/b is",
+      "HTTPRoute default/b",
   };
   for (const [target, routes] of Object.entries(targets))
     it(`names the routes that are open in spite of a SecurityPolicy with ${target}`, async () => {
@@ -129,7 +128,7 @@ describe("gatewright check", () => {
       ].map((text) => `apiVersion: gateway.networking.k8s.io/v1\n${text}\n---\n`);
       const policy = `apiVersion: gateway.envoyproxy.io/v1alpha1\nkind: SecurityPolicy\nmetadata: {name: x}\nspec: {${target}}`;
       const { out } = await run(own.join("") + policy, "-");
-      assert.ok(out.includes(`has no effect: ${routes} open, unless an HTTPFilter`), out);
+      assert.ok(out.includes(`has no effect: ${routes} will be open, unless an HTTPFilter`), out);
     });
 
   it("exits with 2 if there is nothing to read", async () => {

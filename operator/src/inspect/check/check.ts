@@ -1,12 +1,12 @@
 import { type Change, storedKinds } from "../../core/store/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
-import { withOpenRoutes } from "../overview/index.ts";
 import { askEnvoy, type Validate } from "./ask-envoy.ts";
 import { assume } from "./assumed.ts";
 import { arrange, type Finding, type Identity, nobody } from "./finding.ts";
 import type { WrittenObject } from "./documents.ts";
 import { tellWithStandIns } from "./lacking.ts";
 import { tellDanglingReferences } from "./dangling.ts";
+import { lostPolicies } from "./lost-policies.ts";
 import { type Input, readInputs } from "./read.ts";
 import { createReporter } from "./reporter.ts";
 import { createTally } from "./tally.ts";
@@ -108,8 +108,7 @@ function inspect(inputs: readonly Input[], options: CheckOptions, assumesModules
   const translated = translate(all);
   const conditions = { reporter, assumed: assumed.names, isWritten, isComplete };
   const standIns = tellWithStandIns(translated, conditions, controllerName);
-  for (const { finding, policy } of foreign)
-    tally.add({ ...finding, message: withOpenRoutes(finding.message, policy, translated) });
+  for (const finding of lostPolicies({ foreign, objects }, translated, assumed.names)) tally.add(finding);
   tellDanglingReferences(present, { reporter, controllerName, isComplete });
   return { result, written, rendered: { changes: [...all, ...standIns], translated, translate, reporter } };
 }

@@ -71,18 +71,6 @@ describe("check of extensions", () => {
     assertOnly(findingsOf(...rest, envoyFilter("team-a/pap", {})), /^warning spec.configPatches: no patch is in/);
   });
 
-  it("says that a WasmPlugin, or another implementation's policy of a Gateway, has no effect", () => {
-    const objectOf = (apiVersion: string, kind: string, spec: object) =>
-      JSON.stringify({ apiVersion, kind, metadata: { name: "x", namespace: "team-a" }, spec });
-    for (const [apiVersion, kind, spec] of [
-      ["extensions.istio.io/v1alpha1", "WasmPlugin", { url: "example.com/auth" }],
-      ["security.istio.io/v1", "AuthorizationPolicy", { targetRefs: [gateway("gw")] }],
-      ["gateway.envoyproxy.io/v1alpha1", "SecurityPolicy", { targetRef: gateway("gw") }],
-    ] as const)
-      assertOnly(findingsOf(app, objectOf(apiVersion, kind, spec)), new RegExp(`^warning .*${kind} is not supported`));
-    assert.deepEqual(findingsOf(app, objectOf("security.istio.io/v1", "AuthorizationPolicy", { selector: {} })), []);
-  });
-
   it("prints the TrafficExtension that replaces a WasmPlugin", () => {
     const wasm = { url: "example.com/auth", pluginName: "a", pluginConfig: { mode: "on" }, failStrategy: "FAIL_OPEN" };
     const place = { priority: 3, match: [{ mode: "CLIENT" }] };

@@ -153,7 +153,7 @@ function createReader({ manifests, skipped, isKustomized }: Sorted, served: Serv
       message: withoutField(message, field),
       ...(hint !== undefined && { hint }),
     };
-    if (problem.policy !== undefined && advice === undefined) foreign.push({ finding, policy: problem.policy });
+    if (problem.policy !== undefined) foreign.push({ finding, policy: problem.policy });
     else report(finding);
   }
 

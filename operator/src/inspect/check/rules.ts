@@ -19,6 +19,7 @@ export const rules = {
   envoy: "Envoy would reject the configuration.",
   "not-among-files": "A referenced object is not in the files; the cluster may have it.",
   "no-effect": "The object is valid but has no effect.",
+  "lost-guard": "Another implementation's guard has no effect here, and nothing in the files takes its place.",
   script: "A Lua script uses something that its sandbox does not provide, or has code that cannot take effect.",
   "duplicate-match": "A host has the same match twice: only one of them is ever used.",
   "shadowed-rule": "The match never applies, because an earlier one takes all its requests.",

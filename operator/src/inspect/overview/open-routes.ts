@@ -1,38 +1,172 @@
-import type { ForeignPolicy, PolicyTarget } from "../../cluster/source/index.ts";
-import { type Fields, fieldsOf, listOf, namespaceOf, textOf } from "../../core/lib/index.ts";
+// What becomes of the routes that another implementation's policy was meant to cover.
+import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
+import type { ForeignPolicy, PolicyTarget, Substitute } from "../../cluster/source/index.ts";
+import { type Fields, fieldOf, fieldsOf, listOf, namespaceOf, textOf } from "../../core/lib/index.ts";
 import { isStoredKind, type Store } from "../../core/store/index.ts";
 import { matchesSelector, parseParentKey, parseRouteKey, type Translation } from "../../gatewayapi/index.ts";
 
 type Served = Pick<Translation, "attachments"> & { readonly store: Store };
 type Place = { readonly kind: string; readonly key: string; readonly listener?: string };
 
+/** Routes that a policy applies to. */
+type Reached = {
+  readonly name: string;
+  /** The route, and what it is attached to here. A guard at one of these places covers it. */
+  readonly places: readonly Place[];
+};
+
+export type Loss = {
+  readonly message: string;
+  /** Whether a guard has no substitute on a Gateway that `isOurs`, or on a route that the files lack. */
+  readonly isGuardLost: boolean;
+};
+
 const maxNamed = 3;
 
 /** Extends the warning about another implementation's policy with the routes that the policy was meant to cover. */
-export function withOpenRoutes(message: string, policy: ForeignPolicy | undefined, served: Served): string {
-  const routes = policy === undefined ? [] : routesReachedBy(policy, served);
-  if (policy === undefined || routes.length === 0) return message;
-  const rest = routes.length > maxNamed ? ` and ${routes.length - maxNamed} more` : "";
-  const named = `${routes.slice(0, maxNamed).join(", ")}${rest} ${routes.length === 1 ? "is" : "are"}`;
-  return /Security|Auth|Access/.test(policy.kind)
-    ? `${message}: ${named} open, unless an HTTPFilter with targetRefs or on each rule takes its place`
-    : `${message}: ${named} served without it; an HTTPFilter or a ServicePolicy may take its place`;
+export const withOpenRoutes = (message: string, policy: ForeignPolicy | undefined, served: Served): string =>
+  policy === undefined ? message : lossOf(message, policy, served, () => true).message;
+
+export function lossOf(
+  message: string,
+  policy: ForeignPolicy,
+  served: Served,
+  isOurs: (gateway: string) => boolean,
+): Loss {
+  const { substitutes = [] } = policy;
+  const guards = substitutes.filter(({ forms }) => forms !== undefined);
+  const hasSubstitute = createSubstituteFinder(policy, served.store);
+  const lacking = ({ places }: Reached) => guards.filter((guard) => !hasSubstitute(guard, places));
+  const reached = policy.isNamedByRules ? routesNaming(policy, served) : reachedBy(policy, served);
+  const open = reached.filter((each) => lacking(each).length > 0);
+  const concerned = guards.length > 0 ? open : reached;
+  if (concerned.length === 0) return { message, isGuardLost: false };
+  const rest = concerned.length > maxNamed ? ` and ${concerned.length - maxNamed} more` : "";
+  const named =
+    concerned
+      .slice(0, maxNamed)
+      .map(({ name }) => name)
+      .join(", ") + rest;
+  const needed = [...new Set((guards.length > 0 ? open.flatMap(lacking) : substitutes).map(({ text }) => text))];
+  const unless = `unless ${needed.join(" and ")} ${needed.length > 1 ? "take" : "takes"} its place`;
+  const effect = guards.length > 0 ? "be open" : "be served without it";
+  const isOnOurs = ({ places }: Reached) => {
+    const gateways = places.filter(({ kind }) => kind === "Gateway");
+    return gateways.length === 0 || gateways.some(({ key }) => isOurs(key));
+  };
+  const isRefused = policy.isNamedByRules === true && concerned.some(({ places }) => places.length > 1);
+  return {
+    message: `${message}: ${named} will ${isRefused ? "answer 500" : effect}, ${unless}`,
+    isGuardLost: open.some(isOnOurs),
+  };
 }
 
-function routesReachedBy({ targets }: ForeignPolicy, { attachments, store }: Served): readonly string[] {
-  return [...attachments.keys()]
-    .flatMap((id) => {
-      const route = parseRouteKey(id);
-      const above = (attachments.get(id)?.parents ?? []).flatMap(({ gateway, parent, listeners }) =>
-        listeners.flatMap(({ listener }) => [
-          { ...parseParentKey(parent), listener },
-          { kind: "Gateway", key: gateway, listener },
-        ]),
-      );
-      const isReached = (place: Place) => targets.some((target) => isTarget(target, place, store));
-      return above.length > 0 && [route, ...above].some(isReached) ? `${route.kind} ${route.key}` : [];
-    })
-    .toSorted();
+function routesOf({ attachments, store }: Served) {
+  return [...attachments.keys()].toSorted().flatMap((id) => {
+    const route = parseRouteKey(id);
+    const above = (attachments.get(id)?.parents ?? []).flatMap(({ gateway, parent, listeners }) =>
+      listeners.flatMap(({ listener }) => [
+        { ...parseParentKey(parent), listener },
+        { kind: "Gateway", key: gateway, listener },
+      ]),
+    );
+    const spec: unknown = store.objects[route.kind].get(route.key)?.spec;
+    return above.length === 0
+      ? []
+      : { name: `${route.kind} ${route.key}`, places: [route, ...above], key: route.key, spec };
+  });
+}
+
+function reachedBy({ targets }: ForeignPolicy, served: Served): readonly Reached[] {
+  const { store } = served;
+  // A route can have the other implementation's Gateway as a second parent.
+  const routes = routesOf(served).map(({ name, places, key, spec }) => {
+    const parents = listOf(fieldOf(spec, "parentRefs"))
+      .map(fieldsOf)
+      .map(({ kind, namespace, name: parent, sectionName }) => ({
+        kind: textOf(kind),
+        key: `${textOf(namespace) || namespaceOf(key)}/${textOf(parent)}`,
+        ...(typeof sectionName === "string" && { listener: sectionName }),
+      }));
+    const others = parents.filter(
+      (parent) => !places.some((place) => place.kind === parent.kind && place.key === parent.key),
+    );
+    return { name, places, all: [...places, ...others] };
+  });
+  const reached = targets.flatMap((target): readonly Reached[] => {
+    const known = routes.filter(({ all }) => all.some((place) => isTarget(target, place, store)));
+    return known.length > 0 ? known : beyondFiles(target, store);
+  });
+  return [...new Map(reached.map((each) => [each.name, each])).values()];
+}
+
+/** The routes of a target that reaches none in the files. Charts write many routes. */
+function beyondFiles(target: PolicyTarget, store: Store): readonly Reached[] {
+  const { kind, namespace = "", name, selector } = target;
+  if (!isStoredKind(kind)) return [];
+  const present = [...store.objects[kind].keys()].filter((key) => isTarget(target, { kind, key }, store));
+  if (kind === "Gateway")
+    return present.map((key) => ({ name: `the routes of Gateway ${key}`, places: [{ kind, key }] }));
+  if (present.length > 0 || !kind.endsWith("Route")) return [];
+  const key = `${namespace}/${name ?? ""}`;
+  const routes = selector === undefined ? `${kind} ${key}` : `the ${kind}s that it selects`;
+  return [{ name: `${routes} (not among the files)`, places: [{ kind, key }] }];
+}
+
+const extensionRefsIn = (rule: unknown): readonly Fields[] =>
+  listOf(fieldOf(rule, "filters")).map((filter) => fieldsOf(fieldOf(filter, "extensionRef")));
+
+/** The routes whose rules name a Middleware. Without any, an entry point may apply it to all routes of its namespace. */
+function routesNaming({ kind, key = "" }: ForeignPolicy, served: Served): readonly Reached[] {
+  const naming = routesOf(served).filter((route) =>
+    listOf(fieldOf(route.spec, "rules"))
+      .flatMap(extensionRefsIn)
+      .some((ref) => ref["kind"] === kind && `${namespaceOf(route.key)}/${textOf(ref["name"])}` === key),
+  );
+  const places = [{ kind: "Namespace", key }];
+  return naming.length > 0 ? naming : [{ name: "routes that get it from an entry point", places }];
+}
+
+/** Returns a function that tells whether one of some places has a substitute for a guard of the policy. */
+function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
+  const { HTTPFilter: filters, TrafficExtension: extensions } = store.objects;
+  const all = [...filters.keys()].flatMap((key) => filters.get(key) ?? []);
+  const specAt = ({ kind, key }: Place): unknown =>
+    isStoredKind(kind) ? fieldOf(store.objects[kind].get(key), "spec") : undefined;
+
+  function appliesAt({ metadata: { name, namespace = "" }, spec }: HTTPFilter, place: Place): boolean {
+    if (namespace !== namespaceOf(place.key)) return false;
+    const rules = listOf(fieldOf(specAt(place), "rules"));
+    const isListed = (rule: unknown) =>
+      extensionRefsIn(rule).some((ref) => ref["kind"] === "HTTPFilter" && ref["name"] === name);
+    // Nothing tells the labels of a route that the files lack.
+    const isSelected = (selector: Fields) =>
+      specAt(place) === undefined
+        ? selector["kind"] === place.kind
+        : isTarget({ kind: textOf(selector["kind"]), selector }, place, store);
+    return (
+      place.kind === "Namespace" ||
+      (rules.length > 0 && rules.every(isListed)) ||
+      (spec.targetRefs ?? []).some((ref) => isTarget({ ...ref, kind: ref.kind ?? "" }, place, store)) ||
+      (spec.targetSelectors ?? []).map(fieldsOf).some(isSelected)
+    );
+  }
+
+  return ({ forms = [] }: Substitute, places: readonly Place[]): boolean => {
+    // `import` names the policy in the filters that it writes, also in one that refuses all requests.
+    const fits = ({ metadata, spec }: HTTPFilter) =>
+      metadata.annotations?.["gatewright.dev/imported-from"] === `${policy.kind} ${policy.key}` ||
+      forms.some((form) => form in spec || spec.filter === `envoy.filters.http.${form}`);
+    return (
+      all.some((filter) => fits(filter) && places.some((place) => appliesAt(filter, place))) ||
+      (forms.includes("TrafficExtension") &&
+        [...extensions.keys()].some((key) => namespaceOf(key) === namespaceOf(policy.key ?? ""))) ||
+      (forms.includes("client-ca") &&
+        places.some((place) =>
+          /"gatewright\.dev\/client-ca"|"caCertificateRefs"/.test(JSON.stringify(specAt(place) ?? "")),
+        ))
+    );
+  };
 }
 
 function isTarget(target: PolicyTarget, { kind, key, listener }: Place, { objects }: Store): boolean {

@@ -1,6 +1,8 @@
 // The policies that other implementations attach to Gateways and routes. Their authors may rely on them as guards.
+import { groupOf } from "@gatewright/crd-types";
 import { type Fields, fieldsOf, isFields, textOf } from "../../../core/lib/index.ts";
 import { isStoredKind, storedKinds } from "../../../core/store/index.ts";
+import { type Substitute, substitutesFor } from "./substitutes.ts";
 
 /** Objects of one kind: the one with the name, or else all that the selector matches. */
 export type PolicyTarget = {
@@ -13,7 +15,17 @@ export type PolicyTarget = {
   readonly selector?: Fields;
 };
 
-export type ForeignPolicy = { readonly kind: string; readonly targets: readonly PolicyTarget[] };
+export type ForeignPolicy = {
+  readonly kind: string;
+  /** In the form `namespace/name`. */
+  readonly key?: string;
+  readonly targets: readonly PolicyTarget[];
+  readonly substitutes?: readonly Substitute[];
+  /** Set if it has no targets, because rules refer to it. */
+  readonly isNamedByRules?: boolean;
+  /** Set if it applies to other pods too, so that it matters only if it reaches a Gateway. */
+  readonly isForAllPods?: boolean;
+};
 
 const gatewayApi = storedKinds.Gateway.group;
 
@@ -27,8 +39,28 @@ function isOfGatewayApi({ group, kind }: Fields): boolean {
   return (textOf(group) || known) === gatewayApi;
 }
 
+/** The Gateways to which a policy applies without naming them. */
+function impliedTargets(group: string, { kind, metadata, spec }: Fields, namespace: string): readonly PolicyTarget[] {
+  const everywhere = { kind: "Gateway", selector: {} };
+  if (group === "traefik.io")
+    return kind === "TLSOption" && fieldsOf(metadata)["name"] === "default" ? [everywhere] : [];
+  const { selector, targetRef, targetRefs } = fieldsOf(spec);
+  const isOfIstio =
+    group.endsWith(".istio.io") && /^(AuthorizationPolicy|RequestAuthentication|WasmPlugin)$/.test(textOf(kind));
+  if (!isOfIstio || targetRef || targetRefs) return [];
+  // Istio selects a Gateway by the labels of its pods. A policy in its root namespace applies to all namespaces.
+  const labels = fieldsOf(fieldsOf(selector)["matchLabels"]);
+  const name = textOf(labels[`${gatewayApi}/gateway-name`] ?? labels["istio.io/gateway-name"]);
+  const place = namespace === "istio-system" ? {} : { namespace };
+  if (name !== "") return [{ kind: "Gateway", ...place, name }];
+  return Object.keys(labels).length === 0 ? [{ ...everywhere, ...place }] : [];
+}
+
 /** Reads the targets of another implementation's policy. Returns undefined if it targets nothing of the Gateway API. */
-export function readForeignPolicy({ kind, metadata, spec }: Fields): ForeignPolicy | undefined {
+export function readForeignPolicy(object: Fields): ForeignPolicy | undefined {
+  const { apiVersion, metadata, spec } = object;
+  const kind = textOf(object["kind"]);
+  const group = groupOf(textOf(apiVersion)).replace("traefik.containo.us", "traefik.io");
   const own = textOf(fieldsOf(metadata)["namespace"]) || "default";
   const stated = (...fields: string[]) =>
     fields
@@ -47,6 +79,11 @@ export function readForeignPolicy({ kind, metadata, spec }: Fields): ForeignPoli
     sectionName: textOf(selector["sectionName"]),
     selector,
   }));
-  const targets = [...named, ...selected];
-  return targets.length === 0 ? undefined : { kind: textOf(kind), targets };
+  const implied = impliedTargets(group, object, own);
+  const targets = [...named, ...selected, ...implied];
+  const isNamedByRules = group === "traefik.io" && kind === "Middleware";
+  if (targets.length === 0 && !isNamedByRules) return undefined;
+  const key = `${own}/${textOf(fieldsOf(metadata)["name"])}`;
+  const isForAllPods = group === "security.istio.io" && implied.some(({ selector }) => selector !== undefined);
+  return { kind, key, targets, substitutes: substitutesFor(group, kind, spec), isNamedByRules, isForAllPods };
 }

@@ -1,0 +1,89 @@
+// What takes the place of other implementations' guards and settings.
+import { fieldOf } from "../../../core/lib/index.ts";
+
+export type Substitute = {
+  /** Names it in a message. */
+  readonly text: string;
+  /** For a guard: the typed forms, Envoy's filters, or other settings that can take its place. */
+  readonly forms?: readonly string[];
+};
+
+const filter = (form: string, ...others: readonly string[]): Substitute => ({
+  text: `an HTTPFilter with ${form}`,
+  forms: [form, ...others],
+});
+
+const [rbac, jwt] = [filter("rbac"), filter("jwt", "jwt_authn", "oidc")];
+const [basicAuth, forwardAuth] = [filter("basicAuth", "basic_auth"), filter("forwardAuth", "ext_authz", "oidc")];
+const rateLimit = filter("localRateLimit", "globalRateLimit", "local_ratelimit", "ratelimit");
+const bodyLimit = filter("bodyLimit", "body_size_limit", "buffer");
+const clientCA = { text: "the listener's option gatewright.dev/client-ca", forms: ["client-ca"] };
+const extension = { text: "a TrafficExtension", forms: ["TrafficExtension"] };
+const anyGuard = { text: "an HTTPFilter", forms: [] };
+
+/** By group and kind: the substitutes for fields of the spec, or for fields with a value. `*` is for any other spec. */
+const table: Readonly<Record<string, Readonly<Record<string, Substitute>>>> = {
+  "gateway.envoyproxy.io/SecurityPolicy": {
+    oidc: filter("oidc"),
+    jwt,
+    basicAuth,
+    apiKeyAuth: filter("apiKeyAuth", "api_key_auth"),
+    extAuth: forwardAuth,
+    authorization: rbac,
+    csrf: filter("csrf"),
+    cors: { text: "the CORS filter" },
+    "*": anyGuard,
+  },
+  "gateway.envoyproxy.io/BackendTrafficPolicy": {
+    rateLimit,
+    requestBuffer: bodyLimit,
+    "*": { text: "a ServicePolicy, an HTTPFilter or routeDefaults of a MeshConfig" },
+  },
+  "gateway.envoyproxy.io/ClientTrafficPolicy": {
+    "tls.clientValidation": clientCA,
+    "*": { text: "clients of a MeshConfig" },
+  },
+  "gateway.envoyproxy.io/EnvoyExtensionPolicy": {
+    lua: filter("lua"),
+    extProc: filter("externalProcessor", "ext_proc"),
+    wasm: extension,
+    dynamicModule: extension,
+  },
+  "security.istio.io/AuthorizationPolicy": {
+    "action=CUSTOM": forwardAuth,
+    "action=AUDIT": { text: "an HTTPFilter with rbac in the mode AUDIT" },
+    "*": rbac,
+  },
+  "security.istio.io/RequestAuthentication": { "*": jwt },
+  "extensions.istio.io/WasmPlugin": {
+    "phase=AUTHN": extension,
+    "phase=AUTHZ": extension,
+    "*": { text: extension.text },
+  },
+  "traefik.io/Middleware": {
+    basicAuth,
+    digestAuth: basicAuth,
+    forwardAuth,
+    ipAllowList: rbac,
+    ipWhiteList: rbac,
+    rateLimit,
+    "buffering.maxRequestBodyBytes": bodyLimit,
+    plugin: extension,
+    inFlightReq: { text: "circuitBreaker of a ServicePolicy" },
+    compress: { text: "an HTTPFilter with compression" },
+    errors: { text: "an HTTPFilter with errorPages" },
+    "*": { text: "a filter of the rule, or an HTTPFilter" },
+  },
+  "traefik.io/TLSOption": { clientAuth: clientCA, "*": { text: "the listener's tls.options" } },
+};
+
+export function substitutesFor(group: string, kind: string, spec: unknown): readonly Substitute[] {
+  const { "*": other, ...byField }: Readonly<Record<string, Substitute>> = table[`${group}/${kind}`] ?? {};
+  const found = Object.entries(byField).flatMap(([condition, substitute]) => {
+    const [path = "", wanted] = condition.split("=");
+    const value = path.split(".").reduce(fieldOf, spec) ?? undefined;
+    return value !== undefined && (wanted === undefined || value === wanted) ? substitute : [];
+  });
+  const usual = /Security|Auth|Access/.test(kind) ? anyGuard : { text: "an HTTPFilter or a ServicePolicy" };
+  return found.length > 0 ? [...new Set(found)] : [other ?? usual];
+}
