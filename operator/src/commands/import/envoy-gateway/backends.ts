@@ -35,12 +35,20 @@ function validationOf({ all }: Conversion, backend: SourceObject, host: string |
 }
 
 /** The Service of the cluster that a Backend stands for, if any. */
-function clusterServiceOf(backend: SourceObject, host: string | undefined, port: unknown): Service | undefined {
+function clusterServiceOf(
+  { lookup }: Conversion,
+  backend: SourceObject,
+  host: string | undefined,
+  port: unknown,
+): Service | undefined {
   const named = specOf(backend).at("kubernetesService");
   if (named.isSet)
     return { name: named.at("name").text ?? "", namespace: backend.namespace, port: named.at("port").value };
-  const [, name, namespace] = /^([^.]+)\.([^.]+)\.svc(?:\.|$)/.exec(host ?? "") ?? [];
-  return name === undefined || namespace === undefined ? undefined : { name, namespace, port, host };
+  const [name = "", namespace = "", domain] = (host ?? "").split(".");
+  const isShort =
+    domain === undefined &&
+    (namespace === backend.namespace || lookup("Namespace", `default/${namespace}`) !== undefined);
+  return domain === "svc" || isShort ? { name, namespace, port, host } : undefined;
 }
 
 /** Writes the Service for a Backend. Returns undefined if it cannot be converted. */
@@ -55,7 +63,7 @@ function serviceFor(conversion: Conversion, backend: SourceObject): Service | un
   const [first] = endpoints;
   const host = endpoints.length === 1 && first?.addressType === "FQDN" ? first.address : undefined;
   const validation = validationOf(conversion, backend, host);
-  const existing = clusterServiceOf(backend, host, first?.port);
+  const existing = clusterServiceOf(conversion, backend, host, first?.port);
   if (existing !== undefined && validation !== undefined)
     verdicts.refuse(
       spec.at("tls"),

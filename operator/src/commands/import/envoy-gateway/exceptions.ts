@@ -54,10 +54,10 @@ export const canBeExcepted = (region: Region): boolean =>
 
 const trimmed = (path: string): string => path.replace(/\/$/, "");
 
-/** Whether `other` may take a request that the exception for `excepted` matches. In doubt, it may. */
+/** Whether `other` may get a request that the exception for `excepted` matches. In doubt, it may. */
 export function takesFrom(other: Region, excepted: Region): boolean {
   const hosts = other.hostnames.flatMap((host) => excepted.hostnames.map((each) => [host, each] as const));
-  if (other.rule.value === excepted.rule.value) return false;
+  if (other.rule === excepted.rule) return true;
   if (other.method !== undefined && excepted.method !== undefined && other.method !== excepted.method) return false;
   const isBelow = (inner: Region, outer: Region) =>
     outer.type === "Exact" ? inner.path === outer.path : `${inner.path}/`.startsWith(`${trimmed(outer.path)}/`);

@@ -1,7 +1,16 @@
 // In Envoy Gateway, the most specific policy replaces the others. Our filters add up, so a filter gets exceptions for
 // the rules whose policy replaces it: docs/adr/0125-policies-of-routes-become-exceptions.md.
 import { keyOf, type SourceObject } from "../input/objects.ts";
-import { closedPurpose, type Conversion, describe, type Filter, isGranted, newName } from "./conversion.ts";
+import type { Notes } from "../report/notes.ts";
+import {
+  closedFilter,
+  closedPurpose,
+  type Conversion,
+  describe,
+  type Filter,
+  isGranted,
+  newName,
+} from "./conversion.ts";
 import { canBeExcepted, exceptionFor, type Region, regionsOf, takesFrom } from "./exceptions.ts";
 import { type Field, specOf } from "./field.ts";
 import type { FilterWriter } from "./filter-writer.ts";
@@ -32,14 +41,24 @@ const distinct = (filters: readonly Filter[]): readonly Filter[] =>
 /** The features that concern only HTTP. */
 const httpFeatures = /^(cors|csrf|basicAuth|apiKeyAuth|jwt|oidc|extAuth)$/;
 
-/** Whether Envoy Gateway applies the feature of a filter to such a listener or route. */
-function fits({ field: { source, feature }, purpose, spec }: Filter, kind: string, listener?: Listener): boolean {
+/** The filters whose features Envoy Gateway applies to a listener, or to a target of this kind. */
+function fitting({ notes }: Placing, filters: readonly Filter[], kind: string, listener?: Listener): readonly Filter[] {
   const isHttp = listener?.isHttp ?? (isHttpKind(kind) || !routeKinds.includes(kind));
-  // Only a rule can have an idle timeout. A Gateway gets a setting instead.
-  if ("idleTimeout" in spec) return isHttpKind(kind);
-  if (feature === "tls") return listener?.field.at("tls").isSet ?? true;
-  if (source.kind === "ClientTrafficPolicy") return isHttp || purpose === closedPurpose;
-  return isHttp || (source.kind === "SecurityPolicy" && !httpFeatures.test(feature));
+  return filters.flatMap((filter) => {
+    const { field, spec } = filter;
+    // Only a rule can have an idle timeout. A Gateway gets a setting instead.
+    if ("idleTimeout" in spec) return isHttpKind(kind) ? filter : [];
+    if (field.feature === "tls" && listener?.field.at("tls").isSet === false) return [];
+    if (isHttp) return filter;
+    if (field.source.kind === "ClientTrafficPolicy") return filter.purpose === closedPurpose ? filter : [];
+    if (field.source.kind !== "SecurityPolicy" || httpFeatures.test(field.feature)) return [];
+    if ("rbac" in spec) return filter;
+    notes.confirm(
+      field.subject,
+      "TCP, TLS and UDP refuse all clients, since it has rules that need a request: give them a list of addresses",
+    );
+    return closedFilter(field);
+  });
 }
 
 /** Attaches a filter to listeners of a Gateway, or to the Gateway itself if these are all of them. */
@@ -64,10 +83,20 @@ export function attachToListeners(
   else notes.add(subject, "differs", message);
 }
 
-/**
- * Lets the requests of a rule skip the filters that its own policy replaces. An exception also holds for a rule that
- * takes these requests later, so the user must agree before a guard gets one.
- */
+/** An exception also holds for a rule that takes the same requests later, so the user must agree before a guard gets one. */
+const maySkip = (notes: Notes, { field }: Filter): boolean =>
+  !isGuard(field) ||
+  notes.ask(
+    { source: field.source, topic: "replaced" },
+    "some rules have a policy of their own that replaces this one; until you decide, their requests must pass both",
+    {
+      except:
+        "their hosts and paths, or their TCP or UDP listener, skip this policy's guards, also if a rule that the input lacks takes them",
+      both: "their requests pass the guards of both policies",
+    },
+  ) === "except";
+
+/** Lets the requests of a rule skip the filters that its own policy replaces. */
 function exempt(
   { notes }: Placing,
   placed: readonly Placed[],
@@ -83,17 +112,7 @@ function exempt(
     if (isGuard(field) ? !replacesGuards : !isLacking(each)) continue;
     const isPossible =
       regions.length > 0 && regions.every(canBeExcepted) && each.excepted.length + regions.length <= maxExceptions;
-    const isAllowed = () =>
-      !isGuard(field) ||
-      notes.ask(
-        { source: field.source, topic: "replaced" },
-        "some rules have a policy of their own that replaces this one; until you decide, their requests must pass both",
-        {
-          except: "their hosts and paths skip this policy's guards, also if a rule that the input lacks takes them",
-          both: "their requests pass the guards of both policies",
-        },
-      ) === "except";
-    if (isPossible && isAllowed()) each.excepted.push(...regions);
+    if (isPossible && maySkip(notes, each.filter)) each.excepted.push(...regions);
     else if (!isPossible && isLacking(each))
       notes.confirm(
         { source: policy, topic: "replaces" },
@@ -105,9 +124,7 @@ function exempt(
 /** The filters that all requests of a rule pass. */
 const sureOf = (placed: readonly Placed[], regions: readonly Region[]): readonly Filter[] =>
   placed.flatMap(({ filter, excepted }) =>
-    excepted.some((each) => regions.some((region) => region.rule === each.rule || takesFrom(region, each)))
-      ? []
-      : filter,
+    excepted.some((each) => regions.some((region) => takesFrom(region, each))) ? [] : filter,
   );
 
 const regionsAt = ({ source }: Route, rule: Field, listener?: Listener) =>
@@ -122,7 +139,7 @@ function placeSelectors(placing: Placing, policies: Policies): ReadonlyMap<Sourc
     const { source: policy } = selector;
     const kind = selector.at("kind").text ?? "";
     if (!routeKinds.includes(kind)) continue;
-    const filters = policies.filtersOf([policy]).filter((filter) => fits(filter, kind));
+    const filters = fitting(placing, policies.filtersOf([policy]), kind);
     const labels = {
       matchLabels: selector.at("matchLabels").value,
       matchExpressions: selector.at("matchExpressions").value,
@@ -156,9 +173,7 @@ function placeAtRoute(
   const { source, rules } = route;
   const listeners = route.listeners.length > 0 ? route.listeners : [undefined];
   const wantedBy = (rule?: Field, at: readonly (Listener | undefined)[] = listeners) =>
-    at
-      .flatMap((listener) => policies.filtersOf(policies.chain(route, rule, listener)))
-      .filter((each) => fits(each, source.kind));
+    at.flatMap((listener) => fitting(placing, policies.filtersOf(policies.chain(route, rule, listener)), source.kind));
   const missingAt = (rule?: Field) =>
     listeners.flatMap((listener) => {
       const regions = rule === undefined ? [] : regionsAt(route, rule, listener);
@@ -206,8 +221,8 @@ function placeAtMissing(placing: Placing, policies: Policies): void {
   for (const [target, policy] of policies.winners) {
     if (lookup(target.kind, keyOf(target)) !== undefined) continue;
     const name = isRoute(target) ? target.name : newName(placing, target.name);
-    for (const filter of policies.filtersOf([policy]))
-      if (fits(filter, target.kind)) writer.attach(filter, { ...target, name });
+    for (const filter of fitting(placing, policies.filtersOf([policy]), target.kind))
+      writer.attach(filter, { ...target, name });
     const subject = { source: policy, topic: "targetRefs" };
     const missing = `${target.kind} ${keyOf(target)} is not in the input`;
     if (!isRoute(target)) notes.confirm(subject, `${missing}: its filters target ${name}, which you must write`);
@@ -217,14 +232,16 @@ function placeAtMissing(placing: Placing, policies: Policies): void {
   }
 }
 
-export function placeFilters(placing: Placing, policies: Policies): void {
+/** The filters of each listener, with the exceptions for the routes whose policies replace them. */
+function placeAtListeners(placing: Placing, policies: Policies): ReadonlyMap<Listener, readonly Placed[]> {
   const { listeners, routes } = placing;
-  if (policies.all.length === 0) return;
   const above = new Map(
     listeners.map((listener) => {
       const filters = policies.filtersOf([policies.above(listener) ?? []].flat());
-      const fitting = distinct(filters.filter((filter) => fits(filter, "Gateway", listener)));
-      return [listener, fitting.map((filter): Placed => ({ filter, excepted: [] }))];
+      return [
+        listener,
+        distinct(fitting(placing, filters, "Gateway", listener)).map((filter): Placed => ({ filter, excepted: [] })),
+      ];
     }),
   );
   for (const route of routes)
@@ -234,6 +251,17 @@ export function placeFilters(placing: Placing, policies: Policies): void {
         const [own, placed = []] = [chain.at(-1), above.get(listener)];
         if (own === undefined || own === policies.above(listener)) continue;
         const wanted = policies.filtersOf(chain);
+        if (!listener.isHttp) {
+          // Such a listener serves one route. Only an address list of that route replaces the listener's.
+          if (fitting(placing, wanted, route.source.kind).length === 0) continue;
+          if (routes.every((other) => other === route || !other.listeners.includes(listener))) {
+            above.set(
+              listener,
+              placed.filter(({ filter }) => has(wanted, filter) || !maySkip(placing.notes, filter)),
+            );
+            continue;
+          }
+        }
         exempt(placing, placed, wanted, regionsAt(route, rule, listener), own);
         const isGuarded = sureOf(placed, regionsAt(route, rule, listener)).some(({ field }) => isGuard(field));
         if (
@@ -246,6 +274,13 @@ export function placeFilters(placing: Placing, policies: Policies): void {
             "preflights must pass the guards of the Gateway first",
           );
       }
+  return above;
+}
+
+export function placeFilters(placing: Placing, policies: Policies): void {
+  const { routes } = placing;
+  if (policies.all.length === 0) return;
+  const above = placeAtListeners(placing, policies);
   const groups = Map.groupBy(
     [...above].flatMap(([listener, placed]) => placed.map((each) => ({ listener, ...each }))),
     ({ listener, filter, excepted }) =>

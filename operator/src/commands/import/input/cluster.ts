@@ -5,6 +5,8 @@ import { argumentsOf, isControllerConfig } from "../nginx/controller.ts";
 import { qualified } from "../nginx/values.ts";
 import { dataOf, dig, type SourceObject, sourceObject, type Sources, textsOf } from "./objects.ts";
 
+type Requester = Pick<ApiServer, "request">;
+
 const listed = {
   Ingress: "/apis/networking.k8s.io/v1/ingresses",
   IngressClass: "/apis/networking.k8s.io/v1/ingressclasses",
@@ -47,9 +49,12 @@ const gatewayKinds = [
 ] as const;
 
 /** Reads what an import from Envoy Gateway needs. Of Secrets, it reads only those with API keys, for the names of their entries. */
-export async function readGateways(api: ApiServer): Promise<Sources> {
+export async function readGateways(api: Requester): Promise<Sources> {
   async function listServed(group: string, versions: string, kind: string): Promise<readonly SourceObject[]> {
-    const plural = `${kind.toLowerCase().replace(/s$/, "se").replace(/cy$/, "cie")}s`;
+    const plural = `${kind
+      .toLowerCase()
+      .replace(/s$/, "se")
+      .replace(/([cx])y$/, "$1ie")}s`;
     for (const version of versions.split(" ")) {
       const path = `/apis/${group}/${version}/${plural}`;
       const { status } = await api.request({ method: "GET", path, query: { limit: 1 } });
@@ -77,7 +82,7 @@ function configMapsIn(value: unknown): readonly string[] {
 }
 
 /** Returns a function that reads a ConfigMap or Secret, unless it has read that one before. */
-function createGetter(api: ApiServer) {
+function createGetter(api: Requester) {
   const seen = new Set<string>();
   return async (kind: string, namespace: string, name: string): Promise<readonly SourceObject[]> => {
     if (!/^[a-z0-9][a-z0-9.-]*\/[a-z0-9][a-z0-9.-]*$/.test(`${namespace}/${name}`)) return [];
@@ -102,7 +107,7 @@ function kindNamedBy(setting: string): string | undefined {
   return /(?:configmap|(?:custom|add|proxy-set)-headers)$/.test(setting) ? "ConfigMap" : undefined;
 }
 
-async function list(api: ApiServer, kind: string, path: string, labelSelector?: string): Promise<SourceObject[]> {
+async function list(api: Requester, kind: string, path: string, labelSelector?: string): Promise<SourceObject[]> {
   const objects: SourceObject[] = [];
   let next: string | undefined;
   do {

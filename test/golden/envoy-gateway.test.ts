@@ -1,0 +1,83 @@
+// Objects of Envoy Gateway in (`envoy-gateway/*.in.yaml`), and what `import` makes of them; and its table of fields.
+import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import { catalogs, generalDifferences } from "../../operator/src/commands/import/envoy-gateway/catalog/index.ts";
+import { fieldOf } from "../../operator/src/core/lib/index.ts";
+import { check } from "../../operator/src/inspect/check/index.ts";
+import { importDocuments, settings } from "../import/support/envoy-gateway.ts";
+import { checkGolden, checkOrphans, goldenCases } from "../support/golden.ts";
+
+const folder = "envoy-gateway";
+
+describe("import from Envoy Gateway", function () {
+  this.timeout(60_000);
+  for (const { name, documents } of goldenCases(folder)) {
+    it(`converts ${name}`, () => {
+      const { manifests, notes, files } = importDocuments(documents);
+      const lines = notes.flatMap(({ source, topic, verdict, message }) =>
+        source === undefined || topic.startsWith("targetRefs[]")
+          ? []
+          : `${source.kind} ${source.name} ${topic}: ${verdict}, ${message}`,
+      );
+      // Most cases have the same access log.
+      const shown = JSON.parse(
+        JSON.stringify(manifests, (key, value) => (key === "json" ? Object.keys(value).length : value)),
+      );
+      checkGolden(folder, name, { manifests: shown, script: files.get("attach-routes.sh"), notes: lines });
+      assert.doesNotMatch([...files.values(), ...lines].join(), /never-in-the-output/);
+    });
+
+    it(`writes objects for ${name} in which check finds no error`, () => {
+      const { manifests, files } = importDocuments(documents);
+      const attached = [...(files.get("attach-routes.sh") ?? "").matchAll(/ (\S+) --type merge -p '(.*)'/g)];
+      const patched = documents.slice(1).map((each) => {
+        const patch = attached.find(([, route]) => route === fieldOf(fieldOf(each, "metadata"), "name"))?.[2];
+        const isRoute = String(fieldOf(each, "kind")).endsWith("Route") && patch !== undefined;
+        return isRoute
+          ? Object.assign({}, each, { spec: Object.assign({}, fieldOf(each, "spec"), JSON.parse(patch).spec) })
+          : each;
+      });
+      const oldClass = {
+        apiVersion: "gateway.networking.k8s.io/v1",
+        kind: "GatewayClass",
+        metadata: { name: "eg" },
+        spec: { controllerName: "gateway.envoyproxy.io/gatewayclass-controller" },
+      };
+      const values = [...manifests, ...patched.filter((each) => fieldOf(each, "kind") !== "GatewayClass"), oldClass];
+      const options = {
+        ...settings,
+        channel: "experimental",
+        isComplete: false,
+        gatewayClass: "gatewright",
+        nowMs: 0,
+      } as const;
+      const errors = check([{ name, values }], options).findings.filter(({ severity }) => severity === "error");
+      // The user has decided to serve one route without its guard, and Envoy Gateway does not apply a later policy.
+      assert.deepEqual(
+        errors.map((each) => `${each.name}: ${each.message}`).filter((each) => !/^(opened|a-later-one): /.test(each)),
+        [],
+      );
+    });
+  }
+  it("has no output without an input", () => checkOrphans(folder));
+
+  it("has every field and every general difference in its reference", () => {
+    const page = new URL("../../docs/reference/commands/import-envoy-gateway.md", import.meta.url);
+    const cell = (text: string) => text.replaceAll("|", String.raw`\|`);
+    const tables = [...catalogs].map(([kind, { rulings }]) => {
+      const rows = rulings.map(({ fields, verdict, message }) => {
+        const names = fields.split(" ").map((each) => `\`${each}\``);
+        return `| ${cell(names.join(", "))} | ${verdict} | ${message} |\n`;
+      });
+      return `### ${kind}\n\n| fields | verdict | becomes, or why not |\n|---|---|---|\n${rows.join("")}`;
+    });
+    const general = Object.values(generalDifferences).map(
+      (text) => `- ${text.replace(/^[a-z]/, (first) => first.toUpperCase()).replaceAll("*", String.raw`\*`)}.\n`,
+    );
+    const mark = "<!-- npm run golden writes the rest of this page. -->\n";
+    const present = readFileSync(page, "utf8");
+    const text = `${present.split(mark)[0]}${mark}\n${tables.join("\n")}\n## Differences for all Gateways\n\n${general.join("")}`;
+    if (process.env["UPDATE_GOLDEN"] === "1") writeFileSync(page, text);
+    else assert.equal(present, text);
+  });
+});

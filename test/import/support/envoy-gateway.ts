@@ -1,0 +1,22 @@
+import {
+  type ImportedGateways,
+  importEnvoyGateway,
+} from "../../../operator/src/commands/import/envoy-gateway/import.ts";
+import { sourceObject } from "../../../operator/src/commands/import/input/objects.ts";
+import { parseDecisions } from "../../../operator/src/commands/import/report/decisions.ts";
+import { fieldOf, fieldsOf, listOf } from "../../../operator/src/core/lib/index.ts";
+import { parseDocuments } from "../../support/golden.ts";
+
+export const settings = { controllerName: "gatewright.dev/gateway-controller", rootNamespace: "gatewright-system" };
+
+/** Imports documents. One of them may be a list of `decisions`. */
+export function importDocuments(
+  documents: readonly unknown[],
+  isInPlace = false,
+): ImportedGateways & { readonly manifests: readonly unknown[] } {
+  const decisions = parseDecisions("", documents.flatMap((each) => listOf(fieldOf(each, "decisions"))).join("\n"));
+  const objects = documents.map((each) => sourceObject(fieldsOf(each)));
+  const imported = importEnvoyGateway(objects, { ...settings, className: undefined, isInPlace, decisions });
+  const manifests = [...imported.files].flatMap(([name, text]) => (name.endsWith(".yaml") ? parseDocuments(text) : []));
+  return { ...imported, manifests };
+}
