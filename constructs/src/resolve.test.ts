@@ -66,6 +66,30 @@ const written: Readonly<Record<string, readonly [(shop: Shop) => unknown, unknow
       }).toJson().spec,
     { proxy: { drainSeconds: 60, resources: { limits: { memory: "1Gi" } } } },
   ],
+  "defaults of routes, an age and sizes": [
+    ({ shop }) =>
+      new gw.MeshConfig(shop, "m", {
+        routeDefaults: { http: { timeouts: { request: Duration.seconds(30) } } },
+        clients: { maxConnectionAge: Duration.minutes(30), http2: { streamWindowSize: Size.mebibytes(1) } },
+      }).toJson().spec,
+    {
+      routeDefaults: { http: { timeouts: { request: "30s" } } },
+      clients: { maxConnectionAge: "30m", http2: { streamWindowSize: "1Mi" } },
+    },
+  ],
+  "a Secret with a client ID": [
+    ({ filterSpec, users }) =>
+      filterSpec(gw.FilterConfig.oidc({ issuer: "https://id.example", clientIDFrom: users })).oidc,
+    { issuer: "https://id.example", clientIDFrom: { name: "users" } },
+  ],
+  "a TCPRoute as a target": [
+    ({ shop, gateway, cart }) => {
+      const route = new gw.TcpRoute(shop, "db", { ...named("db"), parents: [gateway], backends: [cart] });
+      const filter = gw.FilterConfig.rbac({ policies: [{ name: "near", principals: [{ cidr: "10.0.0.0/8" }] }] });
+      return new gw.HttpFilter(shop, "near", { filter, targets: [route] }).toJson().spec.targetRefs;
+    },
+    [{ group: "gateway.networking.k8s.io", kind: "TCPRoute", name: "db" }],
+  ],
   "a filter, a weight and a timeout in a rule": [
     ({ ruleSpec, cart }) =>
       ruleSpec({

@@ -134,7 +134,7 @@ describe("the selectors of an HTTPFilter", () => {
 describe("a target of a guard that cannot be used", () => {
   const cases: readonly (readonly [object, RegExp])[] = [
     [{ kind: "HttpRoute", name: "one" }, /is not supported as a target; .*; requests to HttpRoute a\/one stay open/],
-    [{ kind: "TCPRoute", name: "one" }, /requests to TCPRoute a\/one stay open/],
+    [{ kind: "TCPRoute", name: "one" }, /TCPRoute a\/one does not exist; .* stay open/],
     [{ name: "one" }, /Service a\/one does not exist; the requests that this target is meant to guard stay open/],
     [{ kind: "HTTPRoute", name: "none" }, /HTTPRoute a\/none does not exist; .* stay open/],
     [{ kind: "HTTPRoute", name: "foreign" }, /is not served by .*; requests to HTTPRoute a\/foreign stay open/],

@@ -327,8 +327,9 @@ function consequence(filter: HTTPFilter, all: Targets): string {
   if (!isCredential && !isMeantToGuard(filter.spec)) return `; requests to ${targets} are served without it`;
   const hasConnections =
     all.reaches.some((reach) => reach.kind === "attached" && reach.guardsConnections) ||
-    [...(filter.spec.targetRefs ?? []), ...(filter.spec.targetSelectors ?? [])].some(({ kind = "" }) =>
-      carriesConnections(kind),
-    );
+    routeTargetsOf(filter).some(
+      (target) => isReached(target) && carriesConnections(parseRouteKey(target.route).kind),
+    ) ||
+    filter.spec.targetSelectors?.some(({ kind }) => carriesConnections(kind));
   return `; requests to ${targets} are answered 500${hasConnections ? ", and clients of TCP, TLS and UDP are refused" : ""}`;
 }
