@@ -24,7 +24,7 @@ const policies = {
   hops: `{trustedProxies: {hops: 2}}`,
   header: `{trustedProxies: {addresses: [127.0.0.3], header: CF-Connecting-IP}}`,
   strict: `{trustedProxies: {addresses: [127.0.0.3], header: X-Real-IP, requireHeader: true}}`,
-  brief: `{maxConnectionAge: 200ms, tcpMaxConnectionAge: 200ms, bufferSize: 1Mi,
+  brief: `{maxConnectionAge: 700ms, tcpMaxConnectionAge: 200ms, bufferSize: 1Mi,
     http2: {streamWindowSize: 1.5Mi, connectionWindowSize: 8Mi, maxConcurrentStreams: 7}}`,
   required: `{proxyProtocol: Required}`,
   optional: `{proxyProtocol: Optional}`,

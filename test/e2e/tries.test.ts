@@ -64,7 +64,7 @@ kind: MeshConfig
 metadata: {name: defaults, namespace: team-a}
 spec:
   routeDefaults:
-    http: {timeouts: {request: 1s}, retry: {codes: [502], attempts: 1, backoff: 1ms}}
+    http: {timeouts: {request: 2s}, retry: {codes: [502], attempts: 1, backoff: 1ms}}
     grpc: {retry: {codes: [500]}}
 ---
 apiVersion: gateway.networking.k8s.io/v1
@@ -140,7 +140,7 @@ describe("Requests that fail on their way, with real traffic", function () {
     // Every other call fails, and the others get the window that Envoy has offered.
     h2 = createHttp2Server(({ url, stream }, response) => {
       const answer = () => response.end(String(stream.session?.remoteSettings.initialWindowSize));
-      if (url === "/slow") setTimeout(answer, 1_200);
+      if (url === "/slow") setTimeout(answer, 2_200);
       else if (calls++ % 2 === 0) response.writeHead(500).end();
       else answer();
     });
@@ -261,9 +261,9 @@ describe("Requests that fail on their way, with real traffic", function () {
     socket.write("GET /drip HTTP/1.1\r\nhost: shared.example.com\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n");
     assert.match(String(await once(socket, "data")), /^HTTP\/1.1 101/);
     const answers = await Promise.all([
-      send(shared(defaultsPort), "/?delay=3000"),
-      send(shared(defaultsPort), "/own?delay=1200"),
-      send(shared(port), "/?delay=1200"),
+      send(shared(defaultsPort), "/?delay=5000"),
+      send(shared(defaultsPort), "/own?delay=2200"),
+      send(shared(port), "/?delay=2200"),
       send({ port: defaultsPort, host: "calls.example.com" }, "/slow"),
     ]);
     assert.deepEqual(
