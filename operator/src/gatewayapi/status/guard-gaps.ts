@@ -131,17 +131,19 @@ function createUsers(graph: Graph, { store: { objects } }: Inputs, { attachments
       parent.spec.listeners.flatMap((listener) => filtersOfListener(parent, listener)),
     ),
   }));
-  const serving = graph.index("parentsWithRequests", listenerGroups, ({ gateway, listeners }, parent) =>
-    listeners.some(({ programmable, protocol }) => programmable && isHttp(protocol))
-      ? [parent, parentKey("Gateway", gateway)]
-      : [],
-  );
-  const listening = graph.index("parentsWithListeners", listenerGroups, ({ gateway, listeners }, parent) =>
-    listeners.some(({ programmable }) => programmable) ? [parent, parentKey("Gateway", gateway)] : [],
+  const serving = graph.index("servingParents", listenerGroups, ({ gateway, listeners }, parent) =>
+    listeners
+      .filter(({ programmable }) => programmable)
+      .flatMap(({ protocol }) =>
+        [parent, parentKey("Gateway", gateway)].map(
+          (each) => `${each} ${isHttp(protocol) ? "requests" : "connections"}`,
+        ),
+      ),
   );
   return {
     isServing: (parent: string, anyProtocol: boolean): boolean =>
-      (anyProtocol ? listening : serving).get(parent) !== undefined,
+      (serving.get(`${parent} requests`) ?? (anyProtocol ? serving.get(`${parent} connections`) : undefined)) !==
+      undefined,
     /**
      * The Gateways whose served routes and listeners refer to a filter. This is a generator, so that a caller that
      * stops at the first match depends on only a few of possibly many routes.
