@@ -43,6 +43,18 @@ const open = (routes: string, substitute: string) =>
   `error: ${routes} will be open, unless ${substitute} takes its place`;
 const wikiLacks = (form: string) => open("HTTPRoute shop/wiki", `an HTTPFilter with ${form}`);
 const clientCA = "the listener's option gatewright.dev/client-ca";
+const twoListeners = object(`${api}/v1`, "Gateway", "web", {
+  gatewayClassName: "gatewright",
+  listeners: [80, 81].map((port) => ({ name: `p${port}`, port, protocol: "HTTP" })),
+});
+const twoRules = { ...wiki, spec: { ...wiki.spec, rules: [{ name: "a" }, { matches: [{ path: { value: "/b" } }] }] } };
+const [onRule, onListener] = [
+  { targetRefs: [{ ...onRoute.targetRefs[0], sectionName: "a" }] },
+  { targetRefs: [{ ...onGateway.targetRefs[0], sectionName: "p80" }] },
+];
+const ingressRoute = (name: string) =>
+  object("traefik.io/v1alpha1", "IngressRoute", "guard", { routes: [{ middlewares: [{ name }] }] });
+const ofEntryPoint = open("routes that get it from an entry point", "an HTTPFilter with rbac");
 
 describe("check of other implementations' policies", () => {
   const cases: readonly (readonly [name: string, expected: string, ...{ readonly kind: string }[]])[] = [
@@ -83,6 +95,63 @@ describe("check of other implementations' policies", () => {
     ],
     ["a substitute that targets the route", "warning", web, filter({ ...onRoute, ...basicAuth }), login],
     ["a substitute that targets the Gateway", "warning", web, wiki, filter({ ...onGateway, ...basicAuth }), login],
+    [
+      "a substitute for one of two rules",
+      wikiLacks("basicAuth"),
+      web,
+      twoRules,
+      filter({ ...onRule, ...basicAuth }),
+      login,
+    ],
+    [
+      "a substitute for one of two listeners",
+      wikiLacks("basicAuth"),
+      twoListeners,
+      wiki,
+      filter({ ...onListener, ...basicAuth }),
+      login,
+    ],
+    [
+      "a substitute for the policy's rule",
+      "warning",
+      web,
+      twoRules,
+      filter({ ...onRule, ...basicAuth }),
+      ofEnvoy("SecurityPolicy", { ...onRule, basicAuth: {} }),
+    ],
+    [
+      "a substitute for the policy's listener",
+      "warning",
+      twoListeners,
+      wiki,
+      filter({ ...onListener, ...basicAuth }),
+      ofEnvoy("SecurityPolicy", { ...onListener, basicAuth: {} }),
+    ],
+    [
+      "a substitute on the new Gateway of a route",
+      "warning",
+      gateway("old", "eg"),
+      web,
+      route(["old", "web"]),
+      filter({ ...onGateway, ...basicAuth }),
+      ofEnvoy("SecurityPolicy", { targetRefs: [{ kind: "Gateway", name: "old" }], basicAuth: {} }),
+    ],
+    [
+      "a filter that only audits",
+      wikiLacks("rbac"),
+      web,
+      wiki,
+      filter({ ...onRoute, rbac: { mode: "AUDIT", policies: [{ name: "all" }] } }),
+      ofEnvoy("SecurityPolicy", { ...onRoute, authorization: {} }),
+    ],
+    [
+      "a substitute for a guard of an unknown kind",
+      "warning",
+      web,
+      wiki,
+      filter({ ...onRoute, ...basicAuth }),
+      object("kuadrant.io/v1", "AuthPolicy", "x", onRoute),
+    ],
     ["a filter of another kind", wikiLacks("basicAuth"), web, wiki, filter({ ...onRoute, compression: {} }), login],
     [
       "a substitute for one of two guards",
@@ -153,10 +222,19 @@ describe("check of other implementations' policies", () => {
       }),
       middleware({ forwardAuth: {} }),
     ],
+    ["a Middleware that no rule names", ofEntryPoint, web, middleware({ ipAllowList: {} })],
     [
-      "a Middleware that no rule names",
-      open("routes that get it from an entry point", "an HTTPFilter with rbac"),
+      "a Middleware of an IngressRoute",
+      ofEntryPoint.replace("error", "warning"),
       web,
+      ingressRoute("guard"),
+      middleware({ ipAllowList: {} }),
+    ],
+    [
+      "a Middleware whose name an IngressRoute only contains",
+      ofEntryPoint,
+      web,
+      ingressRoute("guard-2"),
       middleware({ ipAllowList: {} }),
     ],
     [

@@ -1,9 +1,23 @@
+import { fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 import { lossOf } from "../overview/index.ts";
 import type { Finding } from "./finding.ts";
 import type { ReadObjects } from "./read.ts";
 import type { Translated } from "./translate.ts";
 
 const importHint = "gatewright import converts it";
+
+/** The Middlewares that an Ingress or an IngressRoute uses, as Traefik names them: `namespace-name`. */
+function middlewaresOf(ingress: unknown): readonly string[] {
+  const { namespace, annotations } = fieldsOf(fieldOf(ingress, "metadata"));
+  const annotated = textOf(fieldOf(annotations, "traefik.ingress.kubernetes.io/router.middlewares")).split(",");
+  const listed = listOf(fieldOf(fieldOf(ingress, "spec"), "routes"))
+    .flatMap((route) => listOf(fieldOf(route, "middlewares")))
+    .map((ref) => {
+      const name = textOf(fieldOf(ref, "name"));
+      return name.includes("@") ? name : `${textOf(fieldOf(ref, "namespace") ?? namespace) || "default"}-${name}`;
+    });
+  return [...annotated, ...listed].map((name) => name.trim().replace(/@kubernetescrd$/, ""));
+}
 
 /**
  * The findings for the policies of other implementations. A guard without a substitute is an error if the files have a
@@ -20,12 +34,11 @@ export function lostPolicies(
     gateways.get(key) !== undefined &&
     !assumed.has(`GatewayClass ${store.objects.Gateway.get(key)?.spec.gatewayClassName}`);
   const hasOurs = [...gateways.keys()].some((key) => isOurs(key) && !assumed.has(`Gateway ${key}`));
-  const ingresses = objects.filter(({ kind }) => kind.startsWith("Ingress"));
+  const used = new Set(objects.flatMap(({ kind, value }) => (kind.startsWith("Ingress") ? middlewaresOf(value) : [])));
   return foreign.flatMap(({ finding, policy }): readonly Finding[] => {
     const { message, isGuardLost } = lossOf(finding.message, policy, translated, isOurs);
     // Traefik goes on serving its Ingresses and IngressRoutes. A rule that names a Middleware has an error of its own.
-    const isKept =
-      policy.isNamedByRules === true && ingresses.some(({ value }) => JSON.stringify(value).includes(finding.name));
+    const isKept = policy.isNamedByRules === true && used.has(policy.key?.replace("/", "-") ?? "");
     const isError = isGuardLost && hasOurs && !isKept;
     if (policy.isForAllPods && !isError) return [];
     const canImport =

@@ -6,13 +6,24 @@ import { isStoredKind, type Store } from "../../core/store/index.ts";
 import { matchesSelector, parseParentKey, parseRouteKey, type Translation } from "../../gatewayapi/index.ts";
 
 type Served = Pick<Translation, "attachments"> & { readonly store: Store };
-type Place = { readonly kind: string; readonly key: string; readonly listener?: string };
+type Place = {
+  readonly kind: string;
+  readonly key: string;
+  /** The name of a listener or a rule. If undefined, any fits. */
+  readonly section?: string;
+  readonly rule?: unknown;
+};
+
+/** A rule, with one of its listeners as a part of its parent and of its Gateway. A guard at any of these covers it. */
+type Way = readonly Place[];
 
 /** Routes that a policy applies to. */
 type Reached = {
   readonly name: string;
-  /** The route, and what it is attached to here. A guard at one of these places covers it. */
-  readonly places: readonly Place[];
+  /** The ways on which the policy has applied. */
+  readonly ways: readonly Way[];
+  /** Set if the policy targets another Gateway of the route. Nothing tells which of the ways replace that Gateway. */
+  readonly isAnyEnough?: boolean;
 };
 
 export type Loss = {
@@ -36,8 +47,9 @@ export function lossOf(
   const { substitutes = [] } = policy;
   const guards = substitutes.filter(({ forms }) => forms !== undefined);
   const hasSubstitute = createSubstituteFinder(policy, served.store);
-  const lacking = ({ places }: Reached) => guards.filter((guard) => !hasSubstitute(guard, places));
-  const reached = policy.isNamedByRules ? routesNaming(policy, served) : reachedBy(policy, served);
+  const lacking = ({ ways, isAnyEnough }: Reached) =>
+    guards.filter((guard) => (isAnyEnough ? [ways.flat()] : ways).some((way) => !hasSubstitute(guard, way)));
+  const reached = policy.isNamedByRules ? routesNaming(policy, served) : reachedBy(policy, served, isOurs);
   const open = reached.filter((each) => lacking(each).length > 0);
   const concerned = guards.length > 0 ? open : reached;
   if (concerned.length === 0) return { message, isGuardLost: false };
@@ -50,11 +62,11 @@ export function lossOf(
   const needed = [...new Set((guards.length > 0 ? open.flatMap(lacking) : substitutes).map(({ text }) => text))];
   const unless = `unless ${needed.join(" and ")} ${needed.length > 1 ? "take" : "takes"} its place`;
   const effect = guards.length > 0 ? "be open" : "be served without it";
-  const isOnOurs = ({ places }: Reached) => {
-    const gateways = places.filter(({ kind }) => kind === "Gateway");
+  const isOnOurs = ({ ways }: Reached) => {
+    const gateways = ways.flat().filter(({ kind }) => kind === "Gateway");
     return gateways.length === 0 || gateways.some(({ key }) => isOurs(key));
   };
-  const isRefused = policy.isNamedByRules === true && concerned.some(({ places }) => places.length > 1);
+  const isRefused = policy.isNamedByRules === true && concerned.some(({ ways }) => ways.flat().length > 1);
   return {
     message: `${message}: ${named} will ${isRefused ? "answer 500" : effect}, ${unless}`,
     isGuardLost: open.some(isOnOurs),
@@ -64,34 +76,50 @@ export function lossOf(
 function routesOf({ attachments, store }: Served) {
   return [...attachments.keys()].toSorted().flatMap((id) => {
     const route = parseRouteKey(id);
-    const above = (attachments.get(id)?.parents ?? []).flatMap(({ gateway, parent, listeners }) =>
-      listeners.flatMap(({ listener }) => [
-        { ...parseParentKey(parent), listener },
-        { kind: "Gateway", key: gateway, listener },
-      ]),
-    );
     const spec: unknown = store.objects[route.kind].get(route.key)?.spec;
-    return above.length === 0
-      ? []
-      : { name: `${route.kind} ${route.key}`, places: [route, ...above], key: route.key, spec };
+    const stated = listOf(fieldOf(spec, "rules"));
+    const rules = (stated.length > 0 ? stated : [{}]).map((rule) => ({
+      ...route,
+      section: textOf(fieldOf(rule, "name")),
+      rule,
+    }));
+    const ways = (attachments.get(id)?.parents ?? []).flatMap(({ gateway, parent, listeners }) =>
+      listeners.flatMap(({ listener: section }) =>
+        rules.map(
+          (rule): Way => [rule, { ...parseParentKey(parent), section }, { kind: "Gateway", key: gateway, section }],
+        ),
+      ),
+    );
+    return ways.length === 0 ? [] : { name: `${route.kind} ${route.key}`, ways, key: route.key, spec };
   });
 }
 
-function reachedBy({ targets }: ForeignPolicy, served: Served): readonly Reached[] {
+function reachedBy(
+  { targets }: ForeignPolicy,
+  served: Served,
+  isOurs: (gateway: string) => boolean,
+): readonly Reached[] {
   const { store } = served;
   // A route can have the other implementation's Gateway as a second parent.
-  const routes = routesOf(served).map(({ name, places, key, spec }) => {
+  const routes = routesOf(served).map(({ name, ways, key, spec }) => {
+    const places = ways.flat();
     const parents = listOf(fieldOf(spec, "parentRefs"))
       .map(fieldsOf)
       .map(({ kind, namespace, name: parent, sectionName }) => ({
         kind: textOf(kind),
         key: `${textOf(namespace) || namespaceOf(key)}/${textOf(parent)}`,
-        ...(typeof sectionName === "string" && { listener: sectionName }),
+        ...(typeof sectionName === "string" && { section: sectionName }),
       }));
     const others = parents.filter(
       (parent) => !places.some((place) => place.kind === parent.kind && place.key === parent.key),
     );
-    return { name, places, all: [...places, ...others] };
+    const ours = ways.filter((way) => way.some((place) => place.kind === "Gateway" && isOurs(place.key)));
+    const candidates = ours.length > 0 ? ours : ways;
+    const targeted = candidates.filter((way) =>
+      way.some((place) => targets.some((target) => isTarget(target, place, store))),
+    );
+    const isAnyEnough = targeted.length === 0;
+    return { name, ways: isAnyEnough ? candidates : targeted, isAnyEnough, all: [...places, ...others] };
   });
   const reached = targets.flatMap((target): readonly Reached[] => {
     const known = routes.filter(({ all }) => all.some((place) => isTarget(target, place, store)));
@@ -106,11 +134,11 @@ function beyondFiles(target: PolicyTarget, store: Store): readonly Reached[] {
   if (!isStoredKind(kind)) return [];
   const present = [...store.objects[kind].keys()].filter((key) => isTarget(target, { kind, key }, store));
   if (kind === "Gateway")
-    return present.map((key) => ({ name: `the routes of Gateway ${key}`, places: [{ kind, key }] }));
+    return present.map((key) => ({ name: `the routes of Gateway ${key}`, ways: [[{ kind, key }]] }));
   if (present.length > 0 || !kind.endsWith("Route")) return [];
   const key = `${namespace}/${name ?? ""}`;
   const routes = selector === undefined ? `${kind} ${key}` : `the ${kind}s that it selects`;
-  return [{ name: `${routes} (not among the files)`, places: [{ kind, key }] }];
+  return [{ name: `${routes} (not among the files)`, ways: [[{ kind, key }]] }];
 }
 
 const extensionRefsIn = (rule: unknown): readonly Fields[] =>
@@ -123,9 +151,11 @@ function routesNaming({ kind, key = "" }: ForeignPolicy, served: Served): readon
       .flatMap(extensionRefsIn)
       .some((ref) => ref["kind"] === kind && `${namespaceOf(route.key)}/${textOf(ref["name"])}` === key),
   );
-  const places = [{ kind: "Namespace", key }];
-  return naming.length > 0 ? naming : [{ name: "routes that get it from an entry point", places }];
+  const ways = [[{ kind: "Namespace", key }]];
+  return naming.length > 0 ? naming : [{ name: "routes that get it from an entry point", ways }];
 }
+
+const isEnforced = (form: unknown): boolean => form !== undefined && !textOf(fieldOf(form, "mode")).endsWith("AUDIT");
 
 /** Returns a function that tells whether one of some places has a substitute for a guard of the policy. */
 function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
@@ -136,9 +166,6 @@ function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
 
   function appliesAt({ metadata: { name, namespace = "" }, spec }: HTTPFilter, place: Place): boolean {
     if (namespace !== namespaceOf(place.key)) return false;
-    const rules = listOf(fieldOf(specAt(place), "rules"));
-    const isListed = (rule: unknown) =>
-      extensionRefsIn(rule).some((ref) => ref["kind"] === "HTTPFilter" && ref["name"] === name);
     // Nothing tells the labels of a route that the files lack.
     const isSelected = (selector: Fields) =>
       specAt(place) === undefined
@@ -146,7 +173,7 @@ function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
         : isTarget({ kind: textOf(selector["kind"]), selector }, place, store);
     return (
       place.kind === "Namespace" ||
-      (rules.length > 0 && rules.every(isListed)) ||
+      extensionRefsIn(place.rule).some((ref) => ref["kind"] === "HTTPFilter" && ref["name"] === name) ||
       (spec.targetRefs ?? []).some((ref) => isTarget({ ...ref, kind: ref.kind ?? "" }, place, store)) ||
       (spec.targetSelectors ?? []).map(fieldsOf).some(isSelected)
     );
@@ -156,7 +183,7 @@ function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
     // `import` names the policy in the filters that it writes, also in one that refuses all requests.
     const fits = ({ metadata, spec }: HTTPFilter) =>
       metadata.annotations?.["gatewright.dev/imported-from"] === `${policy.kind} ${policy.key}` ||
-      forms.some((form) => form in spec || spec.filter === `envoy.filters.http.${form}`);
+      forms.some((form) => isEnforced(fieldOf(spec, form)) || spec.filter === `envoy.filters.http.${form}`);
     return (
       all.some((filter) => fits(filter) && places.some((place) => appliesAt(filter, place))) ||
       (forms.includes("TrafficExtension") &&
@@ -169,10 +196,10 @@ function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
   };
 }
 
-function isTarget(target: PolicyTarget, { kind, key, listener }: Place, { objects }: Store): boolean {
+function isTarget(target: PolicyTarget, { kind, key, section }: Place, { objects }: Store): boolean {
   const { namespace = namespaceOf(key), name, sectionName, selector } = target;
   if (target.kind !== kind || namespace !== namespaceOf(key) || !isStoredKind(kind)) return false;
-  if (sectionName && listener !== undefined && sectionName !== listener) return false;
+  if (sectionName && section !== undefined && sectionName !== section) return false;
   if (selector === undefined) return key === `${namespace}/${name}`;
   return matchesSelector(labelSelectorOf(selector), objects[kind].get(key)?.metadata.labels ?? {});
 }

@@ -19,7 +19,11 @@ const rateLimit = filter("localRateLimit", "globalRateLimit", "local_ratelimit",
 const bodyLimit = filter("bodyLimit", "body_size_limit", "buffer");
 const clientCA = { text: "the listener's option gatewright.dev/client-ca", forms: ["client-ca"] };
 const extension = { text: "a TrafficExtension", forms: ["TrafficExtension"] };
-const anyGuard = { text: "an HTTPFilter", forms: [] };
+const apiKeyAuth = filter("apiKeyAuth", "api_key_auth");
+const anyGuard = {
+  text: "an HTTPFilter",
+  forms: [rbac, jwt, basicAuth, forwardAuth, apiKeyAuth].flatMap(({ forms = [] }) => forms),
+};
 
 /** By group and kind: the substitutes for fields of the spec, or for fields with a value. `*` is for any other spec. */
 const table: Readonly<Record<string, Readonly<Record<string, Substitute>>>> = {
@@ -27,7 +31,7 @@ const table: Readonly<Record<string, Readonly<Record<string, Substitute>>>> = {
     oidc: filter("oidc"),
     jwt,
     basicAuth,
-    apiKeyAuth: filter("apiKeyAuth", "api_key_auth"),
+    apiKeyAuth,
     extAuth: forwardAuth,
     authorization: rbac,
     csrf: filter("csrf"),
