@@ -6,6 +6,7 @@ import { type Standalone, startStandalone } from "../e2e/support/standalone.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { send, type SendOptions } from "../support/http-client.ts";
+import { importDocuments } from "./support/envoy-gateway.ts";
 import { ingress, toYaml } from "./support/ingresses.ts";
 import { createWorkspace, gatewright, type Workspace } from "./support/workspace.ts";
 
@@ -106,6 +107,32 @@ const policy = (kind: string, name: string, spec: object) => ({
   kind,
   metadata: { name, namespace: "infra" },
   spec: { targetRefs: [{ kind: "HTTPRoute", name }], ...spec },
+});
+
+describe("the exceptions of an imported Gateway's guard", () => {
+  const namespaces = { from: "Selector", selector: { matchLabels: { public: "yes" } } };
+  const infra = (labels: object) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name: "infra", labels } });
+  for (const [name, isExcepted, allowedRoutes, ...others] of [
+    ["that the listener selects", true, { namespaces }, infra({ public: "yes" })],
+    ["that the listener does not select", false, { namespaces }, infra({})],
+    ["whose Namespace the input lacks", false, { namespaces }],
+    ["of a kind that the listener refuses", false, { kinds: [{ kind: "GRPCRoute" }] }],
+  ] as const)
+    it(`${isExcepted ? "have" : "lack"} a route ${name}`, () => {
+      const listeners = [{ name: "http", port: 80, protocol: "HTTP", allowedRoutes }];
+      const { manifests } = importDocuments([
+        { decisions: [decision] },
+        { ...route("gw"), kind: "Gateway", spec: { gatewayClassName: "eg", listeners } },
+        policy("SecurityPolicy", "login", {
+          targetRefs: [{ kind: "Gateway", name: "gw" }],
+          basicAuth: { users: { name: "users" } },
+        }),
+        route("docs"),
+        policy("SecurityPolicy", "docs", {}),
+        ...others,
+      ]);
+      assert.equal(JSON.stringify(manifests).includes('"except"'), isExcepted);
+    });
 });
 
 describe("the import from Envoy Gateway on a real Envoy", function () {

@@ -20,6 +20,7 @@ import {
   hostnamesAt,
   isHttpKind,
   type Listener,
+  mayRefuse,
   type Route,
   routeKinds,
   type Topology,
@@ -251,6 +252,15 @@ function placeAtListeners(placing: Placing, policies: Policies): ReadonlyMap<Lis
         const [own, placed = []] = [chain.at(-1), above.get(listener)];
         if (own === undefined || own === policies.above(listener)) continue;
         const wanted = policies.filtersOf(chain);
+        // If the listener refuses the route, an exception would open the route that gets these requests instead.
+        const isGuardReplaced = placed.some(({ filter }) => isGuard(filter.field) && !has(wanted, filter));
+        if (isGuardReplaced && mayRefuse(placing, listener, route)) {
+          placing.notes.confirm(
+            { source: own, topic: "replaces" },
+            `its requests also pass the policy of the listener, which may refuse the route: add Namespace ${route.source.namespace} to the input`,
+          );
+          continue;
+        }
         if (!listener.isHttp) {
           // Such a listener serves one route. Only an address list of that route replaces the listener's.
           if (fitting(placing, wanted, route.source.kind).length === 0) continue;

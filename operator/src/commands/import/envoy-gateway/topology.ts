@@ -66,6 +66,16 @@ export function choosesNamespace({ lookup }: Conversion, field: Field, name: str
   return namespace === undefined || selects(field.at("selector"), labels);
 }
 
+/** Whether the listener chooses namespaces by labels, and the input lacks those of the route's namespace. */
+export const mayRefuse = ({ lookup }: Conversion, { field }: Listener, { source }: Route): boolean =>
+  field.at("allowedRoutes.namespaces.from").text === "Selector" &&
+  lookup("Namespace", `default/${source.namespace}`) === undefined;
+
+function allowsKind({ field }: Listener, kind: string): boolean {
+  const { items } = field.at("allowedRoutes.kinds");
+  return items.length === 0 || items.some((each) => each.at("kind").text === kind);
+}
+
 const hostOf = ({ field }: Listener): string => field.at("hostname").text ?? "*";
 
 /** The hostnames that a route has on a listener. */
@@ -109,6 +119,7 @@ export function readTopology(conversion: Conversion): Topology {
     (ref.at("sectionName").text ?? listener.name) === listener.name &&
     (!ref.at("port").isSet || ref.at("port").text === listener.field.at("port").text) &&
     protocols[ref.source.kind]?.includes(listener.field.at("protocol").text ?? "") === true &&
+    allowsKind(listener, ref.source.kind) &&
     choosesNamespace(conversion, listener.field.at("allowedRoutes.namespaces"), ref.source.namespace) &&
     hostnamesAt(ref.source, listener).length > 0;
 
