@@ -2,6 +2,7 @@
 // need not install the operator.
 import { check, type CheckOptions, translateInputs } from "../../operator/src/inspect/check/index.ts";
 import type * as api from "./api.ts";
+import { inputsOf } from "./inputs.ts";
 import { outcomeOf } from "./outcome.ts";
 import { withOutsideGateways } from "./outside-gateways.ts";
 import { diffOf, exposureOf } from "./review.ts";
@@ -23,9 +24,6 @@ export type {
   RequestClass,
   Treatment,
 } from "./api.ts";
-
-const inputsOf = (objects: readonly api.NamedObject[]) =>
-  objects.map(({ name, object }) => ({ name, values: [object] }));
 
 function optionsOf(options: api.CheckOptions): CheckOptions {
   // An object of a kind without namespaces has only its name as key.

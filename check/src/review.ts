@@ -1,9 +1,9 @@
 import * as review from "../../operator/src/inspect/review/index.ts";
 import type * as api from "./api.ts";
+import { inputsOf } from "./inputs.ts";
 import { withOutsideGateways } from "./outside-gateways.ts";
 
-const sourceOf = (objects: readonly api.NamedObject[]) =>
-  review.fromInputs(objects.map(({ name, object }) => ({ name, values: [object] })));
+const sourceOf = (objects: readonly api.NamedObject[]) => review.fromInputs(inputsOf(objects));
 
 const gapsOf = ({ gaps }: review.Diff | review.Exposure): readonly string[] =>
   gaps.map(({ object, text }) => (object === undefined ? text : `${object}: ${text}`));

@@ -51,15 +51,19 @@ export function renderApp(root: IConstruct, settings: CheckSettings) {
   return { objects, rendered, options };
 }
 
-/** All problems of the app that are not acknowledged. */
-export function problemsOfApp(root: IConstruct, settings: CheckSettings): readonly ConstructProblem[] {
+/** All problems of the app that are not acknowledged. It calls `render` only if the app can be rendered. */
+export function problemsOfApp(
+  root: IConstruct,
+  settings: CheckSettings,
+  render = () => renderApp(root, settings),
+): readonly ConstructProblem[] {
   const ofReferences = objectsIn(root).flatMap((construct) =>
     resolutionOf(construct).problems.map((problem) => ({ ...problem, construct })),
   );
   // An object with a wrong reference cannot be written, and without it the checks would mislead.
   const errors = ofReferences.filter(({ severity }) => severity === "error");
   if (errors.length > 0) return errors;
-  const { objects, rendered, options } = renderApp(root, settings);
+  const { objects, rendered, options } = render();
   const holes = objects.flatMap((object, index) => undefinedEntries(object, rendered[index]?.object));
   if (holes.length > 0) return holes;
   const byPath = new Map(objects.map((object) => [object.node.path, object]));

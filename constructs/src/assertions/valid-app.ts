@@ -6,11 +6,13 @@ export function renderValidApp(caller: string, scope: IConstruct): ReturnType<ty
   if (!Construct.isConstruct(scope)) throw new TypeError(`${caller}: pass an app, or a construct in one`);
   const { root } = scope.node;
   const settings = settingsOf(root);
-  const errors = (settings === false ? [] : problemsOfApp(root, settings))
+  let rendered: ReturnType<typeof renderApp> | undefined;
+  const render = () => (rendered ??= renderApp(root, settings || {}));
+  const errors = (settings === false ? [] : problemsOfApp(root, settings, render))
     .filter(({ severity }) => severity === "error")
     .map((problem) => `\n  [${problem.construct.node.path}] ${describeProblem(problem)}`);
   if (errors.length > 0) throw new Error(`${caller}: the app has errors:${errors.join("")}`);
-  const app = renderApp(root, settings || {});
+  const app = render();
   if (app.objects.length === 0) throw new Error(`${caller}: the app has no objects; create its charts first`);
   return app;
 }
