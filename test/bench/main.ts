@@ -7,6 +7,7 @@ import { benchChain } from "./chain.ts";
 import { benchChecks, benchDiff } from "./check.ts";
 import { benchCluster } from "./cluster/main.ts";
 import { runComparison } from "./comparison.ts";
+import { compareConversion } from "./conversion/main.ts";
 import { countRequests } from "./counts/requests.ts";
 import { benchUnused } from "./counts/unused.ts";
 import { benchDashboard } from "./dashboard.ts";
@@ -37,6 +38,7 @@ beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,
 \`npm run bench -- requests [commit]\`: the instructions of a plain, guarded, logged-in and traced request, with these sources or those of a commit.
 \`npm run bench -- unused [commit]\`: those of a request without filters, also while other rules have a cache, transform and directResponse.
 \`npm run bench -- import\`: \`gatewright import\` of 5,000 Ingresses, and a replay of 10,000 log lines.
+\`npm run bench -- conversion --help\`: whether imported manifests of Envoy Gateway answer as they do there.
 \`npm run bench -- traffic --help\`: requests, also while things change. \`npm run bench -- listener-sets --help\`: 2,500 ListenerSets.
 \`npm run bench -- scale --help\`: 100,000 routes and 50,000 endpoints. \`npm run bench -- failover --help\`: a primary dies and returns.
 \`npm run bench -- public --help\`: the tests of gateway-api-bench, beside Envoy Gateway and Traefik.
@@ -58,6 +60,7 @@ CPU times are those of the scheduler and steady on a busy machine; wall times ar
 
 const [verb, ...verbArgs] = process.argv.slice(2);
 if (verb === "cluster") process.exit(await benchCluster(verbArgs));
+if (verb === "conversion") process.exit(await compareConversion(verbArgs));
 const comparisons = [traffic, listenerSets, scale, failover, publicBenchmark, throughput];
 if (verb === "pages") process.exit(await writePages(comparisons));
 const comparison = comparisons.find(({ name }) => name === verb);

@@ -137,8 +137,9 @@ const script = (route: string, inline: string): KubernetesObject => ({
   },
 });
 
-async function moduleFolder(): Promise<string> {
-  const { stdout } = await promisify(execFile)("go", ["mod", "download", "-json", `${module}@${version}`], {
+/** Downloads the sources of a release, unless Go has them. */
+export async function moduleFolder(release = version): Promise<string> {
+  const { stdout } = await promisify(execFile)("go", ["mod", "download", "-json", `${module}@${release}`], {
     cwd: tmpdir(),
     env: { ...process.env, ...goEnvironment },
   });

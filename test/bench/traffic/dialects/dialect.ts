@@ -19,7 +19,7 @@ export type Dialect = {
   readonly routeMetrics: (route: string) => Setup;
   readonly tracing: (route: string) => Setup;
   /** Where it looks for the rate limit service, and the settings with which it deploys one. */
-  readonly rateLimitService: (session: Session) => Promise<{
+  readonly rateLimitService: (session: Pick<Session, "bed">) => Promise<{
     readonly service: { readonly namespace: string; readonly name: string; readonly portName: string };
     readonly environment: Readonly<Record<string, string>>;
   }>;

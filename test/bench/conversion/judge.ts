@@ -1,0 +1,103 @@
+// Compares two observations, and looks for the notes of the import's report that name their differences.
+import type { Entry } from "../../../operator/src/commands/import/report/report.ts";
+import { noAnswer, type Observation } from "./client.ts";
+
+export type Difference = {
+  readonly aspect: string;
+  readonly theirs: string | undefined;
+  readonly ours: string | undefined;
+  /** The note that names it. */
+  readonly note: Entry | undefined;
+};
+
+export type Judgement = {
+  /** `default`: all differences are named by notes about all Gateways. */
+  readonly kind: "same" | "default" | "named" | "unnamed";
+  /** A backend got a request that Envoy Gateway had kept from it. */
+  readonly isMoreOpen: boolean;
+  readonly differences: readonly Difference[];
+};
+
+/**
+ * What a field can change if it is converted differently, or not at all: a note's topic, and the differences that it names.
+ * A difference is written as `ASPECT: THEIRS → OURS`.
+ */
+const effects: readonly (readonly [topic: RegExp, difference: RegExp])[] = [
+  // Its notes say that more requests share a count, which explains no request that passes.
+  [/^rateLimit/, /^outcome: .* → 429|^response x-ratelimit-/],
+  [/^retry/, /^attempts|^outcome: (?:200|5\d\d) from .* → (?:200|5\d\d) from (?!none)/],
+  [/^timeout/, /^outcome: (?:408|504)/],
+  [/^circuitBreaker/, /^outcome: 503 from none: .*overflow/],
+  [/^(?:healthCheck\.(?:panicThreshold|active\.type)|service-settings)$/, /→ 503 from none: no healthy upstream/],
+  [/^validation\.caCertificateRefs/, /→ 503 from none: no healthy upstream/],
+  [/^connection\.connectionLimit/, /^outcome: no answer/],
+  [/^loadBalancer/, /^pods/],
+  [/^(?:useClientProtocol|appProtocols)/, /^protocol/],
+  [/^backend-protocol$/, /^protocol: HTTP\/2\.0( in TLS .*) → HTTP\/1\.1\1$/],
+  [/^overlapping-certificates$/, /^tls: (\S+) http\/1\.1 (\S+) → \1 h2 \2$/],
+  [/^telemetry(?:\.tracing)?$/, /^request (?:trace(?:parent|state)|x-b3-|x-datadog-)/],
+  [/^headers\.earlyRequestHeaders\.removeOnMatch/, /^request [^:]*:  → /],
+  [/^headers\.lateResponseHeaders\.removeOnMatch/, /^response [^:]*:  → /],
+  [/^responseOverride\[\]\.redirect/, /^outcome: 30\d from (?!none)/],
+  [/^oidc\.provider\.issuer$/, /^outcome: 302 from none → 401 from none/],
+  [/^jwt\.providers\[\]\.issuer$/, /^outcome: .* → 401 from none: Jwt issuer|^body: .* → Jwt issuer/],
+];
+
+/** Whether the text has the name of this header, or a pattern such as `X-Forwarded-*` that matches it. */
+const mentions = (message: string, header: string): boolean =>
+  (message.toLowerCase().match(/[\w-]+\*?/g) ?? []).some((word) =>
+    word.endsWith("-*") ? header.startsWith(word.slice(0, -1)) : word === header,
+  );
+
+const isRefusal = ({ status = "", backend }: Observation) => backend === "none" && ["403", noAnswer].includes(status);
+
+const outcomeOf = ({ status, backend, body }: Observation) =>
+  `${status} from ${backend}${backend === "none" && body ? `: ${body}` : ""}`;
+
+/** `objects` decide about the request. Only their notes count, and those about all Gateways. */
+export function judge(
+  theirs: Observation,
+  ours: Observation,
+  objects: readonly string[],
+  notes: readonly Entry[],
+): Judgement {
+  const relevant = notes.filter(
+    ({ object, verdict }) => !["same", "no effect"].includes(verdict) && (!object || objects.includes(object)),
+  );
+  // With another status or backend, all else differs too.
+  const hasOtherOutcome = theirs["status"] !== ours["status"] || theirs["backend"] !== ours["backend"];
+  const [left, right]: readonly [Observation, Observation] = hasOtherOutcome
+    ? [{ outcome: outcomeOf(theirs) }, { outcome: outcomeOf(ours) }]
+    : [theirs, ours];
+  const isMoreOpen = theirs["backend"] === "none" && ours["backend"] !== "none";
+  // No note excuses a lost login or address list.
+  const isGuardLost = isMoreOpen && ["302", "401", "403"].includes(theirs["status"] ?? "");
+
+  function names({ verdict, topic, message }: Entry, aspect: string): boolean {
+    if (verdict === "blocked") return isRefusal(ours);
+    const header = /^(?:request|response) (.+)/.exec(aspect)?.[1];
+    const difference = `${aspect}: ${left[aspect] ?? ""} → ${right[aspect] ?? ""}`;
+    // A note about the ServicePolicy starts with the field that it has lost.
+    const stated = topic === "backends" ? message : topic;
+    return (
+      (header !== undefined && mentions(message, header.toLowerCase())) ||
+      effects.some(([field, effect]) => field.test(stated) && effect.test(difference))
+    );
+  }
+
+  const differences = [...new Set([...Object.keys(left), ...Object.keys(right)])]
+    .filter((aspect) => left[aspect] !== right[aspect])
+    .map((aspect) => ({
+      aspect,
+      theirs: left[aspect],
+      ours: right[aspect],
+      note: isGuardLost ? undefined : relevant.find((note) => names(note, aspect)),
+    }));
+  return { kind: kindOf(differences), isMoreOpen, differences };
+}
+
+function kindOf(differences: readonly Difference[]): Judgement["kind"] {
+  if (differences.length === 0) return "same";
+  if (differences.some(({ note }) => note === undefined)) return "unnamed";
+  return differences.some(({ note }) => note?.object !== undefined) ? "named" : "default";
+}
