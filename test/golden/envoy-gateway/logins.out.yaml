@@ -262,7 +262,8 @@ notes:
   - "SecurityPolicy server extAuth.http.backendRefs[].port: same, backendRef"
   - "SecurityPolicy server extAuth.http.path: same, ext_authz"
   - "SecurityPolicy server extAuth.http.headersToBackend[]: differs, ext_authz; the backend never gets the client's own value"
-  - "SecurityPolicy sso oidc.provider.issuer: differs, oidc; users log in again once, and clients other than browsers get 401, not 302"
+  - "SecurityPolicy sso oidc.provider.issuer: differs, oidc; users log in again once, and only browsers get 302, others 401. Set-Cookie has
+    other names and comes with Cache-Control, and backends get no Cookie of the login"
   - "SecurityPolicy sso oidc.clientID: same, oidc"
   - "SecurityPolicy sso oidc.clientSecret.name: same, oidc"
   - "SecurityPolicy sso oidc.passThroughAuthHeader: same, bearerTokens"

@@ -156,7 +156,8 @@ notes:
     input"
   - "SecurityPolicy sso targetSelectors[].matchLabels: same, targetSelectors for routes, and targetRefs for the Gateways and ListenerSets of
     the input"
-  - "SecurityPolicy sso oidc.provider.issuer: differs, oidc; users log in again once, and clients other than browsers get 401, not 302"
+  - "SecurityPolicy sso oidc.provider.issuer: differs, oidc; users log in again once, and only browsers get 302, others 401. Set-Cookie has
+    other names and comes with Cache-Control, and backends get no Cookie of the login"
   - "SecurityPolicy sso oidc.clientIDRef.name: same, oidc"
   - "SecurityPolicy sso oidc.clientSecret.name: same, oidc"
   - "SecurityPolicy sso oidc.scopes[]: same, oidc"

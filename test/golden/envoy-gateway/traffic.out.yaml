@@ -216,6 +216,8 @@ manifests:
         "@type": type.googleapis.com/envoy.extensions.filters.http.ratelimit.v3.RateLimit
         domain: gatewright
         enableXRatelimitHeaders: DRAFT_VERSION_03
+        enableRetryAfterHeader: true
+        disableXEnvoyRatelimitedHeader: true
         rateLimits:
           - actions:
               - requestHeaders:
@@ -318,13 +320,14 @@ notes:
     route"
   - "BackendTrafficPolicy upload backends: differs, the Services of the routes in the input get a ServicePolicy: import again when you add a
     route"
-  - "BackendTrafficPolicy all compressor[].type: differs, compression; among equal encodings, Envoy prefers Brotli"
+  - "BackendTrafficPolicy all compressor[].type: differs, compression; Envoy prefers Brotli, uses Zstd only if it knows the length, and
+    passes Accept-Encoding on"
   - "BackendTrafficPolicy all compressor[].brotli: differs, the library's default settings apply"
   - "BackendTrafficPolicy all retry.numRetries: same, routeDefaults of the Gateway"
   - "BackendTrafficPolicy all retry.retryOn.triggers[]: differs, failed connections are always retried, and resets only for safe methods"
   - "BackendTrafficPolicy all loadBalancer.type: differs, loadBalancing.algorithm; keys move to other pods once"
-  - "BackendTrafficPolicy all loadBalancer.consistentHash: differs, loadBalancing.hashBy; Envoy sets no cookie; use sessionPersistence"
-  - "BackendTrafficPolicy all healthCheck.active.type: same, healthCheck"
+  - "BackendTrafficPolicy all loadBalancer.consistentHash: differs, loadBalancing.hashBy; Envoy sends no Set-Cookie; use sessionPersistence"
+  - "BackendTrafficPolicy all healthCheck.active.type: differs, healthCheck; unhealthy endpoints get no requests, even if all are unhealthy"
   - "BackendTrafficPolicy all healthCheck.active.timeout: differs, healthCheck; it is at most 5s"
   - "BackendTrafficPolicy all healthCheck.active.http.path: differs, healthCheck.http; without expectedStatuses, 200 to 399 pass"
   - "BackendTrafficPolicy upload timeout.http.requestTimeout: same, routeDefaults of the Gateway"

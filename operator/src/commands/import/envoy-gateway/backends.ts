@@ -4,7 +4,7 @@ import { deepEqual, type Fields, fieldsOf } from "../../../core/lib/index.ts";
 import { manifest, nameOf } from "../convert/output.ts";
 import { keyOf, type SourceObject } from "../input/objects.ts";
 import { addObject, type Conversion, describe, metadataFor, referenceIn, withoutRejected } from "./conversion.ts";
-import { type Field, merged, specOf } from "./field.ts";
+import { type Field, merged, specOf, unlessEmpty } from "./field.ts";
 import type { Policies } from "./policies.ts";
 import { isOfEnvoyGateway, type Route } from "./topology.ts";
 
@@ -18,6 +18,27 @@ export type Service = {
 
 const portName = "backend";
 
+const bundleGroup = "certificates.k8s.io";
+
+/** Envoy Gateway finds a ClusterTrustBundle in any group. */
+const lacksGroup = (ref: Field): boolean =>
+  ref.at("kind").text === "ClusterTrustBundle" && ref.at("group").text !== bundleGroup;
+
+const authoritiesIn = (field: Field) =>
+  unlessEmpty(
+    field.at("caCertificateRefs").items.map((ref) => merged(ref.value, lacksGroup(ref) ? { group: bundleGroup } : {})),
+  );
+
+/** Both implementations read the user's own BackendTLSPolicies, so the import only says what to change in them. */
+export function noteTrustBundles({ all, notes }: Conversion): void {
+  const refs = all("BackendTLSPolicy").flatMap((policy) => specOf(policy).at("validation.caCertificateRefs").items);
+  for (const ref of refs.filter(lacksGroup))
+    notes.confirm(
+      ref.at("group").subject,
+      `a Service with this policy gets no requests until the group is ${bundleGroup}`,
+    );
+}
+
 /** The validation of a Backend's certificate: that of a BackendTLSPolicy for it, or else its own. */
 function validationOf({ all }: Conversion, backend: SourceObject, host: string | undefined): unknown {
   const tls = specOf(backend).at("tls");
@@ -26,12 +47,12 @@ function validationOf({ all }: Conversion, backend: SourceObject, host: string |
     (each) => each.namespace === backend.namespace && specOf(each).at("targetRefs").items.some(isTarget),
   );
   const sni = tls.at("sni").text;
-  if (policy !== undefined) return merged(specOf(policy).at("validation").value, { hostname: sni });
-  const [caCertificateRefs, wellKnownCACertificates] = [
-    tls.at("caCertificateRefs").value,
-    tls.at("wellKnownCACertificates").value,
-  ];
-  return tls.isSet ? { hostname: sni ?? host, caCertificateRefs, wellKnownCACertificates } : undefined;
+  const own = policy && specOf(policy).at("validation");
+  if (own !== undefined) return merged(own.value, { hostname: sni, caCertificateRefs: authoritiesIn(own) });
+  const wellKnownCACertificates = tls.at("wellKnownCACertificates").value;
+  return tls.isSet
+    ? { hostname: sni ?? host, caCertificateRefs: authoritiesIn(tls), wellKnownCACertificates }
+    : undefined;
 }
 
 /** The Service of the cluster that a Backend stands for, if any. */
@@ -51,6 +72,24 @@ function clusterServiceOf(
   return domain === "svc" || isShort ? { name, namespace, port, host } : undefined;
 }
 
+const h2cOf = (backend: SourceObject): Field | undefined =>
+  specOf(backend)
+    .at("appProtocols")
+    .items.find(({ text }) => text?.endsWith("/h2c"));
+
+/** The import does not edit a Service of the cluster, so the user must give it the Backend's TLS and protocol. */
+function asExisting({ notes, verdicts }: Conversion, backend: SourceObject, service: Service, hasTls: boolean) {
+  const name = `Service ${keyOf(service)}`;
+  if (hasTls)
+    verdicts.refuse(specOf(backend).at("tls"), `give ${name} a BackendTLSPolicy, which applies to all its routes`, {
+      ignore: "the Service has one",
+    });
+  if (verdicts.isClosed(backend)) return undefined;
+  const h2c = h2cOf(backend);
+  if (h2c) notes.confirm(h2c.subject, `it is left out: give the port of ${name} the appProtocol kubernetes.io/h2c`);
+  return service;
+}
+
 /** Writes the Service for a Backend. Returns undefined if it cannot be converted. */
 function serviceFor(conversion: Conversion, backend: SourceObject): Service | undefined {
   const { verdicts } = conversion;
@@ -64,20 +103,11 @@ function serviceFor(conversion: Conversion, backend: SourceObject): Service | un
   const host = endpoints.length === 1 && first?.addressType === "FQDN" ? first.address : undefined;
   const validation = validationOf(conversion, backend, host);
   const existing = clusterServiceOf(conversion, backend, host, first?.port);
-  if (existing !== undefined && validation !== undefined)
-    verdicts.refuse(
-      spec.at("tls"),
-      `give Service ${keyOf(existing)} a BackendTLSPolicy, which applies to all its routes`,
-      {
-        ignore: "the Service has one",
-      },
-    );
+  if (existing !== undefined) return asExisting(conversion, backend, existing, validation !== undefined);
   if (verdicts.isClosed(backend)) return undefined;
-  if (existing !== undefined) return existing;
   const name = nameOf(backend.name.replaceAll(".", "-"), "backend").replace(/^\d/, "b$&");
   const metadata = metadataFor(backend, name);
-  const isH2c = spec.at("appProtocols").texts.some((each) => each.endsWith("/h2c"));
-  const ports = [{ name: portName, port: first?.port, appProtocol: isH2c ? "kubernetes.io/h2c" : undefined }];
+  const ports = [{ name: portName, port: first?.port, appProtocol: h2cOf(backend) && "kubernetes.io/h2c" }];
   const slices = (host === undefined ? endpoints : []).map(({ address, addressType, port }, index) => {
     const labelled = { ...metadata, name: `${name}-${index + 1}`, labels: { "kubernetes.io/service-name": name } };
     return {
@@ -152,7 +182,7 @@ export function addServicePolicies(conversion: Conversion, routes: readonly Rout
         };
         const service = isOfEnvoyGateway(ref) ? resolveBackend(conversion, ref) : stated;
         const isService = typeof service !== "string" && /^(Service|Backend)$/.test(ref.at("kind").text ?? "Service");
-        return isService ? { key: keyOf(service), source: chain.at(-1), spec } : [];
+        return isService ? { key: keyOf(service), route, source: chain.at(-1), spec } : [];
       });
     }),
   );
@@ -165,8 +195,14 @@ export function addServicePolicies(conversion: Conversion, routes: readonly Rout
       "differs",
       "the Services of the routes in the input get a ServicePolicy: import again when you add a route",
     );
-    if (all.some((use) => !deepEqual(use.spec, spec)))
+    for (const { route } of all.filter((use) => !deepEqual(use.spec, spec))) {
       notes.confirm(subject, `Service ${key} gets these settings for all its routes, although some had others`);
+      notes.add(
+        { source: route.source, topic: "service-settings" },
+        "differs",
+        `its requests to Service ${key} get the load balancing, health checks and limits of ${describe(source)}`,
+      );
+    }
     servicePolicies.set(key, { source, spec: { ...spec, ...servicePolicies.get(key)?.spec } });
   }
   for (const [key, { source, spec: stated }] of servicePolicies) {

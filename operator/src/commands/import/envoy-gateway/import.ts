@@ -4,7 +4,7 @@ import { compareText, deepEqual, textOf } from "../../../core/lib/index.ts";
 import { createOutput, gatewayGroup } from "../convert/output.ts";
 import { createLookup, keyOf, type SourceObject } from "../input/objects.ts";
 import { createNotes, type Note, type Notes } from "../report/notes.ts";
-import { addServicePolicies } from "./backends.ts";
+import { addServicePolicies, noteTrustBundles } from "./backends.ts";
 import { catalogs, generalDifferences } from "./catalog/index.ts";
 import { type Conversion, describe, type EnvoyGatewayOptions, newName } from "./conversion.ts";
 import { createFilterWriter } from "./filter-writer.ts";
@@ -12,7 +12,7 @@ import { addGatewayClass } from "./gateway-class.ts";
 import { addGateway } from "./gateways.ts";
 import { placeFilters, type Placing } from "./placement.ts";
 import { readPolicies } from "./policies.ts";
-import { attachFile, attachScript, copyRoute } from "./routes.ts";
+import { attachFile, attachScript, copyRoute, noteHeaderCommands } from "./routes.ts";
 import { securityConverters } from "./security.ts";
 import { envoyGatewayGroup, isEnvoyGatewayClass, readTopology } from "./topology.ts";
 import { backendTrafficConverters, clientTrafficConverters, extensionConverters } from "./traffic.ts";
@@ -92,6 +92,8 @@ export function importEnvoyGateway(stated: readonly SourceObject[], options: Env
   for (const gateway of gateways) addGateway(placing, gateway, client, backend);
   for (const policies of [security, backend, client, extensions]) placeFilters(placing, policies);
   for (const route of routes) if (route.isCopied) copyRoute(conversion, route);
+  for (const route of routes) noteHeaderCommands(conversion, route);
+  noteTrustBundles(conversion);
   addServicePolicies(conversion, routes, backend);
   placing.writer.write();
 

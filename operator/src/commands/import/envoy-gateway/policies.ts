@@ -94,17 +94,18 @@ function findWinners(conversion: Conversion, all: readonly SourceObject[]) {
   return winners;
 }
 
+const isStrategic = (policy: SourceObject): boolean => specOf(policy).at("mergeType").text === "StrategicMerge";
+
 /** A strategic merge joins these lists by the `type` of their items. Any other list replaces that of the parent. */
 const joinedLists = new Set(["compression", "compressor", "httpUpgrade"]);
 
 /** The features of a policy after its merge. Each belongs to the last policy that has it. */
 export function featuresOf(chain: readonly SourceObject[], last: SourceObject): Features {
-  const isStrategic = specOf(last).at("mergeType").text === "StrategicMerge";
   return (name) => {
     const stated = chain.map((policy) => specOf(policy).member(name)).filter(({ isSet }) => isSet);
     const values = stated.map(({ value }) => value);
     const byType = () => Map.groupBy(values.flatMap(listOf), (item) => fieldOf(item, "type")).values();
-    const isJoined = isStrategic && joinedLists.has(name) && values.length > 1;
+    const isJoined = isStrategic(last) && joinedLists.has(name) && values.length > 1;
     const value = isJoined ? [...byType()].map((items) => items.reduce(merged)) : values.reduce(merged, undefined);
     return new Field(stated.at(-1)?.source ?? last, [name], value);
   };
@@ -120,8 +121,13 @@ export function convertFeatures(
   const last = chain.at(-1);
   if (last === undefined) return [];
   const features = featuresOf(chain, last);
-  const filters = Object.entries(converters).flatMap(([name, convert]) => {
-    const field = features(name);
+  // A strategic merge keeps the rules of both rate limits, each with its own counts.
+  const partsOf = (name: string) =>
+    name === "rateLimit" && isStrategic(last) ? chain.map((policy) => specOf(policy).member(name)) : [features(name)];
+  const parts = Object.entries(converters).flatMap(([name, convert]) =>
+    partsOf(name).map((field) => ({ name, convert, field })),
+  );
+  const filters = parts.flatMap(({ name, convert, field }) => {
     const isRefused = () => verdicts.outcomesOf(field.source).has(name);
     const made = !field.isSet || isRefused() ? [] : convert(conversion, field, features);
     for (const { spec } of isRefused() ? [] : made) {

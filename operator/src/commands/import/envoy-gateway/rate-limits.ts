@@ -134,6 +134,7 @@ function localLimits(field: Field): readonly Filter[] {
     filterEnabled: always,
     filterEnforced: always,
     enableXRatelimitHeaders: "DRAFT_VERSION_03",
+    enableRetryAfterHeader: true,
     alwaysConsumeDefaultTokenBucket: false,
     maxDynamicDescriptors: 10_000,
     rateLimits: unlessEmpty(descriptors.map(({ actions }) => ({ actions }))),
@@ -157,6 +158,8 @@ function globalLimit({ options }: Conversion, field: Field, rule: Field): Filter
   const config = {
     domain: "gatewright",
     enableXRatelimitHeaders: rateLimitHeaders ? "DRAFT_VERSION_03" : undefined,
+    enableRetryAfterHeader: true,
+    disableXEnvoyRatelimitedHeader: true,
     filterEnforced: rule.at("shadowMode").isTrue ? { defaultValue: { numerator: 0 } } : undefined,
     rateLimits: descriptorsOf(rule).map(({ actions }) => ({ actions, limit })),
   };

@@ -141,6 +141,22 @@ function convertRule(conversion: Conversion, rule: Field): Fields {
   };
 }
 
+/** Envoy Gateway runs Envoy's commands, such as `%REQ(host)%`, in the values of a route's header modifiers. */
+export function noteHeaderCommands({ notes }: Conversion, { rules }: Route): void {
+  const headers = rules
+    .flatMap((rule) => [rule, ...rule.at("backendRefs").items])
+    .flatMap((holder) => holder.at("filters").items)
+    .flatMap((filter) => [filter.at("requestHeaderModifier"), filter.at("responseHeaderModifier")])
+    .flatMap((modifier) => [...modifier.at("set").items, ...modifier.at("add").items]);
+  for (const header of headers.filter((each) =>
+    /%(?:%|[A-Z_]+(?:\(.*\))?(?::\d+)?%)/.test(each.at("value").text ?? ""),
+  ))
+    notes.confirm(
+      header.at("value").subject,
+      `the header ${header.at("name").text} gets this value as text: write a headerMutation if it needs Envoy's commands`,
+    );
+}
+
 const renamed = (conversion: Conversion, ref: Field): Fields => ({
   ...fieldsOf(ref.value),
   name: newName(conversion, ref.at("name").text ?? ""),

@@ -72,9 +72,15 @@ function apiKeyAuth(conversion: Conversion, field: Field) {
   const [forwardClientHeader, hides] = [field.at("forwardClientIDHeader").text, field.at("sanitize").isTrue];
   const [keysFrom] = secrets;
   const [first] = keySources;
-  if (secrets.length === 1 && keySources.length === 1 && first !== undefined && "header" in first) {
-    if (hides !== (forwardClientHeader !== undefined))
-      notes.add(field.at("sanitize").subject, "differs", "the backend gets either the key or the name of its client");
+  // The typed form removes the key only if it names the client. The opaque form can do either, but needs the Secret.
+  const isExact = hides === (forwardClientHeader !== undefined);
+  const prefersTyped = keysFrom !== undefined && (isExact || lookup("Secret", keyOf(keysFrom)) === undefined);
+  if (prefersTyped && secrets.length === 1 && keySources.length === 1 && first !== undefined && "header" in first) {
+    if (!isExact)
+      notes.confirm(
+        field.at("sanitize").subject,
+        `the backend ${hides ? "gets" : "does not get"} the header ${first.header}: add Secret ${keyOf(keysFrom)} to the input to change that`,
+      );
     return [filterOf(field, "api-keys", { apiKeyAuth: { keysFrom, header: first.header, forwardClientHeader } })];
   }
   // The opaque form names each entry, and its values stay in the Secrets. Of entries with one name, the first counts.
@@ -153,6 +159,12 @@ function jwt(conversion: Conversion, field: Field, features: Features) {
       forwardToken: true,
     };
   });
+  for (const { header } of field.at("providers").items.flatMap(claimsToHeadersOf))
+    conversion.notes.add(
+      { topic: "claim-headers" },
+      "differs",
+      `a client can send ${header} to routes without jwt; Envoy Gateway removes that header on the whole listener`,
+    );
   return [filterOf(field, "jwt", { jwt: { providers, optional: field.at("optional").isTrue || undefined } })];
 }
 

@@ -20,10 +20,16 @@ export const catalogs: ReadonlyMap<string, Catalog> = new Map([
 export const generalDifferences = {
   "forwarding-headers":
     "unless a proxy is trusted, Envoy removes the client's X-Forwarded-* and Forwarded headers; Envoy Gateway passes them on",
+  "envoy-headers":
+    "backends get X-Envoy-* headers, such as the timeout and the path before a rewrite; Envoy Gateway suppresses most of them",
   "unmatched-requests": "the guards of a Gateway also refuse requests that match no rule; Envoy Gateway answers 404",
   "ambiguous-paths": "a path with parameters, such as /admin;x, must pass the guards of /admin too",
   "backend-connections":
     "connecting may take 5 s, not 10 s; a failed connection is retried on another pod; no limit of 1,024 requests applies",
+  "backend-protocol":
+    "a backend with TLS gets HTTP/1.1 unless the appProtocol of its port asks for HTTP/2; Envoy Gateway offers both",
+  "overlapping-certificates":
+    "listeners whose certificates share a name keep HTTP/2; Envoy Gateway offers only HTTP/1.1 for them",
   "idle-streams": "a stream may be silent for an hour, not for 5 minutes",
   "grpc-web": "a GRPCRoute serves gRPC-Web only with the filter grpc_web; Envoy Gateway adds that by itself",
   "http-1.0": "HTTP/1.0 is served; Envoy Gateway answers 426",

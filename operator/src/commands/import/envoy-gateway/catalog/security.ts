@@ -38,7 +38,10 @@ export const securityPolicy = createCatalog(/^(?!cors$)/, [
     "a request keeps its rule; only a login that targets a Gateway runs before the rule is chosen",
   ),
 
-  differs("oidc.provider.issuer", "oidc; users log in again once, and clients other than browsers get 401, not 302"),
+  differs(
+    "oidc.provider.issuer",
+    "oidc; users log in again once, and only browsers get 302, others 401. Set-Cookie has other names and comes with Cache-Control, and backends get no Cookie of the login",
+  ),
   same("oidc.provider.{authorizationEndpoint,tokenEndpoint,endSessionEndpoint}", "oidc"),
   ...serverRulings("oidc.provider"),
   same(

@@ -29,6 +29,7 @@ const limit = "rateLimit.{local,global}.rules[]";
 const [active, passive] = ["healthCheck.active", "healthCheck.passive"];
 const override = "responseOverride[]";
 const maxCheckMs = 5_000;
+const noPanic = "unhealthy endpoints get no requests, even if all are unhealthy";
 
 export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/, [
   ...targetRulings,
@@ -55,7 +56,7 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
   same(`${limit}.clientSelectors[].path.{value,invert,type=Exact|PathPrefix|RegularExpression}`, "a rate limit"),
   differs(
     `${limit}.{shared,xRateLimitHeaders}`,
-    "all targets share a global count; a typed local limit sets no X-RateLimit headers",
+    "all targets share a global count; a typed local limit sets no X-RateLimit-* headers",
   ),
   refused(`${limit}.{cost.*,limit.fromMetadata.*}`, "write the opaque form of ratelimit, with hitsAddend or limit"),
   differs(
@@ -65,7 +66,7 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
 
   differs(
     "{compression,compressor}[].type=Gzip|Brotli|Zstd",
-    "compression; among equal encodings, Envoy prefers Brotli",
+    "compression; Envoy prefers Brotli, uses Zstd only if it knows the length, and passes Accept-Encoding on",
   ),
   same("{compression,compressor}[].minContentLength", "minSize"),
   differs("{compression,compressor}[].{gzip,brotli,zstd}.*", "the library's default settings apply"),
@@ -116,7 +117,7 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
     "loadBalancer.consistentHash.*",
     "loadBalancing.hashBy",
     hashBy,
-    "Envoy sets no cookie; use sessionPersistence",
+    "Envoy sends no Set-Cookie; use sessionPersistence",
   ),
   setting("loadBalancer.slowStart.window", "loadBalancing.slowStart."),
   leftOut(
@@ -129,8 +130,8 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
   differs("circuitBreaker.maxParallelRetries", "Gatewright's retry budget applies"),
   leftOut("circuitBreaker.retryBudget.*", "write an XBackendTrafficPolicy"),
   leftOut("circuitBreaker.{maxRequestsPerConnection,perEndpoint.*}", "Gatewright has no such limit"),
-  setting(`${active}.type=HTTP|TCP`, "healthCheck", () => ({})),
-  setting(`${active}.type=GRPC`, "healthCheck", () => ({ grpc: {} })),
+  setting(`${active}.type=HTTP|TCP`, "healthCheck", () => ({}), noPanic),
+  setting(`${active}.type=GRPC`, "healthCheck", () => ({ grpc: {} }), noPanic),
   setting(`${active}.{interval,healthyThreshold,unhealthyThreshold,overrides.port}`, "healthCheck."),
   setting(
     `${active}.timeout`,
@@ -157,7 +158,7 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
     () => ({}),
     "only errors in a row count, of all kinds together",
   ),
-  differs("healthCheck.panicThreshold", "unhealthy endpoints never get requests"),
+  differs("healthCheck.panicThreshold", noPanic),
   setting("admissionControl.minSuccessRate", "loadShedding.successRate.percent"),
   setting("admissionControl.maxRejectionPercent", "loadShedding.maxPercent"),
   setting("admissionControl.minRequestRate", "loadShedding.minRequestsPerSecond"),
@@ -248,9 +249,10 @@ export const clientTrafficPolicy = createCatalog(/^(tls|clientIPDetection|proxyP
     "header_mutation; the refusals of the Gateway's guards lack it",
   ),
   leftOut(`{${early},${late}}.{mutations,removeOnMatch}.*`, "write a headerMutation"),
+  differs("headers.{enableEnvoyHeaders,host.*}", "Gatewright's default applies"),
   differs(
-    "headers.{enableEnvoyHeaders,disableRateLimitHeaders,disableRetryAfterHeader,host.*}",
-    "Gatewright's default applies",
+    "headers.{disableRateLimitHeaders,disableRetryAfterHeader}",
+    "each rate limit decides whether responses get X-RateLimit-* and Retry-After",
   ),
   setting("http1.preserveHeaderCase", "clients.headerCase", oneOf({ true: "Preserve" })),
   differs(
@@ -258,7 +260,12 @@ export const clientTrafficPolicy = createCatalog(/^(tls|clientIPDetection|proxyP
     "HTTP/1.0 is always served; set clients.defaultHost for requests without a host",
   ),
   leftOut("http1.ignoredUpgradeTypes.*", "only offers of TLS and HTTP/2 are ignored"),
-  setting("http3.*", "clients.http3", (http3) => ({ enabled: true, advertisedPort: http3.at("advertisedPort").value })),
+  setting(
+    "http3.*",
+    "clients.http3",
+    (http3) => ({ enabled: true, advertisedPort: http3.at("advertisedPort").value }),
+    "Alt-Svc lasts an hour, not a day",
+  ),
   ...http2("clients."),
   setting("timeout.http.{idleTimeout,streamIdleTimeout}", "clients."),
   setting("timeout.tcp.idleTimeout", "clients.tcpIdleTimeout"),
