@@ -6,7 +6,7 @@ import { gatewayClass, httpGateway, joinDocuments, service } from "../e2e/suppor
 import { captureIo } from "../support/capture-io.ts";
 import { parseManifests, toChange } from "../support/translation.ts";
 import { run } from "./support/command.ts";
-import { classWith, manifest } from "./support/tables.ts";
+import { classWith, manifest, tablesOf } from "./support/tables.ts";
 
 const rules = [{ name: "main", backendRefs: [{ name: "app", port: 80 }] }];
 const base = joinDocuments(
@@ -194,6 +194,24 @@ describe("the exceptions of an HTTPFilter", () => {
       assert.match(await ask("/"), /team-a\/inside.*(?:policy all denies|answer 503)/);
       assert.match(await ask("/public"), /HTTPFilter team-a\/guard is skipped.*Service team-a\/app/);
     });
+
+  it("leave a port of the mesh marked as filtered, so that nodes stop the connections that bypass Envoy", async () => {
+    const parentRefs = [{ group: "", kind: "Service", name: "app" }];
+    const marksOf = async (...filters: string[]) => {
+      const { ir } = await tablesOf(
+        joinDocuments(
+          classWith("gatewright", { mesh: { enabled: true } }),
+          manifest("Service", "team-a/app", { clusterIP: "10.96.0.10", ports: [{ port: 80 }] }),
+          manifest("HTTPRoute", "team-a/inside", { parentRefs, rules }, { labels: { guarded: "true" } }),
+          ...filters,
+        ),
+      );
+      return [...ir.listeners.keys()]
+        .flatMap((key) => ir.listeners.get(key)?.captures ?? [])
+        .map(({ isFiltered }) => isFiltered);
+    };
+    assert.deepEqual([await marksOf(), await marksOf(guard({ ...selected, except }))], [[undefined], [true]]);
+  });
 
   it("are rejected by the webhook if no request could match them", () => {
     const paths = [

@@ -84,9 +84,7 @@ export function createCapturedListeners(
       const consumers = [...namespaces].toSorted();
       const isFiltered =
         filteredPorts.get(service)?.some((each) => each.port === port) === true ||
-        routesIn(key, own).some(
-          (route) => canReject(routeObjects.get(route)) || (isTcpRoute(route) && rules.get(route)?.tcp?.addressLists),
-        );
+        routesIn(key, own).some((route) => canReject(routeObjects.get(route), rules.get(route)));
       const captures: CapturedConnections = {
         furtherAddresses,
         consumers,
@@ -122,10 +120,11 @@ const isTcpRoute = (key: string): boolean => isForConnections(parseRouteKey(key)
 
 type Filtered = { readonly filters?: readonly { readonly type: string }[]; readonly backendRefs?: readonly Filtered[] };
 
-/** Whether a route has filters that may reject requests. */
-function canReject(route: RouteObject | undefined): boolean {
-  const rules: readonly Filtered[] =
-    route?.kind === "HTTPRoute" || route?.kind === "GRPCRoute" ? (route.object.spec.rules ?? []) : [];
+/** Whether a route lists filters that may reject requests, or is the target of such filters. */
+function canReject(route: RouteObject | undefined, view: RulesView | undefined): boolean {
+  if (route?.kind !== "HTTPRoute" && route?.kind !== "GRPCRoute") return view?.tcp?.addressLists !== undefined;
+  if (view?.targetedBy !== undefined) return true;
+  const rules: readonly Filtered[] = route.object.spec.rules ?? [];
   return [...rules, ...rules.flatMap(({ backendRefs = [] }) => backendRefs)].some(({ filters = [] }) =>
     filters.some(({ type }) => type === "ExtensionRef" || type === "ExternalAuth"),
   );
