@@ -11,7 +11,7 @@ export {
   /** @deprecated */ createBackendGuards,
   /** @deprecated */ createClassFilters,
   /** @deprecated */ createFilters,
-  /** @deprecated */ createProviderOrders,
+  /** @deprecated */ createWantedProviders as createProviderOrders,
   /** @deprecated */ createRateLimitService,
   /** @deprecated */ createServiceFilters,
   /** @deprecated */ dataRefsOf,

@@ -142,7 +142,7 @@ export {
   /** @deprecated */ type PodAddress,
   /** @deprecated */ producerPortOf,
   /** @deprecated */ type Provider,
-  /** @deprecated */ type ProviderOrder,
+  /** @deprecated */ type WantedProvider as ProviderOrder,
   /** @deprecated */ type ProviderState,
   /** @deprecated */ providerStateKey,
   /** @deprecated */ type Proxy,

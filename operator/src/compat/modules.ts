@@ -5,7 +5,7 @@ export {
   /** @deprecated */ createModuleStore,
   /** @deprecated */ databaseKey,
   /** @deprecated */ type DatabaseOffer,
-  /** @deprecated */ type DatabaseOrder,
+  /** @deprecated */ type WantedDatabase as DatabaseOrder,
   /** @deprecated */ type DatabaseSource,
   /** @deprecated */ type DatabaseState,
   /** @deprecated */ type DatabaseStore,

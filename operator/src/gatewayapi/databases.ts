@@ -14,7 +14,7 @@ import {
   type Table,
 } from "../core/lib/index.ts";
 import { objectKey, type Store } from "../core/store/index.ts";
-import type { DatabaseOrder, DatabaseSource } from "../modules/index.ts";
+import type { WantedDatabase, DatabaseSource } from "../modules/index.ts";
 import { entryText } from "./entry-text.ts";
 import { describeClass } from "./messages.ts";
 import type { Problem } from "./problem.ts";
@@ -64,18 +64,18 @@ export const databaseSecretProblems = (mesh: MeshConfig, store: Store): readonly
     .filter((credentials) => "message" in credentials);
 
 /** The databases to fetch, by the name of the class. */
-export function createDatabaseOrders(
+export function createWantedDatabases(
   graph: Graph,
   store: Store,
   classes: Table<ClassView>,
   classFilters: Table<ClassFilters>,
-): Table<readonly DatabaseOrder[]> {
+): Table<readonly WantedDatabase[]> {
   const users = graph.index("gatewaysWithDatabases", classFilters, ({ className, databases }) =>
     databases ? [className] : [],
   );
   return graph.map("databaseOrders", {
     from: classes,
-    compute: ({ mesh }, className): readonly DatabaseOrder[] | undefined => {
+    compute: ({ mesh }, className): readonly WantedDatabase[] | undefined => {
       if (mesh?.spec?.geoIP === undefined) return undefined;
       const gateways = [...(users.get(className) ?? [])].toSorted();
       return databasesNamedBy(mesh).map(([kind, stated]) => ({

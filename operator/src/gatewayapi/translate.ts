@@ -1,11 +1,11 @@
 // The order of translation: each step reads those before it.
 
-import type { ClientSettings, Ir, Listener, MeshNode, ProviderOrder } from "../core/ir/index.ts";
+import type { ClientSettings, Ir, Listener, MeshNode, WantedProvider } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
-import type { DatabaseOrder } from "../modules/index.ts";
-import { createDatabaseOrders } from "./databases.ts";
+import type { WantedDatabase } from "../modules/index.ts";
+import { createWantedDatabases } from "./databases.ts";
 import type { ExtensionPlans, Extensions } from "./extensions/index.ts";
-import { type ClassFilters, createProviderOrders } from "./filters/index.ts";
+import { type ClassFilters, createWantedProviders } from "./filters/index.ts";
 import {
   createBackendSecretUses,
   createClusterUses,
@@ -40,12 +40,12 @@ export type Translation = {
   readonly ir: Ir;
   readonly extensionPlans: ExtensionPlans;
   /** The identity providers whose keys must be fetched, by the namespace of the HTTPFilters that use them. */
-  readonly providerOrders: Table<readonly ProviderOrder[]>;
+  readonly providerOrders: Table<readonly WantedProvider[]>;
   /**
    * The GeoIP databases to fetch, by the name of the class. It is optional because programs written for earlier
    * releases build a `Translation` without it.
    */
-  readonly databaseOrders?: Table<readonly DatabaseOrder[]>;
+  readonly databaseOrders?: Table<readonly WantedDatabase[]>;
   readonly sitesSelectedBy: Extensions["selectedBy"];
   /** Keyed by `statusKey`. */
   readonly statuses: Table<DesiredStatus>;
@@ -193,8 +193,8 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
     classes,
     listenerGroups,
     extensionPlans: routes.extensions.plans,
-    providerOrders: createProviderOrders(graph, filters, endpoints),
-    databaseOrders: createDatabaseOrders(graph, inputs.store, classes, classFilters),
+    providerOrders: createWantedProviders(graph, filters, endpoints),
+    databaseOrders: createWantedDatabases(graph, inputs.store, classes, classFilters),
     sitesSelectedBy: routes.extensions.selectedBy,
     gateways,
     unclaimed: createUnclaimedGateways(graph, inputs),

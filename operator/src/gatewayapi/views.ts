@@ -12,7 +12,7 @@ import type {
   FilterException,
   GatewayKey,
   PathChange,
-  ProviderOrder,
+  WantedProvider,
   ProxyPort,
   RequestFilter,
   Route,
@@ -403,14 +403,14 @@ export type FilterView =
     };
 
 /**
- * An identity provider whose keys an HTTPFilter needs. `createProviderOrders` later adds the endpoints of `backend` to
+ * An identity provider whose keys an HTTPFilter needs. `createWantedProviders` later adds the endpoints of `backend` to
  * its `order`.
  */
 export type ProviderUse = {
   readonly field: string;
   /** The provider's name, in a filter that has several providers. */
   readonly name?: string | undefined;
-  readonly order: ProviderOrder;
+  readonly order: WantedProvider;
   readonly backend?: { readonly key: string; readonly cluster: Cluster };
   /** Where Envoy itself fetches the keys while no operator answers: at `backend`, or else at the host of the URL. */
   readonly fallback?: { readonly key: string; readonly cluster: Cluster; readonly url: string };

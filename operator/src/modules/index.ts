@@ -3,7 +3,7 @@ export {
   createDatabaseStore,
   databaseKey,
   type DatabaseOffer,
-  type DatabaseOrder,
+  type WantedDatabase,
   type DatabaseSource,
   type DatabaseState,
   type DatabaseStore,

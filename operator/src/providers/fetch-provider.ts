@@ -1,5 +1,5 @@
 import { type PeerCertificate, checkServerIdentity, createSecureContext } from "node:tls";
-import type { Provider, ProviderOrder, UpstreamTls } from "../core/ir/index.ts";
+import type { Provider, WantedProvider, UpstreamTls } from "../core/ir/index.ts";
 import { createHttpClient, expectOk, type FetchPolicy, type HttpClient, readBody, type Via } from "../modules/index.ts";
 import { discoveryUrlOf, parseDiscovery, parseKeySet } from "./documents.ts";
 
@@ -12,7 +12,7 @@ const maxDocumentBytes = 1024 * 1024;
  * it parses a document it waits for `nextTurn`, so that other work can run.
  */
 export async function fetchProvider(
-  order: ProviderOrder,
+  wanted: WantedProvider,
   client: HttpClient,
   signal: AbortSignal,
   nextTurn: () => Promise<void>,
@@ -31,8 +31,8 @@ export async function fetchProvider(
     return document;
   }
 
-  const discovered = order.issuer === undefined ? undefined : await discover(order.issuer);
-  const keysUrl = order.keysUrl ?? discovered?.keysUrl;
+  const discovered = wanted.issuer === undefined ? undefined : await discover(wanted.issuer);
+  const keysUrl = wanted.keysUrl ?? discovered?.keysUrl;
   if (keysUrl === undefined) throw new Error("the discovery document has no valid jwks_uri");
   const set = parseKeySet(await read(keysUrl));
   if (set.kind === "invalid") throw new Error(`${keysUrl} ${set.message}`);
@@ -43,7 +43,7 @@ export async function fetchProvider(
  * Creates an HTTP client that obeys the administrator's fetch policies. If the provider is reached through a Service,
  * `turn` (the number of the attempt) selects its endpoints in rotation.
  */
-export function clientFor({ authorities, backend }: ProviderOrder, rules: Rules, turn: number): HttpClient {
+export function clientFor({ authorities, backend }: WantedProvider, rules: Rules, turn: number): HttpClient {
   const { policies, allowsLoopback } = rules;
   return createHttpClient({
     content: "keys",
@@ -60,7 +60,7 @@ export function clientFor({ authorities, backend }: ProviderOrder, rules: Rules,
   });
 }
 
-function viaOf({ service, servers, tls }: NonNullable<ProviderOrder["backend"]>, turn: number): Via {
+function viaOf({ service, servers, tls }: NonNullable<WantedProvider["backend"]>, turn: number): Via {
   const server = servers[turn % servers.length];
   if (server === undefined) throw new Error(`Service ${service} has no ready endpoint, or an invalid BackendTLSPolicy`);
   const host = `${server.address.includes(":") ? `[${server.address}]` : server.address}:${server.port}`;

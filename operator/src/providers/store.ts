@@ -1,6 +1,6 @@
 // Fetches the keys of identity providers, and keeps them fresh: docs/adr/0050-the-operator-fetches-keys.md
 import { setImmediate as nextTick } from "node:timers/promises";
-import type { ProviderOrder, ProviderState } from "../core/ir/index.ts";
+import type { WantedProvider, ProviderState } from "../core/ir/index.ts";
 import {
   type Clock,
   createFetchStore,
@@ -37,10 +37,10 @@ export type ProviderStoreOptions = {
 };
 
 export type ProviderStore = {
-  /** Sets all orders, and the administrator's rules. Returns at once. */
-  readonly want: (orders: readonly ProviderOrder[], policies: readonly FetchPolicy[]) => void;
+  /** Sets all wanted providers, and the administrator's rules. Returns at once. */
+  readonly want: (all: readonly WantedProvider[], policies: readonly FetchPolicy[]) => void;
   readonly isWanted: (id: string) => boolean;
-  readonly state: (order: ProviderOrder) => ProviderState;
+  readonly state: (wanted: WantedProvider) => ProviderState;
   /**
    * Returns a provider's keys when Envoy has met a token with an unknown key. It fetches them first, unless it did so a
    * moment ago. The result is empty if that fetch has failed, and undefined if no provider has this id.
@@ -48,14 +48,14 @@ export type ProviderStore = {
   readonly fetchKeys: (id: string) => Promise<string | undefined>;
   /** Calls `listener` when a state may have changed. Returns a function that unsubscribes. */
   readonly onChange: (listener: () => void) => () => void;
-  /** Resolves when each order has had its first attempt, or after a short while. */
+  /** Resolves when each provider has had its first attempt, or after a short while. */
   readonly settled: () => Promise<void>;
   readonly metrics: readonly MetricDefinition[];
   readonly close: () => void;
 };
 
 type Job = FetchJob & {
-  order: ProviderOrder;
+  wanted: WantedProvider;
   fetched: Fetched | undefined;
   savedAtMs: number;
   /** The result of the last attempt. Undefined before the first. */
@@ -101,21 +101,21 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
     if (result.kind === "failed" || !deepEqual(before, [job.fetched?.provider, job.outcome])) store.notify();
     job.tried.resolve();
     demand?.done.resolve();
-    const { refreshMs: withinMs, minPauseMs = 0 } = job.order;
+    const { refreshMs: withinMs, minPauseMs = 0 } = job.wanted;
     if (result.kind === "fetched") return { withinMs };
     return { withinMs, retry: { ...retryPauses, minPauseMs: Math.max(result.retryAfterMs, minPauseMs) } };
   }
 
-  async function fetchOnce({ order, stopped }: Job, turn: number) {
+  async function fetchOnce({ wanted, stopped }: Job, turn: number) {
     const late = new AbortController();
     const cancel = clock.after(timeoutMs, () => late.abort());
     try {
-      const client = clientFor(order, { policies, allowsLoopback }, turn);
-      const provider = await fetchProvider(order, client, AbortSignal.any([stopped, late.signal]), nextTurn);
+      const client = clientFor(wanted, { policies, allowsLoopback }, turn);
+      const provider = await fetchProvider(wanted, client, AbortSignal.any([stopped, late.signal]), nextTurn);
       return { kind: "fetched", provider } as const;
     } catch (error) {
       const message = late.signal.aborted
-        ? `${sourceOf(order)} did not answer within ${timeoutMs / 1_000} s`
+        ? `${sourceOf(wanted)} did not answer within ${timeoutMs / 1_000} s`
         : printable(messageOf(error));
       return { kind: "failed", message, retryAfterMs: error instanceof ModuleFault ? error.retryAfterMs : 0 } as const;
     } finally {
@@ -126,53 +126,59 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
   function noteSuccess(job: Job, fetched: Fetched): void {
     counts.Success++;
     const isNew = !deepEqual(fetched.provider, job.fetched?.provider);
-    if (isNew || job.outcome?.failure !== undefined) logger.info({ url: sourceOf(job.order) }, "fetched keys");
+    if (isNew || job.outcome?.failure !== undefined) logger.info({ url: sourceOf(job.wanted) }, "fetched keys");
     job.fetched = fetched;
     job.outcome = {};
     if (!isNew && fetched.atMs - job.savedAtMs < saveMs) return;
     job.savedAtMs = fetched.atMs;
-    memory.write(job.order.id, JSON.stringify(fetched));
+    memory.write(job.wanted.id, JSON.stringify(fetched));
   }
 
   function noteFailure(job: Job, failure: string): void {
     counts.Failure++;
     if (job.outcome?.failure === undefined)
-      logger.warn({ url: sourceOf(job.order), reason: failure }, "keys cannot be fetched");
+      logger.warn({ url: sourceOf(job.wanted), reason: failure }, "keys cannot be fetched");
     job.outcome = { failure };
     // Take the saved keys if they are newer, since another replica may still reach the provider.
-    const saved = recall(job.order.id);
+    const saved = recall(job.wanted.id);
     if (saved !== undefined && saved.atMs > (job.fetched?.atMs ?? 0)) job.fetched = saved;
   }
 
   const recall = (id: string) => parseFetched(memory.read(id) ?? "");
 
-  function createJob(order: ProviderOrder, stopped: AbortSignal): Job {
-    const state = { order, fetched: recall(order.id), savedAtMs: 0, attempts: 0, tried: Promise.withResolvers<void>() };
+  function createJob(wanted: WantedProvider, stopped: AbortSignal): Job {
+    const state = {
+      wanted,
+      fetched: recall(wanted.id),
+      savedAtMs: 0,
+      attempts: 0,
+      tried: Promise.withResolvers<void>(),
+    };
     const job: Job = { ...state, stopped, turn: nextTurn, attempt: () => attempt(job) };
     stopped.addEventListener("abort", () => job.demand?.done.resolve());
     return job;
   }
 
-  function want(orders: readonly ProviderOrder[], newPolicies: readonly FetchPolicy[]): void {
+  function want(all: readonly WantedProvider[], newPolicies: readonly FetchPolicy[]): void {
     const hasNewRules = !deepEqual(policies, newPolicies);
     policies = newPolicies;
-    const wanted = new Map<string, ProviderOrder>();
-    for (const order of orders) wanted.set(order.id, mostFrequent(order, wanted.get(order.id)));
+    const byId = new Map<string, WantedProvider>();
+    for (const wanted of all) byId.set(wanted.id, mostFrequent(wanted, byId.get(wanted.id)));
     for (const [id, job] of jobs) {
-      const order = wanted.get(id);
-      if (order === undefined) continue;
-      // Fetch at once if the rules or the order have changed. `minPauseMs` does not count, because it changes whenever
+      const wanted = byId.get(id);
+      if (wanted === undefined) continue;
+      // Fetch at once if the rules or the settings have changed. `minPauseMs` does not count, because it changes whenever
       // the namespace gains a provider.
-      if (hasNewRules || !deepEqual({ ...job.order, minPauseMs: 0 }, { ...order, minPauseMs: 0 })) store.wake(id);
-      job.order = order;
+      if (hasNewRules || !deepEqual({ ...job.wanted, minPauseMs: 0 }, { ...wanted, minPauseMs: 0 })) store.wake(id);
+      job.wanted = wanted;
     }
-    store.want(wanted, createJob);
+    store.want(byId, createJob);
   }
 
   async function fetchKeys(id: string): Promise<string | undefined> {
     const job = jobs.get(id);
     if (job === undefined) return undefined;
-    const pauseMs = Math.max(demandPauseMs, job.order.minPauseMs ?? 0);
+    const pauseMs = Math.max(demandPauseMs, job.wanted.minPauseMs ?? 0);
     // A provider that fails needs no extra fetch, since it is already retried as often as it allows.
     if (job.outcome?.failure === undefined && Math.abs(nowMs() - (job.demand?.atMs ?? -Infinity)) >= pauseMs) {
       job.demand = { atMs: nowMs(), done: Promise.withResolvers() };
@@ -212,7 +218,7 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
         kind: "gauge",
         labels: ["url"],
         read: () =>
-          [...Map.groupBy(jobs.values(), ({ order }) => sourceOf(order))].map(([url, same]) => ({
+          [...Map.groupBy(jobs.values(), ({ wanted }) => sourceOf(wanted))].map(([url, same]) => ({
             labels: { url },
             value: (nowMs() - Math.min(...same.map(({ fetched }) => fetched?.atMs ?? -Infinity))) / 1_000,
           })),
@@ -229,10 +235,10 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
   };
 }
 
-/** Of two orders with the same id, takes the one that refreshes more often, so that no namespace slows down another. */
-const mostFrequent = (order: ProviderOrder, other = order): ProviderOrder => ({
-  ...(other.refreshMs < order.refreshMs ? other : order),
-  minPauseMs: Math.min(order.minPauseMs ?? 0, other.minPauseMs ?? 0),
+/** Of two wanted providers with the same id, takes the one that refreshes more often, so that no namespace slows down another. */
+const mostFrequent = (wanted: WantedProvider, other = wanted): WantedProvider => ({
+  ...(other.refreshMs < wanted.refreshMs ? other : wanted),
+  minPauseMs: Math.min(wanted.minPauseMs ?? 0, other.minPauseMs ?? 0),
 });
 
-const sourceOf = ({ keysUrl, issuer = "" }: ProviderOrder): string => keysUrl ?? issuer;
+const sourceOf = ({ keysUrl, issuer = "" }: WantedProvider): string => keysUrl ?? issuer;

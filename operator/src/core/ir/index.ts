@@ -139,7 +139,7 @@ export {
 export { luaGlobals, luaModules, luaOsFunctions, plainLuaGlobals, reservedStatePrefixes } from "./lua-sandbox.ts";
 export {
   type Provider,
-  type ProviderOrder,
+  type WantedProvider,
   type ProviderState,
   providerStateKey,
   tenantPlaceholder,

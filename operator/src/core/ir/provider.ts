@@ -21,8 +21,8 @@ export type Provider = {
 };
 
 /** What to fetch for a provider, and how. */
-export type ProviderOrder = {
-  /** Orders with the same id share their fetches and their last good keys. */
+export type WantedProvider = {
+  /** Providers with the same id share their fetches and their last good keys. */
   readonly id: string;
   /** Set if the discovery document is needed. */
   readonly issuer?: string;
@@ -55,5 +55,5 @@ export type ProviderState = {
   readonly fetchedAtMs?: number;
 };
 
-/** The key of an order's state. Orders with the same key share one state. */
-export const providerStateKey = ({ id, maxAgeMs }: ProviderOrder): string => `${id} ${maxAgeMs}`;
+/** The key of a provider's state. Providers with the same key share one state. */
+export const providerStateKey = ({ id, maxAgeMs }: WantedProvider): string => `${id} ${maxAgeMs}`;

@@ -42,7 +42,7 @@ export type RequestFilter<Config = unknown> = {
 };
 
 export type KeySource = {
-  /** The id of the `ProviderOrder` by which the operator fetches these keys. */
+  /** The id of the `WantedProvider` from which the operator fetches these keys. */
   readonly id: string;
   /** The provider's name, in a filter that has several providers. */
   readonly name?: string;

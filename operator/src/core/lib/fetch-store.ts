@@ -25,10 +25,10 @@ export type FetchJob = {
 
 export type FetchStore<Job extends FetchJob> = {
   readonly jobs: ReadonlyMap<string, Job>;
-  /** Stops the jobs whose ids are not among the orders, and starts a job for each new id. */
-  readonly want: <Order>(
-    orders: ReadonlyMap<string, Order>,
-    create: (order: Order, stopped: AbortSignal) => Job,
+  /** Stops the jobs whose ids are not wanted, and starts a job for each new id. */
+  readonly want: <Wanted>(
+    all: ReadonlyMap<string, Wanted>,
+    create: (wanted: Wanted, stopped: AbortSignal) => Job,
   ) => void;
   /** Ends the pause of a job. If an attempt is under way, another follows it at once. */
   readonly wake: (id: string) => void;
@@ -71,12 +71,12 @@ export function createFetchStore<Job extends FetchJob>(clock: Clock): FetchStore
 
   return {
     jobs,
-    want: (orders, create) => {
-      for (const id of jobs.keys()) if (!orders.has(id)) stop(id);
-      for (const [id, order] of orders) {
+    want: (all, create) => {
+      for (const id of jobs.keys()) if (!all.has(id)) stop(id);
+      for (const [id, wanted] of all) {
         if (jobs.has(id)) continue;
         const control = { stop: new AbortController(), wake: new AbortController() };
-        const job = create(order, control.stop.signal);
+        const job = create(wanted, control.stop.signal);
         jobs.set(id, job);
         controls.set(id, control);
         const loop: Promise<void> = run(job, control).finally(() => loops.delete(loop));

@@ -8,7 +8,7 @@ import { unpack } from "../../core/replay/index.ts";
 import type { NamedFilter } from "./filter.ts";
 
 /**
- * Runs a fixed Lua script. Users' values are data in `context`, never code, so all routes share one VM for each script.
+ * Runs a fixed Lua script. Users' values are data in `context`, never code. All routes with the same source share one VM.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/lua_filter
  */
 export const buildScript = (name: string, source: () => string, context: JsonObject = {}): NamedFilter => ({

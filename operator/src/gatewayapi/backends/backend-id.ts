@@ -31,7 +31,7 @@ const urlMark = "|url";
 
 /**
  * The backend key of a server that is called by URL, and so has no `BackendId`. `filter` is the key of the HTTPFilter
- * that calls it or, for the server of an identity provider's keys, the id of the `ProviderOrder`.
+ * that calls it or, for the server of an identity provider's keys, the id of the `WantedProvider`.
  */
 export const urlBackendKey = (filter: string): string => filter + urlMark;
 

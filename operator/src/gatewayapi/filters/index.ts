@@ -37,7 +37,7 @@ export {
 } from "./rate-limit-service.ts";
 export { createFilterServers, serverAt, serverKeysOf } from "./servers.ts";
 export { countedFor, requestFilterOf } from "./request-filter.ts";
-export { createProviderOrders, describeKeys, providersOf } from "./providers.ts";
+export { createWantedProviders, describeKeys, providersOf } from "./providers.ts";
 export { withKeyServers } from "./key-servers.ts";
 export { indexUrlBackends, withUrlBackends } from "./url-server.ts";
 export { isMeantAsCredential } from "./guard.ts";

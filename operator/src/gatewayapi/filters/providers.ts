@@ -3,7 +3,7 @@ import { HTTPFilterReasonKeysUnavailable } from "@gatewright/crd-types/config/v1
 import {
   type Endpoints,
   type Provider,
-  type ProviderOrder,
+  type WantedProvider,
   type ProviderState,
   providerStateKey,
   tenantPlaceholder,
@@ -98,7 +98,7 @@ function useOf(ref: ProviderRef, field: string, values: ValueNotes, sources: Sou
 }
 
 /** Why the keys are missing or old. */
-export function describeKeys({ maxAgeMs }: ProviderOrder, { provider, failure, fetchedAtMs }: ProviderState): string {
+export function describeKeys({ maxAgeMs }: WantedProvider, { provider, failure, fetchedAtMs }: ProviderState): string {
   if (failure === undefined) return "the keys are being fetched";
   if (fetchedAtMs === undefined) return `the keys were never fetched: ${failure}`;
   const end = `${provider === undefined ? "expired" : "expire"} at ${formatTime(fetchedAtMs + maxAgeMs)}`;
@@ -118,17 +118,17 @@ export const namespaceIfFetching = (view: FilterView, key: string): readonly str
 export const minPauseMsOf = (providers: number): number => providers * 250;
 
 /**
- * Lists the providers to fetch for each namespace. For one behind a Service, the order includes the Service's current
+ * Lists the providers to fetch for each namespace. For one behind a Service, the entry includes the Service's current
  * endpoints.
  */
-export function createProviderOrders(
+export function createWantedProviders(
   graph: Graph,
   filters: Table<FilterView>,
   endpoints: Table<Endpoints>,
-): Table<readonly ProviderOrder[]> {
+): Table<readonly WantedProvider[]> {
   const fetching = graph.index("fetchingFilters", filters, namespaceIfFetching);
 
-  function withServers({ order, backend }: ProviderUse): ProviderOrder {
+  function withServers({ order, backend }: ProviderUse): WantedProvider {
     if (backend === undefined) return order;
     const { name, origin, tls, endpoints: source } = backend.cluster;
     const servers =
@@ -140,11 +140,11 @@ export function createProviderOrders(
 
   return graph.map("providerOrders", {
     from: fetching,
-    compute: (users): readonly ProviderOrder[] | undefined => {
+    compute: (users): readonly WantedProvider[] | undefined => {
       const keys = [...users].toSorted();
-      const orders = keys.flatMap((key) => providersOf(filters.get(key)).map(withServers));
-      const minPauseMs = minPauseMsOf(new Set(orders.map(({ id }) => id)).size);
-      return orders.length === 0 ? undefined : orders.map((order) => ({ ...order, minPauseMs }));
+      const wanted = keys.flatMap((key) => providersOf(filters.get(key)).map(withServers));
+      const minPauseMs = minPauseMsOf(new Set(wanted.map(({ id }) => id)).size);
+      return wanted.length === 0 ? undefined : wanted.map((each) => ({ ...each, minPauseMs }));
     },
   });
 }

@@ -6,7 +6,7 @@ import { startHttpServer } from "../../../../test/support/http-server.ts";
 import { pushImage } from "../../../../test/support/push-image.ts";
 import { hasRegistry, startRegistry } from "../../../../test/support/registry.ts";
 import { Sensitive, silentLogger } from "../../core/lib/index.ts";
-import { createDatabaseStore, type DatabaseOrder, type DatabaseState, type RunningDatabaseStore } from "./store.ts";
+import { createDatabaseStore, type WantedDatabase, type DatabaseState, type RunningDatabaseStore } from "./store.ts";
 import { countryDatabase } from "./testing/index.ts";
 
 describe("createDatabaseStore()", () => {
@@ -26,7 +26,7 @@ describe("createDatabaseStore()", () => {
     await rm(folder, { recursive: true });
   });
 
-  const outcome = (source: DatabaseOrder["source"], isFinal: (state: DatabaseState) => boolean = () => true) =>
+  const outcome = (source: WantedDatabase["source"], isFinal: (state: DatabaseState) => boolean = () => true) =>
     new Promise<DatabaseState>((resolve) => {
       store.onChange(() => {
         if (isFinal(store.state(name))) resolve(store.state(name));

@@ -17,8 +17,8 @@ import type { ObtainedModule } from "../obtain-module.ts";
 import type { FetchPolicy, FileRequest, ModulePolicy } from "../types.ts";
 import { UnchangedError, unlessUnchanged } from "./conditional-download.ts";
 
-/** A request for a GeoIP database that the settings of a GatewayClass name. */
-export type DatabaseOrder = {
+/** A GeoIP database that the settings of a GatewayClass name. */
+export type WantedDatabase = {
   readonly className: string;
   readonly kind: DatabaseKind;
   /** Keys of the class's Gateways. Only their agents may download it. */
@@ -48,8 +48,8 @@ export type DatabaseOffer = { readonly sha256: string; readonly fetchedAtMs: num
 
 export type DatabaseStore = {
   /** Replaces the set of wanted databases. */
-  readonly want: (orders: readonly DatabaseOrder[]) => void;
-  readonly state: (order: Pick<DatabaseOrder, "className" | "kind">) => DatabaseState;
+  readonly want: (all: readonly WantedDatabase[]) => void;
+  readonly state: (wanted: Pick<WantedDatabase, "className" | "kind">) => DatabaseState;
   /** Returns a function that unsubscribes. */
   readonly onChange: (listener: () => void) => () => void;
 };
@@ -74,12 +74,12 @@ const later = { firstMs: 60_000, maxMs: 7_200_000 };
 const unusedMs = 3_600_000;
 
 type Slot = {
-  order: DatabaseOrder;
+  wanted: WantedDatabase;
   good?: StoredDatabase;
   failure?: string | undefined;
 };
 
-export const databaseKey = ({ className, kind }: Pick<DatabaseOrder, "className" | "kind">): string =>
+export const databaseKey = ({ className, kind }: Pick<WantedDatabase, "className" | "kind">): string =>
   `${className} ${kind}`;
 
 /**
@@ -96,7 +96,7 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
   let byGateway: ReadonlyMap<string, Slot> = new Map();
 
   function conclude(slot: Slot, failure: string | undefined): void {
-    const { className, kind } = slot.order;
+    const { className, kind } = slot.wanted;
     if (failure !== undefined && failure !== slot.failure)
       logger.warn({ class: className, database: kind, problem: failure }, "the database cannot be fetched");
     slot.failure = failure;
@@ -104,8 +104,8 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
   }
 
   async function keep(slot: Slot, { sha256, path }: ObtainedModule, fetchedAtMs: number, signal: AbortSignal) {
-    const { className, kind } = slot.order;
-    const offerPath = join(folder, `${hash("sha256", databaseKey(slot.order))}.offer`);
+    const { className, kind } = slot.wanted;
+    const offerPath = join(folder, `${hash("sha256", databaseKey(slot.wanted))}.offer`);
     await cache.inWorkFolder(async (work) => {
       await writeFile(join(work, "offer"), JSON.stringify({ sha256, fetchedAtMs } satisfies DatabaseOffer));
       signal.throwIfAborted();
@@ -123,7 +123,7 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
     wrapClient: ReturnType<typeof unlessUnchanged>,
   ) {
     const { refreshMs: _, fetch, ...source } = stated;
-    const { className, kind } = slot.order;
+    const { className, kind } = slot.wanted;
     const request: FileRequest = { ...source, kind, use: "http", pullPolicy: "Always", requester: className };
     const policy: ModulePolicy = { ...anyEnvoy, maxBytes: maxDatabaseBytes, ...(fetch && { fetch }) };
     let cached: Promise<void> | undefined;
@@ -163,7 +163,7 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
   }
 
   function createJob(slot: Slot, stopped: AbortSignal): FetchJob {
-    const { source } = slot.order;
+    const { source } = slot.wanted;
     if (typeof source === "string") {
       conclude(slot, source);
       return { attempt: async () => ({}) };
@@ -187,14 +187,16 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
   }
 
   /** A slot keeps its last good database when its source changes, and only gets a new job. */
-  function want(orders: readonly DatabaseOrder[]): void {
+  function want(all: readonly WantedDatabase[]): void {
     const before = slots;
     slots = new Map(
-      orders.map((order) => [databaseKey(order), Object.assign(before.get(databaseKey(order)) ?? {}, { order })]),
+      all.map((wanted) => [databaseKey(wanted), Object.assign(before.get(databaseKey(wanted)) ?? {}, { wanted })]),
     );
-    const all = [...slots.values()];
-    byGateway = new Map(all.flatMap((slot) => slot.order.gateways.map((each) => [`${each} ${slot.order.kind}`, slot])));
-    store.want(new Map(all.map((slot) => [identityOf(slot.order), slot])), createJob);
+    const kept = [...slots.values()];
+    byGateway = new Map(
+      kept.flatMap((slot) => slot.wanted.gateways.map((each) => [`${each} ${slot.wanted.kind}`, slot])),
+    );
+    store.want(new Map(kept.map((slot) => [identityOf(slot.wanted), slot])), createJob);
   }
 
   return {
@@ -202,8 +204,8 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
     want,
     find: (gateway, kind) => byGateway.get(`${gateway} ${kind}`)?.good,
     hasFailed: (gateway, kind) => byGateway.get(`${gateway} ${kind}`)?.failure !== undefined,
-    state: (order) => {
-      const { good, failure } = slots.get(databaseKey(order)) ?? {};
+    state: (wanted) => {
+      const { good, failure } = slots.get(databaseKey(wanted)) ?? {};
       return { ...(good && { sha256: good.sha256 }), ...(failure !== undefined && { failure }) };
     },
     onChange: store.onChange,
@@ -216,7 +218,7 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
 
 const anyEnvoy = { delivery: "Mirror", enforceEnvoyVersion: false, envoyVersion: "" } as const;
 
-const identityOf = ({ className, kind, source }: DatabaseOrder): string =>
+const identityOf = ({ className, kind, source }: WantedDatabase): string =>
   JSON.stringify([
     className,
     kind,

@@ -1,9 +1,9 @@
 import { type Clock, systemClock } from "../../core/lib/index.ts";
 import { encodeResponse } from "./response-encoding.ts";
-import type { Draft } from "./type-session.ts";
+import type { ResponseContent } from "./type-session.ts";
 
 type Encoded = {
-  readonly draft: Draft;
+  readonly content: ResponseContent;
   readonly serial: number;
   readonly nonce: string;
   /** The framed response, shared by all streams. */
@@ -29,16 +29,16 @@ export class Fanout {
    * Encodes a response, or reuses an equal one. `after` is the serial number of the stream's last response. Only later
    * responses are reused, so that a stream never sees a nonce twice.
    */
-  encode(draft: Draft, after: number): Encoded {
-    const key = `${draft.type} ${draft.form}`;
+  encode(content: ResponseContent, after: number): Encoded {
+    const key = `${content.type} ${content.form}`;
     const recent = this.#recent.get(key);
-    if (recent !== undefined && recent.serial > after && sameDraft(recent.draft, draft)) {
+    if (recent !== undefined && recent.serial > after && sameContent(recent.content, content)) {
       this.#isUsed = true;
       return recent;
     }
     const serial = this.#nextSerial();
     const nonce = serial.toString(36);
-    const encoded = { draft, serial, nonce, framed: encodeResponse(draft, nonce) };
+    const encoded = { content, serial, nonce, framed: encodeResponse(content, nonce) };
     this.#recent.set(key, encoded);
     this.#forgetLater();
     return encoded;
@@ -57,7 +57,7 @@ export class Fanout {
   }
 }
 
-function sameDraft(left: Draft, right: Draft): boolean {
+function sameContent(left: ResponseContent, right: ResponseContent): boolean {
   return sameItems(left.resources, right.resources) && sameItems(left.removed, right.removed);
 }
 

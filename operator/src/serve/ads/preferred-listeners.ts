@@ -1,6 +1,6 @@
 import { type Clock, growingPause, type Logger, rejectionMessage } from "../../core/lib/index.ts";
 import type { Resource } from "./resource.ts";
-import type { Draft } from "./type-session.ts";
+import type { ResponseContent } from "./type-session.ts";
 
 /** A kubelet needs up to two minutes to bring a new file of a ConfigMap into a running pod. */
 const pauses = { firstMs: 1_000, maxMs: 60_000 };
@@ -29,11 +29,11 @@ export class PreferredListeners {
   }
 
   /** The response as the client is to get it. */
-  apply(draft: Draft): Draft {
-    if (draft.type !== "listener") return draft;
-    this.#sent = this.#cancelPause ? [] : draft.resources.flatMap(({ preferred }) => preferred ?? []);
-    if (this.#sent.length === 0) return draft;
-    return { ...draft, resources: draft.resources.map((each) => ({ ...each, ...each.preferred })) };
+  apply(content: ResponseContent): ResponseContent {
+    if (content.type !== "listener") return content;
+    this.#sent = this.#cancelPause ? [] : content.resources.flatMap(({ preferred }) => preferred ?? []);
+    if (this.#sent.length === 0) return content;
+    return { ...content, resources: content.resources.map((each) => ({ ...each, ...each.preferred })) };
   }
 
   /** Call it when the client has rejected listeners. Returns true if their preferred form is the cause: they are then sent again. */

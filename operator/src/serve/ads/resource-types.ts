@@ -32,11 +32,11 @@ export const resourceTypes = [
  */
 export const steps = ["make", "extend", "listen", "route", "host"] as const;
 
-export type Step = (typeof steps)[number];
+export type RolloutStep = (typeof steps)[number];
 
 type Traits = {
   readonly typeUrl: string;
-  readonly step: Step;
+  readonly step: RolloutStep;
   /**
    * Whether clients subscribe to all resources of the type at once, by `*` or by an empty first request. Resources of
    * other types are subscribed to by name, and a client keeps each until it unsubscribes: a draining filter chain, for
@@ -68,7 +68,7 @@ export const traits: Readonly<Record<ResourceType, Traits>> = {
   virtualHost: row(`${discovery}.route.v3.VirtualHost`, "host", { wildcard: true, goneEndsWaiting: true }),
 };
 
-function row(typeUrl: string, step: Step, flags: Pick<Traits, "wildcard" | "goneEndsWaiting">): Traits {
+function row(typeUrl: string, step: RolloutStep, flags: Pick<Traits, "wildcard" | "goneEndsWaiting">): Traits {
   return { typeUrl, step, ...flags };
 }
 

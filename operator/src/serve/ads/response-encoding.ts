@@ -1,7 +1,7 @@
 import { allocateFrame } from "./grpc/index.ts";
 import type { Resource } from "./resource.ts";
 import { traits } from "./resource-types.ts";
-import type { Draft } from "./type-session.ts";
+import type { ResponseContent } from "./type-session.ts";
 import { versionOf } from "./version.ts";
 
 // Responses are encoded by hand, so that each resource's bytes are copied only once. Field numbers are those of
@@ -15,13 +15,15 @@ const deltaResponse = { resources: 2, typeUrl: 4, nonce: 5, removedResources: 6 
 const sotwResponse = { versionInfo: 1, resources: 2, typeUrl: 4, nonce: 5 } as const;
 
 /** Encodes a `DeltaDiscoveryResponse` or, for the other forms, a `DiscoveryResponse`, in its gRPC frame. */
-export function encodeResponse(draft: Draft, nonce: string): Buffer {
-  return draft.form === "delta" ? encodeDelta(traits[draft.type].typeUrl, draft, nonce) : encodeSotw(draft, nonce);
+export function encodeResponse(content: ResponseContent, nonce: string): Buffer {
+  return content.form === "delta"
+    ? encodeDelta(traits[content.type].typeUrl, content, nonce)
+    : encodeSotw(content, nonce);
 }
 
 export function encodeDelta(
   typeUrl: string,
-  { resources, removed }: Pick<Draft, "resources" | "removed">,
+  { resources, removed }: Pick<ResponseContent, "resources" | "removed">,
   nonce: string,
 ): Buffer {
   const sizes = resources.map(deltaResourceSize);
@@ -42,7 +44,7 @@ export function encodeDelta(
   return writer.buffer;
 }
 
-function encodeSotw({ type, resources }: Draft, nonce: string): Buffer {
+function encodeSotw({ type, resources }: ResponseContent, nonce: string): Buffer {
   const { typeUrl } = traits[type];
   const version = versionOf(resources);
   let size = fieldSize(utf8Size(version)) + fieldSize(utf8Size(typeUrl)) + fieldSize(utf8Size(nonce));

@@ -1,7 +1,7 @@
 import type { Clock, Logger } from "../../core/lib/index.ts";
 import type { Resource } from "./resource.ts";
 import { routeTableOf } from "./snapshot.ts";
-import { resourceTypes, type ResourceType, type Step, steps, traits } from "./resource-types.ts";
+import { resourceTypes, type ResourceType, type RolloutStep, steps, traits } from "./resource-types.ts";
 
 /** What a rollout needs of its stream. */
 export type RolloutTarget = {
@@ -38,7 +38,7 @@ type Rollout = {
    * back only the resources that have changed.
    */
   readonly isFirst: boolean;
-  step: Step;
+  step: RolloutStep;
   /** The changes that the rollout reveals, with their content when it started. */
   readonly contents: ReadonlyMap<ResourceType, ReadonlyMap<string, Resource | undefined>>;
   /** Clusters that no route needs after this rollout. */
@@ -103,7 +103,7 @@ export class Rollouts {
   }
 
   /** The current step; undefined when no rollout is running. */
-  get step(): Step | undefined {
+  get step(): RolloutStep | undefined {
     return this.#current?.step;
   }
 

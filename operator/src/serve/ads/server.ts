@@ -32,7 +32,7 @@ import { Searches } from "./searches.ts";
 import type { ResourceType } from "./resource-types.ts";
 import { methodPaths } from "./service.ts";
 import { type Protocol, Stream } from "./stream.ts";
-import type { Draft } from "./type-session.ts";
+import type { ResponseContent } from "./type-session.ts";
 import { Turns } from "./turns.ts";
 import { removeStaleSocket } from "./unix-socket.ts";
 
@@ -224,17 +224,17 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
     const ofCluster = options.adaptationsOf?.(node.cluster) ?? [];
     const ownAdaptations = () => forProxy(proxy.key, [...adaptations.of(node.id), ...ofCluster]);
     let lastSerial = 0;
-    const deliver = (draft: Draft): string => {
-      const due = ownAdaptations().filter(({ type }) => type === draft.type);
+    const deliver = (content: ResponseContent): string => {
+      const due = ownAdaptations().filter(({ type }) => type === content.type);
       const resources =
-        due.length > 0 ? draft.resources.map((each) => adapted(due, draft.type, each)) : draft.resources;
-      const encoded = proxy.fanout.encode({ ...draft, resources }, lastSerial);
+        due.length > 0 ? content.resources.map((each) => adapted(due, content.type, each)) : content.resources;
+      const encoded = proxy.fanout.encode({ ...content, resources }, lastSerial);
       lastSerial = encoded.serial;
-      const count = counters.types[draft.type];
+      const count = counters.types[content.type];
       count.responses++;
       count.bytes += encoded.framed.length;
-      count.resources += draft.resources.length;
-      count.removals += draft.removed.length;
+      count.resources += content.resources.length;
+      count.removals += content.removed.length;
       connection.send(encoded.framed);
       return encoded.nonce;
     };

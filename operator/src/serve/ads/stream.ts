@@ -16,7 +16,7 @@ import type { Searches } from "./searches.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { subscribeSotw } from "./sotw-subscription.ts";
 import type { StreamParts } from "./stream-parts.ts";
-import { type Draft, type Form, TypeSession } from "./type-session.ts";
+import { type ResponseContent, type Form, TypeSession } from "./type-session.ts";
 import { type Desired, View } from "./view.ts";
 import { Warming } from "./warming.ts";
 
@@ -40,7 +40,7 @@ export type StreamOptions = {
   /** The collections that the client can subscribe to, and a function that sends members. Without them, it gets no preferred listeners. */
   readonly collections?: (Collections & { readonly deliver: (members: readonly Resource[]) => void }) | undefined;
   /** Sends a response and returns its nonce. */
-  readonly deliver: (draft: Draft) => string;
+  readonly deliver: (content: ResponseContent) => string;
   /**
    * The client accepted a response. `news` are those of its resources that no client of the proxy had accepted before.
    */
@@ -435,7 +435,7 @@ export class Stream {
     const { sessions, rollouts, warming } = this.#parts;
     for (const type of resourceTypes) {
       if (!rollouts.maySend(type)) continue;
-      const sent = sessions[type].send((draft) => this.#options.deliver(this.#preferred?.apply(draft) ?? draft));
+      const sent = sessions[type].send((content) => this.#options.deliver(this.#preferred?.apply(content) ?? content));
       if (sent !== undefined && type === "cluster") warming.sent(sent);
     }
   }

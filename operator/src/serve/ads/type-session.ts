@@ -12,7 +12,7 @@ import type { Desired } from "./view.ts";
 export type Form = "delta" | "partial" | "whole";
 
 /** A response before it is encoded. */
-export type Draft = {
+export type ResponseContent = {
   readonly type: ResourceType;
   readonly form: Form;
   readonly resources: readonly Resource[];
@@ -188,20 +188,20 @@ export class TypeSession {
    * Sends the next response if one is due and the last was answered. `deliver` sends it and returns its nonce. Returns
    * the resources that are or may be new to the client, or undefined if nothing was sent.
    */
-  send(deliver: (draft: Draft) => string): readonly Resource[] | undefined {
+  send(deliver: (content: ResponseContent) => string): readonly Resource[] | undefined {
     if (this.#flight !== undefined || this.#isWaiting()) return undefined;
     const items = this.#dueItems();
     if (items.length === 0 && !this.#answerDue) return undefined;
     this.#answerDue = false;
-    const draft = this.#draft(items);
+    const content = this.#contentOf(items);
     for (const { name } of items) this.#behind.delete(name);
     this.#sent++;
-    this.#nonce = deliver(draft);
+    this.#nonce = deliver(content);
     this.#flight = { nonce: this.#nonce, items: new Map(items.map((item) => [item.name, item])) };
     const news = items.flatMap(({ resource }) => resource ?? []);
     // A `whole` response repeats unchanged resources. They are new to a client that applied only part of a rejected
     // response.
-    return [...news, ...draft.resources.filter(({ name }) => this.#behind.get(name) === uncertain)];
+    return [...news, ...content.resources.filter(({ name }) => this.#behind.get(name) === uncertain)];
   }
 
   /** The client accepted the response. */
@@ -343,7 +343,7 @@ export class TypeSession {
     return items;
   }
 
-  #draft(items: readonly Item[]): Draft {
+  #contentOf(items: readonly Item[]): ResponseContent {
     const { type, form } = this.#options;
     const resources = items.flatMap(({ resource }) => resource ?? []);
     if (form === "whole") return { type, form, resources: this.#all(items), removed: [] };

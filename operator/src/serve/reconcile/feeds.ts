@@ -4,7 +4,7 @@ import type { Source, Table } from "../../core/lib/index.ts";
 import type { ExtensionPlans, Translation } from "../../gatewayapi/index.ts";
 import {
   databaseKey,
-  type DatabaseOrder,
+  type WantedDatabase,
   type DatabaseState,
   type DatabaseStore,
   type ModuleState,
@@ -14,14 +14,14 @@ import type { ProviderStore } from "../../providers/index.ts";
 
 export type Feed = {
   /**
-   * Orders what translation wants, and copies the states to its input. Call it when the tables are settled. Returns the
+   * Tells the store what translation wants, and copies the states to its input. Call it when the tables are settled. Returns the
    * keys whose states have changed; if there are any, the tables must be settled again before anything is published.
    */
   readonly sync: () => ReadonlySet<string>;
   readonly close: () => void;
 };
 
-/** How one kind of thing is ordered, and its states are read. */
+/** Tells one store what is wanted, and reads its states. */
 export type Supply<State> = {
   /** The tables that `want` reads. */
   readonly inputs: readonly Table<unknown>[];
@@ -58,7 +58,7 @@ const valuesOf = <V>(table: Table<V>): readonly V[] =>
 
 /** The states of an extension's module are keyed by the GatewayClass, since each class has its own rules. */
 export function supplyOfModules(store: ModuleStore, plans: ExtensionPlans): Supply<ReadonlyMap<string, ModuleState>> {
-  const orders = () =>
+  const all = () =>
     [...plans.keys()].flatMap((key) =>
       [...(plans.get(key) ?? [])].flatMap(([className, plan]) =>
         plan.kind === "valid" && plan.wanted
@@ -68,10 +68,10 @@ export function supplyOfModules(store: ModuleStore, plans: ExtensionPlans): Supp
     );
   return {
     inputs: [plans],
-    want: () => store.want(new Map(orders().map(({ id, wanted }) => [id, wanted]))),
+    want: () => store.want(new Map(all().map(({ id, wanted }) => [id, wanted]))),
     states: () =>
       new Map(
-        [...Map.groupBy(orders(), ({ key }) => key)].map(([key, own]) => [
+        [...Map.groupBy(all(), ({ key }) => key)].map(([key, own]) => [
           key,
           new Map<string, ModuleState>(
             own.map(({ id, className }) => [className, store.state(id) ?? { kind: "pending" }]),
@@ -82,12 +82,15 @@ export function supplyOfModules(store: ModuleStore, plans: ExtensionPlans): Supp
   };
 }
 
-export function supplyOfDatabases(store: DatabaseStore, table: Table<readonly DatabaseOrder[]>): Supply<DatabaseState> {
-  const orders = () => valuesOf(table).flat();
+export function supplyOfDatabases(
+  store: DatabaseStore,
+  table: Table<readonly WantedDatabase[]>,
+): Supply<DatabaseState> {
+  const all = () => valuesOf(table).flat();
   return {
     inputs: [table],
-    want: () => store.want(orders()),
-    states: () => new Map(orders().map((order) => [databaseKey(order), store.state(order)])),
+    want: () => store.want(all()),
+    states: () => new Map(all().map((each) => [databaseKey(each), store.state(each)])),
     onChange: (listener) => store.onChange(listener),
   };
 }
@@ -96,7 +99,7 @@ export function supplyOfProviders(
   store: Omit<ProviderStore, "fetchKeys">,
   { providerOrders, classes, mesh }: Translation,
 ): Supply<ProviderState> {
-  const orders = () => valuesOf(providerOrders).flat();
+  const all = () => valuesOf(providerOrders).flat();
   /** An HTTPFilter belongs to no GatewayClass, so the rules for fetching of all classes and of the mesh apply. */
   const policies = () =>
     [...valuesOf(classes).map((view) => view.mesh), ...valuesOf(mesh).map(({ config }) => config)].flatMap(
@@ -104,8 +107,8 @@ export function supplyOfProviders(
     );
   return {
     inputs: [providerOrders, classes, mesh],
-    want: () => store.want(orders(), policies()),
-    states: () => new Map(orders().map((order) => [providerStateKey(order), store.state(order)])),
+    want: () => store.want(all(), policies()),
+    states: () => new Map(all().map((each) => [providerStateKey(each), store.state(each)])),
     onChange: (listener) => store.onChange(listener),
   };
 }

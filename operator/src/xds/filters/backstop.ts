@@ -11,7 +11,7 @@ import { FilterStateInputSchema } from "@gatewright/crd-types/proto/envoy/extens
 import { type Counting, countingOf, formatFilterState, type NamedFilter } from "../../filters/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { contentVersion } from "../version.ts";
-import type { Step } from "./step.ts";
+import type { FilterStep } from "./step.ts";
 
 /** The name of the filters that a route runs for a backstop. The names of the backstops themselves start with it. */
 export const backstopFilter = "gatewright.backstop";
@@ -112,9 +112,9 @@ const marking = (mode: Counting["mode"]) => ({
 });
 
 /** A limit that a backstop counts. Its `id` changes with the limit, which then starts with full buckets. */
-type Counted = Counting & { readonly id: string; readonly exception: Step["exception"] };
+type Counted = Counting & { readonly id: string; readonly exception: FilterStep["exception"] };
 
-function countedOf({ limit, exception, filters: [filter] }: Step): Counted | undefined {
+function countedOf({ limit, exception, filters: [filter] }: FilterStep): Counted | undefined {
   const counting = limit && filter && countingOf(filter);
   const bytes = filter?.typedConfig?.value ?? Buffer.of();
   if (limit === undefined || counting === undefined) return undefined;
@@ -125,7 +125,7 @@ type Split = {
   /**
    * The steps, cut at the places where backstops run: before a login and after it, if there are limits on that side.
    */
-  readonly parts: readonly (readonly Step[])[];
+  readonly parts: readonly (readonly FilterStep[])[];
   /** The names of the backstops that count. */
   readonly used: readonly string[];
   /** Whether the backstops have room to count all limits that are enforced. */
@@ -136,13 +136,13 @@ type Split = {
  * Splits the steps where backstops must run: after the last limit before the login, and after the last limit behind it.
  * With `endsLast`, the second of these runs only after all steps.
  */
-export function splitAtBackstops(section: string, steps: readonly Step[], endsLast = false): Split {
+export function splitAtBackstops(section: string, steps: readonly FilterStep[], endsLast = false): Split {
   const counted = steps.map(countedOf);
   const own = steps.map((step, index) => onlyMarking(step, counted[index]));
   const login = steps.findIndex(({ authenticates }) => authenticates);
   const sideAt = (index: number): Side => (login === -1 || index < login ? "anonymous" : "authenticated");
-  const [parts, used]: [Step[][], string[]] = [[], []];
-  let [start, answers, fits] = [0, [] as Step[], true];
+  const [parts, used]: [FilterStep[][], string[]] = [[], []];
+  let [start, answers, fits] = [0, [] as FilterStep[], true];
   for (const side of sides) {
     const ofSide = counted.map((limit, index) => (sideAt(index) === side ? limit : undefined));
     const afterLimits = ofSide.findLastIndex((limit) => limit !== undefined) + 1;
@@ -171,7 +171,7 @@ export function splitAtBackstops(section: string, steps: readonly Step[], endsLa
 }
 
 /** Makes a limit in mode `AUDIT` only mark requests, as its backstop does, so that `answerMarked` counts each once. */
-const onlyMarking = (step: Step, limit: Counted | undefined): Step =>
+const onlyMarking = (step: FilterStep, limit: Counted | undefined): FilterStep =>
   limit?.mode === "audit"
     ? {
         ...step,

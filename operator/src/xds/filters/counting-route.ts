@@ -2,17 +2,17 @@
 // before a login must count every guess, so while the limit runs, the request has a temporary route to the limit's own
 // service. docs/adr/0077-guards-get-what-they-decide-by.md
 import { formatFilterState } from "../../filters/index.ts";
-import type { Step } from "./step.ts";
+import type { FilterStep } from "./step.ts";
 
 /** The key and value of the filter state that selects that route. */
 export const countingMark = { key: "gatewright.listener.counting", value: "true" } as const;
 
-const marking = (value: string): Step => ({
+const marking = (value: string): FilterStep => ({
   filters: [formatFilterState({ [countingMark.key]: value }, { clearRouteCache: true })],
 });
 
 /** Wraps the steps of a listener's global limit, so that they run on the counting route and at their written position. */
-export const onCountingRoute = (steps: readonly Step[]): readonly Step[] => [
+export const onCountingRoute = (steps: readonly FilterStep[]): readonly FilterStep[] => [
   marking(countingMark.value),
   ...steps.map(({ filters, exception }) => ({ filters, ...(exception && { exception }) })),
   marking("false"),

@@ -24,7 +24,7 @@ import {
 } from "../../filters/index.ts";
 import { foreignCookies, withoutRepeatedLogins } from "./logins.ts";
 import { excessOf, inLists, inListsOfListener, inSlots } from "./sections.ts";
-import type { Step } from "./step.ts";
+import type { FilterStep } from "./step.ts";
 import { backendFiltersOf, hasOwnEntry, stepsOf, stepsOfListener } from "./steps.ts";
 
 /** This many filters without exceptions always fit, since none takes more than six slots, or counts in more than two buckets. */
@@ -41,13 +41,13 @@ export function currentLayout(host: VirtualHost): Layout {
   const countingCluster = counting[0]?.servers?.[0]?.cluster;
   const stepsOfHost = (filters: readonly RequestFilter[]) =>
     stepsOfListener(filters, (steps, filter) => (counting.includes(filter) ? onCountingRoute(steps) : steps));
-  const needsSlots = (steps: readonly Step[]) =>
+  const needsSlots = (steps: readonly FilterStep[]) =>
     reroutes || steps.some(({ forUpgrades, exception }) => forUpgrades ?? exception);
-  const place = (steps: readonly Step[]) => (needsSlots(steps) ? inSlots(steps) : inLists(steps));
+  const place = (steps: readonly FilterStep[]) => (needsSlots(steps) ? inSlots(steps) : inLists(steps));
   const { filters: ofHost = [] } = host;
   const stepsOfShare = sharesOf(host);
   const hostExcess = ofHost.length > alwaysFit ? excessOf(stepsOfListener(ofHost), false) : undefined;
-  const ofListener = (steps: readonly Step[], marks: readonly Step[]) =>
+  const ofListener = (steps: readonly FilterStep[], marks: readonly FilterStep[]) =>
     inListsOfListener(reroutes ? choosingRoute(steps, marks) : [...steps, ...marks]);
   const ofUpgrades = host.filters?.some(treatsUpgradesApart) && stepsOfHost(host.filters).map(asForUpgrades);
   return {
@@ -87,7 +87,7 @@ function countingLimits(filters: readonly RequestFilter[]): readonly RequestFilt
 }
 
 /** Adds `marks` and a step that selects the route again. They come before the last steps, if those need a backend. */
-function choosingRoute(steps: readonly Step[], marks: readonly Step[]): readonly Step[] {
+function choosingRoute(steps: readonly FilterStep[], marks: readonly FilterStep[]): readonly FilterStep[] {
   const end = steps.findLastIndex(({ needsBackend }) => !needsBackend) + 1;
   return steps.toSpliced(end, 0, ...marks, { filters: [chooseRoute] });
 }
@@ -104,7 +104,7 @@ const isByShare = (route: Route): boolean => backendFiltersOf(route).some((filte
  */
 function sharesOf(host: VirtualHost) {
   const removalOf = foreignCookies(host);
-  return (route: Route, first: readonly NamedFilter[], backend?: BackendFilters): readonly Step[] => {
+  return (route: Route, first: readonly NamedFilter[], backend?: BackendFilters): readonly FilterStep[] => {
     const [ofHost, ofService, ofRule] = [host.filters ?? [], backend?.first ?? [], filtersOfRule(route)];
     const last = backend?.last ?? [];
     const removal = removalOf([...ofService, ...ofRule, ...last]);
@@ -132,19 +132,19 @@ const meetsForeignExtension = ({ action, extensionNamespaces = [] }: Route, { or
   action.kind === "forward" && extensionNamespaces.some((namespace) => namespace !== origin?.namespace);
 
 /** Checks the exceptions of guards again, where a later filter or an extension may have changed the path or the method. */
-function rechecksOf({ rerouting }: VirtualHost, filters: readonly RequestFilter[]): readonly Step[] {
+function rechecksOf({ rerouting }: VirtualHost, filters: readonly RequestFilter[]): readonly FilterStep[] {
   if (!filters.some(({ except }) => except)) return [];
   const end = rerouting === "early" ? filters.length : filters.findLastIndex((filter) => !keepsPath(filter));
   return filters.slice(0, Math.max(end, 0)).flatMap(recheckOf);
 }
 
-const asWithoutBackend = (step: Step): Step => ({ ...step, filters: step.withoutBackend ?? step.filters });
+const asWithoutBackend = (step: FilterStep): FilterStep => ({ ...step, filters: step.withoutBackend ?? step.filters });
 
 /**
  * A step as it runs for upgrades. A route cannot remove a filter from its host's list, only replace it by one of the
  * same name. So each filter that upgrades skip is replaced by one that does nothing.
  */
-function asForUpgrades(step: Step): Step {
+function asForUpgrades(step: FilterStep): FilterStep {
   const { filters, forUpgrades = filters } = step;
   const skipped = filters.filter(({ name }) => !forUpgrades.some((filter) => filter.name === name));
   return { ...step, filters: [...skipped.map(({ name }) => doNothing(name)), ...forUpgrades] };
@@ -157,7 +157,7 @@ export const filteredMark = { namespace: "gatewright.listener", key: "passed" } 
  * A last step for a listener whose filters need a buffer. It marks the request, which then no longer matches the
  * temporary route that gave it the buffer.
  */
-const markIfBuffered = (filters: readonly RequestFilter[]): readonly Step[] =>
+const markIfBuffered = (filters: readonly RequestFilter[]): readonly FilterStep[] =>
   filters.some(needsBuffer) ? [{ filters: [markFiltered] }] : [];
 
 const needsBuffer = (filter: RequestFilter): boolean => traitsOf(filter).bufferBytes !== undefined;

@@ -5,14 +5,14 @@ import { merged, type Placed } from "./chain.ts";
 import { chooseRoute, type Layout, ownEntries } from "./layout.ts";
 import { buildRespond, type NamedFilter } from "../../filters/index.ts";
 import { fillSlots, groupsOf } from "./slots.ts";
-import type { Step } from "./step.ts";
+import type { FilterStep } from "./step.ts";
 import { stepsOf as currentStepsOf } from "./steps.ts";
 
 /**
  * The steps for an earlier chain, without the fetching of unknown keys: Envoys of earlier releases cannot ask the
  * operator for keys, and have no slots to spare for that.
  */
-const stepsOf = (filters: readonly RequestFilter[]): readonly Step[] =>
+const stepsOf = (filters: readonly RequestFilter[]): readonly FilterStep[] =>
   currentStepsOf(
     filters.map((filter) => {
       const { keySources: _, ...rest } = filter;
@@ -45,7 +45,7 @@ export const needsEarlyPlace = (first: readonly RequestFilter[] = []): boolean =
 function fill(
   slots: readonly string[],
   filters: readonly RequestFilter[],
-  steps: readonly Step[] = stepsOf(filters),
+  steps: readonly FilterStep[] = stepsOf(filters),
 ): Placed {
   const groups = groupsOf(steps);
   if (groups.length > slots.length) return fill(slots, [], [{ filters: [buildRespond({ status: 500 })] }]);

@@ -23,13 +23,13 @@ import {
 import { wholePathPattern } from "../route/regex.ts";
 import { doNothing } from "./chain.ts";
 import { allOf, anyOf, clientIsIn, headerMatches, not, type Predicate, stateIsTrue } from "./predicates.ts";
-import type { Step } from "./step.ts";
+import type { FilterStep } from "./step.ts";
 
 /** The filter that sets a mark. It has the mark's name, by which `explain` finds the HTTPFilter. */
 export const marking = (mark: string): NamedFilter => ({ ...setFilterState(mark, "true"), name: mark });
 
 /** The steps of a filter, as its exceptions need them. */
-export function withExceptions(filter: RequestFilter, steps: readonly Step[]): readonly Step[] {
+export function withExceptions(filter: RequestFilter, steps: readonly FilterStep[]): readonly FilterStep[] {
   if (filter.except === undefined) return steps;
   const [mark, instead] = [markOf(filter), whenSkipped(filter)];
   const early = steps[0]?.early && { early: steps[0].early };
@@ -39,7 +39,7 @@ export function withExceptions(filter: RequestFilter, steps: readonly Step[]): r
     return [{ filters: [...(needsMark ? [marking(mark)] : []), ...instead], ...early }];
   }
   // The route table fills the slot of a limit, so the decision needs a step before it.
-  const lead: readonly Step[] = steps[0]?.limit || isIdle(steps) ? [{ filters: [doNothing()], ...early }] : [];
+  const lead: readonly FilterStep[] = steps[0]?.limit || isIdle(steps) ? [{ filters: [doNothing()], ...early }] : [];
   const marked = stateIsTrue(mark);
   return [...lead, ...steps].map((step, index) => ({
     ...step,
@@ -50,13 +50,13 @@ export function withExceptions(filter: RequestFilter, steps: readonly Step[]): r
   }));
 }
 
-const isIdle = (steps: readonly Step[]): boolean => steps.every(({ filters }) => filters.length === 0);
+const isIdle = (steps: readonly FilterStep[]): boolean => steps.every(({ filters }) => filters.length === 0);
 
 /**
  * A step that refuses a request which has skipped a guard, and whose path, method or host has since changed so that it
  * is no longer excepted. None if the guard's exceptions depend on none of them.
  */
-export function recheckOf(guard: RequestFilter): readonly Step[] {
+export function recheckOf(guard: RequestFilter): readonly FilterStep[] {
   if (!exceptionsToCheck(guard).some((entry) => locks.some(({ dependsOn }) => dependsOn(entry)))) return [];
   const predicate = allOf([stateIsTrue(markOf(guard)), not(matchesExceptions(guard))]);
   const instead = [buildRespond({ status: 403 })];
@@ -99,7 +99,7 @@ export const locks = [
  * The steps that mark a request which has skipped one of these guards only for its path, method or host, and record
  * that part. The last stage of extensions then checks it: unlike `recheckOf`, a stage does not know the exceptions.
  */
-export const lockingSteps = (guards: readonly RequestFilter[]): readonly Step[] =>
+export const lockingSteps = (guards: readonly RequestFilter[]): readonly FilterStep[] =>
   locks.flatMap(({ mark, key, format, dependsOn }) => {
     const skipping = guards.flatMap((guard) => {
       const entries = exceptionsToCheck(guard);

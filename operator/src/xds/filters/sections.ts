@@ -28,7 +28,7 @@ import { nameInList } from "./limits.ts";
 import type { MatcherInit } from "./predicates.ts";
 import { skipWhileSwitched, switchConfigs, withSwitches } from "./skipping.ts";
 import { earlyExceptionsIn, emptySlot, fillSlots, type Group, groupsOf, maxEarlyExceptions } from "./slots.ts";
-import type { Step } from "./step.ts";
+import type { FilterStep } from "./step.ts";
 
 type Part = { readonly name: string; readonly slots: readonly string[] };
 
@@ -165,7 +165,7 @@ export function withoutUnusedSlots(used: ReadonlySet<string>): FilterConfigs {
 }
 
 /** Divides the steps among the parts of a section. Without a limit, `first` gets them all. */
-function divide(section: Section, steps: readonly Step[], endsLast = false) {
+function divide(section: Section, steps: readonly FilterStep[], endsLast = false) {
   const { parts, ...split } = splitAtBackstops(section.last.name, steps, endsLast);
   const [first = [], ...rest] = parts;
   return { ...split, first, middle: rest.at(-2) ?? [], last: rest.at(-1) ?? [] };
@@ -175,16 +175,16 @@ function divide(section: Section, steps: readonly Step[], endsLast = false) {
  * Puts steps into a route's lists. This works only if requests keep their route, since Envoy takes a list from the
  * route that it selects first.
  */
-export const inLists = (steps: readonly Step[]): Placed => listsOf(routeLists, divide(routeLists, steps));
+export const inLists = (steps: readonly FilterStep[]): Placed => listsOf(routeLists, divide(routeLists, steps));
 
-export function inListsOfListener(steps: readonly Step[]): Placed {
+export function inListsOfListener(steps: readonly FilterStep[]): Placed {
   if (steps.some(({ exception }) => exception)) return inSkippingLists(steps);
   const parts = divide(listenerSection, steps);
   return listsOf(listenerSection, parts.used.length > 0 ? parts : { ...parts, first: [], last: steps });
 }
 
 /** Only the filters of `first` and `middle` can be skipped, so `last` gets no step with an exception. */
-function inSkippingLists(steps: readonly Step[]): Placed {
+function inSkippingLists(steps: readonly FilterStep[]): Placed {
   const divided = divide(listenerSection, steps, true);
   const parts = divided.last.some(({ exception }) => exception)
     ? { ...divided, middle: divided.last, last: [] }
@@ -205,7 +205,7 @@ function listsOf(section: Section, { first, middle, last, used }: ReturnType<typ
   return merged(listOf(section.first, first), listOf(section.middle, middle), listOf(section.last, [cuts, ...last]));
 }
 
-function listOf(entry: Part, steps: readonly Step[]): Placed {
+function listOf(entry: Part, steps: readonly FilterStep[]): Placed {
   const filters = steps.flatMap(({ filters: own, limit }) =>
     limit ? own.map((filter) => ({ ...filter, name: nameInList(limit.counter) })) : own,
   );
@@ -229,7 +229,7 @@ export const inSlotEntry = (filters: readonly NamedFilter[]): FilterConfigs =>
  * Puts the filters of a route into slots. Filters beyond the last slot are left out, so the caller must first check
  * with `excessOf` that there are none.
  */
-export function inSlots(steps: readonly Step[]): Placed {
+export function inSlots(steps: readonly FilterStep[]): Placed {
   const parts = divide(routeSection, steps);
   const groups = partNames.map((part) => usedGroups(parts[part]).slice(0, maxSlots));
   const slots = partNames.flatMap((part, index) => routeSection[part].slots.slice(0, groups[index]?.length));
@@ -241,7 +241,7 @@ export function inSlots(steps: readonly Step[]): Placed {
 const partNames = ["first", "middle", "last"] as const;
 
 /** Says what these steps have too many of, such as rate limits, if Envoy cannot run them all. */
-export function excessOf(steps: readonly Step[], isInSlots: boolean): string | undefined {
+export function excessOf(steps: readonly FilterStep[], isInSlots: boolean): string | undefined {
   const parts = divide(routeSection, steps);
   if (!parts.fits) return `more rate limits than the ${maxCharges.enforce} that Envoy can count for a request`;
   if (earlyExceptionsIn(steps) > maxEarlyExceptions)
@@ -250,7 +250,7 @@ export function excessOf(steps: readonly Step[], isInSlots: boolean): string | u
   return isFull ? `more filters than fit in the ${maxSlots} slots of Envoy's filter chain` : undefined;
 }
 
-const usedGroups = (steps: readonly Step[]): readonly Group[] =>
+const usedGroups = (steps: readonly FilterStep[]): readonly Group[] =>
   groupsOf(steps).filter((group, index) => group.length > 0 || (index === 0 && steps.some(({ limit }) => limit)));
 
 const enabled = (name: string): Placed => ({ configs: { [name]: switchedOn }, limits: [] });

@@ -9,7 +9,7 @@ import { packAny } from "../../core/proto/index.ts";
 import { decisionKey, formatFilterState, markPrefix, type NamedFilter } from "../../filters/index.ts";
 import type { FilterConfigs } from "./chain.ts";
 import { action, type MatcherInit, stateMatcher, when } from "./predicates.ts";
-import type { Exception, Step } from "./step.ts";
+import type { Exception, FilterStep } from "./step.ts";
 
 const switchKey = "gatewright.skipping";
 
@@ -56,7 +56,7 @@ const closing = ({ mark, instead = [] }: Exception): readonly NamedFilter[] => [
 ];
 
 /** Puts the switches around each run of steps that have the same exception. */
-export function withSwitches(steps: readonly Step[]): readonly Step[] {
+export function withSwitches(steps: readonly FilterStep[]): readonly FilterStep[] {
   let opened: Exception | undefined;
   return steps.flatMap((step, index) => {
     const { exception } = step;

@@ -12,21 +12,21 @@ import { recordKey, recordOf } from "./early.ts";
 import { type NamedFilter, setFilterState } from "../../filters/index.ts";
 import { marking } from "./exceptions.ts";
 import { action, type MatcherInit, nestedMatcher, stateMatcher, when } from "./predicates.ts";
-import type { Step } from "./step.ts";
+import type { FilterStep } from "./step.ts";
 import { forUpgrades } from "./upgrades.ts";
 
 export const emptySlot = packAny(CompositeSchema, {});
 
 /** The steps of one slot. */
-export type Group = readonly Step[];
+export type Group = readonly FilterStep[];
 
 /**
  * Divides steps into groups that can share a slot. After a filter that waits, Envoy 1.40 skips the others of its slot,
  * so a step that waits is a group by itself. The groups before and after it may be empty. Steps that some requests
  * skip share a slot only with those of the same filter.
  */
-export function groupsOf(steps: readonly Step[]): readonly Group[] {
-  const groups: Step[][] = [[]];
+export function groupsOf(steps: readonly FilterStep[]): readonly Group[] {
+  const groups: FilterStep[][] = [[]];
   for (const step of steps) {
     if (step.waits) groups.push([step], []);
     else if (step.filters.length === 0) continue;
@@ -37,7 +37,7 @@ export function groupsOf(steps: readonly Step[]): readonly Group[] {
 }
 
 /** No request may skip the first group, which selects the route's limits. */
-function mayJoin({ exception }: Step, groups: readonly Group[]): boolean {
+function mayJoin({ exception }: FilterStep, groups: readonly Group[]): boolean {
   const [head] = groups.at(-1) ?? [];
   return head === undefined ? groups.length > 1 || !exception : head.exception?.mark === exception?.mark;
 }
@@ -88,11 +88,11 @@ const unselecting = (mark: string, slots: readonly string[], groups: readonly Gr
 /** The early slot has a list of filters for each combination of exceptions, so their number is limited. */
 export const maxEarlyExceptions = 4;
 
-export const earlyExceptionsIn = (steps: readonly Step[]): number =>
+export const earlyExceptionsIn = (steps: readonly FilterStep[]): number =>
   steps.filter(({ early, exception }) => early && exception?.instead).length;
 
 /** Chooses the filters of the early slot, which all steps must share. `chosen` run before `steps`. */
-function earlyMatcher([step, ...rest]: readonly Step[], chosen: readonly NamedFilter[] = []): MatcherInit {
+function earlyMatcher([step, ...rest]: readonly FilterStep[], chosen: readonly NamedFilter[] = []): MatcherInit {
   if (step === undefined) return running(chosen);
   const usual = earlyMatcher(rest, [...chosen, ...step.filters]);
   if (step.exception?.instead === undefined) return usual;

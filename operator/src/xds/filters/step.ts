@@ -3,7 +3,7 @@ import type { NamedFilter } from "../../filters/index.ts";
 import type { Predicate } from "./predicates.ts";
 
 /** A step is a group of Envoy's filters that run together, with the facts needed to place it in a list or a slot. */
-export type Step = {
+export type FilterStep = {
   readonly filters: readonly NamedFilter[];
   /** Set if the step may hold back a request or a response. */
   readonly waits?: true;

@@ -3,7 +3,7 @@ import { corsStep } from "./cors.ts";
 import { withExceptions } from "./exceptions.ts";
 import { withoutRepeatedLogins } from "./logins.ts";
 import { corsFilter, skippableCors } from "./names.ts";
-import type { Step } from "./step.ts";
+import type { FilterStep } from "./step.ts";
 import {
   asksForKeys,
   buildFilter,
@@ -16,7 +16,7 @@ import {
 } from "../../filters/index.ts";
 
 /** The steps for the filters of a rule, a backendRef or a Service. CORS is left out, since the chain has an entry for it. */
-export const stepsOf = (filters: readonly RequestFilter[]): readonly Step[] =>
+export const stepsOf = (filters: readonly RequestFilter[]): readonly FilterStep[] =>
   filters.filter((filter) => !hasOwnEntry(filter)).flatMap(stepsOfFilter);
 
 /**
@@ -25,8 +25,8 @@ export const stepsOf = (filters: readonly RequestFilter[]): readonly Step[] =>
  */
 export function stepsOfListener(
   filters: readonly RequestFilter[],
-  adapt: (steps: readonly Step[], filter: RequestFilter) => readonly Step[] = (steps) => steps,
-): readonly Step[] {
+  adapt: (steps: readonly FilterStep[], filter: RequestFilter) => readonly FilterStep[] = (steps) => steps,
+): readonly FilterStep[] {
   const skippable = skippableCorsOf(filters);
   const ofCors = skippable ? withExceptions(skippable, [corsStep(skippableCors)]) : [corsStep(corsFilter)];
   return withoutRepeatedLogins(filters).flatMap((filter, index, all) => {
@@ -43,15 +43,15 @@ export function skippableCorsOf(filters: readonly RequestFilter[]): RequestFilte
 }
 
 /** Selects the route again, so that a request which skips the CORS policy of its rule gets that of the listener. */
-const followMarks: Step = {
+const followMarks: FilterStep = {
   filters: [{ ...formatFilterState({}, { clearRouteCache: true }), name: `${markPrefix}route` }],
 };
 
-function stepsOfFilter(filter: RequestFilter): readonly Step[] {
+function stepsOfFilter(filter: RequestFilter): readonly FilterStep[] {
   const { before, after, last, beforeWaits, afterWaits, ...built } = buildFilter(filter);
   const { counter, origin, isEarly } = filter;
   const ofAll = traitsOf(filter).limit === "global" && ({ needsBackend: true } as const);
-  const step: Step = {
+  const step: FilterStep = {
     ...built,
     ...(mayWait(filter) && { waits: true }),
     ...ofAll,

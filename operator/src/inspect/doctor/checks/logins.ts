@@ -8,7 +8,7 @@ import { listed } from "../../../gatewayapi/index.ts";
 import { ModuleFault } from "../../../modules/index.ts";
 import type { Check } from "../cluster-facts.ts";
 import { originsOf, type Routing, type Site, sitesOf } from "../logins/sites.ts";
-import { type Trial, tryProvider } from "../logins/try-provider.ts";
+import { type Login, tryProvider } from "../logins/try-provider.ts";
 import { pathOf, type Reader, UnreadableError } from "../reader.ts";
 import { error, type Result, warning } from "../result.ts";
 
@@ -71,9 +71,9 @@ async function countEnvoys(reader: Reader): Promise<ReadonlyMap<string, number>>
 async function tryLogin(
   reader: Reader,
   filter: HTTPFilter,
-  trial: Pick<Trial, "policies" | "callbacks"> & { readonly oidc: OIDC },
+  login: Pick<Login, "policies" | "callbacks"> & { readonly oidc: OIDC },
 ): Promise<readonly Result[]> {
-  const { clientID = "", clientIDFrom, clientSecretFrom, caFrom, backendRef } = trial.oidc;
+  const { clientID = "", clientIDFrom, clientSecretFrom, caFrom, backendRef } = login.oidc;
   const { namespace: own = "", generation } = filter.metadata;
   const accepted = filter.status?.conditions?.find(({ type }) => type === "Accepted");
   const isAccepted = accepted?.status === "True" && accepted.observedGeneration === generation;
@@ -97,18 +97,18 @@ async function tryLogin(
     return kind === "Secret" ? Buffer.from(value, "base64").toString() : value;
   }
 
-  let values: Pick<Trial, "oidc" | "secret" | "authorities">;
+  let values: Pick<Login, "oidc" | "secret" | "authorities">;
   try {
     const secret = clientSecretFrom && (await read("Secret", { key: "client-secret", ...clientSecretFrom })).trim();
     const authorities = caFrom && (await read(caFrom.kind === "Secret" ? "Secret" : "ConfigMap", caFrom));
     const id = clientIDFrom ? (await read("Secret", { key: "client-id", ...clientIDFrom })).trim() : clientID;
-    values = { oidc: { ...trial.oidc, clientID: id }, secret: secret ? new Sensitive(secret) : undefined, authorities };
+    values = { oidc: { ...login.oidc, clientID: id }, secret: secret ? new Sensitive(secret) : undefined, authorities };
   } catch (failure) {
     if (failure instanceof MissingError) return [error(failure.message, "create it")];
     if (failure instanceof UnreadableError) return [{ verdict: "unknown", message: failure.message }];
     throw failure;
   }
-  return await tryProvider({ ...trial, ...values }).catch((failure: unknown) => {
+  return await tryProvider({ ...login, ...values }).catch((failure: unknown) => {
     const isOutOfReach =
       backendRef !== undefined || (isAccepted && (failure instanceof ModuleFault || failure instanceof DOMException));
     const message = messageOf(failure);

@@ -9,7 +9,7 @@ import { type FetchPolicy, type HttpClient, readBody } from "../../../modules/in
 import { clientFor, fetchProvider } from "../../../providers/index.ts";
 import { error, ok, type Result } from "../result.ts";
 
-export type Trial = {
+export type Login = {
   /** The login, with the client ID also if a Secret has it. */
   readonly oidc: OIDC & { readonly clientID: string };
   /** The client secret; undefined for a public client. */
@@ -24,8 +24,8 @@ const timeoutMs = 10_000;
 const timely = () => AbortSignal.timeout(timeoutMs);
 
 /** Throws if the provider does not answer, or has no valid discovery document or keys. */
-export async function tryProvider(trial: Trial): Promise<readonly Result[]> {
-  const { oidc, authorities, policies, callbacks } = trial;
+export async function tryProvider(login: Login): Promise<readonly Result[]> {
+  const { oidc, authorities, policies, callbacks } = login;
   const needsEndpoints = oidc.authorizationEndpoint === undefined || oidc.tokenEndpoint === undefined;
   const order = {
     id: "",
@@ -41,7 +41,7 @@ export async function tryProvider(trial: Trial): Promise<readonly Result[]> {
   if (authorizationEndpoint === undefined || tokenEndpoint === undefined)
     throw new Error("the discovery document has no valid authorization_endpoint and token_endpoint");
   const isBasic = oidc.clientAuthentication ? oidc.clientAuthentication === "Basic" : provider.needsBasicAuth === true;
-  const ofClient = await tryClient(client, tokenEndpoint, trial, isBasic);
+  const ofClient = await tryClient(client, tokenEndpoint, login, isBasic);
   const answers: Answer[] = [];
   for (const uris of callbacks) answers.push(await tryHost(client, authorizationEndpoint, oidc, uris));
   const problems = [ofClient, ...answers.map(({ problem }) => problem)].flatMap((each) => each ?? []);
@@ -71,10 +71,10 @@ const codeOf = (text: string): string => (/^[a-z_]{1,40}$/.test(text) ? text : "
 async function tryClient(
   client: HttpClient,
   endpoint: string,
-  trial: Trial,
+  login: Login,
   isBasic: boolean,
 ): Promise<Result | undefined> {
-  const { oidc, secret, callbacks } = trial;
+  const { oidc, secret, callbacks } = login;
   const form = new URLSearchParams({
     grant_type: "authorization_code",
     code: "gatewright-doctor",
@@ -93,13 +93,13 @@ async function tryClient(
   const code = codeOf(textOf(fieldOf(parseJson(String(await readBody(response, 1024 * 1024, endpoint))), "error")));
   // Retry with HTTP Basic authentication, as a real login does unless its filter sets `clientAuthentication`.
   if (code === "invalid_client" && secret && !oidc.clientAuthentication && !isBasic)
-    return tryClient(client, endpoint, trial, true);
+    return tryClient(client, endpoint, login, true);
   if (
     code === "invalid_client" ||
     code === "unauthorized_client" ||
     (response.status === 401 && code !== "invalid_grant")
   )
-    return error(`the provider rejects the client ${oidc.clientID}: ${code || "HTTP 401"}`, adviceFor(trial, isBasic));
+    return error(`the provider rejects the client ${oidc.clientID}: ${code || "HTTP 401"}`, adviceFor(login, isBasic));
   return code === ""
     ? error(
         `${endpoint} answers HTTP ${response.status} without an OAuth error to a made-up code`,
@@ -108,7 +108,7 @@ async function tryClient(
     : undefined;
 }
 
-function adviceFor({ oidc, secret }: Trial, isBasic: boolean): string {
+function adviceFor({ oidc, secret }: Login, isBasic: boolean): string {
   if (secret === undefined)
     return "compare clientID with the provider's, and make the client public there or add clientSecretFrom";
   const advice = "compare clientID and the Secret with the provider's";
@@ -121,7 +121,7 @@ type Answer = { readonly uri: string; readonly isKnown: boolean; readonly proble
 async function tryHost(
   client: HttpClient,
   endpoint: string,
-  oidc: Trial["oidc"],
+  oidc: Login["oidc"],
   uris: readonly string[],
 ): Promise<Answer> {
   const [uri = "", ...others] = uris;
@@ -135,7 +135,7 @@ async function tryHost(
  * Tests whether the provider knows a redirect URI. It redirects only to one that it knows, even to report an error:
  * https://www.rfc-editor.org/rfc/rfc6749#section-4.1.2.1
  */
-async function tryRedirect(client: HttpClient, endpoint: string, oidc: Trial["oidc"], uri: string): Promise<Answer> {
+async function tryRedirect(client: HttpClient, endpoint: string, oidc: Login["oidc"], uri: string): Promise<Answer> {
   const url = new URL(endpoint);
   const query = {
     client_id: oidc.clientID,

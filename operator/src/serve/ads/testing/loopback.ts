@@ -8,7 +8,7 @@ import type { ResourceType } from "../resource-types.ts";
 import { Searches } from "../searches.ts";
 import { Snapshot } from "../snapshot.ts";
 import { type Protocol, Stream } from "../stream.ts";
-import type { Draft } from "../type-session.ts";
+import type { ResponseContent } from "../type-session.ts";
 import { versionOf } from "../version.ts";
 import { FakeEnvoy, type WireResponse } from "./fake-envoy.ts";
 import { createManualClock } from "./manual-clock.ts";
@@ -61,7 +61,7 @@ export class Loopback {
       logger: silentLogger,
       graceMs,
       stepTimeoutMs: this.#stepTimeoutMs,
-      deliver: (draft) => this.#deliver(draft),
+      deliver: (content) => this.#deliver(content),
       onAccepted: (type, resources) => this.accepted.push(...resources.map((one) => spell(type, one))),
       onNack: () => undefined,
       onRejected: (type, resource, message) => {
@@ -124,7 +124,7 @@ export class Loopback {
     );
   }
 
-  #deliver({ type, form, resources, removed }: Draft): string {
+  #deliver({ type, form, resources, removed }: ResponseContent): string {
     for (const resource of resources) {
       if (!this.rejections.has(type, resource)) continue;
       // A client that subscribes to a route table must get one, even if it will reject it: once, and in a response of

@@ -6,7 +6,7 @@ import { type ResourceType, traits } from "../resource-types.ts";
 import { Searches } from "../searches.ts";
 import { Snapshot } from "../snapshot.ts";
 import { type Protocol, Stream, type StreamOptions } from "../stream.ts";
-import type { Draft } from "../type-session.ts";
+import type { ResponseContent } from "../type-session.ts";
 import { type Content, makeResource } from "./content.ts";
 import { createManualClock } from "./manual-clock.ts";
 
@@ -76,7 +76,7 @@ export class Scripted {
       openPolicy,
       graceMs,
       stepTimeoutMs,
-      deliver: (draft) => this.#deliver(draft),
+      deliver: (content) => this.#deliver(content),
       onAccepted: () => undefined,
       onNack: () => undefined,
       onRejected: (type, resource, message) => {
@@ -132,7 +132,7 @@ export class Scripted {
     return outcome;
   }
 
-  #deliver({ type, resources, removed }: Draft): string {
+  #deliver({ type, resources, removed }: ResponseContent): string {
     const nonce = `${type}-${++this.#serial}`;
     this.#nonces.set(type, nonce);
     this.#sent.push([type, ...resources.map(({ name }) => name), ...removed.map((name) => `-${name}`)].join(" "));
