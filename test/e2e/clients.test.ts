@@ -285,7 +285,8 @@ describe("Clients, with real traffic", function () {
     const statusOf = async (name: Name, headers = {}) => (await send(at(name, "127.0.0.3"), "/", { headers })).status;
     assert.equal(await statusOf("header"), 200);
     assert.equal(await statusOf("strict"), 403);
-    assert.equal(await statusOf("strict", { "x-real-ip": "", "x-forwarded-for": "192.0.2.1" }), 403);
+    for (const empty of ["", ",", ", ,"])
+      assert.equal(await statusOf("strict", { "x-real-ip": empty, "x-forwarded-for": "192.0.2.1" }), 403, empty);
     assert.equal(await statusOf("strict", { "x-real-ip": "192.0.2.1" }), 200);
   });
 

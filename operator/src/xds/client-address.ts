@@ -49,7 +49,8 @@ export const missingAddress = "missing";
 export function copyAddress(name: string, isRequired: boolean): Init<typeof HeaderMutationSchema> {
   const named = `request.headers["${name}"]`;
   const last = `(${named}.contains(",") ? re.extract(${named}, r"${lastOfList}", r"\\1") : ${named})`;
-  const value = `%CEL("${name}" in request.headers && ${named} != "" ? ${last} : "${isRequired ? missingAddress : ""}")%`;
+  const hasValue = `(${named}.contains(",") ? ${named}.matches(r"${lastOfList}") : ${named} != "")`;
+  const value = `%CEL("${name}" in request.headers && ${hasValue} ? ${last} : "${isRequired ? missingAddress : ""}")%`;
   return { action: { case: "append", value: { header: { key: header, value }, appendAction: Append.ADD_IF_ABSENT } } };
 }
 
