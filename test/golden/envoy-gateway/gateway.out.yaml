@@ -154,8 +154,8 @@ notes:
     that name or address"
   - "Gateway web addresses: differs, the old Gateway has these addresses, so the new one gets others"
   - "Gateway web gatewayClassName: same, Gateway shop/web-gatewright has the class gatewright-imported"
-  - "SecurityPolicy office replaced: decided, some rules have a policy of their own that replaces this one; until you decide, their requests
-    must pass both; decision: except"
+  - "SecurityPolicy office replaced: decided, SecurityPolicy shop/db replaces it for its listener; until you decide, these requests must
+    pass both; decision: except"
   - "SecurityPolicy office listeners: differs, its filters target single listeners of Gateway shop/web: import again when you add a listener"
   - "ClientTrafficPolicy clients clientIPDetection.xForwardedFor.numTrustedHops: same, clients.trustedProxies.hops"
   - "ClientTrafficPolicy clients connection.bufferLimit: same, clients.bufferSize"

@@ -148,20 +148,20 @@ script: >
 
   set -e
 
-  kubectl "$@" patch httproute.gateway.networking.k8s.io -n shop home --type merge -p
-  '{"spec":{"parentRefs":[{"name":"web","namespace":"shop"},{"name":"web-gatewright","namespace":"shop"}]}}'
-
   kubectl "$@" patch httproute.gateway.networking.k8s.io -n shop public --type merge -p
-  '{"spec":{"parentRefs":[{"name":"web","namespace":"shop"},{"name":"web-gatewright","namespace":"shop"}]}}'
-
-  kubectl "$@" patch httproute.gateway.networking.k8s.io -n shop reports --type merge -p
   '{"spec":{"parentRefs":[{"name":"web","namespace":"shop"},{"name":"web-gatewright","namespace":"shop"}]}}'
 
   kubectl "$@" patch httproute.gateway.networking.k8s.io -n team team --type merge -p
   '{"spec":{"parentRefs":[{"name":"web","namespace":"shop"},{"name":"web-gatewright","namespace":"shop"}]}}'
+
+  kubectl "$@" patch httproute.gateway.networking.k8s.io -n shop home --type merge -p
+  '{"spec":{"parentRefs":[{"name":"web","namespace":"shop"},{"name":"web-gatewright","namespace":"shop"}]}}'
+
+  kubectl "$@" patch httproute.gateway.networking.k8s.io -n shop reports --type merge -p
+  '{"spec":{"parentRefs":[{"name":"web","namespace":"shop"},{"name":"web-gatewright","namespace":"shop"}]}}'
 notes:
   - "Gateway web gatewayClassName: same, Gateway shop/web-gatewright has the class gatewright-imported"
-  - "SecurityPolicy login replaced: decide, some rules have a policy of their own that replaces this one; until you decide, their requests
+  - "SecurityPolicy login replaced: decide, SecurityPolicy shop/public replaces it for shop.example/public; until you decide, these requests
     must pass both"
   - "SecurityPolicy public cors: differs, preflights must pass the guards of the Gateway first"
   - "SecurityPolicy chart targetRefs: decide, HTTPRoute shop/from-a-chart is not in the input, so its requests also pass the policies that

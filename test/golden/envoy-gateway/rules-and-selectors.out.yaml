@@ -148,7 +148,7 @@ script: >
 notes:
   - "SecurityPolicy a-later-one targetRefs: not served, SecurityPolicy shop/keys has HTTPRoute shop/api"
   - "Gateway web gatewayClassName: same, Gateway shop/web-gatewright has the class gatewright-imported"
-  - "SecurityPolicy keys replaced: decided, some rules have a policy of their own that replaces this one; until you decide, their requests
+  - "SecurityPolicy keys replaced: decided, SecurityPolicy shop/status replaces it for shop.example/status; until you decide, these requests
     must pass both; decision: except"
   - "SecurityPolicy keys apiKeyAuth.credentialRefs[].name: same, apiKeyAuth"
   - "SecurityPolicy keys apiKeyAuth.extractFrom[].headers[]: same, apiKeyAuth"

@@ -307,10 +307,10 @@ script: >
 
   set -e
 
-  kubectl "$@" patch httproute.gateway.networking.k8s.io -n shop home --type merge -p
+  kubectl "$@" patch httproute.gateway.networking.k8s.io -n shop upload --type merge -p
   '{"spec":{"parentRefs":[{"name":"web","namespace":"shop"},{"name":"web-gatewright","namespace":"shop"}]}}'
 
-  kubectl "$@" patch httproute.gateway.networking.k8s.io -n shop upload --type merge -p
+  kubectl "$@" patch httproute.gateway.networking.k8s.io -n shop home --type merge -p
   '{"spec":{"parentRefs":[{"name":"web","namespace":"shop"},{"name":"web-gatewright","namespace":"shop"}]}}'
 notes:
   - "Gateway web timeout: differs, rules without timeouts get 10m, not 15s, since a policy gives that to some of them"

@@ -34,6 +34,7 @@ export {
   type LineMessage,
   type PolicyTarget,
   readCustom,
+  mayPatchGuard,
   readForeignPolicy,
   readObjects,
   type ServedKinds,

@@ -162,6 +162,13 @@ describe("check of other implementations' policies", () => {
       ofEnvoy("SecurityPolicy", { ...onRoute, basicAuth: {}, authorization: {} }),
     ],
     [
+      "a patch that adds a guard",
+      open("HTTPRoute shop/wiki", "an HTTPFilter"),
+      web,
+      wiki,
+      ofEnvoy("EnvoyPatchPolicy", { ...onGateway, jsonPatches: [{ operation: { value: "envoy.filters.http.rbac" } }] }),
+    ],
+    [
       "CORS alone",
       "warning: HTTPRoute shop/wiki will be served without it, unless the CORS filter takes its place",
       web,

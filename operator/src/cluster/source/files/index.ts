@@ -14,5 +14,5 @@ export { allKinds, type ObjectProblem, type ObjectRule, readObjects, type Served
 export { type DocumentText, splitDocuments } from "./split.ts";
 export { itemsOfList } from "./split-list.ts";
 export { isStdin, isStream, pathsProblem, readStream } from "./input-paths.ts";
-export type { Substitute } from "./substitutes.ts";
+export { mayPatchGuard, type Substitute } from "./substitutes.ts";
 export { type ForeignPolicy, type PolicyTarget, readForeignPolicy } from "./foreign-policy.ts";

@@ -81,7 +81,14 @@ const table: Readonly<Record<string, Readonly<Record<string, Substitute>>>> = {
   "traefik.io/TLSOption": { clientAuth: clientCA, "*": { text: "the listener's tls.options" } },
 };
 
+/** Whether the patches of an EnvoyPatchPolicy touch filters, matches or TLS. */
+export const mayPatchGuard = (patches: unknown): boolean =>
+  /auth|rbac|filters|per_?filter|rate_?limit|transport_?socket|validation|direct_?response|Secret|\/match/i.test(
+    JSON.stringify(patches ?? ""),
+  );
+
 export function substitutesFor(group: string, kind: string, spec: unknown): readonly Substitute[] {
+  if (kind === "EnvoyPatchPolicy" && mayPatchGuard(fieldOf(spec, "jsonPatches"))) return [anyGuard];
   const { "*": other, ...byField }: Readonly<Record<string, Substitute>> = table[`${group}/${kind}`] ?? {};
   const found = Object.entries(byField).flatMap(([condition, substitute]) => {
     const [path = "", wanted] = condition.split("=");

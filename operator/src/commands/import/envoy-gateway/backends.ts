@@ -1,9 +1,17 @@
 // Backends become Services, and the settings of connections to backends become ServicePolicies.
 import { isIP } from "node:net";
-import { deepEqual, type Fields, fieldsOf } from "../../../core/lib/index.ts";
+import { deepEqual, type Fields, fieldsOf, listOf, namespaceOf } from "../../../core/lib/index.ts";
 import { manifest, nameOf } from "../convert/output.ts";
-import { keyOf, type SourceObject } from "../input/objects.ts";
-import { addObject, type Conversion, describe, metadataFor, referenceIn, withoutRejected } from "./conversion.ts";
+import { dig, keyOf, type SourceObject } from "../input/objects.ts";
+import {
+  addObject,
+  type Conversion,
+  describe,
+  isGranted,
+  metadataFor,
+  referenceIn,
+  withoutRejected,
+} from "./conversion.ts";
 import { type Field, merged, specOf, unlessEmpty } from "./field.ts";
 import type { Policies } from "./policies.ts";
 import { isOfEnvoyGateway, type Route } from "./topology.ts";
@@ -143,7 +151,19 @@ export function resolveBackend(conversion: Conversion, ref: Field): (Service & {
   const key = keyOf({ namespace: ref.at("namespace").text ?? ref.source.namespace, name: ref.at("name").text ?? "" });
   const backend = conversion.lookup("Backend", key);
   if (backend === undefined) return `Backend ${key} is not in the input`;
+  // Envoy Gateway refuses all Backends unless its administrator has enabled them.
+  if (listOf(dig(backend.value, "status", "conditions")).some((each) => dig(each, "status") === "False"))
+    return `the status of Backend ${key} says that Envoy Gateway does not use it`;
   const service = serviceFor(conversion, backend);
+  if (
+    service &&
+    service.namespace !== backend.namespace &&
+    !isGranted(conversion, ref.source, { kind: "Service", ...service })
+  )
+    conversion.notes.confirm(
+      { source: backend, topic: `endpoints/${service.namespace}/${service.name}` },
+      `it leads to Service ${keyOf(service)}, so the import writes a ReferenceGrant into that namespace`,
+    );
   return service
     ? { ...service, isFallback: specOf(backend).at("fallback").isTrue }
     : `Backend ${key} is not converted`;
@@ -168,6 +188,23 @@ export function serverIn(conversion: Conversion, field: Field): Fields | undefin
   return undefined;
 }
 
+/** Whether a policy may change a Service for all its users: it is of the Service's team, or of a Gateway that this team uses. */
+function mayConfigure(
+  { notes }: Conversion,
+  routes: readonly Route[],
+  policies: Policies,
+  policy: SourceObject,
+  key: string,
+): boolean {
+  const namespace = namespaceOf(key);
+  const isChosen = ({ source, listeners }: Route) =>
+    source.namespace === namespace && listeners.some((listener) => policies.above(listener) === policy);
+  if (policy.namespace === namespace || routes.some(isChosen)) return true;
+  const why = `its settings for Service ${key} are left out, since they would apply to all users of that Service`;
+  const choices = { accept: "leave them out", apply: `write a ServicePolicy into the namespace ${namespace}` };
+  return notes.ask({ source: policy, topic: `backends/${namespace}` }, why, choices) === "apply";
+}
+
 /** Gives the Services of routes the settings of their BackendTrafficPolicies. A Service has one for all its routes. */
 export function addServicePolicies(conversion: Conversion, routes: readonly Route[], policies: Policies): void {
   const { notes, verdicts, output, servicePolicies } = conversion;
@@ -187,7 +224,11 @@ export function addServicePolicies(conversion: Conversion, routes: readonly Rout
     }),
   );
   for (const [key, all] of Map.groupBy(uses, (use) => use.key)) {
-    const { source, spec } = all.find((use) => Object.keys(use.spec).length > 0) ?? {};
+    const { source, spec } =
+      all.find(
+        (use) =>
+          Object.keys(use.spec).length > 0 && use.source && mayConfigure(conversion, routes, policies, use.source, key),
+      ) ?? {};
     if (source === undefined || spec === undefined) continue;
     const subject = { source, topic: "backends" };
     notes.add(

@@ -46,6 +46,14 @@ export const exceptionFor = ({ hostnames, type, path, method }: Region): Fields 
     methods: method && [method],
   });
 
+/** Whether a region may have all requests to the hosts of a wildcard. An expression may match any path. */
+export const isEverything = ({ hostnames, type, path }: Region): boolean =>
+  hostnames.some((host) => host.startsWith("*")) &&
+  (type === "RegularExpression" || (type === "PathPrefix" && path === "/"));
+
+export const formatRegion = ({ hostnames, path, method }: Region): string =>
+  hostnames.map((host) => [method ?? [], `${host}${path}`].flat().join(" ")).join(", ");
+
 /** Whether an exception can stand for exactly these requests. */
 export const canBeExcepted = (region: Region): boolean =>
   region.isPlain &&

@@ -28,15 +28,20 @@ export function addGatewayClass({ needs, options, output, notes }: Conversion): 
     modules: insecureHosts && { fetch: { insecureHosts } },
     backends: needed("unverifiedTLS") && { unverifiedTLS: "Allow" },
   };
+  if (filters.length > 0)
+    notes.add({ topic: "class" }, "same", `the class ${importedClass} allows the filters ${filters.join(", ")}`);
+  // Any team's policy can need these rights, but only the owner of the class may give them.
   const rights = [
-    ...filters.map((name) => `the filter ${name}`),
-    ...(luaNamespaces ?? []).map((name) => `Lua in ${name}`),
-    ...(wasmNamespaces ?? []).map((name) => `wasm in ${name}`),
-    ...(insecureHosts ?? []).map((name) => `keys from ${name} without TLS`),
-    ...(spec.backends ? ["TLS without verification"] : []),
+    ...(luaNamespaces ?? []).map((name) => [`lua/${name}`, `Lua in the namespace ${name}`]),
+    ...(wasmNamespaces ?? []).map((name) => [`wasm/${name}`, `wasm in the namespace ${name}`]),
+    ...(insecureHosts ?? []).map((name) => [
+      `host/${name.replaceAll(":", "/")}`,
+      `the operator to fetch from ${name} without TLS`,
+    ]),
+    ...(spec.backends ? [["unverifiedTLS", "TLS to backends without verification"]] : []),
   ];
-  if (rights.length > 0)
-    notes.add({ topic: "class" }, "same", `the class ${importedClass} allows ${rights.join(", ")}`);
+  for (const [id, right] of rights)
+    notes.confirm({ topic: `class/${id}` }, `the class ${importedClass} allows ${right}`);
   const metadata = { name: importedClass, namespace: options.rootNamespace };
   const parametersRef = { group: configGroup, kind: "MeshConfig", ...metadata };
   output.add(gatewayFile, manifest("MeshConfig", metadata, compact(spec)));

@@ -1,4 +1,5 @@
 // Each Gateway gets a successor with a MeshConfig of its own, from its EnvoyProxy and its policies.
+import { mayPatchGuard } from "../../../cluster/source/index.ts";
 import { deepEqual, type Fields, fieldOf, fieldsOf } from "../../../core/lib/index.ts";
 import { configGroup, manifest } from "../convert/output.ts";
 import { dig, keyOf, type SourceObject } from "../input/objects.ts";
@@ -104,8 +105,22 @@ function clientSettingsOf({ verdicts, notes }: Placing, listeners: readonly List
         : undefined;
     return fieldsOf(merged(verdicts.settingsOf(policy), proxyProtocol && { clients: { proxyProtocol } }));
   };
+  // The team of a ListenerSet may not change the other listeners.
+  const isShared = (listener: Listener) => {
+    const { gateway, parent } = listener;
+    const source = policies.above(listener);
+    if (source === undefined || source.namespace !== parent.namespace || parent.namespace === gateway.namespace)
+      return true;
+    const why = `its settings of connections and paths are left out, since they would apply to all of ${describe(gateway)}`;
+    const choices = { accept: "leave them out", all: "apply them to all listeners" };
+    return (
+      Object.keys(settingsOf(source)).length === 0 ||
+      notes.ask({ source, topic: "connections" }, why, choices) === "all"
+    );
+  };
   const all = [...new Set(listeners.map(policies.above))];
-  const result = fieldsOf(all.map((policy): unknown => settingsOf(policy)).reduceRight(merged, {}));
+  const shared = [...new Set(listeners.filter(isShared).map(policies.above))];
+  const result = fieldsOf(shared.map((policy): unknown => settingsOf(policy)).reduceRight(merged, {}));
   const clients = { ...fieldsOf(result["clients"]) };
   for (const name of addressSettings) {
     const concerned = listeners.filter(({ isHttp, field }) =>
@@ -124,7 +139,7 @@ function clientSettingsOf({ verdicts, notes }: Placing, listeners: readonly List
     });
     if (!answers.includes("all")) delete clients[name];
   }
-  for (const source of all.length > 1 ? all : [])
+  for (const source of all.length > 1 ? shared : [])
     if (source !== undefined && Object.keys(settingsOf(source)).length > 0)
       notes.add(
         { source, topic: "connections" },
@@ -208,11 +223,7 @@ function patchesOf({ all, verdicts, notes }: Placing, gateway: SourceObject): re
     const name = isForClass ? specOf(gateway).at("gatewayClassName").text : gateway.name;
     if (target.at("name").text !== name || (!isForClass && policy.namespace !== gateway.namespace)) return false;
     const why = "Gatewright does not patch Envoy's configuration: write an HTTPFilter or a setting in its place";
-    const mayGuard =
-      /auth|rbac|filters|per_?filter|rate_?limit|transport_?socket|validation|direct_?response|Secret|\/match/i.test(
-        JSON.stringify(patches.value ?? ""),
-      );
-    if (mayGuard) verdicts.refuse(patches, `it may be a guard of ${describe(gateway)}, and ${why}`);
+    if (mayPatchGuard(patches.value)) verdicts.refuse(patches, `it may be a guard of ${describe(gateway)}, and ${why}`);
     else notes.confirm(patches.subject, `it is left out: ${why}`);
     return true;
   });

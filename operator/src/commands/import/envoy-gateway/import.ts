@@ -2,7 +2,7 @@ import { groupOf } from "@gatewright/crd-types";
 import { readForeignPolicy } from "../../../cluster/source/index.ts";
 import { compareText, deepEqual, textOf } from "../../../core/lib/index.ts";
 import { createOutput, gatewayGroup } from "../convert/output.ts";
-import { createLookup, keyOf, type SourceObject } from "../input/objects.ts";
+import { createLookup, dig, keyOf, type SourceObject } from "../input/objects.ts";
 import { createNotes, type Note, type Notes } from "../report/notes.ts";
 import { addServicePolicies, noteTrustBundles } from "./backends.ts";
 import { catalogs, generalDifferences } from "./catalog/index.ts";
@@ -14,7 +14,7 @@ import { placeFilters, type Placing } from "./placement.ts";
 import { readPolicies } from "./policies.ts";
 import { attachFile, attachScript, copyRoute, noteHeaderCommands } from "./routes.ts";
 import { securityConverters } from "./security.ts";
-import { envoyGatewayGroup, isEnvoyGatewayClass, readTopology } from "./topology.ts";
+import { envoyGatewayGroup, isEnvoyGatewayClass, readTopology, type Route } from "./topology.ts";
 import { backendTrafficConverters, clientTrafficConverters, extensionConverters } from "./traffic.ts";
 import { createVerdicts } from "./verdicts.ts";
 
@@ -36,6 +36,7 @@ export const hasEnvoyGateway = (objects: readonly SourceObject[]): boolean =>
 /** The objects that the import reads, once each and in a fixed order. Their names are safe for files and commands. */
 function usable(objects: readonly SourceObject[], notes: Notes): readonly SourceObject[] {
   const byName = new Map<string, SourceObject>();
+  const hasNamespaces = objects.some((each) => groupIn(each) === gatewayGroup && each.namespace !== "default");
   for (const source of objects) {
     const group = groupIn(source);
     const isRead = catalogs.has(source.kind)
@@ -45,7 +46,7 @@ function usable(objects: readonly SourceObject[], notes: Notes): readonly Source
     if (isOfOthers)
       notes.confirm(
         { source, topic: "kind" },
-        `it is not imported: Gatewright does not read ${source.kind} of ${group}`,
+        `it is not imported: Gatewright does not read ${source.kind} ${group === "" ? "without a group in its apiVersion" : `of ${group}`}`,
       );
     if (!isRead) continue;
     const earlier = byName.get(describe(source));
@@ -53,7 +54,7 @@ function usable(objects: readonly SourceObject[], notes: Notes): readonly Source
       if (group !== "")
         notes.ask(
           { source, topic: "invalid" },
-          "its name or namespace is invalid",
+          "its name or namespace is invalid, so it is left out, also if it is a guard: render templates first",
           { accept: "leave it out" },
           "blocked",
         );
@@ -61,6 +62,12 @@ function usable(objects: readonly SourceObject[], notes: Notes): readonly Source
     }
     if (group !== "" && earlier && !deepEqual(earlier.value["spec"], source.value["spec"]))
       notes.confirm({ source, topic: "duplicate" }, "the input has several versions of it, and the last one counts");
+    // Kustomize and Flux add the namespace later. In `default`, a policy would miss its targets.
+    if (group === envoyGatewayGroup && hasNamespaces && !textOf(dig(source.value, "metadata", "namespace")))
+      notes.confirm(
+        { source, topic: "namespace" },
+        "it has no namespace, so it applies only in default: render it first",
+      );
     byName.set(describe(source), source);
   }
   return [...byName].toSorted(([left], [right]) => compareText(left, right)).map(([, source]) => source);
@@ -108,7 +115,15 @@ export function importEnvoyGateway(stated: readonly SourceObject[], options: Env
   for (const [topic, message] of Object.entries(generalDifferences)) notes.add({ topic }, "differs", message);
   const unchanged = options.isInPlace ? [] : routes.filter(({ isCopied }) => !isCopied);
   const files = new Map(conversion.output.files());
-  if (unchanged.length > 0) files.set(attachFile, attachScript(conversion, unchanged));
+  // Until a route with exceptions is attached, a wider route would get its requests without a guard.
+  const mayHaveExceptions = (route: Route) =>
+    [security, backend, extensions].some(({ chain }) =>
+      route.rules.some((rule) => chain(route, rule, undefined).length > 0),
+    );
+  const ordered = unchanged.toSorted(
+    (left, right) => Number(mayHaveExceptions(right)) - Number(mayHaveExceptions(left)),
+  );
+  if (unchanged.length > 0) files.set(attachFile, attachScript(conversion, ordered));
   return {
     gateways: gateways.map((each) => keyOf({ ...each, name: newName(conversion, each.name) })),
     files,

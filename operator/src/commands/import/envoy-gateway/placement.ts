@@ -11,7 +11,15 @@ import {
   isGranted,
   newName,
 } from "./conversion.ts";
-import { canBeExcepted, exceptionFor, type Region, regionsOf, takesFrom } from "./exceptions.ts";
+import {
+  canBeExcepted,
+  exceptionFor,
+  formatRegion,
+  isEverything,
+  type Region,
+  regionsOf,
+  takesFrom,
+} from "./exceptions.ts";
 import { type Field, specOf } from "./field.ts";
 import type { FilterWriter } from "./filter-writer.ts";
 import { type Policies, selectedBy, type Target, targetOf } from "./policies.ts";
@@ -84,18 +92,28 @@ export function attachToListeners(
   else notes.add(subject, "differs", message);
 }
 
-/** An exception also holds for a rule that takes the same requests later, so the user must agree before a guard gets one. */
-const maySkip = (notes: Notes, { field }: Filter): boolean =>
-  !isGuard(field) ||
-  notes.ask(
-    { source: field.source, topic: "replaced" },
-    "some rules have a policy of their own that replaces this one; until you decide, their requests must pass both",
-    {
-      except:
-        "their hosts and paths, or their TCP or UDP listener, skip this policy's guards, also if a rule that the input lacks takes them",
-      both: "their requests pass the guards of both policies",
-    },
-  ) === "except";
+/**
+ * An exception also holds for a rule that takes the same requests later, so the user must agree before a guard gets
+ * one. An earlier answer must not let another namespace, or a rule for all requests, remove the guard.
+ */
+function maySkip(notes: Notes, { field }: Filter, policy: SourceObject, regions: readonly Region[] = []): boolean {
+  if (!isGuard(field)) return true;
+  const { source } = field;
+  const topic = [
+    "replaced",
+    policy.namespace === source.namespace ? [] : policy.namespace,
+    regions.some(isEverything) ? "ALL" : [],
+  ]
+    .flat()
+    .join("/");
+  const where = regions.map(formatRegion).join(", ") || "its listener";
+  const why = `${describe(policy)} replaces it for ${where}; until you decide, these requests must pass both`;
+  const choices = {
+    except: "they skip this policy's guards, also if another route gets them, now or later",
+    both: "they pass the guards of both policies",
+  };
+  return notes.ask({ source, topic }, why, choices) === "except";
+}
 
 /** Lets the requests of a rule skip the filters that its own policy replaces. */
 function exempt(
@@ -113,7 +131,7 @@ function exempt(
     if (isGuard(field) ? !replacesGuards : !isLacking(each)) continue;
     const isPossible =
       regions.length > 0 && regions.every(canBeExcepted) && each.excepted.length + regions.length <= maxExceptions;
-    if (isPossible && maySkip(notes, each.filter)) each.excepted.push(...regions);
+    if (isPossible && maySkip(notes, each.filter, policy, regions)) each.excepted.push(...regions);
     else if (!isPossible && isLacking(each))
       notes.confirm(
         { source: policy, topic: "replaces" },
@@ -267,7 +285,7 @@ function placeAtListeners(placing: Placing, policies: Policies): ReadonlyMap<Lis
           if (routes.every((other) => other === route || !other.listeners.includes(listener))) {
             above.set(
               listener,
-              placed.filter(({ filter }) => has(wanted, filter) || !maySkip(placing.notes, filter)),
+              placed.filter(({ filter }) => has(wanted, filter) || !maySkip(placing.notes, filter, own)),
             );
             continue;
           }

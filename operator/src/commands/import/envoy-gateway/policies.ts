@@ -67,7 +67,13 @@ function targetsOf(conversion: Conversion, policy: SourceObject): readonly Targe
       name: ref.at("name").text ?? "",
       sectionName: ref.at("sectionName").text,
     }));
-  const selected = spec.at("targetSelectors").items.flatMap((selector) => selectedBy(conversion, selector));
+  const selectors = spec.at("targetSelectors").items;
+  if (named.length + selectors.length === 0)
+    conversion.notes.confirm(
+      { source: policy, topic: "targetRefs" },
+      "it is left out: it has no list targetRefs or targetSelectors",
+    );
+  const selected = selectors.flatMap((selector) => selectedBy(conversion, selector));
   return [...named, ...selected.map((object) => targetOf(object))].filter((target) => {
     if (targetKinds.has(target.kind)) return true;
     const why = `it is not imported for ${idOf(target)}: give a backend a ServicePolicy`;

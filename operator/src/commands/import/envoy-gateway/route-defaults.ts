@@ -75,6 +75,13 @@ export function routeSettingsOf(placing: Placing, gateway: SourceObject, policie
         "differs",
         `rules without timeouts get ${request}, not ${usualTimeout}, since a policy gives that to some of them`,
       );
+  const upgrades = all
+    .flatMap((features) => features("httpUpgrade").items.map((each) => each.at("type")))
+    .filter(({ text }) => text !== undefined && !/^(websocket|spdy\/3\.1|connect)$/i.test(text));
+  const longest = timeouts.filter(({ text }) => text === request && lengthOf(request) !== lengthOf(usualTimeout));
+  for (const { source, subject, text } of [...longest, ...upgrades])
+    if (source.namespace !== gateway.namespace)
+      notes.confirm(subject, `${text} will apply to the routes of all namespaces on ${describe(gateway)}`);
   const retry = own && specOf(own).at("retry");
   for (const field of all
     .map((features) => features("retry"))
@@ -86,14 +93,11 @@ export function routeSettingsOf(placing: Placing, gateway: SourceObject, policie
     timeouts: { request, backendRequest: retry?.at("perRetry.timeout").text },
     retry: retry?.isSet ? retryOf(retry) : undefined,
   };
-  const upgrades = all.flatMap((features) =>
-    features("httpUpgrade").items.flatMap((each) => each.at("type").text ?? []),
-  );
   return {
     routeDefaults: { http: rules, grpc: rules },
     clients: {
       streamIdleTimeout: own && specOf(own).at("timeout.http.streamIdleTimeout").text,
-      upgrades: unlessEmpty([...new Set(upgrades)].filter((each) => !/^(websocket|spdy\/3\.1|connect)$/i.test(each))),
+      upgrades: unlessEmpty([...new Set(upgrades.map(({ text }) => text))]),
     },
   };
 }

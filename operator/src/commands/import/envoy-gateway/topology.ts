@@ -102,15 +102,23 @@ export function readTopology(conversion: Conversion): Topology {
     if (options.className !== undefined) return name === options.className;
     return known === undefined ? !isImported(gateway) : isEnvoyGatewayClass(known);
   });
+  const setsOf = (gateway: SourceObject) => {
+    const allowed = specOf(gateway).at("allowedListeners.namespaces");
+    return all("ListenerSet").filter(
+      (set) =>
+        parentOf(specOf(set).at("parentRef")) === gateway &&
+        allowed.at("from").isSet &&
+        choosesNamespace(conversion, allowed, set.namespace),
+    );
+  };
   const listeners = gateways.flatMap((gateway) =>
-    [gateway, ...all("ListenerSet").filter((set) => parentOf(specOf(set).at("parentRef")) === gateway)].flatMap(
-      (parent) =>
-        specOf(parent)
-          .at("listeners")
-          .items.map((field) => {
-            const isHttp = /^HTTPS?$/.test(field.at("protocol").text ?? "");
-            return { gateway, parent, field, name: field.at("name").text ?? "", isHttp };
-          }),
+    [gateway, ...setsOf(gateway)].flatMap((parent) =>
+      specOf(parent)
+        .at("listeners")
+        .items.map((field) => {
+          const isHttp = /^HTTPS?$/.test(field.at("protocol").text ?? "");
+          return { gateway, parent, field, name: field.at("name").text ?? "", isHttp };
+        }),
     ),
   );
   const byParent = Map.groupBy(listeners, ({ parent }) => parent);

@@ -1,0 +1,155 @@
+// What the objects of one team can do to other teams through the import from Envoy Gateway.
+import assert from "node:assert/strict";
+import { fieldOf } from "../../operator/src/core/lib/index.ts";
+import { importDocuments } from "./support/envoy-gateway.ts";
+
+const [api, ofEnvoy] = ["gateway.networking.k8s.io/v1", "gateway.envoyproxy.io/v1alpha1"];
+
+function object(apiVersion: string, kind: string, key: string, spec: object) {
+  const [namespace, name] = key.split("/");
+  return { apiVersion, kind, metadata: { namespace, name }, spec };
+}
+
+const all = { namespaces: { from: "All" } };
+const parentRef = { name: "gw", namespace: "infra" };
+const gateway = (spec = {}) =>
+  object(api, "Gateway", "infra/gw", {
+    gatewayClassName: "eg",
+    listeners: [{ name: "web", port: 80, protocol: "HTTP", allowedRoutes: all }],
+    ...spec,
+  });
+const route = (key: string, path: string, backend = {}) =>
+  object(api, "HTTPRoute", key, {
+    parentRefs: [parentRef],
+    rules: [{ matches: [{ path: { value: path } }], backendRefs: [{ name: "app", port: 80, ...backend }] }],
+  });
+/** A policy for the object of the same name. */
+const policy = (kind: string, key: string, spec: object, target = "HTTPRoute") =>
+  object(ofEnvoy, kind, key, { targetRefs: [{ kind: target, name: key.split("/")[1] }], ...spec });
+const basicAuth = { basicAuth: { users: { name: "users" } } };
+const login = policy("SecurityPolicy", "infra/gw", basicAuth, "Gateway");
+
+/** Imports with some answers. Returns the open questions, and the objects of a kind as text. */
+function run(objects: readonly object[], ...decisions: readonly string[]) {
+  const { notes, manifests, files } = importDocuments([{ decisions }, ...objects]);
+  const open = notes.flatMap(({ question, verdict }) => (question && verdict !== "decided" ? question.id : []));
+  const written = (kind: string) => JSON.stringify(manifests.filter((each) => fieldOf(each, "kind") === kind));
+  return { open: [...new Set(open)], written, notes, files };
+}
+
+describe("the import from Envoy Gateway with several teams", function () {
+  this.timeout(30_000);
+  const replaced = "SecurityPolicy/infra/gw/replaced";
+
+  for (const [key, path, question] of [
+    ["team/own", "/team", `${replaced}/team`],
+    ["team/own", "/", `${replaced}/team/ALL`],
+    ["infra/own", "/", `${replaced}/ALL`],
+  ] as const)
+    it(`asks again before ${key} skips the Gateway's login for ${path}`, () => {
+      const objects = [gateway(), login, route(key, path), policy("SecurityPolicy", key, {})];
+      const { open, written, notes } = run(objects, `${replaced}: except`);
+      assert.deepEqual(open, [question]);
+      assert(notes.some(({ message }) => message.startsWith(`SecurityPolicy ${key} replaces it for *${path};`)));
+      assert.doesNotMatch(written("HTTPFilter"), /except/);
+      assert.match(run(objects, `${question}: except`).written("HTTPFilter"), /except/);
+    });
+
+  it("attaches a route with exceptions before the wider route", () => {
+    const routes = [route("infra/app", "/"), route("infra/docs", "/docs")];
+    const { files } = run([gateway(), login, ...routes, policy("SecurityPolicy", "infra/docs", {})]);
+    assert.match(files.get("attach-routes.sh") ?? "", /infra docs .*\n.*infra app /);
+  });
+
+  it("configures another team's Service only after a question, unless that team uses the policy's Gateway", () => {
+    const limit = { circuitBreaker: { maxConnections: 1 } };
+    const own = policy("BackendTrafficPolicy", "team/own", limit);
+    const objects = [gateway(), route("team/own", "/team", { namespace: "shop" }), own];
+    const question = "BackendTrafficPolicy/team/own/backends/shop";
+    assert.deepEqual([run(objects).open, run(objects).written("ServicePolicy")], [[question], "[]"]);
+    assert.match(run(objects, `${question}: apply`).written("ServicePolicy"), /"namespace":"shop"/);
+    const shared = policy("BackendTrafficPolicy", "infra/gw", limit, "Gateway");
+    assert.match(run([gateway(), route("shop/app", "/"), shared]).written("ServicePolicy"), /maxConnections/);
+  });
+
+  const set = object(api, "ListenerSet", "team/set", {
+    parentRef,
+    listeners: [{ name: "own", port: 81, protocol: "HTTP" }],
+  });
+  const slashes = policy("ClientTrafficPolicy", "team/set", { path: { disableMergeSlashes: true } }, "ListenerSet");
+
+  it("leaves out a ListenerSet that its Gateway does not allow", () => {
+    for (const allowedListeners of [undefined, { namespaces: { from: "None" } }, { namespaces: { from: "Same" } }]) {
+      const { written } = run([gateway({ allowedListeners }), set, slashes]);
+      assert.equal(written("ListenerSet"), "[]");
+      assert.doesNotMatch(written("MeshConfig"), /repeatedSlashes/);
+    }
+  });
+
+  it("asks before the policy of a ListenerSet changes the whole Gateway", () => {
+    const objects = [gateway({ allowedListeners: all }), set, slashes];
+    const question = "ClientTrafficPolicy/team/set/connections";
+    assert.deepEqual(run(objects).open, [question]);
+    assert.doesNotMatch(run(objects).written("MeshConfig"), /repeatedSlashes/);
+    assert.match(run(objects, `${question}: all`).written("MeshConfig"), /repeatedSlashes/);
+  });
+
+  const toBackend = route("team/own", "/team", { group: "gateway.envoyproxy.io", kind: "Backend" });
+  const backend = object(ofEnvoy, "Backend", "team/app", {
+    endpoints: [{ fqdn: { hostname: "db.shop.svc", port: 80 } }],
+  });
+
+  it("does not serve a Backend that Envoy Gateway has refused", () => {
+    const status = { conditions: [{ type: "Invalid", status: "False" }] };
+    const { written } = run([gateway(), toBackend, { ...backend, status }]);
+    assert.equal(written("ReferenceGrant"), "[]");
+    assert.doesNotMatch(written("HTTPRoute"), /backendRefs/);
+  });
+
+  const own = route("team/own", "/team");
+  const providers = [{ name: "p", issuer: "https://id.example", remoteJWKS: { uri: "http://keys.example:81/" } }];
+  const cases: readonly (readonly [name: string, question: string, ...object[]])[] = [
+    ["a grant for a Backend", "Backend/team/app/endpoints/shop/db", toBackend, backend],
+    [
+      "a timeout for all routes",
+      "BackendTrafficPolicy/team/own/timeout.http.requestTimeout",
+      own,
+      policy("BackendTrafficPolicy", "team/own", { timeout: { http: { requestTimeout: "0s" } } }),
+    ],
+    [
+      "an upgrade for all routes",
+      "BackendTrafficPolicy/team/own/httpUpgrade[].type",
+      own,
+      policy("BackendTrafficPolicy", "team/own", { httpUpgrade: [{ type: "derp" }] }),
+    ],
+    [
+      "the right to run Lua",
+      "class/lua/team",
+      own,
+      policy("EnvoyExtensionPolicy", "team/own", { lua: [{ inline: "function envoy_on_request() end" }] }),
+    ],
+    [
+      "keys without TLS",
+      "class/host/keys.example/81",
+      own,
+      policy("SecurityPolicy", "team/own", { jwt: { providers } }),
+    ],
+    [
+      "a policy without a namespace",
+      "SecurityPolicy/default/own/namespace",
+      own,
+      policy("SecurityPolicy", "/own", basicAuth),
+    ],
+    [
+      "a policy whose targets are no list",
+      "SecurityPolicy/team/own/targetRefs",
+      own,
+      policy("SecurityPolicy", "team/own", { ...basicAuth, targetRefs: { kind: "HTTPRoute", name: "own" } }),
+    ],
+  ];
+  for (const [name, question, ...objects] of cases)
+    it(`asks about ${name}`, () => {
+      assert.deepEqual(run([gateway(), ...objects]).open, [question]);
+      assert.deepEqual(run([gateway(), ...objects], `${question}: accept`).open, []);
+    });
+});
