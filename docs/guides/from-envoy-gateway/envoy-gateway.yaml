@@ -20,4 +20,4 @@ spec:
   targetRefs: [{ group: gateway.networking.k8s.io, kind: HTTPRoute, name: docs }]
   authorization:
     rules:
-      - { action: Allow, operation: { methods: [GET, HEAD] } }
+      - { action: Allow, operation: { methods: [GET, HEAD] }, principal: { clientCIDRs: [0.0.0.0/0, "::/0"] } }
