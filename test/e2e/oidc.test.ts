@@ -232,13 +232,15 @@ describe("an HTTPFilter with oidc, in a browser", function () {
 
   it("gives the backend claims that clients cannot forge, and tokens only on request", async () => {
     const page = await logIn(`${origin("shop")}/app`);
-    const forged = { "x-email": "admin@example.com", x_email: "admin@example.com", "x-id-token": "a.b.c" };
+    const tokens = { "x-id-token": "a.b.c", x_id_token: "a.b.c", "x.id-token": "a.b.c" };
+    const forged = { "x-email": "admin@example.com", x_email: "admin@example.com", ...tokens };
     const { body } = await send(at("shop"), "/app", { headers: { ...forged, cookie: `own=1; ${await cookies()}` } });
     const { headers } = JSON.parse(body) as Echo;
     assert.deepEqual(
-      ["x-email", "x_email", "x-id-token", "authorization", "cookie"].map((name) => headers[name]),
-      ["ann@example.com", undefined, undefined, undefined, "own=1"],
+      ["x-email", "x_email", "authorization", "cookie"].map((name) => headers[name]),
+      ["ann@example.com", undefined, undefined, "own=1"],
     );
+    for (const name of Object.keys(tokens)) assert.equal(headers[name], undefined, name);
     await page.goto(`${origin("shop")}/other`);
     const forwarded = (await shown(page)).headers;
     assert.match(String(forwarded["authorization"]), /^Bearer \S+$/);
