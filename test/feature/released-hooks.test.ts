@@ -1,7 +1,7 @@
 // Programs of earlier releases adapt resources with `tailor`, `locate` and `amend`, which `compat` maps to and from adaptations.
 import assert from "node:assert/strict";
 import { createAdsServer } from "../../operator/src/compat/ads.ts";
-import { createReconciler } from "../../operator/src/compat/reconcile.ts";
+import { createReconciler, type Publisher } from "../../operator/src/compat/reconcile.ts";
 import { type Amendment, type EnvoyLocation, silentLogger } from "../../operator/src/core/lib/index.ts";
 import { makeResource } from "../../operator/src/serve/ads/testing/content.ts";
 import { FakeEnvoy } from "../../operator/src/serve/ads/testing/fake-envoy.ts";
@@ -21,7 +21,7 @@ endpoints: [{ addresses: [10.1.0.9], nodeName: one, zone: east, targetRef: { nam
 `;
 
 describe("the released ways to adapt a resource", () => {
-  it("tell a program's own publisher the locations and amendments", async () => {
+  it("tell a program's own publisher the locations and amendments, even if it is frozen", async () => {
     const locations = new Map<string, EnvoyLocation | undefined>();
     const amended = new Map<string, readonly Amendment[]>();
     const nothing = () => undefined;
@@ -29,14 +29,14 @@ describe("the released ways to adapt a resource", () => {
       logger: silentLogger,
       settings: { controllerName, rootNamespace },
       checkExtension,
-      publisher: {
+      publisher: Object.freeze<Publisher>({
         publish: nothing,
         remove: nothing,
         retry: nothing,
         onVerdict: () => nothing,
         locate: (nodeId, location) => void locations.set(nodeId, location),
         amend: (proxy, nodeId, amendments) => void amended.set(`${proxy} ${nodeId}`, amendments),
-      },
+      }),
     });
     const objects = [mesh(), service("cart"), pod("cart", "one", "10.1.0.1"), enrol("cart"), envoySlice];
     reconciler.countMeshNodes({ kind: "some", ready: 1, total: 1 });

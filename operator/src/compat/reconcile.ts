@@ -35,12 +35,13 @@ export function createReconciler(options: ReconcilerOptions): reconcile.Reconcil
     owner === "location"
       ? publisher.locate?.(nodeId, adaptations.map(locationOf)[0])
       : publisher.amend?.(nodesConfiguration, nodeId, adaptations.map(amendmentOf));
-  // A proxy keeps the methods of a publisher that is the instance of a class.
-  const get = (target: Publisher, key: string | symbol): unknown => {
-    const value: unknown = key === "adapt" ? adapt : Reflect.get(target, key);
-    return typeof value === "function" ? value.bind(target) : value;
+  // A proxy keeps the methods of a publisher that is the instance of a class. Its target is a copy, since a proxy of a
+  // frozen object must return that object's own values.
+  const get = (_: Publisher, key: string | symbol): unknown => {
+    const value: unknown = key === "adapt" ? adapt : Reflect.get(publisher, key);
+    return typeof value === "function" ? value.bind(publisher) : value;
   };
-  return reconcile.createReconciler({ ...options, publisher: new Proxy(publisher, { get }) });
+  return reconcile.createReconciler({ ...options, publisher: new Proxy({ ...publisher }, { get }) });
 }
 
 // An adaptation shows what it was made of when it is applied to a blank resource.
