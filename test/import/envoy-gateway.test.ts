@@ -1,6 +1,6 @@
 // `gatewright import` from Envoy Gateway as a command, and its output on a real Envoy.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { readGateways } from "../../operator/src/commands/import/index.ts";
 import { type Standalone, startStandalone } from "../e2e/support/standalone.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
@@ -80,6 +80,14 @@ describe("gatewright import from Envoy Gateway", function () {
       ["GatewayClass eg", "TCPRoute db", "SecurityPolicy login", "EnvoyProxy proxy", "ConfigMap code", "Secret keys"],
     );
   });
+
+  for (const encoding of ["latin1", "utf16le"] as const)
+    it(`imports nothing if a file with a policy is in ${encoding} without a mark`, async () => {
+      writeFileSync(space.path("policies.yaml"), Buffer.from(`# für alle\n${old}`, encoding));
+      const { code, out, err } = await gatewright(["import", space.path("in.yaml"), space.path("policies.yaml")]);
+      assert.deepEqual([code, out], [2, ""]);
+      assert.match(err, /policies\.yaml:1: .*UTF-8\nnothing is imported/);
+    });
 
   for (const [args, text, message] of [
     [["--prove"], example, /--prove is only for Ingresses/],

@@ -65,6 +65,9 @@ export function createLookup(objects: readonly SourceObject[]): Lookup {
 const templateAction = /\{\{-?\s*(?:\.[A-Z]|\$|(?:if|range|with|include|template|toYaml|end)\b)/;
 const renderFirst = "this is a chart template: render first, with helm template";
 
+const originOf = (text: string): Pick<Unreadable, "isOfEnvoyGateway"> =>
+  /apiVersion\W+gateway\.envoyproxy\.io/.test(text) ? { isOfEnvoyGateway: true } : {};
+
 /** Parses the input's documents. One that cannot be parsed does not affect the others. */
 export function parseInputs(inputs: readonly Input[]): Sources {
   const objects: SourceObject[] = [];
@@ -73,18 +76,15 @@ export function parseInputs(inputs: readonly Input[]): Sources {
     const file = input.name;
     if ("message" in input) unreadable.push({ file, line: 1, message: input.message });
     const text = "bytes" in input ? decode(input.bytes) : "";
-    if (typeof text !== "string") unreadable.push({ file, line: text.line ?? 1, message: text.message });
+    if (typeof text !== "string" && "bytes" in input) {
+      const ascii = Buffer.from(input.bytes).toString("latin1").replaceAll("\0", "");
+      unreadable.push({ file, line: text.line ?? 1, message: text.message, ...originOf(ascii) });
+    }
     for (const part of typeof text === "string" ? splitDocuments(text) : []) {
       const parsed = parseDocument(part);
       if (parsed.kind === "problem") {
         const message = templateAction.test(part.text) ? renderFirst : parsed.message;
-        const isOfEnvoyGateway = /apiVersion\W+gateway\.envoyproxy\.io/.test(part.text);
-        unreadable.push({
-          file,
-          line: part.linesBefore + parsed.line,
-          message,
-          ...(isOfEnvoyGateway && { isOfEnvoyGateway }),
-        });
+        unreadable.push({ file, line: part.linesBefore + parsed.line, message, ...originOf(part.text) });
         continue;
       }
       const document = createDocument(file, part.text, part.linesBefore);
