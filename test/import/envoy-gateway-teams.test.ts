@@ -1,6 +1,6 @@
 // What the objects of one team can do to other teams through the import from Envoy Gateway.
 import assert from "node:assert/strict";
-import { fieldOf } from "../../operator/src/core/lib/index.ts";
+import { fieldOf, listOf } from "../../operator/src/core/lib/index.ts";
 import { importDocuments } from "./support/envoy-gateway.ts";
 
 const [api, ofEnvoy] = ["gateway.networking.k8s.io/v1", "gateway.envoyproxy.io/v1alpha1"];
@@ -152,4 +152,115 @@ describe("the import from Envoy Gateway with several teams", function () {
       assert.deepEqual(run([gateway(), ...objects]).open, [question]);
       assert.deepEqual(run([gateway(), ...objects], `${question}: accept`).open, []);
     });
+});
+
+describe("the import from Envoy Gateway, where a guard would get a client's header", () => {
+  const app = route("infra/app", "/app");
+  const onGateway = (kind: string, spec: object) => policy(kind, "infra/gw", spec, "Gateway");
+  const headers = [{ name: "X-Role", values: ["admin"] }];
+  const authorization = { rules: [{ action: "Allow", principal: { headers } }] };
+  const backendRefs = [{ name: "auth", port: 80 }];
+  const asking = (headersToBackend: readonly string[]) => ({ extAuth: { http: { backendRefs, headersToBackend } } });
+  const claimToHeaders = [{ claim: "role", header: "x-role" }];
+  const jwt = {
+    providers: [{ name: "p", issuer: "a.example", remoteJWKS: { uri: "https://a.example/" }, claimToHeaders }],
+  };
+  const clientSelectors = [{ headers: [{ name: "x-role", type: "Distinct" }] }];
+  const limit = { rateLimit: { local: { rules: [{ clientSelectors, limit: { requests: 1, unit: "Hour" } }] } } };
+  const lua = { lua: [{ type: "Inline", inline: "function envoy_on_request() end" }] };
+  const isClosed = (objects: readonly object[], ...decisions: readonly string[]) =>
+    run([gateway(), ...objects], ...decisions)
+      .written("HTTPFilter")
+      .includes("not-imported");
+
+  const early = (earlyRequestHeaders: object) => onGateway("ClientTrafficPolicy", { headers: { earlyRequestHeaders } });
+  const matches = [{ headers: [{ name: "x-role", value: "admin" }] }];
+  for (const [name, user] of Object.entries({
+    "an authorization server": onGateway("SecurityPolicy", { extAuth: { grpc: { backendRefs } } }),
+    authorization: onGateway("SecurityPolicy", { authorization }),
+    "a login that sets it": onGateway("SecurityPolicy", { jwt }),
+    "a limit": onGateway("BackendTrafficPolicy", limit),
+    "a match": object(api, "HTTPRoute", "infra/gw", { parentRefs: [parentRef], rules: [{ matches }] }),
+  }))
+    it(`closes the listeners if earlyRequestHeaders changes the header of ${name}`, () => {
+      const answer = `ClientTrafficPolicy/infra/gw/headers.earlyRequestHeaders/${user.kind}/infra/gw: ignore`;
+      for (const changes of [
+        { remove: ["x-role"] },
+        { set: [{ name: "X-ROLE", value: "a" }] },
+        { removeOnMatch: [{}] },
+      ])
+        assert.deepEqual([isClosed([user, early(changes)]), isClosed([user, early(changes)], answer)], [true, false]);
+    });
+
+  it("closes nothing for other headers, or for the guard of a route, which runs later", () => {
+    assert(!isClosed([onGateway("SecurityPolicy", { authorization }), early({ remove: ["x-other"] })]));
+    assert(!isClosed([app, policy("SecurityPolicy", "infra/app", { authorization }), early({ remove: ["x-role"] })]));
+  });
+
+  const merging = (spec: object) => policy("SecurityPolicy", "infra/app", { mergeType: "StrategicMerge", ...spec });
+  for (const [feature, spec] of Object.entries({ extAuth: asking(["x-role"]), jwt: { jwt } })) {
+    it(`authorizes again behind the ${feature} that a route merges in`, () => {
+      const objects = [gateway(), app, onGateway("SecurityPolicy", { authorization }), merging(spec)];
+      const rbacOf = (...decisions: readonly string[]) =>
+        listOf(JSON.parse(run(objects, ...decisions).written("HTTPFilter")))
+          .map((each) => JSON.stringify(each))
+          .filter((each) => each.includes("RBACPerRoute"))
+          .map((each) =>
+            each
+              .match(/HTTPRoute|"Gateway"|except/g)
+              ?.toSorted()
+              .join(" "),
+          );
+      assert.deepEqual(new Set(rbacOf()), new Set(['"Gateway"', "HTTPRoute"]));
+      assert.deepEqual(
+        new Set(rbacOf("SecurityPolicy/infra/gw/replaced: except")),
+        new Set(['"Gateway" except', "HTTPRoute"]),
+      );
+    });
+
+    it(`closes a route if a guard of the Gateway reads a header before the route's ${feature} sets it`, () => {
+      for (const others of [
+        [app, onGateway("BackendTrafficPolicy", limit)],
+        [app, onGateway("EnvoyExtensionPolicy", lua)],
+        [onGateway("SecurityPolicy", { authorization })],
+      ]) {
+        const objects = [...others, merging(spec)];
+        assert.deepEqual(
+          [isClosed(objects), isClosed(objects, `SecurityPolicy/infra/app/${feature}: ignore`)],
+          [true, false],
+        );
+      }
+    });
+  }
+
+  it("closes a limit by a header that an extension may set", () =>
+    assert(isClosed([onGateway("BackendTrafficPolicy", limit), onGateway("EnvoyExtensionPolicy", lua)])));
+
+  it("leaves the Gateway's guards alone if a route's login sets other headers", () => {
+    const above = [onGateway("SecurityPolicy", { authorization }), onGateway("BackendTrafficPolicy", limit)];
+    assert.deepEqual(run([gateway(), app, ...above, merging(asking(["x-other"]))]).open, []);
+  });
+});
+
+describe("the import of two policies for one target without their ages", () => {
+  const first = policy("BackendTrafficPolicy", "infra/gw", { circuitBreaker: { maxConnections: 7 } }, "Gateway");
+  const withRival = (spec: object, ...decisions: readonly string[]) => {
+    const rival = object(ofEnvoy, first.kind, "infra/other", {
+      targetRefs: [{ kind: "Gateway", name: "gw" }],
+      ...spec,
+    });
+    return run([gateway(), route("infra/app", "/"), first, rival], ...decisions);
+  };
+
+  it("says which one applies", () => {
+    const { notes, written } = withRival({ circuitBreaker: { maxConnections: 8 } });
+    assert.match(notes.find(({ question }) => question)?.message ?? "", /^Backend.* so the import applies this one$/);
+    assert.match(written("ServicePolicy"), /"maxConnections":7/);
+  });
+
+  it("closes the target if the other one has a guard", () => {
+    const guard = { requestBuffer: { limit: "1Mi" } };
+    assert.match(withRival(guard).written("HTTPFilter"), /not-imported/);
+    assert.equal(withRival(guard, "BackendTrafficPolicy/infra/gw/targetRefs: older").written("HTTPFilter"), "[]");
+  });
 });

@@ -1,4 +1,5 @@
-decisions: []
+decisions:
+  - "BackendTrafficPolicy/shop/upload/rateLimit.global.rules[].clientSelectors[].headers: ignore"
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway

@@ -316,6 +316,8 @@ notes:
   - "Gateway web timeout: differs, rules without timeouts get 10m, not 15s, since a policy gives that to some of them"
   - "BackendTrafficPolicy upload retry: differs, its rules get the retry of BackendTrafficPolicy shop/all"
   - "Gateway web gatewayClassName: same, Gateway shop/web-gatewright has the class gatewright-imported"
+  - "BackendTrafficPolicy upload rateLimit.global.rules[].clientSelectors[].headers: decided, it runs before extensions, so it sees what the
+    client has sent; decision: ignore"
   - "BackendTrafficPolicy all backends: differs, the Services of the routes in the input get a ServicePolicy: import again when you add a
     route"
   - "BackendTrafficPolicy upload backends: differs, the Services of the routes in the input get a ServicePolicy: import again when you add a

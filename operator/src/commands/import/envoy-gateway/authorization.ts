@@ -2,7 +2,8 @@
 // excludes the earlier rules that decide otherwise.
 import { escapeRegex } from "../../../core/lib/index.ts";
 import { type Conversion, type Filter, filterOf, opaque } from "./conversion.ts";
-import { type Field, specOf, unlessEmpty } from "./field.ts";
+import { type Field, unlessEmpty } from "./field.ts";
+import { logins, overlap, readBy, setBy } from "./guard-headers.ts";
 import type { Features } from "./policies.ts";
 import { chunks } from "../convert/scope.ts";
 
@@ -76,21 +77,17 @@ function hasClaims({ verdicts }: Conversion, field: Field, features: Features): 
   ];
 }
 
-/** Envoy Gateway runs these before `authorization`. Here they run after it, so it would see the client's headers. */
-const mayChangeHeaders = ({ all }: Conversion): boolean =>
-  all("EnvoyExtensionPolicy").length > 0 ||
-  all("ClientTrafficPolicy").some((policy) => specOf(policy).at("headers.earlyRequestHeaders").isSet);
+/** Envoy Gateway runs extensions before `authorization` and rate limits. Here they run later. */
+export function checkExtensions({ all, verdicts }: Conversion, headers: Field): void {
+  if (headers.items.length > 0 && all("EnvoyExtensionPolicy").length > 0)
+    verdicts.refuse(headers, "it runs before extensions, so it sees what the client has sent", {
+      ignore: "no extension sets or removes these headers",
+    });
+}
 
 function conditionsOf(conversion: Conversion, rule: Field, features: Features): readonly object[] {
   const headers = rule.at("principal.headers");
-  if (headers.items.length > 0 && mayChangeHeaders(conversion))
-    conversion.verdicts.refuse(
-      headers,
-      "rbac runs before extensions and earlyRequestHeaders, so it sees what the client has sent",
-      {
-        ignore: "none of them sets or removes these headers",
-      },
-    );
+  checkExtensions(conversion, headers);
   return [
     ...anyOf(rangesOf(rule).map((cidr) => ({ remoteIp: cidrRange(cidr) }))),
     ...hasHeader(":method", rule.at("operation.methods").texts),
@@ -146,5 +143,8 @@ export function authorization(conversion: Conversion, field: Field, features: Fe
     ...(isOpen ? [["default", unlessDenied([], rules.length)]] : []),
   ];
   const rbac = { rules: { action: "ALLOW", policies: Object.fromEntries(policies) } };
-  return [filterOf(field, "authorization", opaque("rbac", "RBACPerRoute", { rbac }))];
+  const filter = filterOf(field, "authorization", opaque("rbac", "RBACPerRoute", { rbac }));
+  // Behind other logins, the same rules see other headers. So a route with such a login needs a filter of its own.
+  const earlier = logins.map(features).filter((login) => overlap(setBy(login), readBy(field)));
+  return [{ ...filter, key: filter.key + JSON.stringify(earlier.map(({ value }) => value)) }];
 }

@@ -10,6 +10,7 @@ import { type Conversion, describe, type EnvoyGatewayOptions, newName } from "./
 import { createFilterWriter } from "./filter-writer.ts";
 import { addGatewayClass } from "./gateway-class.ts";
 import { addGateway } from "./gateways.ts";
+import { checkEarlyHeaders, checkRouteLogins } from "./header-order.ts";
 import { placeFilters, type Placing } from "./placement.ts";
 import { readPolicies } from "./policies.ts";
 import { attachFile, attachScript, copyRoute, noteHeaderCommands } from "./routes.ts";
@@ -95,6 +96,8 @@ export function importEnvoyGateway(stated: readonly SourceObject[], options: Env
   const backend = readPolicies(conversion, "BackendTrafficPolicy", backendTrafficConverters);
   const client = readPolicies(conversion, "ClientTrafficPolicy", clientTrafficConverters);
   const extensions = readPolicies(conversion, "EnvoyExtensionPolicy", extensionConverters);
+  checkRouteLogins(placing, security, [backend, extensions]);
+  checkEarlyHeaders(placing, client, [security, backend, extensions]);
   // Gateways come first, since their settings can close a policy.
   for (const gateway of gateways) addGateway(placing, gateway, client, backend);
   for (const policies of [security, backend, client, extensions]) placeFilters(placing, policies);

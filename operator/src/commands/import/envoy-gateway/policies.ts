@@ -2,9 +2,11 @@
 import { compareText, fieldOf, fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
 import { manifest } from "../convert/output.ts";
 import { dig, keyOf, type SourceObject } from "../input/objects.ts";
+import { denial } from "../report/notes.ts";
 import { closedFilter, type Conversion, describe, type Filter, isGranted, rejectionOf } from "./conversion.ts";
 import { Field, merged, specOf } from "./field.ts";
 import { choosesNamespace, labelsOf, type Listener, type Route, routeKinds, selects } from "./topology.ts";
+import { isGuard } from "./verdicts.ts";
 
 export type Target = {
   readonly kind: string;
@@ -95,7 +97,11 @@ function findWinners(conversion: Conversion, all: readonly SourceObject[]) {
       if (ageOf(older) !== "" && ageOf(policy) !== "") continue;
       const why = `${describe(policy)} targets ${idOf(target)} too; the older one applies, and the input lacks their ages`;
       const field = specOf(older).at("targetRefs");
-      verdicts.refuse(field, why, { older: "this one is older" });
+      const choices = { older: "this one is older" };
+      const features = Object.keys(fieldsOf(specOf(policy).value)).map((name) => specOf(policy).member(name));
+      if (!features.some(isGuard)) notes.ask(field.subject, `${why}, so the import applies this one`, choices);
+      else if (notes.ask(field.subject, why, { ...denial, ...choices }, "blocked") !== "older")
+        verdicts.outcomesOf(older).set(field.feature, "closed");
     }
   return winners;
 }

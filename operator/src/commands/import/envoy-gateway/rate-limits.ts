@@ -1,7 +1,7 @@
 // The rules of `rateLimit`. Those for all requests, or for each client, get a typed form, and the others Envoy's descriptors.
 import { escapeRegex } from "../../../core/lib/index.ts";
 import { defaultRateLimitService } from "../../../gatewayapi/index.ts";
-import { cidrRange } from "./authorization.ts";
+import { checkExtensions, cidrRange } from "./authorization.ts";
 import { type Conversion, type Filter, filterOf, opaque } from "./conversion.ts";
 import { type Field, unlessEmpty } from "./field.ts";
 
@@ -171,6 +171,8 @@ function globalLimit({ options }: Conversion, field: Field, rule: Field): Filter
 
 export function rateLimit(conversion: Conversion, field: Field): readonly Filter[] {
   const type = field.at("type").text;
+  for (const rule of ["local", "global"].flatMap((scope) => field.at(`${scope}.rules`).items))
+    for (const selector of rule.at("clientSelectors").items) checkExtensions(conversion, selector.at("headers"));
   return [
     ...(type === "Global" ? [] : localLimits(field)),
     ...(type === "Local" ? [] : field.at("global.rules").items.map((rule) => globalLimit(conversion, field, rule))),

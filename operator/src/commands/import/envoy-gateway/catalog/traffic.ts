@@ -242,7 +242,7 @@ export const clientTrafficPolicy = createCatalog(/^(tls|clientIPDetection|proxyP
   leftOut("headers.xForwardedClientCert.mode", "the header that a client has sent is removed"),
   differs(
     `${early}.{{set,add,addIfAbsent}[].{name,value},remove[]}`,
-    "header_mutation; it runs after the guards of the Gateway",
+    "header_mutation; it runs after route matching and the guards of the Gateway, and blocks if these use the headers",
   ),
   differs(
     `${late}.{{set,add,addIfAbsent}[].{name,value},remove[]}`,

@@ -1,0 +1,63 @@
+// The request headers that the features of policies read and set.
+import type { SourceObject } from "../input/objects.ts";
+import { type Field, specOf } from "./field.ts";
+
+/** Stands for any header. No header has this name. */
+export const anyHeader = "(any)";
+
+type Names = Readonly<Record<string, (field: Field) => readonly string[]>>;
+
+/** The texts at a path, in all items of the lists on the way. */
+export function textsAt(field: Field, path: string): readonly string[] {
+  const itemsOf = (each: Field) => (Array.isArray(each.value) ? each.items : [each]);
+  return path
+    .split(".")
+    .reduce((fields, name) => fields.flatMap((each) => itemsOf(each.member(name))), [field])
+    .flatMap(({ text }) => text ?? []);
+}
+
+const credentials = ["authorization", "cookie"];
+const extensions: Names = Object.fromEntries(
+  ["lua", "extProc", "wasm", "dynamicModule"].map((name) => [name, () => [anyHeader]]),
+);
+
+const reads: Names = {
+  ...extensions,
+  csrf: () => ["origin", "referer"],
+  extAuth(field) {
+    const listed = textsAt(field, "headersToExtAuth");
+    return field.at("grpc").isSet && listed.length === 0 ? [anyHeader] : ["authorization", ...listed];
+  },
+  apiKeyAuth: (field) => ["cookie", ...textsAt(field, "extractFrom.headers")],
+  basicAuth: () => ["authorization"],
+  oidc: () => credentials,
+  jwt: (field) => [...credentials, ...textsAt(field, "providers.extractFrom.headers.name")],
+  authorization: (field) => textsAt(field, "rules.principal.headers.name"),
+  rateLimit: (field) =>
+    ["local", "global"].flatMap((scope) => textsAt(field, `${scope}.rules.clientSelectors.headers.name`)),
+  clientIPDetection: (field) => ["x-forwarded-for", ...textsAt(field, "customHeader.name")],
+};
+
+const sets: Names = {
+  extAuth: (field) => (field.at("grpc").isSet ? [anyHeader] : textsAt(field, "http.headersToBackend")),
+  apiKeyAuth: (field) => textsAt(field, "forwardClientIDHeader"),
+  basicAuth: (field) => textsAt(field, "forwardUsernameHeader"),
+  oidc: (field) => ["authorization", ...textsAt(field, "forwardIDToken.header")],
+  jwt: (field) => textsAt(field, "providers.claimToHeaders.header"),
+};
+
+/** The features that set headers. */
+export const logins = Object.keys(sets);
+
+const namesIn = (table: Names) => (field: Field) =>
+  field.isSet && Object.hasOwn(table, field.feature) ? (table[field.feature]?.(field) ?? []) : [];
+export const [readBy, setBy] = [namesIn(reads), namesIn(sets)];
+
+/** The features of a policy that read or set headers. */
+export const headerUsersIn = (policy: SourceObject | undefined): readonly Field[] =>
+  policy === undefined ? [] : Object.keys(reads).map((name) => specOf(policy).member(name));
+
+export const overlap = (left: readonly string[], right: readonly string[]): boolean =>
+  left.some((one) =>
+    right.some((other) => [one, other].includes(anyHeader) || one.toLowerCase() === other.toLowerCase()),
+  );
