@@ -52,9 +52,9 @@ describe("import from Envoy Gateway", function () {
         nowMs: 0,
       } as const;
       const errors = check([{ name, values }], options).findings.filter(({ severity }) => severity === "error");
-      // The user has decided to serve one route without its guard, and Envoy Gateway does not apply a later policy.
+      // The user has decided to serve one route without its guard.
       assert.deepEqual(
-        errors.map((each) => `${each.name}: ${each.message}`).filter((each) => !/^(opened|a-later-one): /.test(each)),
+        errors.map((each) => `${each.name}: ${each.message}`).filter((each) => !each.startsWith("opened: ")),
         [],
       );
     });

@@ -55,6 +55,23 @@ const [onRule, onListener] = [
 const ingressRoute = (name: string) =>
   object("traefik.io/v1alpha1", "IngressRoute", "guard", { routes: [{ middlewares: [{ name }] }] });
 const ofEntryPoint = open("routes that get it from an entry point", "an HTTPFilter with rbac");
+const withMetadata = <T extends { metadata: object }>(base: T, more: object) => ({
+  ...base,
+  metadata: { ...base.metadata, ...more },
+});
+const imported = (spec: object, from = "SecurityPolicy shop/x") =>
+  withMetadata(filter({ ...onRoute, ...spec }), { annotations: { "gatewright.dev/imported-from": from } });
+const twoGuards = ofEnvoy("SecurityPolicy", { ...onRoute, basicAuth: {}, authorization: {} });
+const plugin = ofEnvoy("EnvoyExtensionPolicy", { ...onGateway, wasm: [{}] });
+const extension = (spec: object) =>
+  object("extensions.istio.io/v1alpha1", "TrafficExtension", "e", { wasm: { url: "oci://a.example/b" }, ...spec });
+const [lacksPlugin, podsOf] = [
+  open("HTTPRoute shop/wiki", "a TrafficExtension"),
+  (name: string) => ({ selector: { matchLabels: { [`${api}/gateway-name`]: name } } }),
+];
+const ofYear = (year: number, spec: object) =>
+  withMetadata(ofEnvoy("SecurityPolicy", spec), { name: `of-${year}`, creationTimestamp: `${year}-01-01T00:00:00Z` });
+const [older, guarded] = [ofYear(2020, { ...onRoute, basicAuth: {} }), filter({ ...onRoute, ...basicAuth })];
 
 describe("check of other implementations' policies", () => {
   const cases: readonly (readonly [name: string, expected: string, ...{ readonly kind: string }[]])[] = [
@@ -151,6 +168,80 @@ describe("check of other implementations' policies", () => {
       wiki,
       filter({ ...onRoute, ...basicAuth }),
       object("kuadrant.io/v1", "AuthPolicy", "x", onRoute),
+    ],
+    ["an imported filter for one of two guards", wikiLacks("rbac"), web, wiki, imported(basicAuth), twoGuards],
+    ["an imported filter that is no guard", wikiLacks("basicAuth"), web, wiki, imported({ compression: {} }), login],
+    [
+      "a filter that refuses all requests",
+      "warning",
+      web,
+      wiki,
+      imported({ rbac: { action: "DENY", policies: [{ name: "all" }] } }),
+      twoGuards,
+    ],
+    [
+      "an authorization that refuses nobody",
+      "warning",
+      web,
+      wiki,
+      guarded,
+      ofEnvoy("SecurityPolicy", { ...onRoute, basicAuth: {}, authorization: { defaultAction: "Allow" } }),
+    ],
+    ["an extension of the Gateway", "warning", web, wiki, extension(onGateway), plugin],
+    ["an extension of the Gateway's pods", "warning", web, wiki, extension(podsOf("web")), plugin],
+    ["an extension of other pods", lacksPlugin, web, wiki, extension(podsOf("other")), plugin],
+    [
+      "an extension of another Gateway",
+      lacksPlugin,
+      web,
+      wiki,
+      extension({ targetRefs: [{ group: api, kind: "Gateway", name: "other" }] }),
+      plugin,
+    ],
+    [
+      "a policy that has lost to an older one",
+      "warning\nwarning",
+      web,
+      wiki,
+      guarded,
+      older,
+      ofYear(2021, { ...onRoute, jwt: {} }),
+    ],
+    [
+      "a selector that has lost to an older policy",
+      "warning\nwarning",
+      web,
+      wiki,
+      guarded,
+      older,
+      ofYear(2021, { targetSelectors: [{ kind: "HTTPRoute" }], jwt: {} }),
+    ],
+    [
+      "the older of two policies",
+      `${wikiLacks("jwt")}\nwarning`,
+      web,
+      wiki,
+      guarded,
+      older,
+      ofYear(2019, { ...onRoute, jwt: {} }),
+    ],
+    [
+      "a later policy for a rule",
+      `${wikiLacks("jwt")}\nwarning`,
+      web,
+      twoRules,
+      guarded,
+      older,
+      ofYear(2021, { ...onRule, jwt: {} }),
+    ],
+    [
+      "a policy without an age whose rival is imported",
+      "warning\nwarning",
+      web,
+      wiki,
+      imported(basicAuth),
+      login,
+      ofYear(2021, { ...onRoute, jwt: {} }),
     ],
     ["a filter of another kind", wikiLacks("basicAuth"), web, wiki, filter({ ...onRoute, compression: {} }), login],
     [

@@ -1,9 +1,10 @@
 import { fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
-import { lossOf } from "../overview/index.ts";
+import { lossOf, withoutLostTargets } from "../overview/index.ts";
 import type { Finding } from "./finding.ts";
 import type { ReadObjects } from "./read.ts";
 import type { Translated } from "./translate.ts";
 
+const envoyGateway = "gateway.envoyproxy.io";
 const importHint = "gatewright import converts it";
 
 /** The Middlewares that an Ingress or an IngressRoute uses, as Traefik names them: `namespace-name`. */
@@ -35,14 +36,17 @@ export function lostPolicies(
     !assumed.has(`GatewayClass ${store.objects.Gateway.get(key)?.spec.gatewayClassName}`);
   const hasOurs = [...gateways.keys()].some((key) => isOurs(key) && !assumed.has(`Gateway ${key}`));
   const used = new Set(objects.flatMap(({ kind, value }) => (kind.startsWith("Ingress") ? middlewaresOf(value) : [])));
+  const ofEnvoyGateway = foreign.flatMap(({ finding, policy }) => (finding.group === envoyGateway ? policy : []));
   return foreign.flatMap(({ finding, policy }): readonly Finding[] => {
-    const { message, isGuardLost } = lossOf(finding.message, policy, translated, isOurs);
+    // All patches apply, whatever their age.
+    const isConverted = finding.group === envoyGateway && policy.kind !== "EnvoyPatchPolicy";
+    const applied = isConverted ? withoutLostTargets(policy, ofEnvoyGateway, store) : policy;
+    const { message, isGuardLost } = lossOf(finding.message, applied, translated, isOurs);
     // Traefik goes on serving its Ingresses and IngressRoutes. A rule that names a Middleware has an error of its own.
     const isKept = policy.isNamedByRules === true && used.has(policy.key?.replace("/", "-") ?? "");
     const isError = isGuardLost && hasOurs && !isKept;
     if (policy.isForAllPods && !isError) return [];
-    const canImport =
-      finding.group === "gateway.envoyproxy.io" && policy.kind !== "EnvoyPatchPolicy" && message !== finding.message;
+    const canImport = isConverted && message !== finding.message;
     return [
       {
         ...finding,

@@ -3,7 +3,7 @@ export { withDefaultClass } from "./default-class.ts";
 export { listenersOf } from "./listeners-of.ts";
 export { createDanglingReferences, type DanglingReferences } from "./dangling-references.ts";
 export { invalidObjects, placeIn, problemsOfFiles } from "./manifests.ts";
-export { labelSelectorOf, lossOf, withOpenRoutes } from "./open-routes.ts";
+export { labelSelectorOf, lossOf, withoutLostTargets, withOpenRoutes } from "./open-routes.ts";
 export {
   allReferences,
   impliedReferences,

@@ -73,6 +73,45 @@ export function lossOf(
   };
 }
 
+const importedFrom = ({ kind, key }: ForeignPolicy, { metadata }: Pick<HTTPFilter, "metadata">): boolean =>
+  metadata.annotations?.["gatewright.dev/imported-from"] === `${kind} ${key}`;
+
+const filtersIn = ({ objects: { HTTPFilter: filters } }: Store): readonly HTTPFilter[] =>
+  [...filters.keys()].flatMap((key) => filters.get(key) ?? []);
+
+/** Of Envoy Gateway's policies of one kind, only the oldest applies to a target. Removes the targets that it has lost. */
+export function withoutLostTargets(policy: ForeignPolicy, all: readonly ForeignPolicy[], store: Store): ForeignPolicy {
+  const { kind: ownKind, key: ownKey = "", createdAt } = policy;
+  const isImported = (each: ForeignPolicy) => filtersIn(store).some((filter) => importedFrom(each, filter));
+  // Without ages, `import` has asked the user which one is older.
+  const isOlder = (other: ForeignPolicy) =>
+    createdAt && other.createdAt
+      ? `${other.createdAt} ${other.key}` < `${createdAt} ${ownKey}`
+      : isImported(other) && !isImported(policy);
+  const rivals = all.filter((other) => other.kind === ownKind && namespaceOf(other.key ?? "") === namespaceOf(ownKey));
+  const isLost = ({ kind, namespace, name, sectionName }: PolicyTarget) =>
+    rivals.some(
+      (other) =>
+        other !== policy &&
+        other.targets.some(
+          (each) => each.sectionName === sectionName && isTarget(each, { kind, key: `${namespace}/${name}` }, store),
+        ) &&
+        isOlder(other),
+    );
+  const targets = policy.targets.flatMap((target) => {
+    const { selector, ...rest } = target;
+    const { kind } = target;
+    const named =
+      selector === undefined || !isStoredKind(kind)
+        ? [target]
+        : [...store.objects[kind].keys()]
+            .filter((key) => isTarget(target, { kind, key }, store))
+            .map((key) => ({ ...rest, namespace: namespaceOf(key), name: key.slice(key.indexOf("/") + 1) }));
+    return named.some(isLost) ? named.filter((each) => !isLost(each)) : target;
+  });
+  return { ...policy, targets };
+}
+
 function routesOf({ attachments, store }: Served) {
   return [...attachments.keys()].toSorted().flatMap((id) => {
     const route = parseRouteKey(id);
@@ -157,10 +196,15 @@ function routesNaming({ kind, key = "" }: ForeignPolicy, served: Served): readon
 
 const isEnforced = (form: unknown): boolean => form !== undefined && !textOf(fieldOf(form, "mode")).endsWith("AUDIT");
 
+const refusesAll = ({ spec: { rbac } }: HTTPFilter): boolean =>
+  isEnforced(rbac) &&
+  rbac?.action === "DENY" &&
+  listOf(rbac.policies).some((each) => Object.keys(fieldsOf(each)).join() === "name");
+
 /** Returns a function that tells whether one of some places has a substitute for a guard of the policy. */
 function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
-  const { HTTPFilter: filters, TrafficExtension: extensions } = store.objects;
-  const all = [...filters.keys()].flatMap((key) => filters.get(key) ?? []);
+  const { TrafficExtension: extensions, Gateway: gateways } = store.objects;
+  const all = filtersIn(store);
   const specAt = ({ kind, key }: Place): unknown =>
     isStoredKind(kind) ? fieldOf(store.objects[kind].get(key), "spec") : undefined;
 
@@ -179,15 +223,40 @@ function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
     );
   }
 
+  function runsAt(extension: string, place: Place): boolean {
+    const { targetRefs = [], selector } = extensions.get(extension)?.spec ?? {};
+    const gateway = place.kind === "Gateway" ? gateways.get(place.key) : undefined;
+    if (targetRefs.some(({ kind, name }) => kind === "GatewayClass" && name === gateway?.spec.gatewayClassName))
+      return true;
+    if (namespaceOf(extension) !== namespaceOf(place.key)) return false;
+    if (place.kind === "Namespace") return true;
+    const names = (kind: string, name: unknown) => targetRefs.some((ref) => ref.kind === kind && ref.name === name);
+    if (gateway === undefined) {
+      const backends = listOf(fieldOf(place.rule, "backendRefs"));
+      return backends.length > 0 && backends.every((backend) => names("Service", fieldOf(backend, "name")));
+    }
+    const { name = "" } = gateway.metadata;
+    const labels = { ...gateway.spec.infrastructure?.labels, "gateway.networking.k8s.io/gateway-name": name };
+    return targetRefs.length > 0
+      ? names("Gateway", name)
+      : matchesSelector(labelSelectorOf(fieldsOf(selector)), labels);
+  }
+
   return ({ forms = [] }: Substitute, places: readonly Place[]): boolean => {
-    // `import` names the policy in the filters that it writes, also in one that refuses all requests.
-    const fits = ({ metadata, spec }: HTTPFilter) =>
-      metadata.annotations?.["gatewright.dev/imported-from"] === `${policy.kind} ${policy.key}` ||
-      forms.some((form) => isEnforced(fieldOf(spec, form)) || spec.filter === `envoy.filters.http.${form}`);
+    const fits = (filter: HTTPFilter) => {
+      const { spec } = filter;
+      // An imported filter only audits, or has exceptions, where the policy did the same.
+      const isImported = importedFrom(policy, filter);
+      const has = (form: unknown) => (isImported ? form !== undefined : isEnforced(form));
+      return (
+        (refusesAll(filter) && (isImported || spec.except === undefined)) ||
+        forms.some((form) => has(fieldOf(spec, form)) || spec.filter === `envoy.filters.http.${form}`)
+      );
+    };
     return (
       all.some((filter) => fits(filter) && places.some((place) => appliesAt(filter, place))) ||
       (forms.includes("TrafficExtension") &&
-        [...extensions.keys()].some((key) => namespaceOf(key) === namespaceOf(policy.key ?? ""))) ||
+        [...extensions.keys()].some((key) => places.some((place) => runsAt(key, place)))) ||
       (forms.includes("client-ca") &&
         places.some((place) =>
           /"gatewright\.dev\/client-ca"|"caCertificateRefs"/.test(JSON.stringify(specAt(place) ?? "")),

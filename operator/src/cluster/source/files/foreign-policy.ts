@@ -19,6 +19,8 @@ export type ForeignPolicy = {
   readonly kind: string;
   /** In the form `namespace/name`. */
   readonly key?: string;
+  /** Its `creationTimestamp`, if it has one. */
+  readonly createdAt?: string;
   readonly targets: readonly PolicyTarget[];
   readonly substitutes?: readonly Substitute[];
   /** Set if it has no targets, because rules refer to it. */
@@ -85,5 +87,7 @@ export function readForeignPolicy(object: Fields): ForeignPolicy | undefined {
   if (targets.length === 0 && !isNamedByRules) return undefined;
   const key = `${own}/${textOf(fieldsOf(metadata)["name"])}`;
   const isForAllPods = group === "security.istio.io" && implied.some(({ selector }) => selector !== undefined);
-  return { kind, key, targets, substitutes: substitutesFor(group, kind, spec), isNamedByRules, isForAllPods };
+  const createdAt = textOf(fieldsOf(metadata)["creationTimestamp"]);
+  const substitutes = substitutesFor(group, kind, spec);
+  return { kind, key, ...(createdAt && { createdAt }), targets, substitutes, isNamedByRules, isForAllPods };
 }

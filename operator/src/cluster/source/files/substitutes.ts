@@ -1,5 +1,5 @@
 // What takes the place of other implementations' guards and settings.
-import { fieldOf } from "../../../core/lib/index.ts";
+import { fieldOf, listOf } from "../../../core/lib/index.ts";
 
 export type Substitute = {
   /** Names it in a message. */
@@ -87,12 +87,18 @@ export const mayPatchGuard = (patches: unknown): boolean =>
     JSON.stringify(patches ?? ""),
   );
 
+/** Whether `authorization` of a SecurityPolicy refuses nobody. */
+const allowsAll = (authorization: unknown): boolean =>
+  fieldOf(authorization, "defaultAction") === "Allow" &&
+  listOf(fieldOf(authorization, "rules")).every((rule) => fieldOf(rule, "action") === "Allow");
+
 export function substitutesFor(group: string, kind: string, spec: unknown): readonly Substitute[] {
   if (kind === "EnvoyPatchPolicy" && mayPatchGuard(fieldOf(spec, "jsonPatches"))) return [anyGuard];
   const { "*": other, ...byField }: Readonly<Record<string, Substitute>> = table[`${group}/${kind}`] ?? {};
   const found = Object.entries(byField).flatMap(([condition, substitute]) => {
     const [path = "", wanted] = condition.split("=");
     const value = path.split(".").reduce(fieldOf, spec) ?? undefined;
+    if (path === "authorization" && allowsAll(value)) return { text: rbac.text };
     return value !== undefined && (wanted === undefined || value === wanted) ? substitute : [];
   });
   const usual = /Security|Auth|Access/.test(kind) ? anyGuard : { text: "an HTTPFilter or a ServicePolicy" };
