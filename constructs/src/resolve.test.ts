@@ -77,6 +77,41 @@ const written: Readonly<Record<string, readonly [(shop: Shop) => unknown, unknow
       clients: { maxConnectionAge: "30m", http2: { streamWindowSize: "1Mi" } },
     },
   ],
+  "the other settings of clients, and defaults for gRPC": [
+    ({ shop }) =>
+      new gw.MeshConfig(shop, "m", {
+        routeDefaults: { grpc: { retry: { attempts: 2, backoff: Duration.millis(100) } } },
+        clients: {
+          tcpMaxConnectionAge: Duration.hours(12),
+          bufferSize: Size.kibibytes(64),
+          trustedProxies: { addresses: ["10.0.0.0/8"], header: "X-Client", requireHeader: true },
+        },
+      }).toJson().spec,
+    {
+      routeDefaults: { grpc: { retry: { attempts: 2, backoff: "100ms" } } },
+      clients: {
+        tcpMaxConnectionAge: "12h",
+        bufferSize: "64Ki",
+        trustedProxies: { addresses: ["10.0.0.0/8"], header: "X-Client", requireHeader: true },
+      },
+    },
+  ],
+  "the buffer and the windows of a Service": [
+    ({ shop, cart }) => {
+      const sizes = { bufferSize: Size.kibibytes(64), http2: { connectionWindowSize: Size.mebibytes(8) } };
+      const { bufferSize, http2 } = new gw.ServicePolicy(shop, "p", { targets: [cart], ...sizes }).toJson().spec;
+      return { bufferSize, http2 };
+    },
+    { bufferSize: "64Ki", http2: { connectionWindowSize: "8Mi" } },
+  ],
+  "the places of a token": [
+    ({ filterSpec, users }) => {
+      const tokenFrom = { headers: [{ name: "X-Token", prefix: "Token " }], cookies: ["id"], queryParameters: ["t"] };
+      const providers = [{ name: "a", issuer: "b", keysFrom: { name: users, key: "c" }, tokenFrom }];
+      return filterSpec(gw.FilterConfig.jwt({ providers })).jwt.providers[0].tokenFrom;
+    },
+    { headers: [{ name: "X-Token", prefix: "Token " }], cookies: ["id"], queryParameters: ["t"] },
+  ],
   "a Secret with a client ID": [
     ({ filterSpec, users }) =>
       filterSpec(gw.FilterConfig.oidc({ issuer: "https://id.example", clientIDFrom: users })).oidc,

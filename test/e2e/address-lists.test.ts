@@ -2,10 +2,14 @@
 import assert from "node:assert/strict";
 import { createSocket, type Socket as UdpSocket } from "node:dgram";
 import { once } from "node:events";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { connect as connectTls, createServer as createTlsServer } from "node:tls";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
+import { envoyBinary } from "../support/envoy.ts";
 import { freePort } from "../support/free-port.ts";
 import { manifestText } from "../support/manifest.ts";
 import { typedFilter } from "./support/filters.ts";
@@ -48,12 +52,14 @@ const readAll = (socket: Socket) =>
 
 describe("address lists, with real traffic", function () {
   this.timeout(60_000);
-  const ports = { tcp: 0, own: 0, closed: 0, tls: 0, udp: 0, "own-udp": 0 };
+  const ports = { tcp: 0, own: 0, closed: 0, held: 0, tls: 0, udp: 0, "own-udp": 0 };
   let greetings = 0;
   const greet = (socket: Socket) => void socket.on("error", () => undefined).end("hello", () => greetings++);
   const [plain, secure, echo] = [createServer(greet), createTlsServer({ cert, key }, greet), createSocket("udp4")];
+  const held = createServer((socket) => void socket.on("error", () => undefined).pipe(socket));
   const sockets: UdpSocket[] = [echo];
   let gateway: Standalone;
+  let folder: string | undefined;
 
   const open = (port: number, localAddress: string) => connect({ host: "127.0.0.1", port, localAddress });
   /** With the PROXY protocol optional, Envoy waits for the first bytes. */
@@ -86,12 +92,12 @@ describe("address lists, with real traffic", function () {
   }
 
   before(async () => {
-    await Promise.all([plain, secure].map((server) => once(server.listen(0, "127.0.0.1"), "listening")));
+    await Promise.all([plain, secure, held].map((server) => once(server.listen(0, "127.0.0.1"), "listening")));
     await once(echo.bind(0, "127.0.0.1"), "listening");
     echo.on("message", (message, { address, port }) => echo.send(message, port, address));
     for (const name of Object.keys(ports)) Object.assign(ports, { [name]: await freePort() });
     const listeners = [
-      ...(["tcp", "own", "closed"] as const).map((name) => ({ name, port: ports[name], protocol: "TCP" })),
+      ...(["tcp", "own", "closed", "held"] as const).map((name) => ({ name, port: ports[name], protocol: "TCP" })),
       ...(["udp", "own-udp"] as const).map((name) => ({ name, port: ports[name], protocol: "UDP" })),
       { name: "pass", port: ports.tls, protocol: "TLS", tls: { mode: "Passthrough" } },
       {
@@ -117,6 +123,8 @@ describe("address lists, with real traffic", function () {
       ...["tcp", "own", "closed"].map((name) => route("TCPRoute", name, name, "plain")),
       ...["udp", "own-udp"].map((name) => route("UDPRoute", name, name, "echo")),
       ...["open", "own", "closed"].map((name) => route("TLSRoute", name, "pass", "secure")),
+      service("held", [held.address() as AddressInfo]),
+      route("TCPRoute", "held", "held", "held"),
       route("TLSRoute", "end", "end", "plain"),
       typedFilter("of-routes", {
         targetRefs: [
@@ -131,13 +139,21 @@ describe("address lists, with real traffic", function () {
       typedFilter("for-listener", { ...on("Gateway", "gw", "closed"), ...onPath }),
       typedFilter("for-route", { ...on("TLSRoute", "closed"), ...onPath }),
     );
-    gateway = await startStandalone({ files: { "all.yaml": all, "lists.yaml": ofGateway("127.0.0.64/30") } });
+    // A listener would drain for ten minutes.
+    folder = await mkdtemp(join(tmpdir(), "gatewright-lists-"));
+    const envoy = join(folder, "envoy");
+    await writeFile(envoy, `#!/bin/sh\nexec '${await envoyBinary()}' --drain-time-s 1 "$@"\n`, { mode: 0o755 });
+    gateway = await startStandalone({
+      args: ["--envoy", envoy],
+      files: { "all.yaml": all, "lists.yaml": ofGateway("127.0.0.64/30") },
+    });
     await until("the Gateway", async () => (await overTcp(ports.tcp, "127.0.0.2")) || undefined);
   });
 
   after(async () => {
     await gateway?.close();
-    for (const each of [plain, secure, ...sockets]) each.close();
+    if (folder) await rm(folder, { recursive: true });
+    for (const each of [plain, secure, held, ...sockets]) each.close();
   });
 
   const clients = ["127.0.0.2", "127.0.0.3", "127.0.0.64", "127.0.0.65", "127.0.0.200"];
@@ -201,6 +217,16 @@ describe("address lists, with real traffic", function () {
     await until("the refusal", async () => (await overTcp(ports.tcp, "127.0.0.3")) === "" || undefined);
     await until("the end of the session", async () => !(await isAnswered(ports.udp, session)) || undefined);
     assert.equal(await overTcp(ports.tcp, "127.0.0.64"), "hello");
+  });
+
+  it("end an open TCP connection that an edit refuses, once it has drained", async () => {
+    const socket = open(ports.held, "127.0.0.4");
+    const all = readAll(socket);
+    socket.write("hi\r\n");
+    await once(socket, "data");
+    await gateway.write("lists.yaml", ofGateway("127.0.0.4/32"));
+    assert.equal(await all, "hi\r\n");
+    assert.equal(await overTcp(ports.held, "127.0.0.4"), "");
   });
 
   it("close everything while one of them is invalid, or cannot be read", async () => {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { Agent } from "node:http";
 import { connect as connectHttp2 } from "node:http2";
-import { connect, createServer, type Server } from "node:net";
+import { connect, createServer, type Server, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { until } from "../../operator/src/cluster/kubernetes/testing/index.ts";
 import { makeCertificate } from "../support/certificates.ts";
@@ -21,7 +21,7 @@ const policies = {
   /** Uses the class's settings. */
   usual: undefined,
   addresses: `{trustedProxies: {addresses: [127.0.0.3, 198.51.100.0/24, "198.51.100.7/24", "2001:db8::/32"]}}`,
-  hops: `{trustedProxies: {hops: 2}}`,
+  hops: `{trustedProxies: {hops: 2}, bufferSize: 64Mi}`,
   header: `{trustedProxies: {addresses: [127.0.0.3], header: CF-Connecting-IP}}`,
   strict: `{trustedProxies: {addresses: [127.0.0.3], header: X-Real-IP, requireHeader: true}}`,
   brief: `{maxConnectionAge: 700ms, tcpMaxConnectionAge: 200ms, bufferSize: 1Mi,
@@ -113,6 +113,13 @@ spec:
     filters: [{type: RequestRedirect, requestRedirect: {hostname: other.example, port: 8443}}]
   - matches: [{path: {value: /silent}}]
     backendRefs: [{name: silent, port: 80}]
+  - matches: [{path: {value: /roomy}}]
+    backendRefs: [{name: roomy, port: 80}]
+---
+apiVersion: config.aether.io/v1
+kind: ServicePolicy
+metadata: {name: roomy, namespace: team-a}
+spec: {targetRefs: [{name: roomy}], bufferSize: 64Mi}
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: TCPRoute
@@ -192,6 +199,7 @@ describe("Clients, with real traffic", function () {
           ...[...ports].map(([name, own]) => gatewayOf(name, own)),
           service("echo", [echo]),
           service("silent", [{ port }]),
+          service("roomy", [{ port }]),
         ),
         ...Object.fromEntries(names.map((name) => [`${name}.yaml`, meshConfig(name)])),
       },
@@ -409,6 +417,27 @@ describe("Clients, with real traffic", function () {
     assert.equal(session.state.remoteWindowSize, 8 * 2 ** 20);
     session.destroy();
   });
+
+  // With the default buffers, Envoy stops reading long before the end, and the write never finishes.
+  for (const [title, name, path, isUpload] of [
+    ["get a response buffered up to the Gateway's bufferSize while they do not read", "hops", "/silent", false],
+    ["get a request buffered up to the Service's bufferSize while it does not read", "usual", "/roomy", true],
+  ] as const)
+    it(title, async () => {
+      const body = Buffer.alloc(48 * 2 ** 20);
+      const accepted = new Promise<Socket>((resolve) => silent.once("connection", resolve));
+      const client = connect(portOf(name, "http"), "127.0.0.1");
+      client.write(`POST ${path} HTTP/1.1\r\nhost: ${host}\r\ncontent-length: ${isUpload ? body.length : 0}\r\n\r\n`);
+      const backend = await accepted;
+      await once(backend, "data");
+      const [writer, reader] = isUpload ? [client, backend] : [backend, client];
+      reader.pause();
+      if (!isUpload) backend.write(`HTTP/1.1 200 OK\r\ncontent-length: ${body.length}\r\n\r\n`);
+      const error = await new Promise((resolve) => writer.write(body, resolve));
+      assert.ifError(error);
+      assert(reader.bytesRead < 2 ** 20);
+      for (const each of [client, backend]) each.destroy();
+    });
 
   it("are identified by the new settings after an edit", async () => {
     await gateway.write("optional.yaml", meshConfig("optional", policies.hops));

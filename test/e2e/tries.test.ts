@@ -104,7 +104,7 @@ metadata: {name: h2, namespace: team-a}
 spec:
   targetRefs: [{name: h2}]
   bufferSize: 1Mi
-  http2: {streamWindowSize: 2Mi}`;
+  http2: {streamWindowSize: 2Mi, connectionWindowSize: 8Mi, maxConcurrentStreams: 5}`;
 
 describe("Requests that fail on their way, with real traffic", function () {
   this.timeout(60_000);
@@ -141,7 +141,12 @@ describe("Requests that fail on their way, with real traffic", function () {
     h2 = createHttp2Server(({ url, stream }, response) => {
       const answer = () => response.end(String(stream.session?.remoteSettings.initialWindowSize));
       if (url === "/slow") setTimeout(answer, 2_200);
-      else if (calls++ % 2 === 0) response.writeHead(500).end();
+      else if (url === "/limits") {
+        const { state, remoteSettings } = stream.session ?? {};
+        response.end(
+          `${Math.round((state?.remoteWindowSize ?? 0) / 2 ** 20)}Mi ${remoteSettings?.maxConcurrentStreams}`,
+        );
+      } else if (calls++ % 2 === 0) response.writeHead(500).end();
       else answer();
     });
     await once(h2.listen(0, "127.0.0.1"), "listening");
@@ -273,6 +278,10 @@ describe("Requests that fail on their way, with real traffic", function () {
     socket.write("still open");
     assert.equal(String(await once(socket, "data")), "still open");
     socket.destroy();
+  });
+
+  it("offers a backend the limits for HTTP/2 that its ServicePolicy has", async () => {
+    assert.equal((await send({ port: defaultsPort, host: "calls.example.com" }, "/limits")).body, "8Mi 5");
   });
 
   it("does not reveal retry settings to backends", async () => {

@@ -45,6 +45,13 @@ describe("an HTTPFilter with oidc", () => {
     assert.match(await explain(["http://a.io/app", "-H", "Authorization: Bearer a"], more), /takes the bearer token/);
   });
 
+  it("is followed by explain to the Secret with its client ID", async () => {
+    const from = (key: string) => ({ clientID: undefined, clientIDFrom: { name: "client", key } });
+    assert.match(await explain(["http://a.io/app"], from("client-secret")), /no session: 401/);
+    assert.match(await explain(["http://a.io/app"], from("missing")), /answer 500/);
+    assert.match(await explain(["HTTPFilter/team-a/sso"], from("missing")), /spec.oidc.clientIDFrom.*missing/);
+  });
+
   it("may have a provider on loopback in files, as in standalone mode", async () =>
     assert.match(await explain(["http://a.io/app"], { issuer: "http://127.0.0.1:9400" }), /no session: 401/));
 

@@ -112,6 +112,44 @@ describe("the settings of a Gateway", () => {
   });
 });
 
+describe("the settings of connections and tokens", () => {
+  it("are told by explain for a client's TCP connection", async () => {
+    const clients = { maxConnectionAge: "30m", tcpMaxConnectionAge: "1m", bufferSize: "128Ki" };
+    const listeners = [{ name: "tcp", protocol: "TCP", port: 53 }];
+    const files = joinDocuments(
+      base.replace(gatewayClass, classWith("gatewright", { clients })),
+      manifest("Gateway", "team-a/raw", { gatewayClassName: "gatewright", listeners }),
+      manifest("TCPRoute", "team-a/dns", { parentRefs: [{ name: "raw" }], rules }),
+    );
+    assert.match((await run(["tcp://a.io:53", "-"], files)).text, /is closed after 60s, and has a buffer of 128Ki/);
+  });
+
+  it("are told by explain for a Service's HTTP/2", async () => {
+    const http2 = { streamWindowSize: "2Mi", connectionWindowSize: "8Mi", maxConcurrentStreams: 5 };
+    const files = joinDocuments(
+      base,
+      manifest("ServicePolicy", "team-a/app", { targetRefs: [{ name: "app" }], http2 }),
+    );
+    assert.match(
+      (await run(["http://a.io/", "-"], files)).text,
+      /2Mi a stream, .* 8Mi in all, at most 5 HTTP\/2 streams/,
+    );
+  });
+
+  it("are followed by explain to the places of a token", async () => {
+    const tokenFrom = { headers: [{ name: "X-Token" }], cookies: ["id"], queryParameters: ["t"] };
+    const jwt = { providers: [{ name: "p", issuer: "a", keysURL: "https://id.example.com/keys", tokenFrom }] };
+    const ask = (...question: readonly string[]) => explain(question, { ...selected, rbac: undefined, jwt });
+    for (const place of [
+      ["http://a.io/?t=a"],
+      ["http://a.io/", "-H", "x-token: a"],
+      ["http://a.io/", "-H", "cookie: id=a"],
+    ])
+      assert.match(await ask(...place), /401, if .* the token is invalid/);
+    assert.match(await ask("http://a.io/?access_token=a", "-H", "authorization: Bearer a"), /the request has no token/);
+  });
+});
+
 describe("the exceptions of an HTTPFilter", () => {
   const except = [{ path: { value: "/public" }, methods: ["GET"] }, { clientCIDRs: ["192.0.2.0/24"] }];
   const places = { route: selected, Gateway: { targetRefs: [{ kind: "Gateway", name: "gw" }] } };
