@@ -104,7 +104,7 @@ describe("import from Envoy Gateway, where the answers would differ", () => {
       [`${type.toLowerCase()}HeaderModifier`]: { set: [{ name, value }] },
     });
     const filters = [
-      modifier("Request", "x-client", "%DOWNSTREAM_REMOTE_ADDRESS%"),
+      modifier("Request", "x-client", "%TLS_JA3_FINGERPRINT%"),
       modifier("Response", "x-share", "5% or 6%"),
     ];
     const backendRefs = [{ name: "app", port: 80, filters: [modifier("Response", "x-host", "at %REQ(host)%")] }];

@@ -42,6 +42,7 @@ const obstacles: readonly (readonly [RegExp, string])[] = [
   [/ipFamily: (?:DualStack|IPv6)/, "it needs a cluster with IPv6"],
   [/^\s+wasm:/m, "its wasm plugin is not in the Go module"],
   [/^\s+dynamicModule:/m, "its native module is not in the Go module"],
+  [/gateway\.envoyproxy\.io\/sds|^\s+geoIP:/m, "no stand-in replaces its SDS server or GeoIP database"],
   [/^kind: UDPRoute/m, "the comparison sends no UDP"],
 ];
 

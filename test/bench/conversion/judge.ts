@@ -39,6 +39,7 @@ const effects: readonly (readonly [topic: RegExp, difference: RegExp])[] = [
   [/^headers\.earlyRequestHeaders\.removeOnMatch/, /^request [^:]*:  → /],
   [/^headers\.lateResponseHeaders\.removeOnMatch/, /^response [^:]*:  → /],
   [/^responseOverride\[\]\.redirect/, /^outcome: 30\d from (?!none)/],
+  [/^responseOverride\[\]\.source/, /^body|^response (?:content-type|www-authenticate)/],
   [/^oidc\.provider\.issuer$/, /^outcome: 302 from none → 401 from none/],
   [/^jwt\.providers\[\]\.issuer$/, /^outcome: .* → 401 from none: Jwt issuer|^body: .* → Jwt issuer/],
 ];
@@ -49,7 +50,8 @@ const mentions = (message: string, header: string): boolean =>
     word.endsWith("-*") ? header.startsWith(word.slice(0, -1)) : word === header,
   );
 
-const isRefusal = ({ status = "", backend }: Observation) => backend === "none" && ["403", noAnswer].includes(status);
+const isRefusal = ({ status = "", backend, "response grpc-status": grpc }: Observation) =>
+  backend === "none" && (["403", noAnswer].includes(status) || grpc === "7");
 
 const outcomeOf = ({ status, backend, body }: Observation) =>
   `${status} from ${backend}${backend === "none" && body ? `: ${body}` : ""}`;

@@ -149,7 +149,7 @@ export function noteHeaderCommands({ notes }: Conversion, { rules }: Route): voi
     .flatMap((filter) => [filter.at("requestHeaderModifier"), filter.at("responseHeaderModifier")])
     .flatMap((modifier) => [...modifier.at("set").items, ...modifier.at("add").items]);
   for (const header of headers.filter((each) =>
-    /%(?:%|[A-Z_]+(?:\(.*\))?(?::\d+)?%)/.test(each.at("value").text ?? ""),
+    /%(?:%|[A-Z]\w*(?:\(.*\))?(?::\d+)?%)/.test(each.at("value").text ?? ""),
   ))
     notes.confirm(
       header.at("value").subject,
