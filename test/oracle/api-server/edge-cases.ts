@@ -50,6 +50,12 @@ export const edgeCases: readonly Case[] = [
   ...[{}, { clientIDFrom: entry }, { clientID: "a", clientIDFrom: entry }].map((id) =>
     object("HTTPFilter", { oidc: { ...identity, ...id } }),
   ),
+  ...[
+    { filter: "envoy.filters.http.cors" },
+    { valuesFrom: [{ field: "a", ...entry }] },
+    { backendRef: { name: "a", port: 80 } },
+    { scope: "chain" },
+  ].map((more) => object("HTTPFilter", { directResponse: { status: 200 }, ...more })),
   ...[{ minVersion: "1.3" }, { maxVersion: "1.1" }].map((tls) => object("MeshConfig", { clients: { tls } })),
   object("HTTPFilter", { localRateLimit: { requests: 1, perClient: { exempt: ["10.0.0.0/8", "10.0.0"] } } }),
   ...[
