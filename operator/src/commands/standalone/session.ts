@@ -1,4 +1,4 @@
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type AdsServer, createAdsServer, keyMethods } from "../../serve/ads/index.ts";
 import { createDelivery } from "../../serve/delivery/index.ts";
@@ -175,6 +175,7 @@ export async function startSession(options: SessionOptions): Promise<Session> {
       adminPorts?.close();
       await fleet.close();
       await keeper.close();
+      for (const name of keyModule.keys()) rmSync(join(folder, name), { force: true });
       await reconciler.close();
       providers.close();
       await ads.close(0);
