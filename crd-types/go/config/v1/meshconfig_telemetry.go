@@ -39,7 +39,7 @@ type AccessLog struct {
 	Path *string `json:"path,omitempty"`
 
 	// Format is the line without its line feed, for example `%REQ(:PATH)% %RESPONSE_CODE%`. Default without `json`:
-	// Envoy's format.
+	// Envoy's format with the route and the cluster, and without the query.
 	//
 	// +optional
 	// +kubebuilder:validation:MinLength=1
