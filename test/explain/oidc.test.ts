@@ -52,6 +52,16 @@ describe("an HTTPFilter with oidc", () => {
     assert.match(await explain(["HTTPFilter/team-a/sso"], from("missing")), /spec.oidc.clientIDFrom.*missing/);
   });
 
+  it("is invalid without a client ID, even where no schema has checked that", () => {
+    const [object] = parseManifests(login());
+    const change = toChange({ ...object, spec: { oidc: { issuer: oidc.issuer } } });
+    const { problems } = validate(change, { rootNamespace: "", otherRoots: [], chainFilters: [] });
+    assert.deepEqual(
+      problems.map(({ field }) => field),
+      ["spec.oidc.clientID"],
+    );
+  });
+
   it("may have a provider on loopback in files, as in standalone mode", async () =>
     assert.match(await explain(["http://a.io/app"], { issuer: "http://127.0.0.1:9400" }), /no session: 401/));
 

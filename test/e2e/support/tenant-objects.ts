@@ -143,9 +143,10 @@ export function tenantObjects(name: string, port: number, random: () => number):
       if (field in stated) return [];
       if (field === tag) return [[field, chosen]];
       const isVariant = tag !== undefined && variantsOf(tag).includes(field.toLowerCase());
-      // Without `backendRef`, Envoy would call an identity provider by its URL.
+      // Without `backendRef`, Envoy would call an identity provider by its URL. A login needs a `clientID` too.
       const isNeeded = isVariant ? field.toLowerCase() === String(chosen).toLowerCase() : required.includes(field);
-      const isWanted = field === "backendRef" || (!isVariant && chance(isTelling(field, own) ? 0.45 : 0.05));
+      const isWanted =
+        ["backendRef", "clientID"].includes(field) || (!isVariant && chance(isTelling(field, own) ? 0.45 : 0.05));
       const value = isNeeded || (isWanted && !unused.test(field)) ? valueOf(own, `${path}.${field}`) : undefined;
       return value === undefined ? [] : [[field, value]];
     });

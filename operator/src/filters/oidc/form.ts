@@ -66,6 +66,10 @@ const mayBeDefault = (path: PublicPath): boolean =>
 
 const problemsOf = (oidc: OIDC): readonly FormProblem[] => [
   ...[providerProblem(providerOf(oidc)) ?? []].flat(),
+  // Envoy would reject an empty ID, and with it the other changes of the same update.
+  ...(oidc.clientID || oidc.clientIDFrom
+    ? []
+    : [{ field: "clientID", message: "must be given, or else clientIDFrom" }]),
   ...endpointFields
     .filter((field) => oidc[field] !== undefined && !isEndpoint(oidc[field]))
     .map((field) => ({ field, message: "must be an http or https URL without credentials or fragment" })),
