@@ -11,6 +11,7 @@ import { type Change, keyOf, storedKindOf } from "../../../operator/src/core/sto
 import { extensionFilterNames } from "../../../operator/src/filters/index.ts";
 import { silentLogger } from "../../../operator/src/core/lib/index.ts";
 import { asnDatabase, countryDatabase } from "../../../operator/src/modules/databases/testing/index.ts";
+import { until } from "../../../operator/src/serve/ads/testing/until.ts";
 import { createDelivery } from "../../../operator/src/serve/delivery/index.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send, type SendOptions } from "../../support/http-client.ts";
@@ -341,7 +342,8 @@ export async function startTwoTeams({ hasDatabases = false, clients = {} } = {})
     written = changes;
     reconciler.apply([...left.map(({ kind, key }) => ({ kind, key, object: undefined })), ...changes]);
     await reconciler.settled();
-    // Its host arrives no earlier than the others.
+    // A changed host may wait for its clusters, while a new one is sent at once. The marker then shows that the worker has them all.
+    await until(control.ads.barrier("team-a/gw"), 120_000);
     reconciler.apply([changeOf(marker, round)]);
     await eventually({ port, host }, "/", ({ body }) => body === "paid", { headers: usual, withinMs: 120_000 });
     arrivals.length = 0;
