@@ -53,8 +53,7 @@ describe("an HTTPFilter with oidc", () => {
   });
 
   it("is invalid without a client ID, even where no schema has checked that", () => {
-    const [object] = parseManifests(login());
-    const change = toChange({ ...object, spec: { oidc: { issuer: oidc.issuer } } });
+    const change = toChange({ ...parseManifests(login())[0]!, spec: { oidc: { issuer: oidc.issuer } } });
     const { problems } = validate(change, { rootNamespace: "", otherRoots: [], chainFilters: [] });
     assert.deepEqual(
       problems.map(({ field }) => field),
