@@ -110,6 +110,8 @@ async function tryOut(
     features.some((each) => each.name === feature && each.of === (of ?? each.of));
   const statuses = await gateway.statusOf(objects.filter(({ metadata }) => metadata.name !== `${name}-broken`));
   const ask = clientOf(gateway, combination, isRed.test(statuses));
+  // The status warns that Envoy can end such a response early.
+  if (statuses.includes("can cut a response short")) return [];
   const weighted = (["main", "canary"] as const).filter((each) => weights[each]);
   const usual = {
     from: [...weighted, ...(has("failover") && statuses.includes("go to a standby") ? ["standby"] : [])],

@@ -150,6 +150,38 @@ describe("the settings of connections and tokens", () => {
   });
 });
 
+describe("a bandwidth limit beside an external processor", () => {
+  const processor = { externalProcessor: { backendRef: { name: "app", port: 80 } } };
+  const type = "type.googleapis.com/envoy.extensions.filters.http.bandwidth_limit.v3.BandwidthLimit";
+  const onGateway = { targetRefs: [{ kind: "Gateway", name: "gw" }] };
+  const onRoute = { targetRefs: [{ kind: "HTTPRoute", name: "slow" }] };
+
+  for (const [enableMode, ofLimit, ofProcessor, isWarned] of [
+    ["RESPONSE", onRoute, onGateway, true],
+    ["REQUEST", onRoute, onGateway, false],
+    ["RESPONSE", onGateway, onRoute, false],
+  ] as const)
+    it(`is ${isWarned ? "" : "not "}warned for ${enableMode} on a ${ofLimit.targetRefs[0]?.kind}`, async () => {
+      const typedConfig = { "@type": type, statPrefix: "a", enableMode, limitKbps: 1 };
+      const files = joinDocuments(
+        gatewayClass,
+        httpGateway(80),
+        service("app", [{ port: 3000 }]),
+        manifest("HTTPRoute", "team-a/slow", { parentRefs: [{ name: "gw" }], rules }),
+        manifest("HTTPFilter", "team-a/limit", {
+          ...ofLimit,
+          filter: "envoy.filters.http.bandwidth_limit",
+          typedConfig,
+        }),
+        manifest("HTTPFilter", "team-a/processor", { ...ofProcessor, ...processor }),
+      );
+      const io = captureIo(files, {});
+      await runCli(["check", "-"], io);
+      const text = io.written().replaceAll(/\s+/g, " ");
+      assert.equal(/can cut a response short for HTTPRoute team-a\/slow/.test(text), isWarned, text);
+    });
+});
+
 describe("the exceptions of an HTTPFilter", () => {
   const except = [{ path: { value: "/public" }, methods: ["GET"] }, { clientCIDRs: ["192.0.2.0/24"] }];
   const places = { route: selected, Gateway: { targetRefs: [{ kind: "Gateway", name: "gw" }] } };

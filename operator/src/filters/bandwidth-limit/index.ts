@@ -5,6 +5,7 @@ import {
 import { isToken } from "../../core/lib/index.ts";
 import { passes } from "../../core/replay/index.ts";
 import { checkEach, envoyFilter } from "../kit/index.ts";
+import { warnOfTruncation } from "./truncation.ts";
 
 export const bandwidthLimit = envoyFilter({
   name: "envoy.filters.http.bandwidth_limit",
@@ -22,5 +23,6 @@ export const bandwidthLimit = envoyFilter({
         report(["response_trailer_prefix"], "cannot begin the name of a trailer", "InvalidValue");
     }),
   ],
+  remarkOn: warnOfTruncation,
   replay: passes,
 });
