@@ -381,6 +381,8 @@ spec: { from: [{ group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: b
       await sendMany();
       node.network.run("ip", "route", "replace", "unreachable", node.network.pod("late").address);
       await removePod();
+      // The rules can change before the receiver does, which would still use its own connections to the pod.
+      await node.untilApplied();
       const answers = await sendMany();
       await restoreCart();
       assert.deepEqual(unanswered(answers), []);
