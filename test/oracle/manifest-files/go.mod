@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	golang.org/x/text v0.40.0
-	k8s.io/apimachinery v0.37.2
+	k8s.io/apimachinery v0.37.3
 )
 
 require (
