@@ -98,7 +98,7 @@ describe("a TrafficExtension of a Service, at a Gateway", function () {
     assert.deepEqual([echo?.backend, (await get("/helper", { "x-move": "1" })).status], ["helper", 403]);
   });
 
-  it("or any other cannot lead from an exception of another namespace's guard to a guarded path", async () => {
+  it("or any other cannot lead from a guard's exception to a guarded path, even in the guard's namespace", async () => {
     const moving = onRequest(`local headers = handle:headers()
       if headers:get("x-path") then headers:replace(":path", headers:get("x-path")) end
       if headers:get("x-method") then headers:replace(":method", headers:get("x-method")) end
@@ -109,10 +109,15 @@ describe("a TrafficExtension of a Service, at a Gateway", function () {
     const rbac = { policies: [{ name: "ok", permissions: [{ header: { name: "x-ok", value: "1" } }] }] };
     const login = (kind: string, ...names: string[]) =>
       typedFilter("login", { targetRefs: names.map((name) => ({ kind, name })), rbac, except });
-    for (const target of [login("Gateway", "gw"), login("HTTPRoute", "helper", "wildcard")]) {
+    const [onGateway, onRoutes] = [login("Gateway", "gw"), login("HTTPRoute", "helper", "wildcard")];
+    for (const [target, namespace] of [
+      [onGateway, root],
+      [onRoutes, root],
+      [onRoutes, "team-a"],
+    ]) {
       await gateway.apply();
       await gateway.when(({ status, echo }) => status === 200 && !echo?.headers["x-moved"], "/helper");
-      await gateway.apply(target, onWildcard, extension("moving", moving, root));
+      await gateway.apply(target, onWildcard, extension("moving", moving, namespace));
       await gateway.answers(403, "/helper");
       const { echo } = await gateway.when((answer) => answer.echo?.headers["x-moved"] === "1", "/helper/public");
       assert.equal(echo?.headers["x_original-url"], undefined);

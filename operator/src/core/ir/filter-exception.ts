@@ -8,6 +8,8 @@ export type FilterException = {
   readonly hostnames?: readonly string[];
   /** Matches only paths that every backend reads in the same way. */
   readonly path?: PathMatch;
+  /** Set if the path is one of `oidc.publicPaths`. */
+  readonly isPublicPath?: true;
   readonly methods?: readonly string[];
   readonly clients?: readonly AddressRange[];
   /** The rules for whose paths the exception does not hold, because they rewrite requests to something that is guarded. */

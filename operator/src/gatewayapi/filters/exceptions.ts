@@ -6,20 +6,26 @@ import { type FormProblem, ignoringParameters, isUnambiguousPath } from "../../f
 /** The requests that skip an HTTPFilter, or the first mistake among them. The paths of `oidc.publicPaths` are such requests too. */
 export function translateExceptions(spec: HTTPFilterSpec): readonly FilterException[] | FormProblem {
   const stated = [
-    ...(spec.except ?? []).map((entry, index) => ({ entry, field: `spec.except[${index}].path.value` })),
+    ...(spec.except ?? []).map((entry, index) => ({
+      entry,
+      field: `spec.except[${index}].path.value`,
+      isPublicPath: false,
+    })),
     ...(spec.oidc?.publicPaths ?? []).map((path, index) => ({
       entry: { path },
       field: `spec.oidc.publicPaths[${index}].value`,
+      isPublicPath: true,
     })),
   ];
   const exceptions: FilterException[] = [];
-  for (const { entry, field } of stated) {
+  for (const { entry, field, isPublicPath } of stated) {
     const { hostnames, methods, clientCIDRs, path: statedPath }: NonNullable<HTTPFilterSpec["except"]>[number] = entry;
     const path = statedPath && translatePath(statedPath);
     if (typeof path === "string") return { field, message: path };
     exceptions.push({
       ...(hostnames && { hostnames: hostnames.map((name) => name.toLowerCase()) }),
       ...(path && { path }),
+      ...(isPublicPath && { isPublicPath }),
       ...(methods && { methods }),
       ...(clientCIDRs && { clients: parseRanges(clientCIDRs) }),
     });

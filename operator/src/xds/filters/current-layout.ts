@@ -10,7 +10,7 @@ import {
 import { packAny } from "../../core/proto/index.ts";
 import { doNothing, merged } from "./chain.ts";
 import { onCountingRoute } from "./counting-route.ts";
-import { lockingSteps, recheckOf } from "./exceptions.ts";
+import { lockingSteps, needsLocks, recheckOf } from "./exceptions.ts";
 import { chooseRoute, corsOfListener, type Layout, ownEntries } from "./layout.ts";
 import {
   gateName,
@@ -118,7 +118,7 @@ function sharesOf(host: VirtualHost) {
       ),
       ...stepsOf(withoutRepeatedLogins(last, [...ofHost, ...ofService, ...ofRule])),
       ...rechecksOf(host, all),
-      ...lockingSteps(all.filter((each) => meetsForeignExtension(route, each))),
+      ...lockingSteps(all.filter((each) => needsLocks(route, each))),
     ];
   };
 }
@@ -126,10 +126,6 @@ function sharesOf(host: VirtualHost) {
 /** A gate is among the filters of the host, but belongs to some of its routes. */
 const concerns = ({ skips = [] }: Route, filter: RequestFilter): boolean =>
   filter.filter !== gateName || skips.some((gate) => markOf(gate) === markOf(filter));
-
-/** Whether the requests that a route forwards pass a TrafficExtension of another namespace than the filter's. */
-const meetsForeignExtension = ({ action, extensionNamespaces = [] }: Route, { origin }: RequestFilter): boolean =>
-  action.kind === "forward" && extensionNamespaces.some((namespace) => namespace !== origin?.namespace);
 
 /** Checks the exceptions of guards again, where a later filter or an extension may have changed the path or the method. */
 function rechecksOf({ rerouting }: VirtualHost, filters: readonly RequestFilter[]): readonly FilterStep[] {

@@ -1,6 +1,6 @@
 // Lets requests skip the steps of a filter. Envoy's matchers decide once, at the filter's first step, and leave a mark
 // that its other steps follow: docs/adr/0120-exceptions.md
-import type { FilterException, PathMatch, RequestFilter } from "../../core/ir/index.ts";
+import type { FilterException, PathMatch, RequestFilter, Route } from "../../core/ir/index.ts";
 import { escapeRegex } from "../../core/lib/index.ts";
 import {
   buildRespond,
@@ -94,6 +94,17 @@ export const locks = [
   // An entry has hostnames only on a wildcard host. A move to another virtual host has its own check.
   lockOf("authority", "%REQ(:AUTHORITY)%", ({ hostnames }) => hostnames !== undefined),
 ];
+
+/**
+ * Whether a route's TrafficExtensions must leave the request as it was when it skipped this guard. Extensions of a login's
+ * own namespace may change its `publicPaths`, because releases have allowed that.
+ */
+export const needsLocks = (
+  { action, extensionNamespaces = [] }: Route,
+  { origin, except = [] }: RequestFilter,
+): boolean =>
+  action.kind === "forward" &&
+  extensionNamespaces.some((namespace) => namespace !== origin?.namespace || except.some((each) => !each.isPublicPath));
 
 /**
  * The steps that mark a request which has skipped one of these guards only for its path, method or host, and record
