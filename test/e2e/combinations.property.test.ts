@@ -110,8 +110,9 @@ async function tryOut(
     features.some((each) => each.name === feature && each.of === (of ?? each.of));
   const statuses = await gateway.statusOf(objects.filter(({ metadata }) => metadata.name !== `${name}-broken`));
   const ask = clientOf(gateway, combination, isRed.test(statuses));
-  // The status warns that Envoy can end such a response early.
-  if (statuses.includes("can cut a response short")) return [];
+  const unlessWarnedOf = (error: Error) => {
+    if (!statuses.includes("can cut a response short") || !error.message.endsWith("\nError: aborted")) throw error;
+  };
   const weighted = (["main", "canary"] as const).filter((each) => weights[each]);
   const usual = {
     from: [...weighted, ...(has("failover") && statuses.includes("go to a standby") ? ["standby"] : [])],
@@ -131,7 +132,7 @@ async function tryOut(
     { page: "large" },
     { page: "large" },
   ])
-    await ask(request, usual);
+    await ask(request, usual).catch(unlessWarnedOf);
   if (has("sessionPersistence", "rule"))
     for (const [backend, headers] of sessions) {
       assert.ok(headers !== undefined, "no session has started");
