@@ -29,6 +29,7 @@ import {
   typedFilter,
 } from "./support/filters.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "./support/manifests.ts";
+import type { StatusFile } from "./support/standalone.ts";
 
 const header = "x-gatewright-part";
 const hosts = Array.from({ length: 40 }, (_, index) => `r${index}.example.com`);
@@ -69,6 +70,11 @@ describe("split route tables", function () {
     new Promise<string>((resolve, reject) =>
       get({ socketPath: join(folder, "admin.sock"), path }, (response) => resolve(text(response))).on("error", reject),
     );
+  function condition(): string {
+    const status = control.reconciler.statuses.get("Gateway team-a/gw")?.status as StatusFile["status"] | undefined;
+    const found = status?.listeners?.[0]?.conditions.find(({ type }) => type === "SplitRouteTable");
+    return `${found?.status} ${found?.reason} ${found?.message}`.trim();
+  }
   /** Only a split table removes the header. */
   const untilSplit = (isSplit = true) =>
     eventually(
@@ -109,14 +115,34 @@ describe("split route tables", function () {
     await rm(folder, { recursive: true });
   });
 
+  it("have a false condition for as long as an Envoy without the module is connected", async () => {
+    await untilSplit(false);
+    await until(() => condition().startsWith("False"));
+    assert.match(condition(), /^False Pending an Envoy has the whole route table.*noexec.*gatewright-part-key/);
+    await envoy.kill();
+    await until(() => condition() === "True Programmed");
+    envoy = await startDataPlane(folder);
+  });
+
   it("are whole for an Envoy that lacks the module, which follows edits, and changes over when the file arrives", async () => {
     await untilSplit(false);
-    await apply(route("r1", "r1.example.com", [], "early"));
+    await until(() => condition().startsWith("False"));
+    const conditions = new Set<string>();
+    const stopWatching = control.reconciler.onRound(() => conditions.add(condition()));
+    const listeners = control.ads.counters.types.listener;
+    const { acks } = listeners;
+    await apply(httpGateway(port), route("r1", "r1.example.com", [], "early"));
     await untilRoute("r1.example.com", "early");
     assert.deepEqual(control.ads.clients()[0]?.rejected, []);
+    // After each failed try, Envoy accepts the listener with the whole table again.
+    await until(() => listeners.acks > acks);
+    await control.reconciler.settled();
+    stopWatching();
+    assert.deepEqual([...conditions], [condition()]);
     load = startLoad({ port, host: "r2.example.com" }, "/");
     await writeKeyModule(folder);
     await untilSplit();
+    await until(() => condition() === "True Programmed");
     assert.deepEqual([...(await load.stop()).keys()], ["200"]);
     await apply(route("r1", "r1.example.com"));
     await untilRoute("r1.example.com", "r1");

@@ -25,7 +25,7 @@ export type Inputs = {
   readonly placements: Table<Placement, GatewayKey>;
   /** Whether the Envoys of each Gateway serve it. */
   readonly proxyStates: Table<ProxyState, GatewayKey>;
-  /** Listeners that Envoy refused, by `listenerKey`. */
+  /** Listeners that Envoy refused, by `listenerKey` or `preferredListenersKey`. */
   readonly refusedListeners: Table<Rejection>;
   /** Envoy's errors for rejected clusters, by name. */
   readonly refusedClusters?: Table<string>;

@@ -29,6 +29,7 @@ export type { ConfigurationKey as ProxyKey } from "./configuration.ts";
 export {
   configurationOfNodeCluster,
   nodeClusterOf,
+  preferredListenersKey,
   discoveryOf,
   isOfEarlierChain,
   listenerKey,

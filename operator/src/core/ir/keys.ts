@@ -7,6 +7,9 @@ import { parsePartName } from "./table-parts.ts";
 export const listenerKey = (proxy: ConfigurationKey, port: number, transport: "tcp" | "udp" | "quic" = "tcp"): string =>
   `${proxy}|${port}${transport === "tcp" ? "" : `|${transport}`}`;
 
+/** Among the keys of rejected listeners, this one stands for the preferred form of all listeners, which has split route tables. */
+export const preferredListenersKey = (proxy: ConfigurationKey): string => `${proxy}|preferred`;
+
 /** The name in Envoy of a Gateway's listener. `transport` is its protocol in lower case, and `tls` for HTTPS. */
 export const listenerName = (transport: string, port: number): string => `${transport}-${port}`;
 

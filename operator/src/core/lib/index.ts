@@ -59,6 +59,7 @@ export { maxTrustBundleBytes, readTrustBundle, type TrustBundleReading } from ".
 export type {
   Answer,
   Collections,
+  Fallback,
   EnvoyLocation,
   Resource,
   ResourceChange,

@@ -74,6 +74,13 @@ export type Answer = {
   readonly message: string;
 };
 
+/** Whether the connected Envoys of a configuration can load the preferred form of its listeners. */
+export type Fallback = {
+  readonly proxy: string;
+  /** The error of an Envoy that cannot; undefined if there is no such Envoy. */
+  readonly error: string | undefined;
+};
+
 /**
  * Turns shared resources into their variants for one Envoy, when they are sent. Rollouts, ACKs and NACKs refer to the
  * shared resources: docs/adr/0133-one-hook-adapts-resources.md

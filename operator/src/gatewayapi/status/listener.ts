@@ -27,6 +27,8 @@ export type ListenerSurroundings = {
   readonly overlaps: (listener: ListenerView) => readonly string[];
   readonly http3: (listener: ListenerView) => Http3View | undefined;
   readonly split: (listener: ListenerView) => SplitView | undefined;
+  /** The error of a connected Envoy that cannot load the module for split route tables. */
+  readonly fallbackError: () => string | undefined;
 };
 
 /** The API's limit for `status.listeners`. */
@@ -52,7 +54,7 @@ export function reportListeners(
       ...overlapping(around.overlaps(listener)),
       programmedCondition(listener, around),
       ...http3Condition(around.http3(listener)),
-      ...splitCondition(around.split(listener)),
+      ...splitCondition(around.split(listener), around),
     ],
   }));
   return {
@@ -87,13 +89,16 @@ function http3Condition(view: Http3View | undefined): readonly DesiredCondition[
 }
 
 /** The condition `SplitRouteTable`. Even if it is false, the listener serves all its routes. */
-function splitCondition(view: SplitView | undefined): readonly DesiredCondition[] {
+function splitCondition(view: SplitView | undefined, around: ListenerSurroundings): readonly DesiredCondition[] {
   if (view === undefined) return [];
-  return [
-    view.kind === "split"
-      ? isTrue("SplitRouteTable", ListenerReasonProgrammed)
-      : isFalse("SplitRouteTable", view.problem),
-  ];
+  if (view.kind === "whole") return [isFalse("SplitRouteTable", view.problem)];
+  const error = around.fallbackError();
+  if (error === undefined) return [isTrue("SplitRouteTable", ListenerReasonProgrammed)];
+  const message =
+    "an Envoy has the whole route table, because it cannot load the module that selects a part. " +
+    "The file takes up to two minutes to reach a running pod. If this lasts, use an image of Envoy 1.40 or later " +
+    `with glibc, and do not mount the module's folder with noexec. Envoy's error: ${error}`;
+  return [isFalse("SplitRouteTable", { reason: ListenerReasonPending, message, isWarning: true })];
 }
 
 function programmedCondition(

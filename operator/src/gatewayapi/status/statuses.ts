@@ -5,6 +5,7 @@ import {
   type Listener,
   type Proxy,
   type VirtualHost,
+  preferredListenersKey,
 } from "../../core/ir/index.ts";
 import { databaseKinds, type Graph, type Table } from "../../core/lib/index.ts";
 import { isFalse, isTrue, observedAt, problemsIn } from "../conditions.ts";
@@ -264,6 +265,7 @@ function createListenerSurroundings(
       attachedRoutes: (listener) => attached.get(bucketOf(parent, listener))?.size ?? 0,
       http3: ({ routeTable = "" }) => http3.get(routeTable),
       split: ({ routeTable = "" }) => splitViews?.get(routeTable),
+      fallbackError: () => refusedListeners.get(preferredListenersKey(configuration))?.message,
       overlaps: (listener) => overlapsOf(gateway, parent, listener),
     };
   };

@@ -10,6 +10,8 @@ type Options = {
   readonly logger: Logger;
   /** Sends the listeners that have a preferred form again. */
   readonly resend: () => void;
+  /** Called when `error` has changed. */
+  readonly onChange: (() => void) | undefined;
 };
 
 /**
@@ -19,6 +21,7 @@ type Options = {
 export class PreferredListeners {
   readonly #options: Options;
   #failures = 0;
+  #error: string | undefined;
   /** Set during a pause. */
   #cancelPause: (() => void) | undefined;
   /** The preferred forms in the last response with listeners. */
@@ -26,6 +29,11 @@ export class PreferredListeners {
 
   constructor(options: Options) {
     this.#options = options;
+  }
+
+  /** Why the client cannot load the preferred form. It stays set through pauses and tries, until one succeeds. */
+  get error(): string | undefined {
+    return this.#error;
   }
 
   /** The response as the client is to get it. */
@@ -40,16 +48,28 @@ export class PreferredListeners {
   fallsBack(error: string): boolean {
     if (!this.#sent.some(({ cannotLoad }) => cannotLoad.test(error))) return false;
     const { clock, logger, resend } = this.#options;
+    const envoy = rejectionMessage(error);
     if (this.#failures === 0)
-      logger.warn(
-        { envoy: rejectionMessage(error) },
-        "Envoy cannot load the module for split route tables; it gets whole tables until it can",
-      );
+      logger.warn({ envoy }, "Envoy cannot load the module for split route tables; it gets whole tables until it can");
+    this.#setError(envoy);
     this.#cancelPause = clock.after(growingPause(this.#failures++, pauses), () => {
       this.#cancelPause = undefined;
       resend();
     });
     return true;
+  }
+
+  /** Call it when the client has accepted listeners. */
+  accepted(): void {
+    if (this.#sent.length === 0) return;
+    this.#failures = 0;
+    this.#setError(undefined);
+  }
+
+  #setError(error: string | undefined): void {
+    if (error === this.#error) return;
+    this.#error = error;
+    this.#options.onChange?.();
   }
 
   close(): void {

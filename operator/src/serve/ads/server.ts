@@ -2,6 +2,7 @@ import {
   type Adaptation,
   type Clock,
   type Collections,
+  type Fallback,
   type Logger,
   systemClock,
   rejectionMessage,
@@ -126,6 +127,8 @@ export type AdsServer = {
   readonly retry: (proxy: string, type: ResourceType, name: string) => void;
   /** Calls `listener` asynchronously with every answer of a client. Returns a function that unsubscribes. */
   readonly onVerdict: (listener: (answer: Answer) => void) => () => void;
+  /** Calls `listener` asynchronously when a client falls back from preferred listeners, and when it recovers or leaves. */
+  readonly onFallback: (listener: (fallback: Fallback) => void) => () => void;
   /**
    * Returns a function that tells whether the proxy's clients have answered everything that was published before this
    * call.
@@ -164,10 +167,13 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
   const proxies = new Map<string, Proxy>();
   const adaptations = new Adaptations();
   const connections = new Map<Stream, Connection>();
+  /** By node ID, the streams with the keys of their proxies. */
+  const streamsOfNodes = new Map<string, Map<Stream, string>>();
   const identities = new WeakMap<Stream, Pick<AdsClient, "nodeId" | "address">>();
   const authorized = new WeakMap<Stream, AuthorizeRequest>();
   const counters = createCounters();
   const answerListeners = new Set<(answer: Answer) => void>();
+  const fallbackListeners = new Set<(fallback: Fallback) => void>();
   const tableListeners = new Set<Parameters<TableSubscriptions["onUnknown"]>[0]>();
   const connectionListeners = new Set<(event: ConnectionEvent) => void>();
   const limits = { ...defaultLimits, ...options.limits };
@@ -278,6 +284,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
         });
       },
       onUnknownTable: (name) => tell(tableListeners, { proxy: proxy.key, name }),
+      onFallback: () => tellFallback(proxy.key),
       onNack: (type, message) => {
         counters.types[type].nacks++;
         own.debug({ type, envoy: rejectionMessage(message) }, "Envoy rejected a response");
@@ -318,6 +325,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       const stream = openStream(proxy, from, connection, protocol, own, authorization.node);
       proxy.streams.add(stream);
       connections.set(stream, connection);
+      streamsOfNodes.set(from.id, (streamsOfNodes.get(from.id) ?? new Map<Stream, string>()).set(stream, proxy.key));
       identities.set(stream, { nodeId: from.id, address: peer.address });
       authorized.set(stream, request);
       counters.streams.open++;
@@ -336,6 +344,9 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       counters.streams.open--;
       if (proxy === undefined || node === undefined) return;
       proxy.streams.delete(stream);
+      const ofNode = streamsOfNodes.get(node.id);
+      if (ofNode?.delete(stream) && ofNode.size === 0) streamsOfNodes.delete(node.id);
+      if (stream.fallbackError !== undefined) tellFallback(proxy.key);
       // A proxy for which nothing was published exists only because of its clients, so drop it with the last one.
       if (proxy.streams.size === 0 && !proxy.snapshot.published) drop(proxy);
       logger.info({ proxy: proxy.key, node: node.id, reason }, "Envoy disconnected");
@@ -357,6 +368,11 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
 
   function tellConnection(kind: ConnectionEvent["kind"], proxy: Proxy, node: Node, protocol: Protocol): void {
     tell(connectionListeners, { kind, proxy: proxy.key, nodeId: node.id, protocol, streams: proxy.streams.size });
+  }
+
+  function tellFallback(key: string): void {
+    const errors = [...(proxies.get(key)?.streams ?? [])].flatMap(({ fallbackError }) => fallbackError ?? []);
+    tell(fallbackListeners, { proxy: key, error: errors.toSorted()[0] });
   }
 
   function drop(proxy: Proxy): void {
@@ -384,11 +400,10 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
     },
     adapt: (nodeId, owner, now) => {
       const before = adaptations.set(nodeId, owner, now);
-      for (const { key, streams: all } of proxies.values()) {
-        const streams = new Set(all.values().filter((stream) => identities.get(stream)?.nodeId === nodeId));
-        for (const stream of streams) stream.resendVariants(forProxy(key, before), forProxy(key, now));
-        if (streams.size > 0) takeTurns({ streams });
-      }
+      const streams = streamsOfNodes.get(nodeId);
+      if (streams === undefined) return;
+      for (const [stream, key] of streams) stream.resendVariants(forProxy(key, before), forProxy(key, now));
+      takeTurns({ streams: new Set(streams.keys()) });
     },
     reauthorize: (key) => {
       for (const stream of proxies.get(key)?.streams ?? []) {
@@ -411,6 +426,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       takeTurns(proxy);
     },
     onVerdict: (listener) => subscribe(answerListeners, listener),
+    onFallback: (listener) => subscribe(fallbackListeners, listener),
     barrier: (key) => {
       const barriers = [...(proxies.get(key)?.streams ?? [])].map((stream) => stream.barrier());
       return () => barriers.every((isPassed) => isPassed());

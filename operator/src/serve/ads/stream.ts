@@ -49,6 +49,8 @@ export type StreamOptions = {
   readonly onNack: (type: ResourceType, message: string) => void;
   /** The client has connected with a route table that is not published. */
   readonly onUnknownTable?: (name: string) => void;
+  /** Called when `fallbackError` has changed. */
+  readonly onFallback?: () => void;
   /** Called when it is known which resource of a rejected response is the bad one. */
   readonly onRejected: (type: ResourceType, resource: Resource, message: string) => void;
 };
@@ -75,7 +77,7 @@ export class Stream {
 
   constructor(options: StreamOptions) {
     this.#options = options;
-    const { snapshot, rejections, logger } = options;
+    const { snapshot, rejections, logger, onFallback: onChange } = options;
     const clock = this.#upToDate(options.clock);
     const view = new View(snapshot, rejections);
     const sessions = perType((type) => this.#session(type, view));
@@ -99,7 +101,7 @@ export class Stream {
       this.#resendPreferred();
       this.run();
     };
-    this.#preferred = options.collections && new PreferredListeners({ clock, logger, resend });
+    this.#preferred = options.collections && new PreferredListeners({ clock, logger, resend, onChange });
     this.#policy = options.openPolicy?.({
       after: (delayMs, action) =>
         clock.after(delayMs, () => {
@@ -247,6 +249,11 @@ export class Stream {
     if (type !== "route") return;
     const { snapshot, onUnknownTable } = this.#options;
     for (const name of versions.keys()) if (snapshot.get("route", name) === undefined) onUnknownTable?.(name);
+  }
+
+  /** Envoy's error, while the client cannot load the preferred form of its listeners. */
+  get fallbackError(): string | undefined {
+    return this.#preferred?.error;
   }
 
   usesTable(name: string): boolean {
@@ -459,6 +466,7 @@ export class Stream {
     }
     const { hosts, warming } = this.#parts;
     const { resources, removed } = session.accepted();
+    if (type === "listener") this.#preferred?.accepted();
     if (type === "endpoint") for (const name of [...resources.map((one) => one.name), ...removed]) warming.done(name);
     this.#accept(type, resources);
     if (type === "route")

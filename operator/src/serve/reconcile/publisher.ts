@@ -1,5 +1,12 @@
 import type { ConfigurationKey } from "../../core/ir/index.ts";
-import type { Adaptation, ResourceChange, ResourceType, TableSubscriptions, Answer } from "../../core/lib/index.ts";
+import type {
+  Adaptation,
+  Fallback,
+  ResourceChange,
+  ResourceType,
+  TableSubscriptions,
+  Answer,
+} from "../../core/lib/index.ts";
 
 /** The interface to the xDS server. `ads` implements it without depending on this folder. */
 export type Publisher = {
@@ -11,6 +18,8 @@ export type Publisher = {
   readonly retry: (proxy: ConfigurationKey, type: ResourceType, name: string) => void;
   /** Calls `listener` for every answer of an Envoy. Returns a function that unsubscribes. */
   readonly onVerdict: (listener: (answer: Answer) => void) => () => void;
+  /** Tells when Envoys fall back from split route tables, and when that ends. Without it, statuses do not show this. */
+  readonly onFallback?: (listener: (fallback: Fallback) => void) => () => void;
   /**
    * Returns a function that tells whether the connected Envoys have applied all that is published now. If a publisher
    * lacks it, an edit removes old guards without waiting for the new ones.

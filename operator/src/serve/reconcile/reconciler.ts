@@ -1,3 +1,4 @@
+import { preferredListenersKey } from "../../core/ir/index.ts";
 import { createGraph, systemClock } from "../../core/lib/index.ts";
 import { meshSettingsOf, quarantineKeyIn } from "../../gatewayapi/index.ts";
 import { createAnswers } from "./answers.ts";
@@ -137,6 +138,10 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
       transitions.answered(answer.proxy, answer.kind === "refused");
     }),
   );
+  const stopFallbacks = publisher?.onFallback?.(({ proxy, error }) => {
+    const rejection = error === undefined ? undefined : { message: error, content: "" };
+    enqueue(() => rejections.own.listeners.set(preferredListenersKey(proxy), rejection));
+  });
 
   return {
     ...createSetters(sources, publications, enqueue),
@@ -181,6 +186,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     inspectTables: graph.inspect,
     close: async () => {
       stopAnswers?.();
+      stopFallbacks?.();
       for (const feed of [moduleFeed, providerFeed, databaseFeed]) feed?.close();
       transitions.close();
       enrolmentSteps.close();

@@ -1,5 +1,5 @@
 import { ownerOf, type Rejection } from "../../gatewayapi/index.ts";
-import { type ConfigurationKey, parseListenerKey } from "../../core/ir/index.ts";
+import { type ConfigurationKey, parseListenerKey, preferredListenersKey } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Source, type Table } from "../../core/lib/index.ts";
 
 /**
@@ -45,12 +45,6 @@ export type Telling = {
   readonly cluster: (name: string, rejection: ClusterRejection) => boolean;
 };
 
-/**
- * The `quarantineKey` of the object that owns a listener. A rejection of the listener holds for one version of that
- * object.
- */
-const ownerOfListener = (key: string): string => ownerOf(parseListenerKey(key).proxy);
-
 /** `contentOf` returns the current version of an object by `quarantineKey`; undefined if it was deleted. */
 export function createRejections(graph: Graph, contentOf: (object: string) => string | undefined): Rejections {
   const own = {
@@ -90,6 +84,15 @@ export function createRejections(graph: Graph, contentOf: (object: string) => st
     adopt(replica, undefined);
   }
 
+  /**
+   * The rejection of a listener holds for one version of the object that owns it. That of the preferred form has its
+   * cause in an Envoy, so it holds until it is taken back.
+   */
+  function holdsForListener(key: string, rejection: Rejection): boolean {
+    const { proxy } = parseListenerKey(key);
+    return key === preferredListenersKey(proxy) || isPresent(ownerOf(proxy), rejection);
+  }
+
   const ownListener = (key: string) => (isHere(parseListenerKey(key).proxy) ? own.listeners.get(key) : undefined);
   const ownCluster = (name: string) => {
     const rejection = own.clusters.get(name);
@@ -108,7 +111,8 @@ export function createRejections(graph: Graph, contentOf: (object: string) => st
     all: {
       listeners: graph.join<Rejection>("rejected listeners of all", {
         keysOf: [own.listeners, adopted.listener],
-        compute: (key) => present(ownerOfListener(key), ownListener(key), adopted.listener.get(key)),
+        compute: (key) =>
+          [ownListener(key) ?? [], adopted.listener.get(key) ?? []].flat().find((each) => holdsForListener(key, each)),
       }),
       objects: graph.join<Rejection>("rejected objects of all", {
         keysOf: [own.objects, adopted.object],
@@ -126,7 +130,7 @@ export function createRejections(graph: Graph, contentOf: (object: string) => st
     ofOwn: (telling) => [
       ...entriesOf("listener", own.listeners.keys(), (key) => {
         const rejection = ownListener(key);
-        return rejection && isPresent(ownerOfListener(key), rejection) ? rejection : undefined;
+        return rejection && holdsForListener(key, rejection) ? rejection : undefined;
       }),
       ...entriesOf("object", own.objects.keys(), (key) => {
         const rejection = own.objects.get(key);

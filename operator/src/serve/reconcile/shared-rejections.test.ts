@@ -7,9 +7,10 @@ import {
   joinDocuments,
   service,
 } from "../../../../test/e2e/support/manifests.ts";
+import { allowingClass } from "../../../../test/e2e/support/filters.ts";
 import { checkExtension, controllerName, placed, rootNamespace } from "../../../../test/support/translation.ts";
 import { listenerKey } from "../../core/ir/index.ts";
-import { silentLogger } from "../../core/lib/index.ts";
+import { type Fallback, silentLogger } from "../../core/lib/index.ts";
 import type { ResourceType } from "../../xds/index.ts";
 import { createReconciler, type Publisher, type Answer } from "./index.ts";
 
@@ -19,7 +20,12 @@ const proxy = "team-a/gw";
 function createReplica() {
   const versions = new Map<ResourceType, Map<string, string>>();
   const answerListeners = new Set<(answer: Answer) => void>();
+  const fallbackListeners = new Set<(fallback: Fallback) => void>();
   const publisher: Publisher = {
+    onFallback: (listener) => {
+      fallbackListeners.add(listener);
+      return () => fallbackListeners.delete(listener);
+    },
     publish: (key, changes) => {
       for (const { type, name, resource } of key === proxy ? changes : []) {
         const ofType = versions.get(type) ?? new Map<string, string>();
@@ -53,6 +59,10 @@ function createReplica() {
     say: async (kind: Answer["kind"], type: ResourceType, message = "") => {
       const resources = [...(versions.get(type) ?? [])].map(([name, version]) => ({ name, version }));
       for (const listener of answerListeners) listener({ kind, proxy, type, resources, message });
+      await reconciler.settled();
+    },
+    fallBack: async (error: string | undefined) => {
+      for (const listener of fallbackListeners) listener({ proxy, error });
       await reconciler.settled();
     },
     statusOf: (key: string) => JSON.stringify(reconciler.statuses.get(key)?.status),
@@ -241,6 +251,22 @@ spec: {ports: [{name: http, port: 80, appProtocol: kubernetes.io/h2c}]}`,
     await toBoth(joinDocuments(route("bad", "shared"), route("fine", "shared")), 1);
     await follower.say("refused", "virtualHost", "no such thing");
     assert.match(follower.statusOf(bad), /no such thing/);
+    assert.deepEqual(follower.reconciler.refusals(), []);
+  });
+
+  it("report that another replica's Envoy has fallen back to whole tables, also after an edit of the Gateway", async () => {
+    const status = () => leader.statusOf("Gateway team-a/gw");
+    await toBoth(allowingClass([], { proxy: { splitRouteTables: { minHosts: 0 } } }), 2);
+    await follower.fallBack("no such file");
+    await tell();
+    assert.match(status(), /"SplitRouteTable","status":"False"[^}]*no such file/);
+    await toBoth(httpGateway(8080), 2);
+    await follower.say("accepted", "listener");
+    await tell();
+    assert.match(status(), /no such file/);
+    await follower.fallBack(undefined);
+    await tell();
+    assert.match(status(), /"SplitRouteTable","status":"True"/);
     assert.deepEqual(follower.reconciler.refusals(), []);
   });
 
