@@ -8,8 +8,8 @@ import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { type AskedProgram, startAskedProgram } from "./support/asked-program.ts";
-import type { MoverOptions, MoverOrder, MoverReport } from "./support/endpoint-mover.ts";
-import type { WriterOptions, WriterOrder, WriterReport } from "./support/filter-writer.ts";
+import type { MoverOptions, MoverCommand, MoverReport } from "./support/endpoint-mover.ts";
+import type { WriterOptions, WriterCommand, WriterReport } from "./support/filter-writer.ts";
 import { backend, gateway, meshConfig, route, secret, systemNamespace } from "./support/manifests.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
 
@@ -24,7 +24,7 @@ const bad = mutation(["", "a b"]);
 
 function describeAdmission(): void {
   const { lab, folder, startLab, removeLab } = ownLab("admission");
-  let writer: AskedProgram<WriterOrder, WriterReport> | undefined;
+  let writer: AskedProgram<WriterCommand, WriterReport> | undefined;
 
   const apply = (items: readonly object[], ...args: readonly string[]) =>
     lab.kubectl(
@@ -88,7 +88,7 @@ function describeAdmission(): void {
     await isRegistered();
     const script = path.join(import.meta.dirname, "support/filter-writer.ts");
     const options: WriterOptions = { kubeconfig: lab.kubeconfig, namespace: "default" };
-    writer = await startAskedProgram<WriterOrder, WriterReport>(lab, script, options);
+    writer = await startAskedProgram<WriterCommand, WriterReport>(lab, script, options);
   });
   after(async () => {
     await writer?.close();
@@ -301,7 +301,7 @@ function describeAdmission(): void {
       host: "moving.example",
     };
     const script = path.join(import.meta.dirname, "support/endpoint-mover.ts");
-    const mover = await startAskedProgram<MoverOrder, MoverReport>(lab, script, options);
+    const mover = await startAskedProgram<MoverCommand, MoverReport>(lab, script, options);
     try {
       await mover.ask({ moves: 10 });
       const quiet = await mover.ask({ moves: 100 });

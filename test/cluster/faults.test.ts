@@ -88,7 +88,7 @@ function describeFaults(): void {
         );
         await faults.remove("httproute/life", "httproute/secure", "httproute/troubled");
         await faults.takesChanges("after-a-life");
-        const { forbidden } = await faults.order();
+        const { forbidden } = await faults.command();
         assert.deepEqual(forbidden, []);
         assert.doesNotMatch(await faults.log(), /forbidden/i);
       }));
@@ -171,11 +171,11 @@ function describeFaults(): void {
       faults.steadily(async () => {
         await faults.counts("gatewright_leader", /^/, (sum) => sum === 1);
         const elections = await faults.metric("gatewright_leader_elections_total");
-        await faults.order({ delayMs: 3_000 });
+        await faults.command({ delayMs: 3_000 });
         try {
           await faults.takesChanges("slow");
         } finally {
-          await faults.order({ delayMs: 0 });
+          await faults.command({ delayMs: 0 });
         }
         assert.equal(await faults.metric("gatewright_leader_elections_total"), elections);
       }));
@@ -183,10 +183,10 @@ function describeFaults(): void {
     it("watches that break in the middle of an event resume without a relist", () =>
       faults.steadily(async () => {
         const before = await lists("HTTPRoute");
-        const { cuts } = await faults.order({ cutWatches: true });
+        const { cuts } = await faults.command({ cutWatches: true });
         await makeRoutes(3, (i) => `cut-${i}`);
         await until("both operators' watches are cut", async () =>
-          (await faults.order()).cuts >= cuts + 2 ? true : undefined,
+          (await faults.command()).cuts >= cuts + 2 ? true : undefined,
         );
         for (const i of [0, 1, 2]) await faults.answers(`cut-${i}.example`, "200");
         await faults.takesChanges("after-cut");
@@ -199,17 +199,19 @@ function describeFaults(): void {
         await makeRoutes(1, () => "leaves");
         await faults.allAnswer("leaves.example", "200");
         const before = await lists("HTTPRoute");
-        const { expired } = await faults.order({ holdWatches: true });
+        const { expired } = await faults.command({ holdWatches: true });
         await faults.remove("httproute", "leaves");
         await makeRoutes(1, () => "comes");
         assert.equal(await faults.ask("leaves.example"), "200", "nobody can know yet");
-        await faults.order({ holdWatches: false, expireWatches: true });
-        await until("all have heard of it", async () => ((await faults.order()).expired > expired ? true : undefined));
+        await faults.command({ holdWatches: false, expireWatches: true });
+        await until("all have heard of it", async () =>
+          (await faults.command()).expired > expired ? true : undefined,
+        );
         await faults.answers("leaves.example", "404");
         await faults.answers("comes.example", "200");
         // The held events may have arrived before the watch got its 410, so the relist can come a moment later.
         await until("HTTPRoutes are read anew", async () => ((await lists("HTTPRoute")) > before ? true : undefined));
-        await faults.order({ expireWatches: false });
+        await faults.command({ expireWatches: false });
         await faults.takesChanges("after-410");
         await faults.remove("httproute", "comes");
       }));
@@ -507,7 +509,7 @@ function describeFaults(): void {
         const role = await faults.lab.kubectl(["get", "clusterrole", operatorRole, "--output=json"]);
         await faults.lab.kubectl(["replace", "--filename=-"], withoutServerFields(role, "httproutes"));
         // The API server checks permissions when a watch starts.
-        await faults.order({ endWatches: true });
+        await faults.command({ endWatches: true });
         await faults.counts("gatewright_source_troubled", /kind="HTTPRoute"/, (sum) => sum === 2);
         await until("the log says why", async () => /HTTPRoute.*forbidden/i.exec(await faults.log()) ?? undefined);
         await makeRoutes(1, () => "not-read");
@@ -543,7 +545,7 @@ function describeFaults(): void {
           const role = await faults.lab.kubectl(["get", "clusterrole", operatorRole, "--output=json"]);
           await faults.lab.kubectl(["replace", "--filename=-"], withoutServerFields(role, resource));
           try {
-            await faults.order({ endWatches: true });
+            await faults.command({ endWatches: true });
             await faults.counts("gatewright_source_troubled", ofKind, (sum) => sum === 2);
             await faults.takesChanges(`without-${resource}`);
             await faults.answers("spare.example", "200", { tls: true });

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { startAskedProgram } from "./support/asked-program.ts";
 import type { FaultLab } from "./support/fault-lab.ts";
-import type { KeptOrder, KeptResult } from "./support/kept-client.ts";
+import type { KeptCommand, KeptResult } from "./support/kept-client.ts";
 import { route } from "./support/manifests.ts";
 import { useSharedLab } from "./support/shared-lab.ts";
 import path from "node:path";
@@ -54,7 +54,7 @@ function describeConnections(): void {
     faults.steadily(async () => {
       const script = path.join(import.meta.dirname, "support/kept-client.ts");
       const options = { address: faults.address, host: "guarded.example", path: "/" };
-      const client = await startAskedProgram<KeptOrder, KeptResult>(faults.lab, script, options);
+      const client = await startAskedProgram<KeptCommand, KeptResult>(faults.lab, script, options);
       const refused = async () => {
         await sleep(500);
         const report = await client.ask({});

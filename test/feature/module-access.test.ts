@@ -12,7 +12,7 @@ import {
   encodeReport,
   getFromMirror,
   type OperatorAccess,
-  ordersMethod,
+  assignmentsMethod,
 } from "../../operator/src/serve/delivery/index.ts";
 import { isReplica } from "../../operator/src/cluster/identity/index.ts";
 import { Sensitive, silentLogger } from "../../operator/src/core/lib/index.ts";
@@ -81,11 +81,11 @@ describe("Access to the operator's modules", function () {
   }
 
   /** The first list of orders, or why there is none. */
-  async function ordersFor(certificate: string, nodeCluster: string): Promise<string> {
+  async function assignmentsFor(certificate: string, nodeCluster: string): Promise<string> {
     const answer = Promise.withResolvers<string>();
     const client = connectToOperator(await accessOf(certificate), answer.resolve);
     client
-      .open(ordersMethod, (message) => answer.resolve(message.toString()))
+      .open(assignmentsMethod, (message) => answer.resolve(message.toString()))
       .write(encodeReport({ nodeId: "pod", nodeCluster, envoyVersion: "1.40", failures: [] }));
     return answer.promise.finally(client.close);
   }
@@ -117,13 +117,13 @@ describe("Access to the operator's modules", function () {
   });
 
   it("sends the pull secret only with delivery Agent, to agents that use the module", async () => {
-    assert.match(await ordersFor(own, own), /gatewright-ads\/modules/);
-    assert.doesNotMatch(await ordersFor(own, own), /open-sesame/);
+    assert.match(await assignmentsFor(own, own), /gatewright-ads\/modules/);
+    assert.doesNotMatch(await assignmentsFor(own, own), /open-sesame/);
     operator.modules.want(new Map([["test", { ...wanted, policy: { ...wanted.policy, delivery: "Agent" } }]]));
-    assert.match(await ordersFor(own, own), /open-sesame/);
-    assert.equal(await ordersFor(other, other), "[]");
-    assert.match(await ordersFor(other, own), /PERMISSION_DENIED/);
-    assert.match(await ordersFor("nodes", "nodes"), /PERMISSION_DENIED.*nodes have no agent/);
+    assert.match(await assignmentsFor(own, own), /open-sesame/);
+    assert.equal(await assignmentsFor(other, other), "[]");
+    assert.match(await assignmentsFor(other, own), /PERMISSION_DENIED/);
+    assert.match(await assignmentsFor("nodes", "nodes"), /PERMISSION_DENIED.*nodes have no agent/);
   });
 
   for (const version of ["this", "an earlier"])

@@ -73,7 +73,7 @@ export function createWantedDatabases(
   const users = graph.index("gatewaysWithDatabases", classFilters, ({ className, databases }) =>
     databases ? [className] : [],
   );
-  return graph.map("databaseOrders", {
+  return graph.map("wantedDatabases", {
     from: classes,
     compute: ({ mesh }, className): readonly WantedDatabase[] | undefined => {
       if (mesh?.spec?.geoIP === undefined) return undefined;

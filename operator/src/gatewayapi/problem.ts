@@ -15,6 +15,9 @@ export type Problem = {
   readonly parts?: readonly Problem[];
 };
 
+/** A message about a field. Whoever reports it adds the reason that makes it a `Problem`. */
+export type Remark = { readonly field: string; readonly message: string };
+
 export type Subject = {
   readonly kind: string;
   readonly key: string;

@@ -410,6 +410,7 @@ export type ProviderUse = {
   readonly field: string;
   /** The provider's name, in a filter that has several providers. */
   readonly name?: string | undefined;
+  /** What to fetch. The name is released. */
   readonly order: WantedProvider;
   readonly backend?: { readonly key: string; readonly cluster: Cluster };
   /** Where Envoy itself fetches the keys while no operator answers: at `backend`, or else at the host of the URL. */

@@ -9,7 +9,7 @@ describe("createProviderStore()", () => {
   const [one, two] = [makeSigningKey("one").jwk, makeSigningKey("two").jwk];
   let provider: KeyProvider;
   let store: ProviderStore;
-  let order: WantedProvider;
+  let wanted: WantedProvider;
   let timers: Set<{ readonly delayMs: number; readonly action: () => void }>;
   let saved: Map<string, string>;
   let [nowMs, changes] = [0, 0];
@@ -30,7 +30,7 @@ describe("createProviderStore()", () => {
 
   beforeEach(async () => {
     provider = await startKeyProvider([one, two]);
-    order = { id: "a", issuer: provider.url, refreshMs: 300_000, maxAgeMs: 3_600_000 };
+    wanted = { id: "a", issuer: provider.url, refreshMs: 300_000, maxAgeMs: 3_600_000 };
     [timers, saved, nowMs, changes] = [new Set(), new Map<string, string>(), 1_000_000, 0];
     open();
   });
@@ -45,15 +45,15 @@ describe("createProviderStore()", () => {
     begin();
     while (attempts() === before) await new Promise((resolve) => setImmediate(resolve));
   }
-  const want = (policy: FetchPolicy = {}) => attempted(() => store.want([order], [policy]));
+  const want = (policy: FetchPolicy = {}) => attempted(() => store.want([wanted], [policy]));
   const delays = () => [...timers].map(({ delayMs }) => delayMs);
   const again = () => attempted(() => [...timers][0]?.action());
-  const failure = () => store.state(order).failure ?? "";
+  const failure = () => store.state(wanted).failure ?? "";
 
-  it("fetches once for equal orders, at the shortest interval, and reports no unchanged keys", async () => {
-    await attempted(() => store.want([{ ...order, refreshMs: 60_000 }, order], []));
+  it("fetches once for equal providers, at the shortest interval, and reports no unchanged keys", async () => {
+    await attempted(() => store.want([{ ...wanted, refreshMs: 60_000 }, wanted], []));
     assert.deepEqual([provider.requests.length, delays(), changes], [2, [60_000], 1]);
-    assert.equal(store.state(order).provider?.tokenEndpoint, `${provider.url}/t`);
+    assert.equal(store.state(wanted).provider?.tokenEndpoint, `${provider.url}/t`);
     provider.keys = [{ ...two, x5c: ["AA=="] }, one];
     await again();
     assert.deepEqual([provider.requests.length, changes], [4, 1]);
@@ -61,7 +61,7 @@ describe("createProviderStore()", () => {
     assert.deepEqual(delays(), []);
   });
 
-  it("fetches for a token with an unknown key, and tells a failure from an unknown order", async () => {
+  it("fetches for a token with an unknown key, and tells a failure from an unknown provider", async () => {
     await want();
     provider.keys = [two];
     assert.deepEqual((await store.fetchKeys("a"))?.match(/"kid":"\w+"/g), ['"kid":"two"']);
@@ -81,10 +81,10 @@ describe("createProviderStore()", () => {
 
   it("retries no faster than the share of a namespace allows, unless another namespace has room", async () => {
     provider.stop();
-    const crowded = { ...order, minPauseMs: 25_000 };
+    const crowded = { ...wanted, minPauseMs: 25_000 };
     await attempted(() => store.want([crowded], []));
     assert.deepEqual(delays(), [25_000]);
-    store.want([{ ...order, minPauseMs: 250 }, crowded], []);
+    store.want([{ ...wanted, minPauseMs: 250 }, crowded], []);
     await again();
     assert.ok(Math.max(...delays()) <= 2_000);
   });
@@ -93,7 +93,7 @@ describe("createProviderStore()", () => {
     // Without a server, an attempt fails without waiting for anything.
     const backend = { service: "a/b", servers: [] };
     store.want(
-      ["a", "b", "c", "d"].map((id) => ({ ...order, id, backend })),
+      ["a", "b", "c", "d"].map((id) => ({ ...wanted, id, backend })),
       [],
     );
     const seen = new Set<number>();
@@ -110,7 +110,7 @@ describe("createProviderStore()", () => {
   it("gives up on a response that does not end", async () => {
     const asked = Promise.withResolvers<void>();
     provider.instead = (_, response) => void response.write("{", () => asked.resolve());
-    store.want([order], []);
+    store.want([wanted], []);
     await asked.promise;
     await again();
     assert.match(failure(), /did not answer within 10 s/);
@@ -118,17 +118,17 @@ describe("createProviderStore()", () => {
 
   it("starts with the saved keys and endpoints, and bounds their age", async () => {
     await want();
-    const good = store.state(order);
+    const good = store.state(wanted);
     store.close();
     provider.stop();
     open();
-    nowMs += order.maxAgeMs;
-    store.want([order], []);
-    assert.deepEqual(store.state(order), good);
+    nowMs += wanted.maxAgeMs;
+    store.want([wanted], []);
+    assert.deepEqual(store.state(wanted), good);
     await attempted(() => undefined);
     assert.deepEqual(store.metrics[0]?.read(), [{ labels: { url: provider.url }, value: 3_600 }]);
     nowMs++;
-    assert.deepEqual(store.state(order), { failure: failure(), fetchedAtMs: 1_000_000 });
+    assert.deepEqual(store.state(wanted), { failure: failure(), fetchedAtMs: 1_000_000 });
   });
 
   it("takes the keys that another replica has saved while its own fetches fail", async () => {
@@ -136,7 +136,7 @@ describe("createProviderStore()", () => {
     await want();
     saved.set("a", JSON.stringify({ provider: { keys: JSON.stringify({ keys: [one] }) }, atMs: nowMs }));
     await again();
-    assert.match(store.state(order).provider?.keys ?? "", /"kid":"one"/);
+    assert.match(store.state(wanted).provider?.keys ?? "", /"kid":"one"/);
   });
 
   const documents: readonly (readonly [string, (issuer: string) => unknown, RegExp])[] = [
@@ -150,11 +150,11 @@ describe("createProviderStore()", () => {
   for (const [title, documentOf, message] of documents)
     it(`keeps the last good keys after a document with ${title}`, async () => {
       await want();
-      const good = store.state(order).provider;
+      const good = store.state(wanted).provider;
       provider.instead = (_, response) => response.end(JSON.stringify(documentOf(provider.url)));
       await again();
       assert.match(failure(), message);
-      assert.deepEqual(store.state(order).provider, good);
+      assert.deepEqual(store.state(wanted).provider, good);
     });
 
   it("applies the address rules to redirects and discovered URLs", async () => {
@@ -171,7 +171,7 @@ describe("createProviderStore()", () => {
     open(false);
     await want();
     assert.match(failure(), /is an address of this machine/);
-    order = { ...order, backend: { service: "a/b", servers: [{ address: "127.0.0.1", port: provider.port }] } };
+    wanted = { ...wanted, backend: { service: "a/b", servers: [{ address: "127.0.0.1", port: provider.port }] } };
     await want();
     assert.match(failure(), /is an address of this machine/);
     assert.equal(provider.requests.length, 0);
@@ -182,7 +182,7 @@ describe("createProviderStore()", () => {
   it("allows plain HTTP only for a host that insecureHosts names", async () => {
     // Loopback, but not by a name that allows plain HTTP.
     const host = "[::ffff:7f00:1]";
-    order = { id: "a", keysUrl: `http://${host}:${provider.port}/keys`, refreshMs: 1_000, maxAgeMs: 2_000 };
+    wanted = { id: "a", keysUrl: `http://${host}:${provider.port}/keys`, refreshMs: 1_000, maxAgeMs: 2_000 };
     await want({ insecureHosts: ["*"] });
     assert.match(failure(), /has no TLS; add .* to spec.modules.fetch.insecureHosts/);
     await want({ insecureHosts: [host] });

@@ -57,12 +57,12 @@ export function describeQuiet(lab: () => FaultLab): void {
 
   it("writes nothing and sends nothing while nothing happens", async () => {
     const before = await rest();
-    const [pushes, writes, { methods }] = [await sent(), await written(), await lab().order()];
+    const [pushes, writes, { methods }] = [await sent(), await written(), await lab().command()];
     await idle();
     assert.deepEqual(await versions(), before);
     assert.equal(await sent(), pushes);
     assert.equal(await written(), writes);
-    const { methods: later } = await lab().order();
+    const { methods: later } = await lab().command();
     // The Lease alone, by PUT.
     for (const method of ["POST", "PATCH", "DELETE"]) assert.equal(later[method], methods[method], method);
     const renewals = (later["PUT"] ?? 0) - (methods["PUT"] ?? 0);

@@ -4,18 +4,18 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import type { Lab } from "../../lab/index.ts";
 
-export type AskedProgram<Order, Report> = {
-  readonly ask: (order: Order) => Promise<Report>;
+export type AskedProgram<Command, Report> = {
+  readonly ask: (command: Command) => Promise<Report>;
   readonly close: () => Promise<void>;
 };
 
 /** `announces`: the program prints a line when it is ready. */
-export async function startAskedProgram<Order, Report>(
+export async function startAskedProgram<Command, Report>(
   lab: Lab,
   script: string,
   options: object,
   announces = false,
-): Promise<AskedProgram<Order, Report>> {
+): Promise<AskedProgram<Command, Report>> {
   const [program = "", ...args] = lab.inside([
     process.execPath,
     "--conditions=source",
@@ -36,10 +36,10 @@ export async function startAskedProgram<Order, Report>(
   });
   await ready;
   return {
-    ask: async (order) => {
+    ask: async (command) => {
       if (hasEnded(child)) throw new Error(`${script} has ended`);
       const answer = next();
-      child.stdin.write(`${JSON.stringify(order)}\n`);
+      child.stdin.write(`${JSON.stringify(command)}\n`);
       return JSON.parse(await answer) as Report;
     },
     close: async () => {

@@ -14,7 +14,7 @@ export type MoverOptions = {
   readonly host: string;
 };
 
-export type MoverOrder = { readonly moves: number };
+export type MoverCommand = { readonly moves: number };
 export type MoverReport = { readonly durationsMs: readonly number[]; readonly failures: number };
 
 async function main({ kubeconfig, slice, pods, gateway, host }: MoverOptions): Promise<void> {
@@ -52,7 +52,7 @@ async function main({ kubeconfig, slice, pods, gateway, host }: MoverOptions): P
   const input = createInterface(process.stdin);
   for await (const line of input) {
     const report = { durationsMs: [], failures: 0 };
-    for (let left = (JSON.parse(line) as MoverOrder).moves; left > 0; left--) await move(report);
+    for (let left = (JSON.parse(line) as MoverCommand).moves; left > 0; left--) await move(report);
     process.stdout.write(`${JSON.stringify(report satisfies MoverReport)}\n`);
   }
 }

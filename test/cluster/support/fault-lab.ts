@@ -9,7 +9,7 @@ import { until } from "../../lab/testing/until.ts";
 import { type Certificate, makeCertificate } from "../../support/certificates.ts";
 import { type AskedProgram, startAskedProgram } from "./asked-program.ts";
 import { untilEachEnvoy } from "./each-envoy.ts";
-import type { FaultOrder, FaultReport } from "./fault-proxy.ts";
+import type { FaultCommand, FaultReport } from "./fault-proxy.ts";
 import {
   backend,
   gateway,
@@ -53,7 +53,7 @@ export type FaultLab = {
   /** Of the Gateway's second host, `spare.example`. */
   readonly spareCertificate: Certificate;
   /** Sends a command to the fault proxy, and returns its report. */
-  readonly order: (order?: FaultOrder) => Promise<FaultReport>;
+  readonly command: (command?: FaultCommand) => Promise<FaultReport>;
   /** Sends requests during and after the work. Every response must be 200. */
   readonly steadily: (work: () => Promise<unknown>) => Promise<number>;
   readonly applyTo: (namespace: string, ...items: readonly object[]) => Promise<string>;
@@ -249,7 +249,7 @@ async function openIn({ lab, folder, startLab, removeLab }: OwnLab): Promise<Fau
     lab,
     address,
     spareCertificate,
-    order: (order = {}) => proxy.ask(order),
+    command: (command = {}) => proxy.ask(command),
     apply,
     applyTo,
     kubectl,
@@ -345,11 +345,11 @@ const oldOperatorsGone = (lab: Lab) =>
     patienceMs,
   );
 
-function startFaultProxy(lab: Lab): Promise<AskedProgram<FaultOrder, FaultReport>> {
+function startFaultProxy(lab: Lab): Promise<AskedProgram<FaultCommand, FaultReport>> {
   const pki = pkiFiles(path.join(lab.folder, "pki"));
   const script = path.join(import.meta.dirname, "fault-proxy.ts");
   const options = { port: proxyPort, certificate: pki.server, key: pki.serverKey, authority: pki.authority };
-  return startAskedProgram<FaultOrder, FaultReport>(lab, script, options, true);
+  return startAskedProgram<FaultCommand, FaultReport>(lab, script, options, true);
 }
 
 async function metricsOf(lab: Lab, ip: string): Promise<string> {

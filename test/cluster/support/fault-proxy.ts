@@ -13,7 +13,7 @@ export type ProxyOptions = {
   readonly authority: string;
 };
 
-export type FaultOrder = {
+export type FaultCommand = {
   /** Delays all responses. */
   readonly delayMs?: number;
   /** Breaks each open watch in the middle of its next event. */
@@ -110,21 +110,21 @@ function main({ port, certificate, key, authority }: ProxyOptions): void {
     answer.on("end", () => outgoing.end());
   }
 
-  function obey(order: FaultOrder): void {
-    delayMs = order.delayMs ?? delayMs;
-    if (order.cutWatches === true) for (const watch of open) watch.isToBeCut = true;
-    if (order.expireWatches !== undefined) {
-      isExpiring = order.expireWatches;
+  function obey(command: FaultCommand): void {
+    delayMs = command.delayMs ?? delayMs;
+    if (command.cutWatches === true) for (const watch of open) watch.isToBeCut = true;
+    if (command.expireWatches !== undefined) {
+      isExpiring = command.expireWatches;
       expiredPaths.clear();
     }
-    if (order.holdWatches !== undefined) isHolding = order.holdWatches;
-    if (order.holdWatches === true || order.endWatches === true) for (const watch of open) watch.end();
+    if (command.holdWatches !== undefined) isHolding = command.holdWatches;
+    if (command.holdWatches === true || command.endWatches === true) for (const watch of open) watch.end();
     if (!isHolding) for (const begin of held.splice(0)) begin();
   }
 
   const input = createInterface(process.stdin);
   input.on("line", (line) => {
-    obey(JSON.parse(line) as FaultOrder);
+    obey(JSON.parse(line) as FaultCommand);
     const report: FaultReport = { methods, statuses, forbidden, cuts, expired, watches: open.size };
     process.stdout.write(`${JSON.stringify(report)}\n`);
   });

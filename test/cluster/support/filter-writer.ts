@@ -8,7 +8,7 @@ import { filterWith, mutation } from "../../../operator/src/serve/admission/test
 
 export type WriterOptions = { readonly kubeconfig: string; readonly namespace: string };
 
-export type WriterOrder = {
+export type WriterCommand = {
   /** The number of concurrent requests; 0 pauses. */
   readonly atOnce?: number;
   /** Stores so many filters, and reports when it has done so. */
@@ -55,7 +55,7 @@ async function main({ kubeconfig, namespace }: WriterOptions): Promise<void> {
     pace.running--;
   }
 
-  async function obey({ atOnce, store = 0 }: WriterOrder): Promise<WriterReport> {
+  async function obey({ atOnce, store = 0 }: WriterCommand): Promise<WriterReport> {
     pace.wanted = atOnce ?? pace.wanted;
     for (let missing = pace.wanted - pace.running; missing > 0; missing--) loops.push(loop());
     // Requests in flight belong to this report.
@@ -72,7 +72,7 @@ async function main({ kubeconfig, namespace }: WriterOptions): Promise<void> {
 
   const input = createInterface(process.stdin);
   input.on("line", (line) => {
-    void obey(JSON.parse(line) as WriterOrder).then((told) => process.stdout.write(`${JSON.stringify(told)}\n`));
+    void obey(JSON.parse(line) as WriterCommand).then((told) => process.stdout.write(`${JSON.stringify(told)}\n`));
   });
   input.on("close", () => process.exit(0));
 }

@@ -4,7 +4,7 @@ import { createInterface } from "node:readline";
 import { openHttp1, openHttp2, startLoop } from "../../support/kept-connections.ts";
 
 export type KeptOptions = { readonly address: string; readonly host: string; readonly path: string };
-export type KeptOrder = { readonly isLast?: true };
+export type KeptCommand = { readonly isLast?: true };
 export type KeptResult = {
   readonly refused: number;
   /** Whether all connections stayed open. */
@@ -17,7 +17,7 @@ const target = { ...place, port: 80 };
 const connections = [openHttp1, openHttp2].flatMap((open) => Array.from({ length: 4 }, () => open(target)));
 const loops = connections.map((connection) => startLoop(connection, path, {}));
 
-async function report({ isLast }: KeptOrder): Promise<KeptResult> {
+async function report({ isLast }: KeptCommand): Promise<KeptResult> {
   const statuses: Record<string, number> = {};
   if (isLast === true)
     for (const loop of loops)
@@ -31,6 +31,6 @@ async function report({ isLast }: KeptOrder): Promise<KeptResult> {
 
 createInterface(process.stdin)
   .on("line", (line) => {
-    void report(JSON.parse(line) as KeptOrder).then((result) => process.stdout.write(`${JSON.stringify(result)}\n`));
+    void report(JSON.parse(line) as KeptCommand).then((result) => process.stdout.write(`${JSON.stringify(result)}\n`));
   })
   .on("close", () => process.exit(0));

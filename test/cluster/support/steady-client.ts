@@ -1,5 +1,5 @@
 // Sends about 50 HTTP and HTTPS requests a second from the lab's network, over busy, mostly idle and new connections. Each input line
-// is a `SteadyOrder`, which it answers with the results since the last one as JSON.
+// is a `SteadyCommand`, which it answers with the results since the last one as JSON.
 import { readFileSync } from "node:fs";
 import { Agent, request as httpRequest } from "node:http";
 import { Agent as TlsAgent, request as httpsRequest } from "node:https";
@@ -16,7 +16,7 @@ export type SteadyOptions = {
 };
 
 /** While no test counts the results, a tenth of the requests keeps the connections open. */
-export type SteadyOrder = { readonly isCounted: boolean };
+export type SteadyCommand = { readonly isCounted: boolean };
 
 export type SteadyResult = {
   readonly answered: number;
@@ -100,7 +100,7 @@ function main({ address, host, authority, deniedPath }: SteadyOptions): void {
   const input = createInterface(process.stdin);
   input.on("line", (line) => {
     clearInterval(sending);
-    sending = setInterval(sendNext, (JSON.parse(line) as SteadyOrder).isCounted ? intervalMs : 10 * intervalMs);
+    sending = setInterval(sendNext, (JSON.parse(line) as SteadyCommand).isCounted ? intervalMs : 10 * intervalMs);
     void Promise.all(running).then(() => {
       const result: SteadyResult = { answered, failures };
       [answered, failures] = [0, []];

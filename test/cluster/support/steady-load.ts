@@ -5,7 +5,7 @@ import path from "node:path";
 import type { Lab } from "../../lab/index.ts";
 import type { Certificate } from "../../support/certificates.ts";
 import { startAskedProgram } from "./asked-program.ts";
-import type { SteadyOptions, SteadyOrder, SteadyResult } from "./steady-client.ts";
+import type { SteadyOptions, SteadyCommand, SteadyResult } from "./steady-client.ts";
 
 export type SteadyTarget = Omit<SteadyOptions, "authority"> & {
   /** The certificate that the Gateway must present. */
@@ -30,7 +30,7 @@ export async function startSteadyLoad(lab: Lab, { certificate, folder, ...target
   const authority = path.join(folder, `${target.host}.crt`);
   await writeFile(authority, certificate.certificate);
   const script = path.join(import.meta.dirname, "steady-client.ts");
-  const client = await startAskedProgram<SteadyOrder, SteadyResult>(lab, script, { ...target, authority });
+  const client = await startAskedProgram<SteadyCommand, SteadyResult>(lab, script, { ...target, authority });
   return {
     steadily: async (work, closesConnections = false) => {
       // Discard earlier failures.

@@ -40,7 +40,7 @@ export function createModuleRecords(options: ModuleRecordsOptions): ModuleRecord
     const records = [...modules.trials.records()];
     const own = new Map(records.flatMap(([key, record]) => formatTrial(key, record)));
     const data = Object.fromEntries([
-      ...[...modules.records()].map(([order, record]) => [order, JSON.stringify(record)] as const),
+      ...[...modules.records()].map(([id, record]) => [id, JSON.stringify(record)] as const),
       ...formatCopies(records),
     ]);
     for (const id of [...stored.keys(), ...due.keys()]) due.set(id, undefined);
@@ -107,7 +107,7 @@ const earlierText = (data: Data): string =>
 const parseTrials = (text: string) =>
   Object.entries(fieldsOf(parseJson(text))).map(([key, record]) => [key, readTrialRecord(record)] as const);
 
-function parseRecord([order, text]: readonly [string, string]): readonly [string, ModuleRecord][] {
+function parseRecord([id, text]: readonly [string, string]): readonly [string, ModuleRecord][] {
   const { sha256, acceptsRouteConfig, startsThreads, verifiedUnder } = fieldsOf(parseJson(text));
   const record = {
     sha256: textOf(sha256),
@@ -115,5 +115,5 @@ function parseRecord([order, text]: readonly [string, string]): readonly [string
     ...(startsThreads === true && { startsThreads }),
     ...(typeof verifiedUnder === "string" && { verifiedUnder }),
   };
-  return /^[a-f0-9]{64}$/.test(record.sha256) ? [[order, record]] : [];
+  return /^[a-f0-9]{64}$/.test(record.sha256) ? [[id, record]] : [];
 }

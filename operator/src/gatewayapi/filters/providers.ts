@@ -93,8 +93,8 @@ function useOf(ref: ProviderRef, field: string, values: ValueNotes, sources: Sou
   // with other tenants. The CA counts by its reference, not by its content, so that the keys outlast its renewal.
   const trust = caFrom && [caFrom.kind, caFrom.namespace ?? sources.namespace, caFrom.name, caFrom.key];
   const id = hash("sha256", JSON.stringify([what, backend?.key, trust])).slice(0, 32);
-  const order = { id, ...what, ...(authorities !== undefined && { authorities }), ...keyTimesOf(ref) };
-  return { field, name: ref.name, order, ...(backend && { backend }) };
+  const wanted = { id, ...what, ...(authorities !== undefined && { authorities }), ...keyTimesOf(ref) };
+  return { field, name: ref.name, order: wanted, ...(backend && { backend }) };
 }
 
 /** Why the keys are missing or old. */
@@ -138,7 +138,7 @@ export function createWantedProviders(
     return { ...order, backend: { service: `${origin.namespace}/${origin.name}`, servers, ...(tls && { tls }) } };
   }
 
-  return graph.map("providerOrders", {
+  return graph.map("wantedProviders", {
     from: fetching,
     compute: (users): readonly WantedProvider[] | undefined => {
       const keys = [...users].toSorted();

@@ -2,4 +2,4 @@ export { lacksClaims, settlesClaims } from "./claims.ts";
 export { markEarly } from "./early.ts";
 export { limitsLast, orderFilters, withLimitsAfterRouting } from "./order.ts";
 export { effectOf } from "./swaps.ts";
-export { obstaclesIn, type OrderNote, swapsIn, writtenAs } from "./written.ts";
+export { obstaclesIn, swapsIn, writtenAs } from "./written.ts";

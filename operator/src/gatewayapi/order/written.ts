@@ -1,13 +1,11 @@
 // Compares the written order of a list with its running order.
 import type { RequestFilter } from "../../core/ir/index.ts";
 import { traitsOf } from "../../filters/index.ts";
+import type { Remark } from "../problem.ts";
 import type { WrittenFilter } from "../views.ts";
 import { effectOf, needOf } from "./swaps.ts";
 
 type Filters = readonly RequestFilter[];
-
-/** A message about the later of two filters. */
-export type OrderNote = { readonly field: string; readonly message: string };
 
 /** The entry of a list for a filter. */
 export const writtenAs = (filter: RequestFilter, field: string): WrittenFilter => ({
@@ -41,8 +39,8 @@ function pairsOf(written: readonly WrittenFilter[], running: Filters) {
   );
 }
 
-/** Describes each swap that can change an answer. */
-export const swapsIn = (written: readonly WrittenFilter[], running: Filters): readonly OrderNote[] =>
+/** Describes each swap that can change an answer, at the later of its two filters. */
+export const swapsIn = (written: readonly WrittenFilter[], running: Filters): readonly Remark[] =>
   pairsOf(written, running).flatMap(({ first, second, isSwapped, need }) => {
     const effect = isSwapped ? effectOf(first, second) : undefined;
     const why = isSwapped && need !== undefined ? `because ${need}` : effect && `so ${effect}`;
@@ -55,12 +53,12 @@ export const swapsIn = (written: readonly WrittenFilter[], running: Filters): re
  * except on a listener, where the Gateway API forbids all.
  */
 export function obstaclesIn(written: readonly WrittenFilter[], running: Filters, isOfListener = false) {
-  const notes = pairsOf(written, running).flatMap(({ first, second, isSwapped, need }): OrderNote | [] => {
+  const remarks = pairsOf(written, running).flatMap(({ first, second, isSwapped, need }): Remark | [] => {
     const effect = isSwapped ? effectOf(first, second) : undefined;
     const isForbidden = isSwapped && isOfListener && turnOf(first, running) < Infinity;
     const why = need ?? (effect ? `it can only run first, so ${effect}` : isForbidden && "it can only run first");
     return why ? { field: second.field, message: `move ${second.title} before ${first.title}: ${why}` } : [];
   });
-  // The first note about a filter names the place that also settles the others.
-  return notes.filter(({ field }, index) => notes.findIndex((note) => note.field === field) === index);
+  // The first remark about a filter names the place that also settles the others.
+  return remarks.filter(({ field }, index) => remarks.findIndex((each) => each.field === field) === index);
 }

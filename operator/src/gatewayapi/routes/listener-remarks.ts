@@ -7,7 +7,7 @@ import type { ListenerGroup, ParentView, RulesView } from "../views.ts";
 import { additionsOf, backendsOf, loginsIn } from "./additions.ts";
 import { certificateHeader, changesCertificateHeader } from "./certificate-header.ts";
 import { conflictsOf, tenantFilters } from "./guarded-headers.ts";
-import type { Remark } from "./report.ts";
+import type { Remark } from "../problem.ts";
 import { blinded, futileChanges, lostResponseHeaders } from "./service-privacy.ts";
 
 /** For each listener, by name, the filters that can affect its rules. */

@@ -1,4 +1,4 @@
-import type { Problem } from "../problem.ts";
+import type { Problem, Remark } from "../problem.ts";
 import type { UnreadField } from "../../core/store/index.ts";
 import { asProblems } from "../unread.ts";
 import type { WrittenList } from "../views.ts";
@@ -15,8 +15,6 @@ export type RuleProblems = {
   /** Settings that have no effect. The rule is still served. */
   readonly remarks: readonly Remark[];
 };
-
-export type Remark = { readonly field: string; readonly message: string };
 
 /** Collects problems while the rule is translated. */
 export type RuleReport = RuleProblems & {

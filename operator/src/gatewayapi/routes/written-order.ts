@@ -2,8 +2,8 @@
 import { filtersOfRule, isStandIn, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { headerModifier, isOf, keptHeaders } from "../../filters/index.ts";
 import { listed } from "../messages.ts";
-import { effectOf, obstaclesIn, orderFilters, type OrderNote, swapsIn, writtenAs } from "../order/index.ts";
-import { describeProblems, type Problem } from "../problem.ts";
+import { effectOf, obstaclesIn, orderFilters, swapsIn, writtenAs } from "../order/index.ts";
+import { describeProblems, type Problem, type Remark } from "../problem.ts";
 import type { ClassFilters, RulesView, RuleView, WrittenFilter, WrittenList } from "../views.ts";
 import { asListsOfRoute, isSession } from "./running-order.ts";
 import { unavailableTo } from "./unavailable.ts";
@@ -48,14 +48,14 @@ export function withModifierAt(index: number, { requestHeaders, ...route }: Rout
   return { ...route, ...asListsOfRoute(written, all.filter(isSession)) };
 }
 
-const asProblem = (note: OrderNote): Problem => ({ reason: "IncompatibleFilters", ...note });
+const asProblem = (remark: Remark): Problem => ({ reason: "IncompatibleFilters", ...remark });
 
 /** Why a class with these settings refuses the order of some rules. */
 export const misordersOf = ({ rules }: RulesView, settings: ClassFilters | undefined): readonly Problem[] =>
   settings?.isAsWritten ? rules.flatMap(({ order }) => order?.obstacles.map(asProblem) ?? []) : [];
 
 /** The swaps by which a class with the fixed order can change the answers of these rules. */
-export const swapsOf = ({ rules }: RulesView, settings: ClassFilters | undefined): readonly OrderNote[] =>
+export const swapsOf = ({ rules }: RulesView, settings: ClassFilters | undefined): readonly Remark[] =>
   settings?.isAsWritten
     ? []
     : rules.flatMap(

@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
-import type { AgentOrders } from "../delivery/index.ts";
+import type { AgentAssignments } from "../delivery/index.ts";
 import { isSignatureReason, ownArchitecture, type RunningModuleStore, type WantedModule } from "../../modules/index.ts";
 import {
   mirrorPrefix,
   type ModuleSupply,
-  type Order,
+  type Assignment,
   ownerOf,
   type Resolution,
   resolveModule,
@@ -14,26 +14,26 @@ import {
  * The modules that the operator has told this agent to fetch. They are kept when the connection to the operator ends.
  */
 export type AgentModules = ModuleSupply & {
-  readonly order: (orders: AgentOrders) => void;
+  readonly assign: (assignments: AgentAssignments) => void;
   /** Call it when a new Envoy has connected, which runs no module yet. */
   readonly reset: () => void;
   readonly onChange: (listener: () => void) => () => void;
 };
 
 export function createAgentModules(store: RunningModuleStore, architecture = ownArchitecture): AgentModules {
-  let orders: AgentOrders = new Map();
-  let byId: ReadonlyMap<string, Order> = new Map();
-  /** The files that Envoy may have loaded, by the id of their order. */
+  let assignments: AgentAssignments = new Map();
+  let byId: ReadonlyMap<string, Assignment> = new Map();
+  /** The files that Envoy may have loaded, by the id of their assignment. */
   const offered = new Map<string, Extract<Resolution, { kind: "ready" }>>();
   /**
-   * The orders for which the agent uses the operator's copy from now on, because their source has failed, is slow, or
-   * now has a build whose signature is refused.
+   * The assignments for which the agent uses the operator's copy from now on, because their source has failed, is slow,
+   * or now has a build whose signature is refused.
    */
   let unreachable = new Set<string>();
 
   function want(): void {
     const wanted = new Map<string, WantedModule>();
-    for (const [id, { request, policy, mirrored, isUnavailable }] of orders) {
+    for (const [id, { request, policy, mirrored, isUnavailable }] of assignments) {
       if (id !== ownerOf(id)) continue;
       const state = store.state(id);
       if (state?.kind === "failed" && (state.reason === "FetchFailed" || isSignatureReason(state.reason)))
@@ -46,14 +46,14 @@ export function createAgentModules(store: RunningModuleStore, architecture = own
     }
     store.want(wanted);
   }
-  // Registered before all other listeners, so that a failed order switches to the operator's copy before Envoy can hear
-  // of the failure.
+  // Registered before all other listeners, so that a failed assignment switches to the operator's copy before Envoy can
+  // hear of the failure.
   store.onChange(want);
 
   return {
     reset: () => offered.clear(),
-    order: (next) => {
-      orders = next;
+    assign: (next) => {
+      assignments = next;
       byId = new Map([...next].map(([id, wanted]) => [id, { ...wanted, id, wanted }]));
       for (const id of offered.keys()) if (!next.has(id)) offered.delete(id);
       unreachable = unreachable.intersection(next);
@@ -61,10 +61,10 @@ export function createAgentModules(store: RunningModuleStore, architecture = own
     },
     orders: () => byId,
     resolve: (id) => {
-      const order = orders.get(id);
-      if (order === undefined) return { kind: "pending" };
-      if (order.isUnavailable === true) return { kind: "failed", failOpen: order.request.failOpen === true };
-      const resolution = resolveModule(store, ownerOf(id), order);
+      const assignment = assignments.get(id);
+      if (assignment === undefined) return { kind: "pending" };
+      if (assignment.isUnavailable === true) return { kind: "failed", failOpen: assignment.request.failOpen === true };
+      const resolution = resolveModule(store, ownerOf(id), assignment);
       if (resolution.kind === "ready") offered.set(id, resolution);
       return resolution;
     },

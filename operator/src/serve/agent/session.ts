@@ -19,11 +19,11 @@ import {
   envoyVersionOf,
   type LocalDatabases,
   type OperatorAccess,
-  ordersMethod,
-  parseOrders,
+  assignmentsMethod,
+  parseAssignments,
 } from "../delivery/index.ts";
 import { type Logger, messageOf, systemClock } from "../../core/lib/index.ts";
-import { type ConversionCounters, openEnvoyRelay, type OrderFailure } from "../relay/index.ts";
+import { type ConversionCounters, openEnvoyRelay, type AssignmentFailure } from "../relay/index.ts";
 import type { AgentModules } from "./agent-modules.ts";
 import { type ByteStream, connectToOperator, type OperatorClient } from "./operator-client.ts";
 
@@ -50,7 +50,7 @@ export function openSession(
     { protocol, reconnect, send },
     { supply: modules, databases, conversions, clock: systemClock, report: (failures) => report?.(failures) },
   );
-  let report: ((failures: readonly OrderFailure[]) => void) | undefined;
+  let report: ((failures: readonly AssignmentFailure[]) => void) | undefined;
   let operator: OperatorClient | undefined;
   let xds: ByteStream | undefined;
   let unsubscribe: (() => void) | undefined;
@@ -78,24 +78,24 @@ export function openSession(
     onNode(request.node);
     request.node.clientFeatures.push(agentFeature);
     operator = connectToOperator(access(), reconnect);
-    followOrders(operator, request.node);
+    followAssignments(operator, request.node);
     xds = operator.open(methodPaths[protocol], guarded(onResponse));
     xds.once("metadata", () => logger.info({ protocol }, "connected Envoy to the operator"));
     xds.write(Buffer.from(toBinary(schema, request)));
   }
 
-  function followOrders(client: OperatorClient, node: Node): void {
+  function followAssignments(client: OperatorClient, node: Node): void {
     const identity = { nodeId: node.id, nodeCluster: node.cluster, envoyVersion: envoyVersionOf(node) };
     let isFirst = true;
-    const onOrders = (message: Buffer): void => {
-      const orders = parseOrders(message);
-      if (orders === undefined) throw new Error("the operator's list of modules cannot be decoded");
-      modules.order(orders);
+    const onAssignments = (message: Buffer): void => {
+      const assignments = parseAssignments(message);
+      if (assignments === undefined) throw new Error("the operator's list of modules cannot be decoded");
+      modules.assign(assignments);
       if (isFirst) relay.start();
       isFirst = false;
       relay.refresh();
     };
-    const stream = client.open(ordersMethod, guarded(onOrders));
+    const stream = client.open(assignmentsMethod, guarded(onAssignments));
     report = (failures) => void stream.write(encodeReport({ ...identity, failures }));
     unsubscribe = modules.onChange(relay.refresh);
     relay.refresh();

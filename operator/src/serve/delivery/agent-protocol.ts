@@ -1,10 +1,11 @@
 // Agent and operator exchange JSON on a gRPC stream of their own, so that no xDS resource contains credentials.
 import { fieldOf, fieldsOf, isFields, listOf, parseJson, Sensitive, textOf } from "../../core/lib/index.ts";
 import type { WantedModule } from "../../modules/index.ts";
-import type { Order, OrderFailure } from "../relay/index.ts";
+import type { Assignment, AssignmentFailure } from "../relay/index.ts";
 import { readFailure } from "./trial-record.ts";
 
-export const ordersMethod = "/gatewright.modules.v1.Modules/StreamOrders";
+// On the wire, an assignment is called `order`. Agents of earlier releases depend on that.
+export const assignmentsMethod = "/gatewright.modules.v1.Modules/StreamOrders";
 
 /** The feature that an agent adds to Envoy's `node.client_features`. The operator then leaves modules to the agent. */
 export const agentFeature = "dev.gatewright.agent";
@@ -14,14 +15,14 @@ export type AgentReport = {
   readonly nodeId: string;
   readonly nodeCluster: string;
   readonly envoyVersion: string;
-  readonly failures: readonly OrderFailure[];
+  readonly failures: readonly AssignmentFailure[];
 };
 
-/** All modules that an agent must fetch for its Envoy, by the id of their order. */
-export type AgentOrders = ReadonlyMap<string, AgentOrder>;
+/** All modules that an agent must fetch for its Envoy, by the id of their assignment. */
+export type AgentAssignments = ReadonlyMap<string, AgentAssignment>;
 
-export type AgentOrder = WantedModule &
-  Omit<Order, "id" | "wanted"> & {
+export type AgentAssignment = WantedModule &
+  Omit<Assignment, "id" | "wanted"> & {
     /** Set if the module was to come from the operator, which cannot get it. */
     readonly isUnavailable?: boolean;
     /** The operator's copy, for an agent that cannot reach the source. */
@@ -39,42 +40,42 @@ export function parseReport(bytes: Buffer): AgentReport | undefined {
     nodeId: textOf(nodeId),
     nodeCluster: textOf(nodeCluster),
     envoyVersion: textOf(envoyVersion),
-    failures: listOf(failures).flatMap((failure) => readOrderFailure(failure) ?? []),
+    failures: listOf(failures).flatMap((failure) => readAssignmentFailure(failure) ?? []),
   };
 }
 
-export const parseFailure = (text: string): OrderFailure | undefined => readOrderFailure(parseJson(text));
+export const parseFailure = (text: string): AssignmentFailure | undefined => readAssignmentFailure(parseJson(text));
 
-function readOrderFailure(value: unknown): OrderFailure | undefined {
-  const { order, keepsPrevious, isLeftOut } = fieldsOf(value);
+function readAssignmentFailure(value: unknown): AssignmentFailure | undefined {
+  const { order: id, keepsPrevious, isLeftOut } = fieldsOf(value);
   const { reason, message = "" } = readFailure(value) ?? {};
   const effect = { keepsPrevious: keepsPrevious === true, ...(isLeftOut === true && { isLeftOut }) };
-  return reason && { order: textOf(order), reason, message: message.slice(0, maxMessageLength), ...effect };
+  return reason && { order: textOf(id), reason, message: message.slice(0, maxMessageLength), ...effect };
 }
 
-export function encodeOrders(orders: AgentOrders): Buffer {
-  const entries = [...orders].map(([id, order]) => {
-    const { pullSecret, ...request } = order.request;
-    return { id, order: { ...order, request }, pullSecret: pullSecret?.reveal() };
+export function encodeAssignments(assignments: AgentAssignments): Buffer {
+  const entries = [...assignments].map(([id, assignment]) => {
+    const { pullSecret, ...request } = assignment.request;
+    return { id, order: { ...assignment, request }, pullSecret: pullSecret?.reveal() };
   });
   return Buffer.from(JSON.stringify(entries));
 }
 
-export function parseOrders(bytes: Buffer): AgentOrders | undefined {
+export function parseAssignments(bytes: Buffer): AgentAssignments | undefined {
   const entries = parseJson(bytes.toString());
   if (!Array.isArray(entries)) return undefined;
-  const orders = new Map<string, AgentOrder>();
-  for (const { id, order, pullSecret } of entries.map(fieldsOf)) {
-    if (!isOrder(order)) return undefined;
+  const assignments = new Map<string, AgentAssignment>();
+  for (const { id, order: assignment, pullSecret } of entries.map(fieldsOf)) {
+    if (!isAssignment(assignment)) return undefined;
     const credentials = typeof pullSecret === "string" && { pullSecret: new Sensitive(pullSecret) };
-    orders.set(textOf(id), { ...order, request: { ...order.request, ...credentials } });
+    assignments.set(textOf(id), { ...assignment, request: { ...assignment.request, ...credentials } });
   }
-  return orders;
+  return assignments;
 }
 
 /**
- * Checks only the fields that identify an order. The agent trusts the operator for the others, as Envoy trusts it for
- * its whole configuration.
+ * Checks only the fields that identify an assignment. The agent trusts the operator for the others, as Envoy trusts it
+ * for its whole configuration.
  */
-const isOrder = (value: unknown): value is AgentOrder =>
+const isAssignment = (value: unknown): value is AgentAssignment =>
   typeof fieldOf(fieldOf(value, "request"), "url") === "string" && isFields(fieldOf(value, "policy"));

@@ -8,38 +8,41 @@ import {
 } from "../ads/index.ts";
 import { configurationTraits } from "../../core/ir/index.ts";
 import { ownArchitecture, type RunningModuleStore } from "../../modules/index.ts";
-import { formatReference, type Order, usableOf } from "../relay/index.ts";
-import { type AgentOrder, encodeOrders, parseReport } from "./agent-protocol.ts";
-import { buildKey, type Orders, ordersFor } from "./orders.ts";
+import { formatReference, type Assignment, usableOf } from "../relay/index.ts";
+import { type AgentAssignment, encodeAssignments, parseReport } from "./agent-protocol.ts";
+import { buildKey, type Assignments, assignmentsFor } from "./assignments.ts";
 import type { ConnectedEnvoys, EnvoyReport } from "./connected-envoys.ts";
 
 export type DeliveryParts = {
   readonly store: RunningModuleStore;
-  readonly orders: Orders;
+  readonly assignments: Assignments;
   readonly envoys: ConnectedEnvoys;
   readonly authorize: (request: AuthorizeRequest) => Authorization;
   readonly isReplica: (subjectAltName: string | undefined) => boolean;
-  /** The functions to call when orders or their states have changed. */
+  /** The functions to call when assignments or their states have changed. */
   readonly watchers: Set<() => void>;
 };
 
-/** Sends an agent the orders of its configuration, and records what it cannot get. */
-export function serveAgent(call: Call, { store, orders, envoys, authorize, watchers }: DeliveryParts): CallHandlers {
+/** Sends an agent the assignments of its configuration, and records what it cannot get. */
+export function serveAgent(
+  call: Call,
+  { store, assignments, envoys, authorize, watchers }: DeliveryParts,
+): CallHandlers {
   let agent: EnvoyReport | undefined;
   let nodeId = "";
   let sent: Buffer | undefined;
   const failures = envoys.open();
 
-  function sendOrders(): void {
+  function sendAssignments(): void {
     if (agent === undefined) return;
-    const own = new Map<string, AgentOrder>();
-    for (const order of ordersFor(orders.byProxy.get(agent.proxy) ?? new Map(), nodeId).values()) {
-      const forAgent = orderFor(order, agent.envoyVersion, store);
-      const { settings = "{}", isGuard = false } = order.wanted;
-      const { id, wanted: _, ...marks } = order;
+    const own = new Map<string, AgentAssignment>();
+    for (const assignment of assignmentsFor(assignments.byProxy.get(agent.proxy) ?? new Map(), nodeId).values()) {
+      const forAgent = assignmentFor(assignment, agent.envoyVersion, store);
+      const { settings = "{}", isGuard = false } = assignment.wanted;
+      const { id, wanted: _, ...marks } = assignment;
       if (forAgent) own.set(id, { ...forAgent, settings, isGuard, ...marks });
     }
-    const message = encodeOrders(own);
+    const message = encodeAssignments(own);
     if (sent?.equals(message) !== true) call.send(frameMessage(message), () => undefined);
     sent = message;
   }
@@ -53,17 +56,17 @@ export function serveAgent(call: Call, { store, orders, envoys, authorize, watch
       return call.end(status.permissionDenied, "nodes have no agent");
     const seen = (agent ??= { proxy: authorization.key, envoyVersion: report.envoyVersion });
     nodeId = report.nodeId;
-    const ids = [...(orders.byProxy.get(seen.proxy)?.keys() ?? [])];
-    const own = ids.flatMap((id) => report.failures.find(({ order }) => order === id) ?? []);
+    const ids = [...(assignments.byProxy.get(seen.proxy)?.keys() ?? [])];
+    const own = ids.flatMap((id) => report.failures.find((failure) => failure.order === id) ?? []);
     failures.set(own.map((failure) => ({ ...seen, failure })));
-    watchers.add(sendOrders);
-    sendOrders();
+    watchers.add(sendAssignments);
+    sendAssignments();
   }
 
   return {
     onMessage,
     onEnd: () => {
-      watchers.delete(sendOrders);
+      watchers.delete(sendAssignments);
       failures.close();
     },
   };
@@ -74,7 +77,11 @@ export function serveAgent(call: Call, { store, orders, envoys, authorize, watch
  * Otherwise, and for `file:` URLs, it downloads the operator's copy. Undefined while the operator is still fetching
  * that.
  */
-function orderFor({ id, wanted }: Order, envoyVersion: string, store: RunningModuleStore): AgentOrder | undefined {
+function assignmentFor(
+  { id, wanted }: Assignment,
+  envoyVersion: string,
+  store: RunningModuleStore,
+): AgentAssignment | undefined {
   const { architecture = ownArchitecture, ...policy } = { ...wanted.policy, envoyVersion };
   const { kind, use, requester, failOpen = false } = wanted.request;
   const request = { kind, use, requester, failOpen, url: "" };

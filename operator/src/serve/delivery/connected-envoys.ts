@@ -1,7 +1,7 @@
 import type { Node } from "../ads/index.ts";
 import { type Clock, compareText } from "../../core/lib/index.ts";
 import { formatEnvoyVersion } from "../../modules/index.ts";
-import type { OrderFailure } from "../relay/index.ts";
+import type { AssignmentFailure } from "../relay/index.ts";
 
 /**
  * A note that Envoys of this configuration and version are connected. With `failure`, one of them or its agent cannot
@@ -10,7 +10,7 @@ import type { OrderFailure } from "../relay/index.ts";
 export type EnvoyReport = {
   readonly proxy: string;
   readonly envoyVersion: string;
-  readonly failure?: OrderFailure;
+  readonly failure?: AssignmentFailure;
 };
 
 /**

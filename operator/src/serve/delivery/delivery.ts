@@ -16,18 +16,18 @@ import {
   mayHavePlaceholders,
   type ModuleSupply,
   openEnvoyRelay,
-  type Order,
+  type Assignment,
   readyFile,
   resolveModule,
   usableOf,
 } from "../relay/index.ts";
-import { agentFeature, ordersMethod } from "./agent-protocol.ts";
+import { agentFeature, assignmentsMethod } from "./agent-protocol.ts";
 import { type DeliveryParts, serveAgent } from "./agent-service.ts";
 import { servingDatabases } from "./databases/serving.ts";
 import { lifeMetrics, moduleMetrics } from "./metrics.ts";
 import { findMirrored } from "./mirror.ts";
 import { createModuleOrder } from "./module-order.ts";
-import { buildKey, Orders, ordersFor } from "./orders.ts";
+import { buildKey, Assignments, assignmentsFor } from "./assignments.ts";
 import { envoyVersionOf, ConnectedEnvoys, type EnvoyReport } from "./connected-envoys.ts";
 import { Trials, type TrialsOptions } from "./trials.ts";
 
@@ -60,11 +60,11 @@ export type Delivery = ModuleStore & {
   /** Calls `listener` when `reports`, `records` or `trials` may have changed. */
   readonly onReports: (listener: () => void) => void;
   readonly adopt: ConnectedEnvoys["adopt"];
-  readonly records: Orders["records"];
-  readonly restore: Orders["restore"];
+  readonly records: Assignments["records"];
+  readonly restore: Assignments["restore"];
 };
 
-const noOrders: ReadonlyMap<string, Order> = new Map();
+const noAssignments: ReadonlyMap<string, Assignment> = new Map();
 
 export const createDelivery = (options: DeliveryOptions): Delivery =>
   servingDatabases((databasesOf) => deliverFrom(createModuleStore(options), options, databasesOf), options);
@@ -77,17 +77,17 @@ export function deliverFrom(
   const { clock = systemClock, authorize = ({ nodeCluster }) => ({ kind: "proxy", key: nodeCluster }) } = options;
   const { isReplica = () => false } = options;
   const envoys = new ConnectedEnvoys(clock, (proxies) => {
-    if (proxies.some((proxy) => orders.byProxy.has(proxy))) update();
+    if (proxies.some((proxy) => assignments.byProxy.has(proxy))) update();
   });
-  const orders: Orders = new Orders(store, envoys, (delayMs, action) =>
+  const assignments: Assignments = new Assignments(store, envoys, (delayMs, action) =>
     clock.after(delayMs, () => {
       action();
       update();
     }),
   );
-  const trials = new Trials(options, orders, store.fileOf, update);
+  const trials = new Trials(options, assignments, store.fileOf, update);
   const watchers = new Set<() => void>();
-  const parts: DeliveryParts = { store, orders, envoys, authorize, watchers, isReplica };
+  const parts: DeliveryParts = { store, assignments, envoys, authorize, watchers, isReplica };
   const conversions = createConversionCounters();
   const listeners = new Set<(keys: readonly string[]) => void>();
   let announced: ReadonlyMap<string, ModuleState | undefined> = new Map();
@@ -96,7 +96,7 @@ export function deliverFrom(
 
   function update(): void {
     if (isClosed) return;
-    orders.sync();
+    assignments.sync();
     trials.sync();
     // Listeners may publish or end streams, which must not happen while a stream or a round is working.
     queueMicrotask(announce);
@@ -115,17 +115,17 @@ export function deliverFrom(
     nodeId: string,
     downloadFolder: string | undefined,
   ): ModuleSupply {
-    let [all, view] = [noOrders, noOrders];
+    let [all, view] = [noAssignments, noAssignments];
     const own = () => {
-      const now = orders.byProxy.get(proxy) ?? noOrders;
-      if (now !== all) [all, view] = [now, ordersFor(now, nodeId)];
+      const now = assignments.byProxy.get(proxy) ?? noAssignments;
+      if (now !== all) [all, view] = [now, assignmentsFor(now, nodeId)];
       return view;
     };
     return {
       orders: own,
       resolve: (id) => resolveModule(store, buildKey(id, envoyVersion), own().get(id)?.wanted, downloadFolder),
       lost: (id) => {
-        const known = usableOf(store.state(buildKey(id, envoyVersion))) ?? orders.recorded(id, envoyVersion);
+        const known = usableOf(store.state(buildKey(id, envoyVersion))) ?? assignments.recorded(id, envoyVersion);
         return known && downloadFolder !== undefined ? readyFile(known, "", downloadFolder) : undefined;
       },
     };
@@ -156,10 +156,10 @@ export function deliverFrom(
     // A module may have failed for the other Envoy versions, and not be checked for this one yet. The published
     // resources then fail open or closed, which must not replace a module that this Envoy runs. So send nothing until
     // the check.
-    const isEarly = orders.isUndecided(proxy, envoy.envoyVersion);
+    const isEarly = assignments.isUndecided(proxy, envoy.envoyVersion);
     function refresh(): void {
       if (!isEarly) relay?.refresh();
-      else if (!orders.isUndecided(proxy, envoy.envoyVersion))
+      else if (!assignments.isUndecided(proxy, envoy.envoyVersion))
         client.reconnect(`modules were checked for Envoy ${envoy.envoyVersion}`);
     }
     watchers.add(refresh);
@@ -182,7 +182,7 @@ export function deliverFrom(
   function fetched(isWaiting = () => false): Promise<void> {
     return new Promise((resolve) => {
       const check = (): void => {
-        if (isWaiting() || orders.keys().some((key) => orders.state(key)?.kind === "pending")) return;
+        if (isWaiting() || assignments.keys().some((key) => assignments.state(key)?.kind === "pending")) return;
         watchers.delete(check);
         resolve();
       };
@@ -211,18 +211,18 @@ export function deliverFrom(
       openRelay,
       openPolicy: createModuleOrder,
       findFile: (path, peer) => findMirrored(path, peer, parts),
-      methods: { [ordersMethod]: (call) => serveAgent(call, parts) },
+      methods: { [assignmentsMethod]: (call) => serveAgent(call, parts) },
     },
     metrics: [...moduleMetrics(store, conversions), ...lifeMetrics(() => trials.lives())],
     fetched,
     settled: () => fetched(() => trials.isTrying),
     trials,
-    records: () => orders.records(),
+    records: () => assignments.records(),
     restore: (records) => {
-      orders.restore(records);
+      assignments.restore(records);
       update();
     },
-    reports: () => [...orders.byProxy.keys()].flatMap((proxy) => envoys.own(proxy)),
+    reports: () => [...assignments.byProxy.keys()].flatMap((proxy) => envoys.own(proxy)),
     onReports: (listener) => void watchers.add(listener),
     adopt: (replica, reports) => envoys.adopt(replica, reports),
   };

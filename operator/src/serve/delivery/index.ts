@@ -1,10 +1,10 @@
 export {
   agentFeature,
-  type AgentOrders,
+  type AgentAssignments,
   encodeReport,
-  ordersMethod,
+  assignmentsMethod,
   parseFailure,
-  parseOrders,
+  parseAssignments,
 } from "./agent-protocol.ts";
 export { createLocalDatabases, type LocalDatabases } from "./databases/local-databases.ts";
 export { mirrorSupply } from "./databases/mirror.ts";
@@ -12,7 +12,7 @@ export { createDelivery, type Delivery, type DeliveryOptions } from "./delivery.
 export { moduleMetrics } from "./metrics.ts";
 export { cachePath, trialConfiguration, trialPath } from "./mirror.ts";
 export { getFromMirror, type OperatorAccess } from "./mirror-client.ts";
-export type { ModuleRecord } from "./orders.ts";
+export type { ModuleRecord } from "./assignments.ts";
 export { readTrialRecord, readWithdrawal, type TrialRecord } from "./trial-record.ts";
 export type { Candidate, TryModule } from "./candidate.ts";
 export type { Answers, EnvoyPod } from "./first-envoys.ts";

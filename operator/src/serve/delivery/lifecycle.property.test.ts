@@ -48,7 +48,7 @@ const wantedOf = (config: string, build: string, firstEnvoyMs = 45_000): WantedM
 
 const configIn = (text: string | Buffer | undefined): string => /<<([\w -]+)>>/.exec(String(text))?.[1] ?? "none";
 
-/** Each file takes a second to come, for each order anew. */
+/** Each file takes a second to come, for each assignment anew. */
 function createStore(clock: Clock): RunningModuleStore {
   let wanted: ReadonlyMap<string, WantedModule> = new Map();
   const files = new Map<string, boolean>();
@@ -233,7 +233,8 @@ describe("the life cycle of a module in two replicas", function () {
       fc.asyncProperty(fc.array(action, { maxLength: 12, size: "max" }), async (actions) => {
         const { world, replicas, runs, wait, edit, restart } = await startWorld();
         let [config, build] = ["good 0", "0"];
-        // A replica that starts orders no earlier build, so an Envoy that rejects the latest one may get the fail strategy.
+        // A starting replica assigns no earlier build, so an Envoy that rejects the latest one may get the fail
+        // strategy.
         const restarted = actions.findLastIndex(({ kind }) => kind === "restart");
         const mayDeny = (name = "") =>
           actions.some((each, at) => at < restarted && each.kind === "edit" && each.fault === `not-on-${name}`);

@@ -1,7 +1,7 @@
 import type { Peer } from "../ads/index.ts";
 import { mirrorOrigin, parseReference, usableOf } from "../relay/index.ts";
 import type { DeliveryParts } from "./agent-service.ts";
-import { buildKey } from "./orders.ts";
+import { buildKey } from "./assignments.ts";
 
 export const cachePath = (key: string, part: "record" | "file"): string => `/cache/${key}/${part}`;
 
@@ -18,7 +18,7 @@ export const trialPath = (sha256: string): string => `/trial/${sha256}`;
 export async function findMirrored(
   path: string,
   peer: Peer,
-  { store, orders, envoys, authorize, isReplica }: DeliveryParts,
+  { store, assignments, envoys, authorize, isReplica }: DeliveryParts,
 ): Promise<string | undefined> {
   const isPeer = (nodeCluster: string) => authorize({ nodeId: "", nodeCluster, peer }).kind === "proxy";
   const [, key, part] = /^\/cache\/([a-f0-9]{64})\/(record|file)$/.exec(path) ?? [];
@@ -30,10 +30,10 @@ export async function findMirrored(
   if (tried !== undefined) return isPeer(trialConfiguration) ? store.fileOf(tried) : undefined;
   const reference = parseReference(mirrorOrigin + path);
   if (reference === undefined) return undefined;
-  const { order, sha256 } = reference;
-  const isBuild = (version: string) => usableOf(store.state(buildKey(order, version)))?.sha256 === sha256;
-  const isAllowed = orders.byProxy
+  const { order: id, sha256 } = reference;
+  const isBuild = (version: string) => usableOf(store.state(buildKey(id, version)))?.sha256 === sha256;
+  const isAllowed = assignments.byProxy
     .entries()
-    .some(([proxy, own]) => own.has(order) && isPeer(proxy) && envoys.versions(proxy).some(isBuild));
+    .some(([proxy, own]) => own.has(id) && isPeer(proxy) && envoys.versions(proxy).some(isBuild));
   return isAllowed ? store.fileOf(sha256) : undefined;
 }

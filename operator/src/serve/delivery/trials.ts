@@ -20,7 +20,7 @@ import {
   suspectOf,
   withdrawalOf,
 } from "./lifecycle.ts";
-import type { LastGood, Orders } from "./orders.ts";
+import type { LastGood, Assignments } from "./assignments.ts";
 import { judgeOverrides, pairsOf, untriedPairs, verdictsFor } from "./override-trials.ts";
 import { idOf, type Served, type TrialRecord, type Verdict, type Withdrawal } from "./trial-record.ts";
 import { type Crash, isSameRuntime, type Runtime, CrashAttribution } from "./crash-attribution.ts";
@@ -79,12 +79,12 @@ function blame(revision: Served, { reason, message: cause }: ModuleFailure): Lif
 
 /**
  * Runs the life cycle of each module. It feeds what happens into the state machine as events, and turns the resulting
- * states into orders and trials.
+ * states into assignments and trials.
  */
 export class Trials {
   readonly attribution: CrashAttribution;
   readonly #options: TrialsOptions;
-  readonly #orders: Orders;
+  readonly #assignments: Assignments;
   readonly #fileOf: (sha256: string) => string | undefined;
   readonly #onChange: () => void;
   readonly #nowMs: () => number;
@@ -100,12 +100,12 @@ export class Trials {
 
   constructor(
     options: TrialsOptions,
-    orders: Orders,
+    assignments: Assignments,
     fileOf: (sha256: string) => string | undefined,
     onChange: () => void,
   ) {
     this.#options = options;
-    this.#orders = orders;
+    this.#assignments = assignments;
     this.#fileOf = fileOf;
     this.#onChange = onChange;
     this.#nowMs = options.nowMs ?? Date.now;
@@ -130,13 +130,13 @@ export class Trials {
       this.#entries.set(key, entry);
       this.#seen.add(key);
     }
-    this.#order();
+    this.#assign();
   }
 
   #inherited({ key, life }: Entry): TrialRecord | undefined {
     const record = this.#records.get(key);
     if (record?.withdrawal?.edit === "") return { ...record, withdrawal: { ...record.withdrawal, edit: life.edit } };
-    if (record !== undefined || !this.#orders.wasServed(key, life.wanted)) return record;
+    if (record !== undefined || !this.#assignments.wasServed(key, life.wanted)) return record;
     // Earlier releases stored no trial records, only the hashes of what they served. Treat such a module as having
     // passed.
     const served = { ...revisionOf(life.wanted), sinceMs: 0 };
@@ -159,21 +159,22 @@ export class Trials {
   #dispatch(entry: Entry, event: LifeEvent): void {
     const before = entry.life;
     this.#step(entry, event);
-    if (entry.life !== before) this.#order();
+    if (entry.life !== before) this.#assign();
   }
 
-  #order(): void {
-    const ordered = new Map(this.#options.tryModule ? [] : this.#wanted);
+  #assign(): void {
+    const assigned = new Map(this.#options.tryModule ? [] : this.#wanted);
     const lastGood = new Map<string, LastGood>();
     for (const [key, entry] of this.#entries) {
       this.#follow(entry);
       const { life } = entry;
       const revisions = lastGoodOf(life);
-      if (revisions[0]) ordered.set(key, revisions[0]);
+      if (revisions[0]) assigned.set(key, revisions[0]);
       lastGood.set(key, { revisions, first: life.served[0]?.first });
-      if (!isServed(life) && !withdrawalOf(life)) ordered.set(candidateKey(key), { ...life.wanted, isCandidate: true });
+      if (!isServed(life) && !withdrawalOf(life))
+        assigned.set(candidateKey(key), { ...life.wanted, isCandidate: true });
     }
-    this.#orders.want(ordered, lastGood);
+    this.#assignments.want(assigned, lastGood);
     this.#onChange();
   }
 
@@ -296,7 +297,7 @@ export class Trials {
 
   /** The configurations in which some Envoy cannot get or load the latest revision. */
   #lacking({ key }: Entry) {
-    return this.#orders.state(key)?.proxies?.filter(({ failure }) => failure?.keepsPrevious !== undefined) ?? [];
+    return this.#assignments.state(key)?.proxies?.filter(({ failure }) => failure?.keepsPrevious !== undefined) ?? [];
   }
 
   async #pause(delayMs: number, signal: AbortSignal): Promise<undefined> {
@@ -316,7 +317,7 @@ export class Trials {
   }
 
   #filesOf({ key }: Entry): Files {
-    return { serving: this.#orders.state(key), candidate: this.#orders.state(candidateKey(key)) };
+    return { serving: this.#assignments.state(key), candidate: this.#assignments.state(candidateKey(key)) };
   }
 
   /** Withdraws the revision that this Envoy got last, if that was a short while ago. A crash may be reported many times. */
@@ -346,7 +347,7 @@ export class Trials {
 
   state(key: string): ModuleState | undefined {
     const entry = this.#entries.get(key);
-    return entry ? stateOf(entry.life, this.#filesOf(entry), entry) : this.#orders.state(key);
+    return entry ? stateOf(entry.life, this.#filesOf(entry), entry) : this.#assignments.state(key);
   }
 
   get isTrying(): boolean {
@@ -373,7 +374,7 @@ export class Trials {
   /** Takes the `records` of an earlier operator before the first `want`, and later those of the leader. */
   restore(records: ReadonlyMap<string, TrialRecord>): void {
     this.#records = records;
-    if (this.#entries.size > 0) this.#order();
+    if (this.#entries.size > 0) this.#assign();
   }
 
   withdrawals(): readonly (Withdrawal & { readonly requester: string })[] {
@@ -390,7 +391,7 @@ export class Trials {
   adopt(replica: string, withdrawals: readonly Withdrawal[]): void {
     if (withdrawals.length === 0) return void this.#byReplica.delete(replica);
     this.#byReplica.set(replica, withdrawals);
-    this.#order();
+    this.#assign();
   }
 
   close(): void {

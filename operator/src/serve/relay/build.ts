@@ -4,7 +4,7 @@ import type { ReadyModule, WantedModule } from "../../modules/index.ts";
 import { buildNativeFilter } from "../../xds/native/index.ts";
 import { formatReference, mirrorCluster, type ModuleReference } from "./reference.ts";
 
-/** A dynamic module with the settings of its order. */
+/** A dynamic module with the settings of its assignment. */
 export type Build = ModuleReference &
   Pick<ReadyModule, "startsThreads"> & { readonly use: "http" | "network"; readonly settings: string };
 

@@ -10,7 +10,7 @@ import {
 } from "../../core/lib/index.ts";
 import type { ModuleFailure } from "../../modules/index.ts";
 import { type Build, buildOf } from "./build.ts";
-import type { Order, OrderFailure } from "./order.ts";
+import type { Assignment, AssignmentFailure } from "./assignment.ts";
 import type { Probes } from "./probes.ts";
 import type { ModuleReference } from "./reference.ts";
 import type { ReadyFile, Resolution } from "./resolution.ts";
@@ -19,17 +19,17 @@ import { rewritten } from "./rewrite.ts";
 
 /** The modules that the operator or an agent can offer one Envoy. */
 export type ModuleSupply = {
-  /** Keyed by id. The later builds of an extension come first. */
-  readonly orders: () => ReadonlyMap<string, Order>;
-  readonly resolve: (order: string) => Resolution;
+  /** The assignments, by id. The later builds of an extension come first. */
+  readonly orders: () => ReadonlyMap<string, Assignment>;
+  readonly resolve: (id: string) => Resolution;
   /** A file that this process has lost, and that Envoy may still have. */
-  readonly lost: (order: string) => ReadyFile | undefined;
+  readonly lost: (id: string) => ReadyFile | undefined;
   /** A failure that only an agent sees, and must report to the operator. */
-  readonly failure?: (order: string) => ModuleFailure | undefined;
+  readonly failure?: (id: string) => ModuleFailure | undefined;
   /**
    * Called once Envoy has waited half of its time limit for the file. An agent then switches to the operator's copy.
    */
-  readonly hurry?: (order: string) => void;
+  readonly hurry?: (id: string) => void;
 };
 
 /** The result of probing a build on this Envoy. Envoy never gets a build that has a `failure`. */
@@ -66,14 +66,14 @@ export class EnvoyModules {
   readonly #clock: Clock;
   readonly #onChange: () => void;
   readonly #openedMs: number;
-  /** This map and the next are keyed by the id of an order. */
+  /** This map and the next are keyed by the id of an assignment. */
   readonly #probed = new Map<string, Probed>();
   readonly #waits = new Map<string, Wait>();
-  /** The orders that existed when this Envoy started. Empty if it has only reconnected. */
-  #atStart: ReadonlyMap<string, Order> = new Map();
+  /** The assignments that existed when this Envoy started. Empty if it has only reconnected. */
+  #atStart: ReadonlyMap<string, Assignment> = new Map();
   /** Extensions whose code or fail strategy Envoy may be running, or that a new listener must not open without. */
   readonly #expected = new Set<string>();
-  /** The orders for which this Envoy has got an earlier revision, because it is not one of the first Envoys. */
+  /** The assignments for which this Envoy has got an earlier revision, because it is not one of the first Envoys. */
   readonly #held = new Set<string>();
   #variant = 0;
   #isStarting = true;
@@ -87,7 +87,7 @@ export class EnvoyModules {
     this.#openedMs = this.#now();
   }
 
-  /** Call it once the supply has its initial orders. */
+  /** Call it once the supply has its initial assignments. */
   start(): void {
     if (this.#isStarting) this.#atStart = this.#supply.orders();
     this.#expectAll();
@@ -107,8 +107,8 @@ export class EnvoyModules {
 
   /** Resolves when Envoy has these modules, or they are late. Undefined if there is nothing to wait for. */
   prepare(references: readonly ModuleReference[]): Promise<unknown> | undefined {
-    const holds = references.flatMap(({ order }) => {
-      const id = this.#insteadOf(order) ?? order;
+    const holds = references.flatMap(({ order: assignment }) => {
+      const id = this.#insteadOf(assignment) ?? assignment;
       const wait = this.#waits.get(id) ?? (this.#isUnprobed(id) || this.#isLacking(id) ? this.#wait(id) : undefined);
       return wait?.state === "holding" ? [wait.hold] : [];
     });
@@ -153,8 +153,8 @@ export class EnvoyModules {
   }
 
   /** For the status: what Envoy does not get, and what it runs instead. */
-  failures(): readonly OrderFailure[] {
-    return [...this.#supply.orders().values()].flatMap(({ id, isReplaced, held }): readonly OrderFailure[] => {
+  failures(): readonly AssignmentFailure[] {
+    return [...this.#supply.orders().values()].flatMap(({ id, isReplaced, held }): readonly AssignmentFailure[] => {
       const isStuck = (this.#waits.get(id)?.state ?? "holding") !== "holding" && this.#own(id).kind === "pending";
       const failure = this.#probeOf(id)?.failure ?? this.#supply.failure?.(id) ?? (isStuck ? stuck : undefined);
       if (failure === undefined || isReplaced || held) return [];
@@ -188,14 +188,15 @@ export class EnvoyModules {
 
   /** Resolves the module itself, and never another build in its place. */
   #own(id: string): Resolution {
-    const order = this.#supply.orders().get(id);
+    const assignment = this.#supply.orders().get(id);
     const supplied = this.#supply.resolve(id);
-    if (order?.wanted.request.kind !== "native") return supplied;
+    if (assignment?.wanted.request.kind !== "native") return supplied;
     const [file, probe] = [this.#fileOf(id), this.#probeOf(id)];
     const isLoaded = probe !== undefined && !probe.isMissing && !probe.failure;
     if (file && isLoaded) return { ...file, ...(this.#variant > 0 && { variant: this.#variant }) };
-    if (order.isReplaced) return { kind: "obsolete" };
-    if (probe?.failure) return { kind: "failed", failOpen: order.wanted.request.failOpen === true, isPassing: true };
+    if (assignment.isReplaced) return { kind: "obsolete" };
+    if (probe?.failure)
+      return { kind: "failed", failOpen: assignment.wanted.request.failOpen === true, isPassing: true };
     return supplied.kind === "failed" ? supplied : { kind: "pending" };
   }
 
@@ -272,24 +273,29 @@ export class EnvoyModules {
   }
 
   /**
-   * The build that an order names; undefined for wasm. It is also undefined for a build that was already replaced when
-   * this Envoy started: that build may have crashed the previous Envoy.
+   * The build that an assignment names; undefined for wasm. It is also undefined for a build that was already replaced
+   * when this Envoy started: that build may have crashed the previous Envoy.
    */
   #buildOf(id: string): Build | undefined {
-    const [order, file] = [this.#supply.orders().get(id), this.#fileOf(id)];
-    if (file === undefined || order?.wanted.request.kind !== "native") return undefined;
-    if (order.isReplaced && this.#atStart.get(id)?.isReplaced) return undefined;
-    return { ...buildOf({ order: id, sha256: file.sha256 }, order.wanted), startsThreads: file.startsThreads === true };
+    const [assignment, file] = [this.#supply.orders().get(id), this.#fileOf(id)];
+    if (file === undefined || assignment?.wanted.request.kind !== "native") return undefined;
+    if (assignment.isReplaced && this.#atStart.get(id)?.isReplaced) return undefined;
+    return {
+      ...buildOf({ order: id, sha256: file.sha256 }, assignment.wanted),
+      startsThreads: file.startsThreads === true,
+    };
   }
 
-  /** The last good revisions before this order, the latest first. */
+  /** The last good revisions before this assignment, the latest first. */
   #earlier(id: string): readonly string[] {
-    const orders = [...this.#supply.orders().values()];
-    const at = orders.findIndex((order) => order.id === id);
-    const { requester } = orders[at]?.wanted.request ?? {};
-    return orders
+    const assignments = [...this.#supply.orders().values()];
+    const at = assignments.findIndex((assignment) => assignment.id === id);
+    const { requester } = assignments[at]?.wanted.request ?? {};
+    return assignments
       .slice(at + 1)
-      .flatMap((order) => (order.wanted.request.requester === requester && !order.isWithdrawn ? [order.id] : []));
+      .flatMap((assignment) =>
+        assignment.wanted.request.requester === requester && !assignment.isWithdrawn ? [assignment.id] : [],
+      );
   }
 
   #now(): number {

@@ -1,7 +1,7 @@
 export { buildOf, filterOf } from "./build.ts";
 export type { ModuleSupply } from "./envoy-modules.ts";
 export { type EnvoyDatabases, mayHavePlaceholders } from "./geoip.ts";
-export type { Order, OrderFailure } from "./order.ts";
+export type { Assignment, AssignmentFailure } from "./assignment.ts";
 export { Probes } from "./probes.ts";
 export { openEnvoyRelay, withProbes } from "./probing-relay.ts";
 export {

@@ -6,7 +6,7 @@ import type { Relay, RelayClient } from "../ads/index.ts";
 import { EnvoyModules, type ModuleSupply } from "./envoy-modules.ts";
 import type { EnvoyDatabases } from "./geoip.ts";
 import { NetworkFilters } from "./network-filters.ts";
-import type { OrderFailure } from "./order.ts";
+import type { AssignmentFailure } from "./assignment.ts";
 import { Probes } from "./probes.ts";
 import { type ConversionCounters, createModuleRelay, type ModuleRelay } from "./relay.ts";
 import { readHead, typeUrls } from "./response.ts";
@@ -21,7 +21,7 @@ type EnvoyRelayOptions = {
   readonly conversions: ConversionCounters;
   readonly clock: Clock;
   /** Called whenever the failures may have changed. */
-  readonly report: (failures: readonly OrderFailure[]) => void;
+  readonly report: (failures: readonly AssignmentFailure[]) => void;
 };
 
 /** The relay between the xDS server and one Envoy, in the operator or in an agent. */
@@ -34,8 +34,8 @@ export function openEnvoyRelay(
   // Probes need the delta protocol: a state-of-the-world response with only the probe would remove all other listeners.
   // Without probes, Envoy simply rejects a filter until it has downloaded the file.
   const canProbe = client.protocol === "delta";
-  const untried: Resolve = ({ order }) => {
-    const resolution = supply.resolve(order);
+  const untried: Resolve = ({ order: id }) => {
+    const resolution = supply.resolve(id);
     return resolution.kind === "ready" ? { ...resolution, variant: randomInt(1_000_000_000) } : resolution;
   };
   const relay = createModuleRelay(client, canProbe ? modules.resolve : untried, conversions, databases);

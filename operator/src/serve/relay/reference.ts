@@ -1,4 +1,7 @@
-/** How xDS resources name a module: by its order, and by the hash of the file that the operator has verified. */
+/**
+ * How xDS resources name a module: by the id of its assignment (`order`), and by the hash of the file that the operator
+ * has verified.
+ */
 export type ModuleReference = { readonly order: string; readonly sha256: string };
 
 /** The cluster of Envoy's bootstrap that leads to the operator. */
@@ -7,18 +10,18 @@ export const mirrorOrigin = `https://${mirrorCluster}`;
 export const mirrorPrefix = `${mirrorOrigin}/modules/`;
 
 /**
- * The id of the order that fetches this order's file. That is the order itself, except for an order for earlier
+ * The id of the assignment that fetches the file for `id`. That is `id` itself, except for an assignment for earlier
  * settings of the same file, whose id is `OWNER+SUFFIX`.
  */
-export const ownerOf = (order: string): string => order.replace(/\+.*/, "");
+export const ownerOf = (id: string): string => id.replace(/\+.*/, "");
 
-export const formatReference = ({ order, sha256 }: ModuleReference): string =>
-  `${mirrorPrefix}${ownerOf(order)}/${sha256}`;
+export const formatReference = ({ order: id, sha256 }: ModuleReference): string =>
+  `${mirrorPrefix}${ownerOf(id)}/${sha256}`;
 
 export function parseReference(url: string): ModuleReference | undefined {
   if (!url.startsWith(mirrorPrefix)) return undefined;
-  const [, order, sha256] = /^([a-f0-9]{16})\/([a-f0-9]{64})$/.exec(url.slice(mirrorPrefix.length)) ?? [];
-  return order === undefined || sha256 === undefined ? undefined : { order, sha256 };
+  const [, id, sha256] = /^([a-f0-9]{16})\/([a-f0-9]{64})$/.exec(url.slice(mirrorPrefix.length)) ?? [];
+  return id === undefined || sha256 === undefined ? undefined : { order: id, sha256 };
 }
 
 /** The name under which Envoy keeps a module that it has downloaded. */

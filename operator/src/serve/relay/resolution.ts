@@ -47,8 +47,8 @@ export const usableOf = (state: ModuleState | undefined): ReadyModule | undefine
   state?.kind === "ready" ? state : state?.previous;
 
 /**
- * What an Envoy gets for an order. An unknown order counts as pending, since a newer resource or a newer list of orders
- * is on its way.
+ * What an Envoy gets for an assignment. An unknown assignment counts as pending, since a newer resource or a newer list
+ * of assignments is on its way.
  */
 export function resolveModule(
   store: RunningModuleStore,

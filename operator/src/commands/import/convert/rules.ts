@@ -13,11 +13,11 @@ import { checkGuards, loginFilters } from "./guards.ts";
 import { type Arrival, headerFilters, withConstants } from "./headers.ts";
 import { exact, keepOrder, locationMatch, type Match, patternMatch } from "./matches.ts";
 import { convertRedirect, convertRewrite, isUnconditional, type StatedRewrite, unchanged } from "./rewrite.ts";
-import { about, block, type Conversion, type Draft, type Filter, type Scope } from "./scope.ts";
+import { about, block, type Conversion, type RuleBody, type Filter, type Scope } from "./scope.ts";
 import { corsFilters, experimentalFields, trafficFilters } from "./traffic.ts";
 
 type Entry = { readonly scope: Scope; readonly match: Match; readonly redirect?: StatedRewrite };
-type Action = Draft & { readonly header?: HTTPHeaderMatch };
+type Action = RuleBody & { readonly header?: HTTPHeaderMatch };
 
 /**
  * What happens to the requests of one path match. Actions that also match a header, as those of a canary do, come

@@ -30,7 +30,8 @@ export type Scope = Conversion & { readonly server: Server; readonly location: L
 /** A filter of the Gateway API, or the spec of an HTTPFilter. `purpose` becomes part of that HTTPFilter's name. */
 export type Filter = HTTPRouteFilter | { readonly purpose: string; readonly spec: HTTPFilterSpec };
 
-export type Draft = Omit<HTTPRouteRule, "filters" | "matches"> & { readonly filters: readonly Filter[] };
+/** A rule without its matches. */
+export type RuleBody = Omit<HTTPRouteRule, "filters" | "matches"> & { readonly filters: readonly Filter[] };
 
 /** The subject of a note: the Ingress or the ConfigMap that has the setting. */
 export function about(

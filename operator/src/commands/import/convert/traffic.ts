@@ -4,7 +4,7 @@ import { corsOf, type RateLimit, usualIdleSeconds } from "../nginx/settings.ts";
 import { parseCount, parseList, parseRange } from "../nginx/values.ts";
 import { backendRef, traceUrl } from "./backends.ts";
 import { cache } from "./cache.ts";
-import { about, type Draft, type Filter, formatSeconds, type Scope } from "./scope.ts";
+import { about, type RuleBody, type Filter, formatSeconds, type Scope } from "./scope.ts";
 
 export const trafficFilters = (scope: Scope): readonly Filter[] =>
   [rateLimit, bodyLimit, idleTimeout, mirror, errorPages, cache].flatMap((convert) => convert(scope) ?? []);
@@ -142,9 +142,9 @@ function errorPages(scope: Scope): Filter | undefined {
 }
 
 /** The fields of a rule that only the experimental channel has. */
-export const experimentalFields = (scope: Scope): Omit<Draft, "filters"> => ({ ...session(scope), ...retry(scope) });
+export const experimentalFields = (scope: Scope): Omit<RuleBody, "filters"> => ({ ...session(scope), ...retry(scope) });
 
-function session(scope: Scope): Pick<Draft, "sessionPersistence"> {
+function session(scope: Scope): Pick<RuleBody, "sessionPersistence"> {
   const { location, server, options, notes } = scope;
   const { get } = location.settings;
   if (get("affinity") !== "cookie") return {};
@@ -167,7 +167,7 @@ function session(scope: Scope): Pick<Draft, "sessionPersistence"> {
 }
 
 /** Converts `proxy-next-upstream`. Even without `retry`, Gatewright tries another pod if a request was not sent. */
-function retry(scope: Scope): Pick<Draft, "retry"> {
+function retry(scope: Scope): Pick<RuleBody, "retry"> {
   const { get } = scope.location.settings;
   const topic = "proxy-next-upstream";
   const codes = [...new Set(get(topic)?.match(/(?<=http_)[45]\d\d/g))].map(Number);

@@ -24,7 +24,7 @@ export function parseLogLine(line: string): LogEntry | undefined {
   return method === undefined ? undefined : { method, path, status, upstream, wasForwarded: endpoint !== "-" };
 }
 
-export type Witnessed = {
+export type LoggedCase = {
   readonly probe: Probe;
   readonly expected: Expectation;
   readonly server: Server;
@@ -32,7 +32,7 @@ export type Witnessed = {
 };
 
 /** Returns a function that gives the probe for an entry, or why there is none. */
-export function createReplay(site: Site, servers: readonly Server[]): (entry: LogEntry) => Witnessed | string {
+export function createReplay(site: Site, servers: readonly Server[]): (entry: LogEntry) => LoggedCase | string {
   const nameOf = ({ namespace, name, port }: Backend) => `${namespace}-${name}-${port}`;
   const uses = servers.flatMap((server) =>
     server.members
@@ -80,8 +80,8 @@ export function createReplay(site: Site, servers: readonly Server[]): (entry: Lo
  * Chooses the probe for a logged request that nginx answered itself. The log has neither the scheme nor the login, so
  * this takes the variant of the probe for which `predict` gives the logged status.
  */
-function ownAnswer(site: Site, witnessed: Witnessed): Witnessed | string {
-  const { probe, expected } = witnessed;
+function ownAnswer(site: Site, logged: LoggedCase): LoggedCase | string {
+  const { probe, expected } = logged;
   const variants: readonly Probe[] = [
     probe,
     { ...probe, scheme: "http" },
@@ -91,5 +91,5 @@ function ownAnswer(site: Site, witnessed: Witnessed): Witnessed | string {
   const fitting = variants.find((variant) => predict(site, variant).expected["status"] === expected["status"]);
   if (fitting === undefined && !/^(?:30.|401)$/.test(String(expected["status"])))
     return "their status depends on load or on headers";
-  return { ...witnessed, probe: fitting ?? probe };
+  return { ...logged, probe: fitting ?? probe };
 }

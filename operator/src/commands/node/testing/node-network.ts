@@ -2,7 +2,7 @@ import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import type { IncomingHttpHeaders } from "node:http";
 import { fileURLToPath } from "node:url";
 
-export type PodOrder = {
+export type PodRequest = {
   readonly url: string;
   readonly headers?: Readonly<Record<string, string>>;
   /** Sends the request on the pod's one kept connection, instead of a new one. */
@@ -20,7 +20,7 @@ export type Pod = {
   readonly address6: string;
   /** The name of its network namespace. */
   readonly namespace: string;
-  readonly send: (order: PodOrder | string) => Promise<PodAnswer>;
+  readonly send: (request: PodRequest | string) => Promise<PodAnswer>;
 };
 
 /** A node with pods, each in a network namespace of its own. */
@@ -164,10 +164,10 @@ async function startPod(namespace: string, name: string, children: ChildProcess[
       waiting.delete(message.id);
     });
   });
-  return (order) =>
+  return (request) =>
     new Promise((resolve) => {
       const id = ++last;
       waiting.set(id, resolve);
-      child.send({ id, order: typeof order === "string" ? { url: order } : order });
+      child.send({ id, asked: typeof request === "string" ? { url: request } : request });
     });
 }

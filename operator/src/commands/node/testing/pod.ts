@@ -1,6 +1,6 @@
 // A pod for tests: answers requests on port 8080, and sends those that its parent asks for. Started by `createNodeNetwork`.
 import { Agent, createServer, request } from "node:http";
-import type { PodAnswer, PodOrder } from "./node-network.ts";
+import type { PodAnswer, PodRequest } from "./node-network.ts";
 
 const [name = ""] = process.argv.slice(2);
 
@@ -31,7 +31,7 @@ createServer({ keepAliveTimeout: 60_000, joinDuplicateHeaders: true }, (incoming
 // The delay is long, because keep-alive probes would make an idle connection look busy.
 const kept = new Agent({ keepAlive: true, keepAliveMsecs: 60_000, maxSockets: 1 });
 
-const send = ({ url, headers, keepAlive, timeoutMs = 4_000 }: PodOrder): Promise<PodAnswer> =>
+const send = ({ url, headers, keepAlive, timeoutMs = 4_000 }: PodRequest): Promise<PodAnswer> =>
   new Promise((resolve) => {
     const agent = keepAlive === true ? kept : false;
     const asked = request(url, { headers: { ...headers }, agent, timeout: timeoutMs }, (response) => {
@@ -51,7 +51,7 @@ const send = ({ url, headers, keepAlive, timeoutMs = 4_000 }: PodOrder): Promise
     asked.end();
   });
 
-process.on("message", ({ id, order }: { id: number; order: PodOrder }) => {
-  void send(order).then((answer) => process.send?.({ kind: "answer", id, answer }));
+process.on("message", ({ id, asked }: { id: number; asked: PodRequest }) => {
+  void send(asked).then((answer) => process.send?.({ kind: "answer", id, answer }));
 });
 process.on("disconnect", () => process.exit(0));

@@ -27,7 +27,7 @@ const timely = () => AbortSignal.timeout(timeoutMs);
 export async function tryProvider(login: Login): Promise<readonly Result[]> {
   const { oidc, authorities, policies, callbacks } = login;
   const needsEndpoints = oidc.authorizationEndpoint === undefined || oidc.tokenEndpoint === undefined;
-  const order = {
+  const source = {
     id: "",
     refreshMs: 0,
     maxAgeMs: 0,
@@ -35,8 +35,8 @@ export async function tryProvider(login: Login): Promise<readonly Result[]> {
     ...(oidc.keysURL !== undefined && { keysUrl: oidc.keysURL }),
     ...(authorities !== undefined && { authorities }),
   };
-  const client = clientFor(order, { policies, allowsLoopback: false }, 0);
-  const provider = { ...(await fetchProvider(order, client, timely(), async () => undefined)), ...oidc };
+  const client = clientFor(source, { policies, allowsLoopback: false }, 0);
+  const provider = { ...(await fetchProvider(source, client, timely(), async () => undefined)), ...oidc };
   const { authorizationEndpoint, tokenEndpoint } = provider;
   if (authorizationEndpoint === undefined || tokenEndpoint === undefined)
     throw new Error("the discovery document has no valid authorization_endpoint and token_endpoint");

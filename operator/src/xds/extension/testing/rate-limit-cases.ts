@@ -17,7 +17,7 @@ const quick = { ...tokenBucket, fillInterval: "0.01s" };
 export const rateLimitCases: Cases = {
   good: good("local_ratelimit", "local_ratelimit.v3.LocalRateLimit", {
     "a number": limit,
-    "a trial": { ...limit, filterEnforced: { defaultValue: { numerator: 0 } } },
+    "not enforced": { ...limit, filterEnforced: { defaultValue: { numerator: 0 } } },
     "a number for each user": { ...limit, rateLimits: byHeader, descriptors, maxDynamicDescriptors: 1000 },
     "a number for a network": { ...limit, rateLimits: byAddress("192.0.2.0") },
     "more to say": {

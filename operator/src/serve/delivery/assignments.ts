@@ -6,7 +6,7 @@ import type {
   RunningModuleStore,
   WantedModule,
 } from "../../modules/index.ts";
-import { formatReference, mirrorCluster, type Order, ownerOf, usableOf } from "../relay/index.ts";
+import { formatReference, mirrorCluster, type Assignment, ownerOf, usableOf } from "../relay/index.ts";
 import type { ConnectedEnvoys } from "./connected-envoys.ts";
 import { idOf } from "./trial-record.ts";
 
@@ -16,16 +16,21 @@ import { idOf } from "./trial-record.ts";
  */
 export type LastGood = { readonly revisions: readonly WantedModule[]; readonly first: readonly string[] | undefined };
 
-/** The orders of a configuration as one of its Envoys gets them. */
-export function ordersFor(orders: ReadonlyMap<string, Order>, envoy: string): ReadonlyMap<string, Order> {
-  const isHeld = ({ held }: Order) => held?.first.includes(envoy) === false;
-  const running = new Set([...orders.values()].flatMap((order) => (isHeld(order) ? [order.held?.instead] : [])));
+/** The assignments of a configuration as one of its Envoys gets them. */
+export function assignmentsFor(
+  assignments: ReadonlyMap<string, Assignment>,
+  envoy: string,
+): ReadonlyMap<string, Assignment> {
+  const isHeld = ({ held }: Assignment) => held?.first.includes(envoy) === false;
+  const running = new Set(
+    [...assignments.values()].flatMap((assignment) => (isHeld(assignment) ? [assignment.held?.instead] : [])),
+  );
   return new Map(
-    [...orders].map(([id, order]) => [
+    [...assignments].map(([id, assignment]) => [
       id,
       {
-        ...order,
-        held: order.held && isHeld(order) ? { ...order.held, first: [] } : undefined,
+        ...assignment,
+        held: assignment.held && isHeld(assignment) ? { ...assignment.held, first: [] } : undefined,
         ...(running.has(id) && { isReplaced: false }),
       },
     ]),
@@ -33,16 +38,17 @@ export function ordersFor(orders: ReadonlyMap<string, Order>, envoy: string): Re
 }
 
 type Slot = {
-  current: Order;
+  current: Assignment;
   /**
-   * The last good revisions before the current one. Undefined if the caller does not track them: any replaced order may
-   * then serve as a fallback.
+   * The last good revisions before the current one. Undefined if the caller does not track them: any replaced
+   * assignment may then serve as a fallback.
    */
-  lastGood?: readonly Order[] | undefined;
-  /** The orders that served until a short while ago, the latest first. Some Envoys may still run them. */
-  replaced: readonly Order[];
+  lastGood?: readonly Assignment[] | undefined;
+  /** The assignments that served until a short while ago, the latest first. Some Envoys may still run them. */
+  replaced: readonly Assignment[];
   /**
-   * Cancels the timer that drops the `replaced` orders. That timer starts when Envoys can switch to the current order.
+   * Cancels the timer that drops the `replaced` assignments. That timer starts when Envoys can switch to the current
+   * assignment.
    */
   cancelExpiry?: (() => void) | undefined;
   /** The versions of Envoy that the module is checked for. The list is kept while no Envoy is connected. */
@@ -53,19 +59,23 @@ type Slot = {
 export type ModuleRecord = Pick<ReadyModule, "sha256" | "acceptsRouteConfig" | "startsThreads" | "verifiedUnder">;
 
 /**
- * All orders of a slot: the current one, the last good revisions whose files Envoys may still have, and the replaced
- * ones.
+ * All assignments of a slot: the current one, the last good revisions whose files Envoys may still have, and the
+ * replaced ones.
  */
-function ordersOf({ current, lastGood, replaced }: Slot): readonly Order[] {
+function assignmentsOf({ current, lastGood, replaced }: Slot): readonly Assignment[] {
   const files = new Set([current, ...replaced].map(({ wanted }) => wanted.request.sha256));
   const good = lastGood?.filter(({ wanted }) => files.has(wanted.request.sha256)) ?? [];
-  return distinct([current, ...good, ...replaced.map((order) => ({ ...order, isWithdrawn: lastGood !== undefined }))]);
+  return distinct([
+    current,
+    ...good,
+    ...replaced.map((assignment) => ({ ...assignment, isWithdrawn: lastGood !== undefined })),
+  ]);
 }
 
 const isWaiting = ({ current }: Slot): boolean => (current.held?.first.length ?? 0) > 0;
 
-const distinct = (orders: readonly Order[]): readonly Order[] =>
-  orders.filter((order, at) => orders.findIndex(({ id }) => id === order.id) === at);
+const distinct = (assignments: readonly Assignment[]): readonly Assignment[] =>
+  assignments.filter((assignment, at) => assignments.findIndex(({ id }) => id === assignment.id) === at);
 
 const isSameKind = ({ request: left }: WantedModule, { request: right }: WantedModule): boolean =>
   left.kind === right.kind && left.use === right.use;
@@ -87,11 +97,11 @@ const maxReplaced = { usual: 2, stuck: 8 };
 /** Failures to download a module. They do not invalidate a file that was verified earlier. */
 const sourceFailures = new Set(["FetchFailed", "Unauthorized", "NotFound"]);
 
-/** The store's key for an order and a version of Envoy. */
-export const buildKey = (order: string, envoyVersion: string): string => `${ownerOf(order)} ${envoyVersion}`;
+/** The store's key for an assignment and a version of Envoy. */
+export const buildKey = (id: string, envoyVersion: string): string => `${ownerOf(id)} ${envoyVersion}`;
 
 /** Turns what extensions want into one build for each version of Envoy that their proxies report. */
-export class Orders {
+export class Assignments {
   readonly #store: RunningModuleStore;
   readonly #envoys: ConnectedEnvoys;
   readonly #after: Clock["after"];
@@ -101,7 +111,7 @@ export class Orders {
    * a moment: docs/adr/0045-guards-overlap-during-an-edit.md
    */
   readonly #leaving = new Set<Slot>();
-  #byProxy = new Map<string, Map<string, Order>>();
+  #byProxy = new Map<string, Map<string, Assignment>>();
   #records: ReadonlyMap<string, ModuleRecord> = new Map();
 
   /** `after` must run an action after a delay, and then call `sync`. */
@@ -116,7 +126,7 @@ export class Orders {
     const before = this.#slots;
     // An extension that is created again must not inherit what the store has verified for the deleted one.
     const created = new Set([...modules].flatMap(([key, wanted]) => (before.has(key) ? [] : [fileId(key, wanted)])));
-    const revived = [...this.#leaving].filter((slot) => ordersOf(slot).some(({ id }) => created.has(id)));
+    const revived = [...this.#leaving].filter((slot) => assignmentsOf(slot).some(({ id }) => created.has(id)));
     for (const slot of revived) this.#leaving.delete(slot);
     if (revived.length > 0) this.sync();
     for (const [key, slot] of before) this.#keepLeaving(slot, modules.get(key));
@@ -131,7 +141,7 @@ export class Orders {
     const { wanted } = old.current;
     if (next && isSameKind(wanted, next) && (wanted.proxies ?? []).every((each) => next.proxies?.includes(each)))
       return;
-    const [current, ...replaced] = ordersOf(old).filter((order) => this.#usable(order, old));
+    const [current, ...replaced] = assignmentsOf(old).filter((assignment) => this.#usable(assignment, old));
     if (current === undefined || wanted.isCandidate) return;
     const slot = { current, replaced, versions: old.versions };
     this.#leaving.add(slot);
@@ -151,8 +161,8 @@ export class Orders {
     const earlier = revisions.flatMap((each, at) => {
       const file = fileId(key, each);
       if (files.indexOf(file) === at) return at === 0 ? [] : [{ id: file, wanted: each }];
-      // This earlier revision has the same file as a later one, with other settings. It gets an order of its own only
-      // for a native module, since only those can run with different settings on single Envoys.
+      // This earlier revision has the same file as a later one, with other settings. It gets an assignment of its own
+      // only for a native module, since only those can run with different settings on single Envoys.
       return each.request.kind === "native" ? [{ id: settingsId(file, each), wanted: each }] : [];
     });
     const instead = first ? earlier.slice(0, 1) : [];
@@ -161,8 +171,8 @@ export class Orders {
     const lingering = old.held?.instead === settingsId(id, wanted) ? { ...old.held, first: [] } : undefined;
     slot.current = { id, wanted, held: first ? { first, instead: instead[0]?.id ?? "" } : lingering };
     slot.lastGood = lastGood && earlier;
-    // Keep earlier orders as fallbacks only if they are for the same kind of filter.
-    const fits = (order: Order) => order.id !== id && isSameKind(order.wanted, wanted);
+    // Keep earlier assignments as fallbacks only if they are for the same kind of filter.
+    const fits = (assignment: Assignment) => assignment.id !== id && isSameKind(assignment.wanted, wanted);
     slot.replaced = distinct([...instead, ...(this.#usable(old, slot) ? [old] : []), ...replaced]).filter(fits);
     if (id === old.id && !first) return slot;
     slot.cancelExpiry?.();
@@ -172,7 +182,7 @@ export class Orders {
 
   /** Tells the store what is needed now. */
   sync(): void {
-    // Leaving slots come first, so that a wanted order with the same id overwrites theirs below.
+    // Leaving slots come first, so that a wanted assignment with the same id overwrites theirs below.
     const slots = [...this.#leaving, ...this.#slots.values()];
     this.#store.want(new Map(slots.flatMap((slot) => this.#buildsOf(slot))));
     this.#byProxy = new Map();
@@ -181,18 +191,18 @@ export class Orders {
       const isSwitching = slot.replaced.length > 0 && !isWaiting(slot) && this.#usable(slot.current, slot);
       if (isSwitching && !slot.cancelExpiry) this.#expire(slot);
       const serving = this.#leaving.has(slot) ? [] : [slot.current.id, this.#serving(slot)?.id];
-      for (const order of isCandidate ? [] : ordersOf(slot)) {
-        const held = this.#canHold(order, slot) ? order.held : undefined;
+      for (const assignment of isCandidate ? [] : assignmentsOf(slot)) {
+        const held = this.#canHold(assignment, slot) ? assignment.held : undefined;
         const marked = {
-          ...order,
-          wanted: signedAs(order.wanted, policy),
-          isReplaced: !serving.includes(order.id),
+          ...assignment,
+          wanted: signedAs(assignment.wanted, policy),
+          isReplaced: !serving.includes(assignment.id),
           held,
         };
         for (const proxy of proxies) {
-          const own = this.#byProxy.get(proxy) ?? new Map<string, Order>();
-          own.delete(order.id);
-          this.#byProxy.set(proxy, own.set(order.id, marked));
+          const own = this.#byProxy.get(proxy) ?? new Map<string, Assignment>();
+          own.delete(assignment.id);
+          this.#byProxy.set(proxy, own.set(assignment.id, marked));
         }
       }
     }
@@ -204,7 +214,7 @@ export class Orders {
     // Old versions stay until the new ones are checked, so that a ready module does not become pending in between.
     const isChecked = reported.size > 0 && !this.#isPending(slot.current, [...reported]);
     slot.versions = [...(isChecked ? reported : reported.union(new Set(slot.versions)))].toSorted(compareText);
-    return ordersOf(slot)
+    return assignmentsOf(slot)
       .filter(({ id }) => id === ownerOf(id))
       .flatMap(({ id, wanted }) =>
         slot.versions.map((envoyVersion) => {
@@ -215,20 +225,22 @@ export class Orders {
   }
 
   /**
-   * The order that serves: the latest one whose file is usable. A withdrawn one serves only until we know whether the
-   * current one can.
+   * The assignment that serves: the latest one whose file is usable. A withdrawn one serves only until we know whether
+   * the current one can.
    */
-  #serving(slot: Slot): Order | undefined {
+  #serving(slot: Slot): Assignment | undefined {
     const isOpen = this.#isPending(slot.current, slot.versions);
-    return ordersOf(slot).find((order) => (isOpen || !order.isWithdrawn) && this.#usable(order, slot));
+    return assignmentsOf(slot).find(
+      (assignment) => (isOpen || !assignment.isWithdrawn) && this.#usable(assignment, slot),
+    );
   }
 
   /**
    * Whether Envoys can be held back on the earlier build. If its file is no longer available, they get the new build,
    * which is better than failing open or closed.
    */
-  #canHold({ held }: Order, slot: Slot): boolean {
-    const earlier = ordersOf(slot).find(({ id }) => id === held?.instead);
+  #canHold({ held }: Assignment, slot: Slot): boolean {
+    const earlier = assignmentsOf(slot).find(({ id }) => id === held?.instead);
     if (earlier === undefined) return held?.instead === "";
     return this.#usable(earlier, slot) !== undefined || this.#isPending(earlier, slot.versions);
   }
@@ -236,8 +248,8 @@ export class Orders {
   #expire(slot: Slot, wasStuck = false): void {
     slot.replaced = slot.replaced.slice(0, wasStuck || this.#isStuck(slot) ? maxReplaced.stuck : maxReplaced.usual);
     slot.cancelExpiry = this.#after(switchMs, () => {
-      // Keep the replaced orders for one more period after the last report of a stuck Envoy: while an Envoy moves to
-      // another replica, nobody reports it for some seconds.
+      // Keep the replaced assignments for one more period after the last report of a stuck Envoy: while an Envoy moves
+      // to another replica, nobody reports it for some seconds.
       const isStuck = this.#isStuck(slot) && this.#slots.values().some((each) => each === slot);
       if (isStuck || wasStuck) return this.#expire(slot, isStuck);
       slot.replaced = [];
@@ -247,21 +259,21 @@ export class Orders {
 
   /** Whether some Envoy runs a replaced build because it cannot get a later one. */
   #isStuck(slot: Slot): boolean {
-    const ids = new Set(ordersOf(slot).map(({ id }) => id));
+    const ids = new Set(assignmentsOf(slot).map(({ id }) => id));
     const reports = (slot.current.wanted.proxies ?? []).flatMap((proxy) => this.#envoys.all(proxy));
     return reports.some(({ failure }) => failure?.keepsPrevious === true && ids.has(failure.order));
   }
 
-  /** The verified file of each order that Envoys are to run. */
+  /** The verified file of each assignment that Envoys are to run. */
   records(): ReadonlyMap<string, ModuleRecord> {
     const records = new Map<string, ModuleRecord>();
     for (const slot of this.#slots.values())
-      for (const order of [slot.current, ...slot.replaced.slice(0, isWaiting(slot) ? 1 : 0)]) {
-        const module = this.#usable(order, slot);
-        if (module === undefined || order.wanted.isCandidate) continue;
+      for (const assignment of [slot.current, ...slot.replaced.slice(0, isWaiting(slot) ? 1 : 0)]) {
+        const module = this.#usable(assignment, slot);
+        if (module === undefined || assignment.wanted.isCandidate) continue;
         const { sha256, acceptsRouteConfig, startsThreads, verifiedUnder } = module;
         const marks = { ...(startsThreads && { startsThreads }), ...(verifiedUnder && { verifiedUnder }) };
-        records.set(ownerOf(order.id), { sha256, acceptsRouteConfig, ...marks });
+        records.set(ownerOf(assignment.id), { sha256, acceptsRouteConfig, ...marks });
       }
     return records;
   }
@@ -276,8 +288,8 @@ export class Orders {
   }
 
   /**
-   * The file that an earlier operator has verified for this order. Undefined unless our own download is pending or has
-   * failed.
+   * The file that an earlier operator has verified for this assignment. Undefined unless our own download is pending or
+   * has failed.
    */
   recorded(id: string, envoyVersion: string): ModuleRecord | undefined {
     const build = this.#build({ id }, envoyVersion);
@@ -290,8 +302,8 @@ export class Orders {
     return [...this.#slots.keys()];
   }
 
-  /** The orders of each configuration that has some, by id. */
-  get byProxy(): ReadonlyMap<string, ReadonlyMap<string, Order>> {
+  /** The assignments of each configuration that has some, by id. */
+  get byProxy(): ReadonlyMap<string, ReadonlyMap<string, Assignment>> {
     return this.#byProxy;
   }
 
@@ -319,44 +331,46 @@ export class Orders {
     const builds = slot.versions.map((version) => this.#build(current, version));
     const ready = builds.find((build) => build.kind === "ready");
     if (ready !== undefined) return { ...this.#withReplaced(mirrored(current, ready), slot), proxies };
-    const order = this.#serving(slot);
-    const serving = order && this.#usable(order, slot);
+    const assignment = this.#serving(slot);
+    const serving = assignment && this.#usable(assignment, slot);
     const previous = serving && this.#withReplaced(serving, slot);
     const failed = builds.every((build) => build.kind === "failed") ? builds[0] : undefined;
     return { ...(failed ?? { kind: "pending" }), ...(previous && { previous }), proxies };
   }
 
   #withReplaced(module: ReadyModule, slot: Slot): ReadyModule {
-    const builds = ordersOf(slot).flatMap((order) => (order === slot.current ? [] : (this.#usable(order, slot) ?? [])));
+    const builds = assignmentsOf(slot).flatMap((assignment) =>
+      assignment === slot.current ? [] : (this.#usable(assignment, slot) ?? []),
+    );
     const files = builds.map(({ sha256 }) => sha256);
     const replaced = builds.filter(({ sha256 }, at) => sha256 !== module.sha256 && files.indexOf(sha256) === at);
     return replaced.length === 0 ? module : { ...module, replaced };
   }
 
-  #build({ id }: Pick<Order, "id">, envoyVersion: string): ModuleState {
+  #build({ id }: Pick<Assignment, "id">, envoyVersion: string): ModuleState {
     return this.#store.state(buildKey(id, envoyVersion)) ?? { kind: "pending" };
   }
 
-  #isPending(order: Order, versions: readonly string[]): boolean {
-    return versions.some((version) => this.#build(order, version).kind === "pending");
+  #isPending(assignment: Assignment, versions: readonly string[]): boolean {
+    return versions.some((version) => this.#build(assignment, version).kind === "pending");
   }
 
-  #usable(order: Order, { versions }: Slot): ReadyModule | undefined {
-    const [module] = versions.flatMap((version) => usableOf(this.#build(order, version)) ?? []);
-    if (module !== undefined) return mirrored(order, module);
-    const [record] = versions.flatMap((version) => this.recorded(order.id, version) ?? []);
-    const { settings } = order.wanted;
-    return record && mirrored(order, { kind: "ready", ...record, isLost: true, ...(settings && { settings }) });
+  #usable(assignment: Assignment, { versions }: Slot): ReadyModule | undefined {
+    const [module] = versions.flatMap((version) => usableOf(this.#build(assignment, version)) ?? []);
+    if (module !== undefined) return mirrored(assignment, module);
+    const [record] = versions.flatMap((version) => this.recorded(assignment.id, version) ?? []);
+    const { settings } = assignment.wanted;
+    return record && mirrored(assignment, { kind: "ready", ...record, isLost: true, ...(settings && { settings }) });
   }
 
-  #compatibility(order: Order): readonly ProxyCompatibility[] {
-    return (order.wanted.proxies ?? []).flatMap((proxy) =>
+  #compatibility(assignment: Assignment): readonly ProxyCompatibility[] {
+    return (assignment.wanted.proxies ?? []).flatMap((proxy) =>
       this.#envoys.versions(proxy).flatMap((envoyVersion) => {
-        const build = this.#build(order, envoyVersion);
+        const build = this.#build(assignment, envoyVersion);
         if (build.kind === "pending" && build.previous === undefined) return [];
         const ofAgent = this.#envoys
           .all(proxy)
-          .find((seen) => seen.envoyVersion === envoyVersion && seen.failure?.order === order.id);
+          .find((seen) => seen.envoyVersion === envoyVersion && seen.failure?.order === assignment.id);
         const failure = build.kind === "failed" ? { reason: build.reason, message: build.message } : ofAgent?.failure;
         return { proxy, envoyVersion, ...(failure && { failure }) };
       }),
@@ -364,7 +378,7 @@ export class Orders {
   }
 }
 
-const mirrored = ({ id }: Order, module: Omit<ReadyModule, "source">): ReadyModule => ({
+const mirrored = ({ id }: Assignment, module: Omit<ReadyModule, "source">): ReadyModule => ({
   ...module,
   source: { kind: "http", cluster: mirrorCluster, url: formatReference({ order: id, sha256: module.sha256 }) },
 });

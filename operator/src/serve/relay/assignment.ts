@@ -1,18 +1,20 @@
 import type { ModuleFailure, WantedModule } from "../../modules/index.ts";
 
 /** The code that one extension asks for. Its id is the same in all replicas, and reveals no credentials. */
-export type Order = {
+export type Assignment = {
   readonly id: string;
   readonly wanted: WantedModule;
-  /** Set while Envoys are switching away from this order. */
+  /** Set while Envoys are switching away from this assignment. */
   readonly isReplaced?: boolean;
   /** Set if this is not one of the last good revisions, so that it must not stand in for another. */
   readonly isWithdrawn?: boolean;
   /**
-   * Set while only the Envoys `first` run this order. The others run the order `instead`, or no module if that is "".
-   * In the orders for a single Envoy, it is set only if that Envoy must wait, and `first` is empty.
+   * Set while only the Envoys `first` run this assignment. The others run the assignment `instead`, or no module if
+   * that is "".
+   * In the assignments for a single Envoy, it is set only if that Envoy must wait, and `first` is empty.
    */
   readonly held?: { readonly first: readonly string[]; readonly instead: string } | undefined;
 };
 
-export type OrderFailure = ModuleFailure & { readonly order: string };
+/** `order` is the id of the assignment. Agents send it, and replicas store it, under that name. */
+export type AssignmentFailure = ModuleFailure & { readonly order: string };
