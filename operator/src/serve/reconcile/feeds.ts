@@ -25,8 +25,8 @@ export type Feed = {
 export type Supply<State> = {
   /** The tables that `want` reads. */
   readonly inputs: readonly Table<unknown>[];
-  readonly want: () => void;
-  readonly states: () => ReadonlyMap<string, State>;
+  /** Returns a function that reads the states of what is now wanted. */
+  readonly want: () => () => ReadonlyMap<string, State>;
   readonly onChange: (listener: () => void) => () => void;
 };
 
@@ -38,13 +38,14 @@ export function createFeed<State>(
   const edits = supply.inputs.map((table) => table.watch());
   const changedStates = states.watch();
   let hasNews = false;
+  let readStates = (): ReadonlyMap<string, State> => new Map();
   return {
     sync: () => {
       const isEdited = edits.filter((changes) => changes.take().size > 0).length > 0;
-      if (isEdited) supply.want();
+      if (isEdited) readStates = supply.want();
       if (isEdited || hasNews) {
         hasNews = false;
-        const now = supply.states();
+        const now = readStates();
         for (const key of new Set([...states.keys(), ...now.keys()])) states.set(key, now.get(key));
       }
       return changedStates.take();
@@ -58,57 +59,45 @@ const valuesOf = <V>(table: Table<V>): readonly V[] =>
 
 /** The states of an extension's module are keyed by the GatewayClass, since each class has its own rules. */
 export function supplyOfModules(store: ModuleStore, plans: ExtensionPlans): Supply<ReadonlyMap<string, ModuleState>> {
-  const all = () =>
-    [...plans.keys()].flatMap((key) =>
-      [...(plans.get(key) ?? [])].flatMap(([className, plan]) =>
-        plan.kind === "valid" && plan.wanted
-          ? [{ id: `${className} ${key}`, key, className, wanted: plan.wanted }]
-          : [],
-      ),
+  const wantedBy = (key: string) =>
+    [...(plans.get(key) ?? [])].flatMap(([className, plan]) =>
+      plan.kind === "valid" && plan.wanted ? [{ id: `${className} ${key}`, key, className, wanted: plan.wanted }] : [],
     );
-  return {
-    inputs: [plans],
-    want: () => store.want(new Map(all().map(({ id, wanted }) => [id, wanted]))),
-    states: () =>
-      new Map(
-        [...Map.groupBy(all(), ({ key }) => key)].map(([key, own]) => [
-          key,
-          new Map<string, ModuleState>(
-            own.map(({ id, className }) => [className, store.state(id) ?? { kind: "pending" }]),
-          ),
-        ]),
-      ),
-    onChange: (listener) => store.onChange(listener),
-  };
+  const statesOf = (own: ReturnType<typeof wantedBy>) =>
+    new Map<string, ModuleState>(own.map(({ id, className }) => [className, store.state(id) ?? { kind: "pending" }]));
+  function want() {
+    const all = [...plans.keys()].flatMap(wantedBy);
+    store.want(new Map(all.map(({ id, wanted }) => [id, wanted])));
+    return () => new Map([...Map.groupBy(all, ({ key }) => key)].map(([key, own]) => [key, statesOf(own)]));
+  }
+  return { inputs: [plans], want, onChange: (listener) => store.onChange(listener) };
 }
 
 export function supplyOfDatabases(
   store: DatabaseStore,
   table: Table<readonly WantedDatabase[]>,
 ): Supply<DatabaseState> {
-  const all = () => valuesOf(table).flat();
-  return {
-    inputs: [table],
-    want: () => store.want(all()),
-    states: () => new Map(all().map((each) => [databaseKey(each), store.state(each)])),
-    onChange: (listener) => store.onChange(listener),
-  };
+  function want() {
+    const all = valuesOf(table).flat();
+    store.want(all);
+    return () => new Map(all.map((each) => [databaseKey(each), store.state(each)]));
+  }
+  return { inputs: [table], want, onChange: (listener) => store.onChange(listener) };
 }
 
 export function supplyOfProviders(
   store: Omit<ProviderStore, "fetchKeys">,
-  { providerOrders, classes, mesh }: Translation,
+  { providerOrders: providers, classes, mesh }: Translation,
 ): Supply<ProviderState> {
-  const all = () => valuesOf(providerOrders).flat();
   /** An HTTPFilter belongs to no GatewayClass, so the rules for fetching of all classes and of the mesh apply. */
   const policies = () =>
     [...valuesOf(classes).map((view) => view.mesh), ...valuesOf(mesh).map(({ config }) => config)].flatMap(
       (config) => config?.spec?.modules?.fetch ?? [],
     );
-  return {
-    inputs: [providerOrders, classes, mesh],
-    want: () => store.want(all(), policies()),
-    states: () => new Map(all().map((each) => [providerStateKey(each), store.state(each)])),
-    onChange: (listener) => store.onChange(listener),
-  };
+  function want() {
+    const all = valuesOf(providers).flat();
+    store.want(all, policies());
+    return () => new Map(all.map((each) => [providerStateKey(each), store.state(each)]));
+  }
+  return { inputs: [providers, classes, mesh], want, onChange: (listener) => store.onChange(listener) };
 }
