@@ -114,7 +114,7 @@ describe("a TrafficExtension of a Service, at a Gateway", function () {
       [onGateway, root],
       [onRoutes, root],
       [onRoutes, "team-a"],
-    ]) {
+    ] as const) {
       await gateway.apply();
       await gateway.when(({ status, echo }) => status === 200 && !echo?.headers["x-moved"], "/helper");
       await gateway.apply(target, onWildcard, extension("moving", moving, namespace));
