@@ -75,7 +75,15 @@ describe("split route tables", function () {
     const found = status?.listeners?.[0]?.conditions.find(({ type }) => type === "SplitRouteTable");
     return `${found?.status} ${found?.reason} ${found?.message}`.trim();
   }
-  /** Only a split table removes the header. */
+  /** Waits until Envoy has dropped all parts but these: the one with all hosts, or the 256 others. */
+  async function untilParts(count: 1 | 256): Promise<void> {
+    const parts = async () => (await admin("/stats?filter=part-.*config_reload$")).match(/: [1-9]/g)?.length;
+    const deadline = Date.now() + 20_000;
+    while ((await parts()) !== count) assert.ok(Date.now() < deadline, `Envoy has not changed to ${count} parts`);
+    // Envoy's only worker applies the updates before it answers.
+    await ask("r2.example.com");
+  }
+  /** Only parts remove the header. */
   const untilSplit = (isSplit = true) =>
     eventually(
       { port, host: "r0.example.com" },
@@ -215,11 +223,32 @@ describe("split route tables", function () {
     await untilRoute("one.test", "one");
     assert.deepEqual(await statusesAt(["ONE.test", "one.test:80", "one.test"]), [200, 200, 429]);
     await apply(limited("many", "*.many.test"));
-    await untilSplit(false);
+    await untilParts(1);
     await untilRoute("a.many.test", "many");
     assert.deepEqual(await statusesAt(["b", "c", "d"].map((name) => `${name}.many.test`)), [200, 200, 429]);
     await apply(route("many", "*.many.test"));
-    await untilSplit();
+    await untilParts(256);
+  });
+
+  it("refill no limit and lose no request while another namespace joins and splits the table", async () => {
+    const ofGuest = (...documents: string[]) =>
+      joinDocuments(...documents)
+        .replaceAll("team-a", "guest")
+        .replace("{name: gw}", "{name: gw, namespace: team-a}");
+    await apply(
+      ofGuest(service("app", [backend]), typedFilter("limit", { localRateLimit: { requests: 99, per: "1s" } })),
+    );
+    const responses = control.ads.counters.types.listener.acks;
+    load = startLoad({ port, host: "r2.example.com" }, "/");
+    for (const [round, parts] of ([1, 256, 1, 256] as const).entries()) {
+      const filters = parts === 1 ? [filterRef("limit")] : [];
+      await apply(ofGuest(route("flip", 'a.guest.test", "b.guest.test', filters, `round-${round}`)));
+      await untilParts(parts);
+      await untilRoute("b.guest.test", `round-${round}`);
+      assert.deepEqual([(await ask("one.test")).status, (await ask("other.example.com")).status], [429, 403]);
+    }
+    assert.deepEqual([...(await load.stop()).keys()], ["200"]);
+    assert.equal(control.ads.counters.types.listener.acks, responses);
   });
 
   it("lose no request while the setting changes, or the operator restarts", async () => {
@@ -228,17 +257,23 @@ describe("split route tables", function () {
       await setSplit(isOn);
       await untilSplit(isOn);
     }
-    await control.close();
-    control = await startControlPlane(folder);
-    await control.apply(
-      joinDocuments(
-        allowingClass([], { proxy: { splitRouteTables: { minHosts: 0 } } }),
-        httpGateway(port),
-        service("app", [backend]),
-        route("r2", "r2.example.com", [], "again"),
-      ),
-    );
-    await untilRoute("r2.example.com", "again");
+    // Each new operator finds Envoy with the same parts as it wants, or with the others.
+    for (const [round, minHosts] of [0, 100, 0].entries()) {
+      await control.close();
+      control = await startControlPlane(folder);
+      await control.apply(
+        joinDocuments(
+          allowingClass([], { proxy: { splitRouteTables: { minHosts } } }),
+          httpGateway(port),
+          service("app", [backend]),
+          typedFilter("limit", { localRateLimit: { requests: 3, per: "1h" } }),
+          route("one", "one.test", [filterRef("limit")]),
+          route("r2", "r2.example.com", [], `again-${round}`),
+        ),
+      );
+      await untilRoute("r2.example.com", `again-${round}`);
+      await untilParts(minHosts === 0 ? 256 : 1);
+    }
     assert.deepEqual([...(await load.stop()).keys()], ["200"]);
   });
 });

@@ -8,7 +8,9 @@ import { changesOf } from "../e2e/support/control-plane.ts";
 import { allowingClass, filterRef, rules, typedFilter } from "../e2e/support/filters.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { run } from "../explain/support/command.ts";
+import { makeCertificate } from "../support/certificates.ts";
 import { extension, onRequest } from "../support/extension-manifests.ts";
+import { manifestText } from "../support/manifest.ts";
 import { controllerName, placed, rootNamespace } from "../support/translation.ts";
 
 const splitFrom = (minHosts: number) => allowingClass([], { proxy: { splitRouteTables: { minHosts } } });
@@ -50,7 +52,8 @@ describe("a Gateway with splitRouteTables", function () {
       reconciler.apply(changesOf(joinDocuments(...more)));
       await reconciler.settled();
       const parts = published.flatMap(({ type, name }) => (type === "route" && parsePartName(name)?.key) || []);
-      return { parts, computations: reconciler.computations() - before };
+      const listeners = published.filter(({ type }) => type === "listener").length;
+      return { parts, listeners, computations: reconciler.computations() - before };
     }
     function condition(): string | undefined {
       type Status = { listeners: { conditions: { type: string; status: string; message: string }[] }[] };
@@ -63,8 +66,25 @@ describe("a Gateway with splitRouteTables", function () {
 
   it("splits a table from minHosts on", async () => {
     const { parts, apply, condition } = await open(splitFrom(3), ...many(2));
-    assert.deepEqual([parts.length, condition()], [0, undefined]);
-    assert.deepEqual([(await apply(...many(3))).parts.length, condition()], [256, "True"]);
+    assert.deepEqual([parts, condition()], [["all"], undefined]);
+    const grown = await apply(...many(3));
+    assert.deepEqual(
+      [grown.parts.filter((key) => key !== "all").length, grown.listeners, condition()],
+      [256, 0, "True"],
+    );
+  });
+
+  it("has no parts for an HTTPS listener with one hostname, which cannot reach minHosts", async () => {
+    const { certificate, privateKey } = makeCertificate({ dnsNames: ["a.test"] });
+    const data = { "tls.crt": btoa(certificate), "tls.key": btoa(privateKey) };
+    const listener = { name: "web", port: 443, protocol: "HTTPS", tls: { certificateRefs: [{ name: "tls" }] } };
+    const partsFor = async (hostname: string) => {
+      const { apply } = await open(manifestText("v1", "Secret", "tls", { type: "kubernetes.io/tls", data }));
+      const spec = { gatewayClassName: "gatewright", listeners: [{ ...listener, hostname }] };
+      return (await apply(splitFrom(100), manifestText("gateway.networking.k8s.io/v1", "Gateway", "gw", { spec })))
+        .parts;
+    };
+    assert.deepEqual([await partsFor("a.test"), await partsFor("*.test")], [[], ["all"]]);
   });
 
   it("publishes one part for a new route, with the same work beside few and many hosts", async () => {
@@ -85,7 +105,7 @@ describe("a Gateway with splitRouteTables", function () {
   for (const [title, [message, ...documents]] of Object.entries(obstacles))
     it(`keeps a table with ${title} whole, and says why`, async () => {
       const { parts, condition } = await open(splitFrom(0), ...many(1), ...documents);
-      assert.deepEqual(parts, []);
+      assert.deepEqual(parts, ["all"]);
       assert.match(condition() ?? "", /^False the route table is not split/);
       assert.match(condition() ?? "", message);
     });

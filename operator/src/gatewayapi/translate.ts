@@ -21,7 +21,7 @@ import type { Inputs } from "./inputs.ts";
 import type { BackendTlsView } from "./policies/index.ts";
 import { createCapturedListeners, type XMeshView, type MeshView } from "./mesh/index.ts";
 import { createMeshNodes, type Enrolments, withCallerIdentity } from "./mtls/index.ts";
-import { createSplitViews, withSplitting } from "./routes/index.ts";
+import { createSplitTables } from "./routes/index.ts";
 import { withRouteAttributes } from "./observability/index.ts";
 import { createStatuses } from "./status/index.ts";
 import { createGatewaySide } from "./translate-gateways.ts";
@@ -139,8 +139,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
   const clusterUses = createClusterUses(graph, routes.clusterUses, allListeners, (use) =>
     isDeniedCluster(use, backendLimits, clusters),
   );
-  const splitViews = createSplitViews(graph, proxies, routes);
-  const routeTables = withSplitting(graph, routes.routeTables, splitViews, inputs.settings);
+  const { splitViews, routeTables } = createSplitTables(graph, proxies, listenerGroups, routes, inputs.settings);
   const backendSecrets = createBackendSecretUses(graph, clusterUses, clusters);
   return {
     ir: {

@@ -30,7 +30,7 @@ import {
   type ResourceType,
   type XdsProblem,
 } from "./resource.ts";
-import { buildRouteTable, buildVirtualHost } from "./route/index.ts";
+import { buildRouteTable, buildVirtualHost, withModuleFacts } from "./route/index.ts";
 import { buildGenericSecret, buildSecret } from "./secret.ts";
 import { createSharedEntries } from "./shared-entries.ts";
 import { createTableParts, type TableParts } from "./split/index.ts";
@@ -52,6 +52,7 @@ export type XdsTables = { readonly [type in ResourceType]: Table<ProxyResource> 
   readonly limitsIn: TableLimits;
   readonly limitsOfHost: (key: string) => readonly Limit[];
   readonly hostsOfPart: TableParts["hostsOf"];
+  readonly assemblePart: TableParts["assemble"];
   readonly modulesIn: ReturnType<typeof createTableModules>;
   /** The TrafficExtensions in each resource of type `extension`. */
   readonly extensionGroups: Table<ExtensionGroup>;
@@ -158,10 +159,10 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
   // Lists the hosts that have limits, so that the tables below need no entry for the other hosts.
   const limitedHosts = graph.index("xds limited hosts", ir.virtualHosts, (host, key) => (hasLimits(host) ? [key] : []));
   const { limitsIn, limitsOfHost } = createTableLimits(graph, ir, limitedHosts);
-  const parts = createTableParts(graph, ir, virtualHosts, limitsOfHost);
   const entries = createSharedEntries(graph, ir, limitedHosts);
   const blank = createBlankResources(graph, ir.listeners);
   const modulesIn = createTableModules(graph, ir);
+  const parts = createTableParts(graph, ir, virtualHosts, limitsOfHost, modulesIn);
   const routeTables = builds("route", [ir.routeTables], (key) =>
     map(ir.routeTables.get(key), (table) => routeBuild(key, table)),
   );
@@ -171,8 +172,7 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
     const hosts = keys.flatMap((host) => virtualHosts.get(host)?.encoded ?? []);
     const modules = modulesIn(key);
     const encoded = buildRouteTable(table, hosts, limitsIn(key), modules);
-    const names = Object.keys(modules);
-    return { encoded: names.length > 0 ? { ...encoded, facts: { modules: names } } : encoded, problems: [] };
+    return { encoded: withModuleFacts(encoded, modules), problems: [] };
   }
 
   // Indexes for tables whose keys differ from the resource names.
@@ -209,6 +209,7 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
     limitsIn,
     limitsOfHost,
     hostsOfPart: parts.hostsOf,
+    assemblePart: parts.assemble,
     modulesIn,
     extensionGroups,
     problems: createProblems(graph, {

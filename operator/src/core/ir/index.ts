@@ -193,4 +193,4 @@ export {
   type UpstreamMtls,
 } from "./mtls.ts";
 export { type DialTarget, type NodeReport, parseNodeReport, reportPath, silentReport } from "./node-report.ts";
-export { isInEveryPart, parsePartName, partKeyOf, partKeys, partName } from "./table-parts.ts";
+export { isInEveryPart, parsePartName, partKeyOf, partKeys, partName, wholeKey } from "./table-parts.ts";

@@ -21,6 +21,8 @@ export type RouteTable = {
   readonly routeAttributes?: readonly string[];
   /** Set if the table is also served in parts: the folder in which Envoy finds the module that selects a part. */
   readonly keyModuleFolder?: string;
+  /** Set with `keyModuleFolder` while one part has all hosts. The filter chain does not depend on it. */
+  readonly staysWhole?: true;
 };
 
 export type VirtualHost = {

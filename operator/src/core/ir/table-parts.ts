@@ -19,6 +19,9 @@ export function partKeyOf(host: string): string {
 /** Whether a virtual host is in every part, since the names that it matches can have any hash. */
 export const isInEveryPart = (host: string): boolean => host.startsWith("*");
 
+/** The key of the part with all hosts. While a table must stay whole, this part takes the place of the 256 others. */
+export const wholeKey = "all";
+
 const mark = "+part-";
 
 /** The name in Envoy of a part, which is a route table of its own. `table` is the key of the whole table. */

@@ -58,6 +58,7 @@ export { type FormatPlace, type FormatProblem, formatProblem } from "./substitut
 export { maxTrustBundleBytes, readTrustBundle, type TrustBundleReading } from "./trust-bundle.ts";
 export type {
   Answer,
+  CollectionLayout,
   Collections,
   Fallback,
   EnvoyLocation,

@@ -38,11 +38,21 @@ export type Resource = {
   };
 };
 
-/** A type of resources that Envoy subscribes to by collection, and whose content follows from the collection's name. */
+/** A type of resources that Envoy subscribes to by collection, and whose members name route tables. */
 export type Collections = {
   readonly typeUrl: string;
-  /** The resources of a collection. There are none unless the client's configuration has the route tables that they name. */
-  readonly membersOf: (collection: string, hasTable: (name: string) => boolean) => readonly Resource[];
+  /** The contents that a collection can have. A client gets the one whose route tables are published. */
+  readonly layoutsOf: (collection: string) => readonly CollectionLayout[];
+  /** The collection that has a layout with this route table. */
+  readonly collectionWith: (table: string) => string | undefined;
+};
+
+export type CollectionLayout = {
+  readonly tables: readonly string[];
+  /** The members that select these tables. They have the same names in all layouts. */
+  readonly members: () => readonly Resource[];
+  /** Further members, which make Envoy load the tables, but which no request selects. */
+  readonly loaders: () => readonly Resource[];
 };
 
 /** Where an Envoy runs. */

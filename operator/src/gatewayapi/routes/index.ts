@@ -23,4 +23,4 @@ export { asListsOfRoute, inRunningOrder } from "./running-order.ts";
 export { misordersAt, misordersOf, overtakingIn, swapsOf, withMisorders } from "./written-order.ts";
 export { delaysFailover, missedStandby } from "./slow-failover.ts";
 export { createRouteDefaults, translateRouteDefaults } from "./defaults.ts";
-export { createSplitViews, type SplitView, withSplitting } from "./split-tables.ts";
+export { createSplitTables, type SplitView } from "./split-tables.ts";

@@ -1,4 +1,5 @@
 // Decides which route tables are served in parts: docs/adr/0129-split-route-tables.md
+import { HTTPSProtocolType } from "@gatewright/crd-types/gateway/v1";
 import {
   filtersOfRoute,
   formatOrigin,
@@ -13,6 +14,7 @@ import {
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Settings } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
+import type { GatewaySide } from "../views.ts";
 import type { RouteTables } from "./tables.ts";
 
 /** What becomes of a table that is large enough to be split, at a Gateway that asks for it. */
@@ -37,12 +39,14 @@ const limitsOf = ({ filters = [], routes }: VirtualHost) =>
 const firstOf = (texts: ReadonlySet<string>): string =>
   texts.values().reduce((left, right) => (right < left ? right : left));
 
-/** By the key of a route table. A table stays whole if its parts would treat a request differently. */
-export function createSplitViews(
+/** Both results are by the key of a route table. A table stays whole if its parts would treat a request differently. */
+export function createSplitTables(
   graph: Graph,
   proxies: Table<Proxy>,
+  listenerGroups: GatewaySide["listenerGroups"],
   { routeTables, virtualHostsOf, virtualHosts }: Sources,
-): Table<SplitView> {
+  { keyModuleFolder = ownFolders.config }: Settings,
+): { readonly splitViews: Table<SplitView>; readonly routeTables: Table<RouteTable> } {
   const extended = graph.index("extendedHosts", virtualHosts, ({ routeTable, rerouting, modules }) =>
     (rerouting ?? modules) ? [routeTable] : [],
   );
@@ -57,7 +61,16 @@ export function createSplitViews(
     compute: ({ deployment: { splitRouteTables } }) =>
       splitRouteTables && (splitRouteTables.minHosts ?? defaultMinHosts),
   });
-  const minHostsOf = (table: string) => minHosts.get(gatewayOf(parseRouteTableKey(table).proxy));
+  const ofOneHost = graph.index("tablesOfOneHost", listenerGroups, ({ listeners }) =>
+    listeners.flatMap(({ protocol, hostname = "*", routeTable }) =>
+      protocol === HTTPSProtocolType && !isInEveryPart(hostname) ? (routeTable ?? []) : [],
+    ),
+  );
+  /** Undefined if the table can never be split. This decides the filter chain, so it must not depend on routes. */
+  function minHostsOf(table: string): number | undefined {
+    const least = minHosts.get(gatewayOf(parseRouteTableKey(table).proxy));
+    return least !== undefined && least > 1 && ofOneHost.get(table) ? undefined : least;
+  }
   const sharedLimits = graph.map("sharedLimits", {
     from: hostsOfLimits,
     compute: (keys, key) => {
@@ -95,7 +108,7 @@ export function createSplitViews(
         : undefined;
     },
   });
-  return graph.map("splitViews", {
+  const splitViews = graph.map("splitViews", {
     from: routeTables,
     compute: (_, table): SplitView | undefined => {
       const least = minHostsOf(table);
@@ -103,15 +116,14 @@ export function createSplitViews(
       return obstacles.get(table) ?? { kind: "split" };
     },
   });
+  return {
+    splitViews,
+    routeTables: graph.map("routeTablesWithSplitting", {
+      from: routeTables,
+      compute: (table, key): RouteTable => {
+        if (minHostsOf(key) === undefined) return table;
+        return { ...table, keyModuleFolder, ...(splitViews.get(key)?.kind !== "split" && { staysWhole: true }) };
+      },
+    }),
+  };
 }
-
-export const withSplitting = (
-  graph: Graph,
-  tables: Table<RouteTable>,
-  views: Table<SplitView>,
-  { keyModuleFolder = ownFolders.config }: Settings,
-): Table<RouteTable> =>
-  graph.map("routeTablesWithSplitting", {
-    from: tables,
-    compute: (table, key): RouteTable => (views.get(key)?.kind === "split" ? { ...table, keyModuleFolder } : table),
-  });

@@ -77,7 +77,8 @@ export function explainHttp(scene: HttpScene, arrival: Arrival): void {
 
 /** The replay reads the whole table, which Envoy is offered too. A part has the same routes for its hosts. */
 function tellPart({ context, draft, position, original }: HttpScene): void {
-  if (context.ir.routeTables.get(position.routeTable ?? "")?.keyModuleFolder === undefined) return;
+  const table = context.ir.routeTables.get(position.routeTable ?? "");
+  if (table?.keyModuleFolder === undefined || table.staysWhole) return;
   const text = `split into ${partKeys.length} parts; the host selects part ${partKeyOf(original.authority)}`;
   draft.steps.push({ label: "table", text });
 }

@@ -31,6 +31,11 @@ export class HostDiscovery {
     this.#hosts = hosts;
   }
 
+  /** Whether Envoy has accepted a version of this route table, and has not dropped it since. */
+  hasTable(table: string): boolean {
+    return this.#held.has(table);
+  }
+
   /**
    * Returns `seen`, the content of a virtual host that Envoy was meant to get, or undefined if Envoy lacks the host's
    * route table and so cannot have the host.

@@ -263,8 +263,11 @@ export function createAdsServer(options: AdsServerOptions): AdsServer {
       deliver,
       collections: collections && {
         ...collections,
-        deliver: (resources) =>
-          connection.send(encodeDelta(collections.typeUrl, { resources, removed: [] }, (++serial).toString(36))),
+        deliver: (resources, removed) => {
+          const nonce = (++serial).toString(36);
+          connection.send(encodeDelta(collections.typeUrl, { resources, removed }, nonce));
+          return nonce;
+        },
       },
       openPolicy: options.openPolicy,
       adaptations: ownAdaptations,

@@ -1,5 +1,6 @@
-import type { Adaptation, Clock, Collections, Logger } from "../../core/lib/index.ts";
+import type { Adaptation, Clock, Logger } from "../../core/lib/index.ts";
 import { adapted } from "./adaptations.ts";
+import { type CollectionOptions, CollectionSession } from "./collection-session.ts";
 import { subscribeDelta } from "./delta-subscription.ts";
 import { awaiting, type Have, uncertain } from "./have.ts";
 import { HostDiscovery } from "./host-discovery.ts";
@@ -38,7 +39,7 @@ export type StreamOptions = {
   readonly ownSecrets?: OwnSecrets | undefined;
   readonly openPolicy?: ((stream: PolicyStream) => Policy) | undefined;
   /** The collections that the client can subscribe to, and a function that sends members. Without them, it gets no preferred listeners. */
-  readonly collections?: (Collections & { readonly deliver: (members: readonly Resource[]) => void }) | undefined;
+  readonly collections?: CollectionOptions | undefined;
   /** Sends a response and returns its nonce. */
   readonly deliver: (content: ResponseContent) => string;
   /**
@@ -72,6 +73,7 @@ export class Stream {
   readonly #expected = new Map<ResourceType, number>();
   readonly #policy: Policy | undefined;
   readonly #preferred: PreferredListeners | undefined;
+  readonly #collections: CollectionSession | undefined;
   #started = false;
   #closed = false;
 
@@ -102,6 +104,16 @@ export class Stream {
       this.run();
     };
     this.#preferred = options.collections && new PreferredListeners({ clock, logger, resend, onChange });
+    this.#collections =
+      options.collections &&
+      new CollectionSession({
+        ...options.collections,
+        logger,
+        published: (table) => snapshot.get("route", table),
+        isSubscribed: (table) => this.usesTable(table),
+        // Envoy accepts a table at once, but may wait for the secrets of its filters before it uses the table.
+        isLoaded: (table) => hosts.hasTable(table) && sessions.secret.lastDue() === 0,
+      });
     this.#policy = options.openPolicy?.({
       after: (delayMs, action) =>
         clock.after(delayMs, () => {
@@ -183,7 +195,7 @@ export class Stream {
       this.#debug(typeOfUrl(request.typeUrl), "nothing has been published for this proxy yet");
       return "taken";
     }
-    if (this.#answersCollections(request)) return "taken";
+    if (this.#collections?.receive(request)) return "taken";
     const type = typeOfUrl(request.typeUrl);
     const { protocol } = this.#options;
     // VHDS exists in the delta protocol only.
@@ -220,18 +232,6 @@ export class Stream {
     if (type === "listener") this.#resendPreferred();
   }
 
-  /** Answers a request if it is about collections. Their members never change, so the stream keeps no record of them. */
-  #answersCollections(request: Request): boolean {
-    const { collections, snapshot, logger } = this.#options;
-    if (request.typeUrl !== collections?.typeUrl || !("subscribe" in request)) return false;
-    if (request.error !== undefined) logger.warn({ envoy: request.error }, "Envoy rejected a collection");
-    for (const collection of new Set(request.subscribe)) {
-      const members = collections.membersOf(collection, (name) => snapshot.get("route", name) !== undefined);
-      if (members.length > 0) collections.deliver(members);
-    }
-    return true;
-  }
-
   #resendPreferred(): void {
     if (this.#preferred === undefined) return;
     const { view } = this.#parts;
@@ -266,6 +266,7 @@ export class Stream {
 
   #process(changes: readonly AppliedChange[]): void {
     for (const { type } of changes) this.#expect(type);
+    for (const { type, name } of changes) if (type === "route") this.#collections?.changed(name);
     for (const change of changes) if (change.type === "cluster") this.#applyNow(change);
     for (const change of changes) {
       if (traits[change.type].step !== "make") this.#hideUntilRollout(change);
@@ -330,6 +331,7 @@ export class Stream {
     for (const request of backlog) this.receive(request);
     if (!this.#started) return;
     this.#parts.rollouts.run();
+    this.#collections?.sendDue();
     this.#explain();
   }
 
@@ -448,6 +450,7 @@ export class Stream {
   }
 
   #answer(type: ResourceType, session: TypeSession, error: string | undefined): void {
+    this.#collections?.resume();
     if (error !== undefined) {
       if (type === "listener" && this.#preferred?.fallsBack(error)) {
         const names = [...session.underWay()];

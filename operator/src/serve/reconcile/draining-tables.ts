@@ -19,14 +19,7 @@ import {
   virtualHostName,
 } from "../../core/ir/index.ts";
 import type { Graph, Resource, ResourceType, Table } from "../../core/lib/index.ts";
-import {
-  asInPart,
-  buildDrainingTable,
-  buildPart,
-  buildRouteTable,
-  buildVirtualHost,
-  type XdsTables,
-} from "../../xds/index.ts";
+import { asInPart, buildDrainingTable, buildRouteTable, buildVirtualHost, type XdsTables } from "../../xds/index.ts";
 import type { RemovedTable } from "./removed-tables.ts";
 import { createPartSuccessors, type Successor, successorOf } from "./table-successors.ts";
 
@@ -89,7 +82,7 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
       return host && encoded ? asInPart(host, encoded) : [];
     });
     const limits = [...successor.hosts.values()].flatMap((key) => (key === undefined ? [] : xds.limitsOfHost(key)));
-    return buildPart({ name }, own, limits, xds.modulesIn(successor.table ?? name));
+    return xds.assemblePart({ name }, successor.table ?? name, own, limits);
   }
 
   function assemble(name: string, table: string, encoded: Parameters<typeof buildRouteTable>[1]) {

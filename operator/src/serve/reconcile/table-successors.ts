@@ -9,6 +9,7 @@ import {
   partKeyOf,
   routeTableKeyOf,
   virtualHostKey,
+  wholeKey,
 } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { listenerKeyOfTable, type RemovedTable } from "./removed-tables.ts";
@@ -57,12 +58,13 @@ export function createPartSuccessors(graph: Graph, ir: Ir, removed: Table<Remove
     from: partsOf,
     compute: ([name = ""]) => {
       const { table, hosts } = successorOf(name, removed.get(name) ?? { chain: undefined }, ir);
-      return { table, byKey: Map.groupBy(hosts, ([host]) => (isInEveryPart(host) ? anyHost : partKeyOf(host))) };
+      return { table, hosts, byKey: Map.groupBy(hosts, ([host]) => (isInEveryPart(host) ? anyHost : partKeyOf(host))) };
     },
   });
   return (name: string): Successor => {
-    const { table, byKey } = grouped.get(routeTableKeyOf(name)) ?? {};
-    return { table, hosts: new Map([anyHost, parsePartName(name)?.key ?? ""].flatMap((key) => byKey?.get(key) ?? [])) };
+    const { table, hosts = [], byKey } = grouped.get(routeTableKeyOf(name)) ?? {};
+    const own = parsePartName(name)?.key ?? "";
+    return { table, hosts: new Map(own === wholeKey ? hosts : [anyHost, own].flatMap((key) => byKey?.get(key) ?? [])) };
   };
 }
 

@@ -1,4 +1,4 @@
-export { buildRouteTable } from "./table.ts";
+export { buildRouteTable, withModuleFacts } from "./table.ts";
 export { buildVirtualHost } from "./virtual-host.ts";
 export { buildMatch } from "./match.ts";
 export { ambiguousPathRoute } from "./parameter-routes.ts";

@@ -45,3 +45,9 @@ export function buildRouteTable(
   for (const { body } of hosts) writer.tag(virtualHostsField, WireType.LengthDelimited).bytes(body);
   return encodedBody(typeUrl(RouteConfigurationSchema), writer.finish());
 }
+
+/** Tells the code that delivers modules which of them a route table runs. */
+export function withModuleFacts(table: Encoded, modules: FilterConfigs): Encoded {
+  const names = Object.keys(modules);
+  return names.length > 0 ? { ...table, facts: { modules: names } } : table;
+}

@@ -24,8 +24,11 @@ export const hostCheckEntry = () =>
 export const needsHostCheck = ({ host, filters, rerouting, routes }: VirtualHost): boolean =>
   !isInEveryPart(host) && (filters !== undefined || rerouting !== undefined || routes.some(needsPin));
 
+/** Turns the check on for the requests that start in a host or table, and exempts the routes in it. */
+export const hostCheckConfig = () => ({ [name]: packAny(RBACPerRouteSchema, {}) });
+
 /** Adds the check to an encoded virtual host. Protobuf merges messages that follow each other. */
 export function withHostCheck(body: Uint8Array): Uint8Array {
-  const exempt = create(VirtualHostSchema, { typedPerFilterConfig: { [name]: packAny(RBACPerRouteSchema, {}) } });
+  const exempt = create(VirtualHostSchema, { typedPerFilterConfig: hostCheckConfig() });
   return Buffer.concat([body, encode(VirtualHostSchema, exempt)]);
 }

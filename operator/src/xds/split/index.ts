@@ -1,4 +1,4 @@
 export { keyModuleError, withParts } from "./connection-manager.ts";
 export { keyModuleFiles } from "./key-module.ts";
-export { asInPart, buildPart, createTableParts, type TableParts } from "./parts.ts";
+export { asInPart, createTableParts, type TableParts } from "./parts.ts";
 export { scopeCollections } from "./scopes.ts";

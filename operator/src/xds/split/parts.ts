@@ -1,6 +1,7 @@
 import {
   type Ir,
   isInEveryPart,
+  parsePartName,
   parseUseKey,
   parseVirtualHostKey,
   partKeyOf,
@@ -10,12 +11,13 @@ import {
   type RouteTable,
   useKey,
   type VirtualHost,
+  wholeKey,
 } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { FilterConfigs, Limit } from "../filters/index.ts";
 import type { Build, Encoded } from "../resource.ts";
-import { buildRouteTable } from "../route/index.ts";
-import { needsHostCheck, withHostCheck } from "./host-check.ts";
+import { buildRouteTable, withModuleFacts } from "../route/index.ts";
+import { hostCheckConfig, needsHostCheck, withHostCheck } from "./host-check.ts";
 import { keyHeader } from "./key-module.ts";
 
 export type TableParts = {
@@ -23,6 +25,13 @@ export type TableParts = {
   readonly encoded: Table<Encoded>;
   /** The keys of the virtual hosts in a part, by the part's name. */
   readonly hostsOf: (name: string) => readonly string[];
+  /** Assembles a part from hosts that `asInPart` has prepared. `source` is the key of the table that they come from. */
+  readonly assemble: (
+    part: Pick<RouteTable, "name" | "http3Authority">,
+    source: string,
+    hosts: readonly Pick<Encoded, "body">[],
+    limits: readonly Limit[],
+  ) => Encoded;
 };
 
 /** An encoded virtual host as a part has it. */
@@ -30,20 +39,15 @@ export const asInPart = (host: VirtualHost, { body }: Pick<Encoded, "body">): Pi
   body: needsHostCheck(host) ? withHostCheck(body) : body,
 });
 
-/** Assembles a part from hosts that `asInPart` has prepared. */
-export const buildPart = (
-  table: Pick<RouteTable, "name" | "http3Authority">,
-  hosts: readonly Pick<Encoded, "body">[],
-  limits: readonly Limit[],
-  modules: FilterConfigs = {},
-): Encoded => buildRouteTable({ ...table, discovery: "inline" }, hosts, limits, modules, [keyHeader]);
+const isWhole = (name: string): boolean => parsePartName(name)?.key === wholeKey;
 
 /** Builds the parts of split tables. An edit of a host rebuilds one part, and an edit of a wildcard host all of them. */
 export function createTableParts(
   graph: Graph,
-  ir: Pick<Ir, "routeTables" | "virtualHosts">,
+  ir: Pick<Ir, "routeTables" | "virtualHosts" | "virtualHostsOf">,
   builds: Table<Build & { readonly table: RouteTable }>,
   limitsOfHost: (key: string) => readonly Limit[],
+  modulesIn: (table: string) => FilterConfigs,
 ): TableParts {
   const splitHosts = graph.index("xds split hosts", builds, ({ table }, key) => (table.keyModuleFolder ? [key] : []));
   const hosts = graph.join("xds hosts in parts", {
@@ -58,20 +62,36 @@ export function createTableParts(
     const { routeTable, host } = parseVirtualHostKey(key);
     return [isInEveryPart(host) ? routeTable : partName(routeTable, partKeyOf(host))];
   });
-  const hostsOf = (name: string) => [...(byPart.get(name) ?? []), ...(byPart.get(routeTableKeyOf(name)) ?? [])].sort();
-  const uses = graph.index("xds part uses", ir.routeTables, ({ proxy, keyModuleFolder }, table) =>
-    keyModuleFolder ? partKeys.map((key) => useKey(proxy, partName(table, key))) : [],
+  function hostsOf(name: string): readonly string[] {
+    const table = routeTableKeyOf(name);
+    const groups = isWhole(name) ? [ir.virtualHostsOf.get(table)] : [byPart.get(name), byPart.get(table)];
+    return groups.flatMap((keys) => [...(keys ?? [])]).sort();
+  }
+  const rerouted = graph.index("xds rerouted tables", ir.virtualHosts, ({ routeTable, rerouting }) =>
+    rerouting ? [routeTable] : [],
+  );
+  const assemble: TableParts["assemble"] = (part, source, own, limits) => {
+    // Extensions may move a request to any host. That is safe in the part that has them all, so it exempts them all.
+    const exempt = isWhole(part.name) && rerouted.get(source) ? hostCheckConfig() : {};
+    return buildRouteTable({ ...part, discovery: "inline" }, own, limits, { ...modulesIn(source), ...exempt }, [
+      keyHeader,
+    ]);
+  };
+  const uses = graph.index("xds part uses", ir.routeTables, ({ proxy, keyModuleFolder, staysWhole }, table) =>
+    keyModuleFolder ? (staysWhole ? [wholeKey] : partKeys).map((key) => useKey(proxy, partName(table, key))) : [],
   );
   const encoded = graph.join("xds parts", {
     keysOf: [uses],
     compute: (use) => {
       const { name } = parseUseKey(use);
-      const table = ir.routeTables.get(routeTableKeyOf(name));
+      const source = routeTableKeyOf(name);
+      const table = ir.routeTables.get(source);
+      if (table === undefined) return undefined;
       const keys = hostsOf(name);
       const own = keys.flatMap((key) => hosts.get(key) ?? []);
-      return table && buildPart({ ...table, name }, own, keys.flatMap(limitsOfHost));
+      return withModuleFacts(assemble({ ...table, name }, source, own, keys.flatMap(limitsOfHost)), modulesIn(source));
     },
     equal: (left, right) => left.version === right.version,
   });
-  return { encoded, hostsOf };
+  return { encoded, hostsOf, assemble };
 }

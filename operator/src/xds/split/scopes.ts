@@ -2,8 +2,8 @@
 // exactly its parts, and Envoy drops them with the last connection that uses them.
 import { create } from "@bufbuild/protobuf";
 import { ScopedRouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/scoped_route_pb";
-import { partKeys, partName } from "../../core/ir/index.ts";
-import type { Collections } from "../../core/lib/index.ts";
+import { parsePartName, partKeys, partName, wholeKey } from "../../core/ir/index.ts";
+import type { CollectionLayout, Collections } from "../../core/lib/index.ts";
 import { typeUrl } from "../../core/proto/index.ts";
 import { encodeResource } from "../resource.ts";
 
@@ -14,22 +14,32 @@ const scopeName = (table: string, key: string): string => `${root}${Buffer.from(
 
 export const collectionOf = (table: string): string => scopeName(table, "*");
 
-function buildScope(table: string, key: string) {
+function buildScope(table: string, key: string, part: string) {
   const name = scopeName(table, key);
   const scope = create(ScopedRouteConfigurationSchema, {
     name,
-    routeConfigurationName: partName(table, key),
+    routeConfigurationName: partName(table, part),
     key: { fragments: [{ type: { case: "stringKey", value: key } }] },
   });
   return { name, ...encodeResource(ScopedRouteConfigurationSchema, scope) };
 }
 
-/** The scopes of split route tables. They follow from the name of their collection, and so are never published. */
+const layoutOf = (table: string, parts: readonly string[], partFor: (key: string) => string): CollectionLayout => ({
+  tables: parts.map((part) => partName(table, part)),
+  members: () => partKeys.map((key) => buildScope(table, key, partFor(key))),
+  loaders: () => parts.map((part) => buildScope(table, `next-${part}`, part)),
+});
+
+/** The scopes of split route tables. They follow from the parts that are published, and so are not published themselves. */
 export const scopeCollections: Collections = {
   typeUrl: typeUrl(ScopedRouteConfigurationSchema),
-  membersOf: (collection, hasTable) => {
+  layoutsOf: (collection) => {
     const table = Buffer.from(collection.slice(root.length, -"/*".length), "base64url").toString();
-    const exists = collection === collectionOf(table) && partKeys.every((key) => hasTable(partName(table, key)));
-    return exists ? partKeys.map((key) => buildScope(table, key)) : [];
+    if (collection !== collectionOf(table)) return [];
+    return [layoutOf(table, partKeys, (key) => key), layoutOf(table, [wholeKey], () => wholeKey)];
+  },
+  collectionWith: (name) => {
+    const part = parsePartName(name);
+    return part && collectionOf(part.table);
   },
 };

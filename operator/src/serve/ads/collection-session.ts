@@ -1,0 +1,130 @@
+import type { CollectionLayout, Collections, Logger } from "../../core/lib/index.ts";
+import type { DeltaRequest, SotwRequest } from "./request.ts";
+import type { Resource } from "./resource.ts";
+
+export type CollectionOptions = Collections & {
+  /** Sends a response and returns its nonce. */
+  readonly deliver: (resources: readonly Resource[], removed: readonly string[]) => string;
+};
+
+type Options = CollectionOptions & {
+  readonly logger: Logger;
+  readonly published: (table: string) => Resource | undefined;
+  readonly isSubscribed: (table: string) => boolean;
+  /** Whether the client can route requests by this table. */
+  readonly isLoaded: (table: string) => boolean;
+};
+
+type Subscription = {
+  /** The layout that the client has, by its first table, or `unknown`. Undefined until the client has members. */
+  readonly layout: string | undefined;
+  /** The names of the loaders that the client may have. */
+  readonly leftovers: readonly string[];
+  /** The nonce of the response with the loaders of the other layout. */
+  readonly loading?: string;
+};
+
+/**
+ * Keeps the collections of one client in the layout whose route tables are published. Envoy answers 404 while a member
+ * names a table that it lacks. So it first gets loaders, and the members change only when it has accepted the new tables.
+ * The earlier tables stay current until then, like all removed tables.
+ */
+export class CollectionSession {
+  readonly #options: Options;
+  readonly #subscriptions = new Map<string, Subscription>();
+  /** The collections that may need a response. */
+  readonly #due = new Set<string>();
+  /** The nonces of loaders that the client has not answered. Until it does, it may still be dropping their tables. */
+  readonly #unanswered = new Set<string>();
+  /** The collections that the client has from an earlier connection. Undefined after `resume`. */
+  #earlier: Set<string> | undefined = new Set();
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  /** Processes a request if it is about collections, and returns whether it is. */
+  receive(request: DeltaRequest | SotwRequest): boolean {
+    if (request.typeUrl !== this.#options.typeUrl || !("subscribe" in request)) return false;
+    const { subscribe, unsubscribe, nonce, error } = request;
+    if (error !== undefined) this.#options.logger.warn({ envoy: error }, "Envoy rejected a collection");
+    this.#unanswered.delete(nonce);
+    for (const collection of unsubscribe) {
+      this.#subscriptions.delete(collection);
+      this.#earlier?.delete(collection);
+    }
+    for (const collection of subscribe) {
+      if (this.#earlier) this.#earlier.add(collection);
+      else this.#subscribe(collection, []);
+    }
+    return true;
+  }
+
+  /**
+   * Call it when the client has answered a response of any type, since it has repeated all its subscriptions by then. An
+   * Envoy that reconnects does not list the members that it has, but the route tables that it subscribes to show them.
+   */
+  resume(): void {
+    const { layoutsOf, isSubscribed } = this.#options;
+    for (const collection of this.#earlier ?? [])
+      this.#subscribe(
+        collection,
+        layoutsOf(collection).filter(({ tables }) => tables.some(isSubscribed)),
+      );
+    this.#earlier = undefined;
+  }
+
+  /** A client that uses the tables of both layouts was interrupted while it changed over. */
+  #subscribe(collection: string, used: readonly CollectionLayout[]): void {
+    this.#subscriptions.set(
+      collection,
+      used.length > 1
+        ? { layout: "unknown", leftovers: used.flatMap(({ loaders }) => namesOf(loaders())) }
+        : { layout: used[0]?.tables[0], leftovers: [] },
+    );
+    this.#due.add(collection);
+  }
+
+  /** Call it when a route table has been published or removed. */
+  changed(table: string): void {
+    const collection = this.#options.collectionWith(table);
+    if (collection !== undefined) this.#due.add(collection);
+  }
+
+  sendDue(): void {
+    for (const collection of this.#due) if (this.#advance(collection) === "done") this.#due.delete(collection);
+  }
+
+  #advance(collection: string): "done" | "waiting" {
+    const subscription = this.#subscriptions.get(collection);
+    const wanted = subscription && this.#wanted(collection, subscription);
+    if (subscription === undefined || wanted === undefined) return "done";
+    const { deliver, isLoaded } = this.#options;
+    const { layout, leftovers, loading } = subscription;
+    const [next] = wanted.tables;
+    if (layout === next && leftovers.length === 0) return "done";
+    if (layout !== next && layout !== undefined) {
+      if (loading === undefined) {
+        const loaders = wanted.loaders();
+        const nonce = deliver(loaders, []);
+        this.#unanswered.add(nonce);
+        this.#subscriptions.set(collection, { layout, leftovers: [...leftovers, ...namesOf(loaders)], loading: nonce });
+        return "waiting";
+      }
+      if (this.#unanswered.has(loading) || !wanted.tables.every(isLoaded)) return "waiting";
+    }
+    deliver(wanted.members(), [...new Set(leftovers)]);
+    this.#subscriptions.set(collection, { layout: next, leftovers: [] });
+    return "done";
+  }
+
+  /** If all tables have been removed, a client keeps its layout, and a new subscriber gets one whose tables still drain. */
+  #wanted(collection: string, { layout }: Subscription): CollectionLayout | undefined {
+    const { layoutsOf, published } = this.#options;
+    const served = layoutsOf(collection).filter(({ tables }) => tables.every((table) => published(table)));
+    const current = served.find(({ tables }) => !tables.some((table) => published(table)?.isDraining));
+    return current ?? (layout === undefined ? served[0] : undefined);
+  }
+}
+
+const namesOf = (resources: readonly Resource[]): readonly string[] => resources.map(({ name }) => name);
