@@ -33,8 +33,7 @@ type ProxyLogLevel string
 
 // SplitRouteTables says which route tables are split. Each HTTP port and each HTTPS listener has a route table.
 type SplitRouteTables struct {
-	// MinHosts is the number of hostnames from which on a table is split. When a table crosses it, Envoy drains the open
-	// connections that use the table. Default: 100.
+	// MinHosts is the number of hostnames from which on a table is split. Default: 100.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=0
