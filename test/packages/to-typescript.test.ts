@@ -19,7 +19,7 @@ const read = (folder: string, patterns: readonly string[]) =>
 
 function conformanceManifests(...patterns: readonly string[]): readonly string[] {
   const [, module, version] =
-    /^require (\S+conformance) (\S+)$/m.exec(read(root, ["test/conformance/suite/go.mod"]).join("")) ?? [];
+    /(sigs\S+\/conformance) (v\S+)/.exec(read(root, ["test/conformance/suite/go.mod"]).join("")) ?? [];
   // The suite fills in these two names.
   return read(goModuleFolder(`${module}@${version}`), patterns).map((text) =>
     text
