@@ -51,7 +51,7 @@ function describeLab(): void {
     for (const component of componentNames)
       assert.ok(status.kind === "up" && status.components[component] !== undefined, component);
     assert.equal(await field("node", "node", ".status.nodeInfo.containerRuntimeVersion"), "process://1");
-    assert.match(await lab.kubectl(["version"]), /Server Version: v1\.37\.2/);
+    assert.match(await lab.kubectl(["version"]), /Server Version: v1\.37\.3/);
   });
 
   it("answers in kubectl-server as the program kubectl does", async () => {
