@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { silentLogger } from "../../core/lib/index.ts";
 import { CollectionSession } from "./collection-session.ts";
 import type { DeltaRequest } from "./request.ts";
-import type { Resource } from "./resource.ts";
+import type { AppliedChange, Resource } from "./resource.ts";
 
 const resource = (name: string): Resource => ({ name, version: "1", typeUrl: "scope", body: new Uint8Array() });
 const layout = (table: string) => ({
@@ -10,17 +10,27 @@ const layout = (table: string) => ({
   members: () => [resource(`use-${table}`)],
   loaders: () => [resource(`load-${table}`)],
 });
+const changeOf = (before: Resource, after: Resource): AppliedChange => ({
+  type: "route",
+  name: after.name,
+  before,
+  good: before,
+  after,
+});
 
 /** A client that connects with these tables, while `b` is published and `a` drains. */
 function connect(...subscribed: readonly string[]) {
-  const state = { current: "b", loaded: new Set(subscribed) };
+  const state = { current: "b", loaded: new Set(subscribed), lookups: 0 };
   const sent: string[] = [];
   const session = new CollectionSession({
     typeUrl: "scope",
     logger: silentLogger,
     layoutsOf: () => [layout("a"), layout("b")],
     collectionWith: () => "c",
-    published: (table) => ({ ...resource(table), ...(table !== state.current && { isDraining: true }) }),
+    published: (table) => {
+      state.lookups += 1;
+      return { ...resource(table), ...(table !== state.current && { isDraining: true }) };
+    },
     isSubscribed: (table) => subscribed.includes(table),
     isLoaded: (table) => state.loaded.has(table),
     deliver: (resources, removed) =>
@@ -62,8 +72,16 @@ describe("a client's collection", () => {
   it("drops its loaders if the earlier tables are published again", () => {
     const { session, state, sent } = connect("a");
     state.current = "a";
-    session.changed("a");
+    session.changed(changeOf({ ...resource("a"), isDraining: true }, resource("a")));
     session.sendDue();
     assert.deepEqual(sent, ["load-b", "use-a -load-b"]);
+  });
+
+  it("looks up no table for an edit of one", () => {
+    const { session, state } = connect("b");
+    state.lookups = 0;
+    session.changed(changeOf(resource("b"), { ...resource("b"), version: "2" }));
+    session.sendDue();
+    assert.equal(state.lookups, 0);
   });
 });

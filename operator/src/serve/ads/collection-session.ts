@@ -1,6 +1,6 @@
 import type { CollectionLayout, Collections, Logger } from "../../core/lib/index.ts";
 import type { DeltaRequest, SotwRequest } from "./request.ts";
-import type { Resource } from "./resource.ts";
+import type { AppliedChange, Resource } from "./resource.ts";
 
 export type CollectionOptions = Collections & {
   /** Sends a response and returns its nonce. */
@@ -85,9 +85,10 @@ export class CollectionSession {
     this.#due.add(collection);
   }
 
-  /** Call it when a route table has been published or removed. */
-  changed(table: string): void {
-    const collection = this.#options.collectionWith(table);
+  /** Only a route table that comes, goes or drains can change a layout, so an edit of a table costs nothing here. */
+  changed({ type, name, before, after }: AppliedChange): void {
+    if (type !== "route" || (before && after && before.isDraining === after.isDraining)) return;
+    const collection = this.#options.collectionWith(name);
     if (collection !== undefined) this.#due.add(collection);
   }
 

@@ -266,7 +266,7 @@ export class Stream {
 
   #process(changes: readonly AppliedChange[]): void {
     for (const { type } of changes) this.#expect(type);
-    for (const { type, name } of changes) if (type === "route") this.#collections?.changed(name);
+    for (const change of changes) this.#collections?.changed(change);
     for (const change of changes) if (change.type === "cluster") this.#applyNow(change);
     for (const change of changes) {
       if (traits[change.type].step !== "make") this.#hideUntilRollout(change);
