@@ -78,8 +78,7 @@ describe("split route tables", function () {
   /** Waits until Envoy has dropped all parts but these: the one with all hosts, or the 256 others. */
   async function untilParts(count: 1 | 256): Promise<void> {
     const parts = async () => (await admin("/stats?filter=part-.*config_reload$")).match(/: [1-9]/g)?.length;
-    const deadline = Date.now() + 20_000;
-    while ((await parts()) !== count) assert.ok(Date.now() < deadline, `Envoy has not changed to ${count} parts`);
+    await until(async () => (await parts()) === count, 20_000);
     // Envoy's only worker applies the updates before it answers.
     await ask("r2.example.com");
   }

@@ -10,6 +10,7 @@ import { callKubectl } from "./kubectl.ts";
 import { gatewayApiCrds, gatewayApiFolder } from "./gateway-api.ts";
 import { type Lab, openLab } from "./lab.ts";
 import { networkExists } from "./network.ts";
+import { kubernetesVersion } from "./programs.ts";
 import { mustRun } from "./run-command.ts";
 import { untilEstablished } from "./testing/established.ts";
 import { describeInLab } from "./testing/lab-mode.ts";
@@ -51,7 +52,7 @@ function describeLab(): void {
     for (const component of componentNames)
       assert.ok(status.kind === "up" && status.components[component] !== undefined, component);
     assert.equal(await field("node", "node", ".status.nodeInfo.containerRuntimeVersion"), "process://1");
-    assert.match(await lab.kubectl(["version"]), /Server Version: v1\.37\.3/);
+    assert.ok((await lab.kubectl(["version"])).includes(`Server Version: ${kubernetesVersion.gitVersion}\n`));
   });
 
   it("answers in kubectl-server as the program kubectl does", async () => {

@@ -24,7 +24,7 @@ const folder = (name: string) => path.join(import.meta.dirname, name);
 const go126 = { GOTOOLCHAIN: "go1.26.8", GOWORK: "off" };
 
 // Without these a server says that it is v0.0.0, and kubectl refuses to compare versions.
-const kubernetesVersion = { gitVersion: "v1.37.3", gitMajor: "1", gitMinor: "37" };
+export const kubernetesVersion = { gitVersion: "v1.37.3", gitMajor: "1", gitMinor: "37" };
 const versionFlags = ["k8s.io/component-base/version", "k8s.io/client-go/pkg/version"].flatMap((module) =>
   Object.entries(kubernetesVersion).map(([name, value]) => `-X ${module}.${name}=${value}`),
 );
