@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import path from "node:path";
 import { filterWith, mutation } from "../../operator/src/serve/admission/testing/reviews.ts";
-import { release, writeRelease } from "../../charts/src/release.ts";
+import { copyRelease } from "../conformance/charts-command.ts";
 import { imageName, loadImage } from "../conformance/installation.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
@@ -74,7 +74,7 @@ function describeAdmission(): void {
   before(async () => {
     await startLab();
     const tag = await loadImage(lab, { version: "0.2.0" });
-    writeRelease(folder, release({ version: "0.2.0", image: `${imageName}:${tag}` }));
+    await copyRelease(folder, "0.2.0", `${imageName}:${tag}`);
     const established = () => lab.kubectl(["wait", "--for=condition=Established", "crds", "--all"]);
     const file = (name: string) => `--filename=${path.join(folder, name)}`;
     await lab.kubectl(["apply", "--server-side", file("gateway-api-crds.yaml")]);

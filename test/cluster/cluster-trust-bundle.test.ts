@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { charts, installGatewright } from "../conformance/installation.ts";
+import { charts } from "../conformance/charts-command.ts";
+import { installGatewright } from "../conformance/installation.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { type Certificate, makeCertificate } from "../support/certificates.ts";

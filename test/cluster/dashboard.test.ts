@@ -6,11 +6,12 @@ import { readFile, writeFile } from "node:fs/promises";
 import type { Browser, Page } from "playwright-core";
 import { parse } from "yaml";
 import { extensionFilterNames } from "../../operator/src/filters/index.ts";
-import { charts, imageName, loadImage } from "../conformance/installation.ts";
+import { charts } from "../conformance/charts-command.ts";
+import { installCrds } from "../conformance/install-crds.ts";
+import { imageName, loadImage } from "../conformance/installation.ts";
 import { findChromium, launchBrowser, openTab, visit } from "../dashboard/support/browser.ts";
 import { allowingClass, badTemplate, filterRef, httpFilter } from "../e2e/support/filters.ts";
 import { pkiFiles } from "../lab/pki.ts";
-import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { gatewrightMain } from "../support/commands.ts";
@@ -127,8 +128,7 @@ function describeDashboard(): void {
   before(async () => {
     await startLab({ maxGraceSeconds: 2 });
     image = `${imageName}:${await loadImage(lab, { version: "test" })}`;
-    await kubectl(applying, await charts("crds"));
-    await untilEstablished(lab);
+    await installCrds(lab);
     const launcher = path.join(folder, "chromium");
     await writeFile(launcher, `#!/bin/sh\nexec ${lab.inside([findChromium()]).join(" ")} "$@"\n`, { mode: 0o755 });
     browser = await launchBrowser(launcher);

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { readFile, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { charts, loadImage, imageName, waitUntilAccepted } from "../conformance/installation.ts";
+import { charts } from "../conformance/charts-command.ts";
+import { loadImage, imageName, waitUntilAccepted } from "../conformance/installation.ts";
 import type { Block } from "../docs/examples.ts";
 import { blocksIn, exampleNames, openReader, type Reader } from "../examples/reader.ts";
 import { addonPrograms, buildPrograms, mustRun } from "../lab/index.ts";

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { cp, mkdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { release, writeRelease } from "../../charts/src/release.ts";
+import { copyRelease } from "../conformance/charts-command.ts";
 import { imageName, loadImage } from "../conformance/installation.ts";
 import { envoyGateway } from "../bench/cluster/sides/envoy-gateway.ts";
 import { buildPrograms, gatewayApiFolder, helmProgram, type Lab, mustRun, runCommand } from "../lab/index.ts";
@@ -32,7 +32,7 @@ function describeInstallation(): void {
   beforeEach(async () => {
     await startLab();
     const tag = await loadImage(lab, { report, version: "0.1.0" });
-    writeRelease(folder, release({ version: "0.1.0", image: `${imageName}:${tag}` }));
+    await copyRelease(folder, "0.1.0", `${imageName}:${tag}`);
   });
   afterEach(removeLab);
 

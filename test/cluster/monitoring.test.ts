@@ -3,9 +3,10 @@ import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { parseAllDocuments } from "yaml";
-import { charts, imageName, loadImage } from "../conformance/installation.ts";
+import { charts } from "../conformance/charts-command.ts";
+import { installCrds } from "../conformance/install-crds.ts";
+import { imageName, loadImage } from "../conformance/installation.ts";
 import { filterRef } from "../e2e/support/filters.ts";
-import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { podOf, shellImage } from "../lab/testing/pod.ts";
 import { until } from "../lab/testing/until.ts";
@@ -93,8 +94,7 @@ function describeMonitoring(): void {
 
   async function install(): Promise<readonly Monitoring[]> {
     const image = `${imageName}:${await loadImage(lab, { version: "test" })}`;
-    await kubectl(applying, await charts("crds"));
-    await untilEstablished(lab);
+    await installCrds(lab);
     const values = path.join(folder, "values.yaml");
     // What works with fewer series works with all of them.
     await writeFile(

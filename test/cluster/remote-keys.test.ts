@@ -6,8 +6,9 @@ import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeSigningKey } from "../support/key-provider.ts";
 import { untilEachEnvoy } from "./support/each-envoy.ts";
-import { type FaultLab, openFaultLab, steadyGateway } from "./support/fault-lab.ts";
+import { type FaultLab, steadyGateway } from "./support/fault-lab.ts";
 import { route, systemNamespace } from "./support/manifests.ts";
+import { useSharedLab } from "./support/shared-lab.ts";
 
 describeInLab("JWT keys from a URL in a cluster", function () {
   this.timeout(15 * 60_000);
@@ -41,13 +42,8 @@ function describeKeys(): void {
   let faults: FaultLab;
   let server: ChildProcess | undefined;
 
-  before(async () => {
-    faults = await openFaultLab("keys");
-  });
-  after(async () => {
-    server?.stdin?.end();
-    await faults?.close();
-  });
+  useSharedLab((lab) => (faults = lab));
+  after(() => void server?.stdin?.end());
 
   const system = (...args: string[]) => faults.lab.kubectl([...args, `--namespace=${systemNamespace}`]);
   const freshness = (reason: RegExp) =>

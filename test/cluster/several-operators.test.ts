@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { charts, imageName, loadImage } from "../conformance/installation.ts";
-import { untilEstablished } from "../lab/testing/established.ts";
+import { charts } from "../conformance/charts-command.ts";
+import { installCrds } from "../conformance/install-crds.ts";
+import { imageName, loadImage } from "../conformance/installation.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
@@ -92,8 +93,7 @@ function describeOperators(): void {
   before(async () => {
     await startLab();
     const tag = await loadImage(lab, { version: "test" });
-    await lab.kubectl(["apply", "--server-side", "--filename=-"], await charts("crds"));
-    await untilEstablished(lab);
+    await installCrds(lab);
     // The roles of users are there once.
     const values = path.join(folder, "values.yaml");
     await writeFile(values, "userRoles: false\n");

@@ -1,7 +1,7 @@
 // What the operator says about objects that it cannot serve as written, with a real API server.
 import assert from "node:assert/strict";
 import path from "node:path";
-import { release, writeRelease } from "../../charts/src/release.ts";
+import { copyRelease } from "../conformance/charts-command.ts";
 import { imageName, loadImage } from "../conformance/installation.ts";
 import { buildPrograms, helmProgram, runCommand } from "../lab/index.ts";
 import { untilEstablished } from "../lab/testing/established.ts";
@@ -88,7 +88,7 @@ function describeStatuses(): void {
     ({ helm } = await buildPrograms([helmProgram], { report }));
     await startLab({ maxGraceSeconds: 2 });
     const tag = await loadImage(lab, { report, version: "0.1.0" });
-    writeRelease(folder, release({ version: "0.1.0", image: `${imageName}:${tag}` }));
+    await copyRelease(folder, "0.1.0", `${imageName}:${tag}`);
     const installed = await runHelm("install --create-namespace --set=replicas=1");
     assert.equal(installed.code, 0, installed.stderr);
     await kubectl("wait --for=condition=Accepted gatewayclass/gatewright --timeout=180s");

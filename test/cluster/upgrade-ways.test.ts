@@ -3,10 +3,10 @@
 import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
-import { release, writeRelease } from "../../charts/src/release.ts";
 import { withLock } from "../../codegen/src/run/lock.ts";
 import { defaultOutput } from "../../image/src/arguments.ts";
-import { charts, imageName, loadImage } from "../conformance/installation.ts";
+import { charts, copyRelease } from "../conformance/charts-command.ts";
+import { imageName, loadImage } from "../conformance/installation.ts";
 import { blocksIn, root } from "../examples/reader.ts";
 import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
@@ -226,7 +226,7 @@ function describeHelm(): void {
   });
 
   it("keeps its values, and a class that was patched", async () => {
-    writeRelease(current.files, release({ version: "0.4.0", image: current.image }));
+    await copyRelease(current.files, "0.4.0", current.image);
     await follow("upgrade=helm");
   });
 

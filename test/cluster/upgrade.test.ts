@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { supportedReleases } from "@gatewright/crd-types";
-import { release, writeRelease } from "../../charts/src/release.ts";
+import { copyRelease } from "../conformance/charts-command.ts";
 import { imageName, loadImage } from "../conformance/installation.ts";
 import { root } from "../examples/reader.ts";
 import type { UpOptions } from "../lab/index.ts";
@@ -70,7 +70,7 @@ function describeUpgrade(
     const image = `${imageName}:${await loadImage(lab, { version: "0.4.0" })}`;
     const isLimited = watchNamespaces.length > 0;
     if (isLimited) await writeFile(path.join(folder, "values.yaml"), JSON.stringify({ watchNamespaces }));
-    else writeRelease(folder, release({ version: "0.4.0", image }));
+    else await copyRelease(folder, "0.4.0", image);
     const commands = await upgradeCommands(isLimited ? "upgrade=options" : "upgrade=files");
     await shop.changeRelease(() => guide.run(commands, { checkout: root, files: folder, image }), isFirstBuild);
     const secrets = lab.kubectl([

@@ -2,11 +2,11 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { parseAllDocuments } from "yaml";
-import { type Lab, LabError, mustRun } from "../lab/index.ts";
-import { untilEstablished } from "../lab/testing/established.ts";
-import { chartsMain } from "../support/commands.ts";
+import { type Lab, LabError } from "../lab/index.ts";
 import { splitsTables, splittingConfig } from "../support/split-tables.ts";
+import { charts } from "./charts-command.ts";
 import { controllerName, meshName, systemNamespace } from "./implementation.ts";
+import { installCrds } from "./install-crds.ts";
 import { unpackedImage } from "./unpacked-image.ts";
 
 export type InstallOptions = {
@@ -25,10 +25,6 @@ export type InstallOptions = {
 
 export const imageName = "gatewright/operator";
 const ignore = () => undefined;
-
-/** Returns the output of `npm run charts`. */
-export const charts = (...args: readonly string[]): Promise<string> =>
-  mustRun([process.execPath, ...chartsMain, ...args]);
 
 /** Registers the image of these sources in the lab. Returns a tag for its content, so that a reused lab replaces pods only if it changed. */
 export async function loadImage(
@@ -50,8 +46,8 @@ export async function installGatewright(lab: Lab, options: InstallOptions): Prom
   report("building the operator's image");
   const tag = await loadImage(lab, options);
   report("installing the CRDs, experimental channel");
-  await apply(await charts("crds", "--channel=experimental"));
-  await untilEstablished(lab);
+  signal?.throwIfAborted();
+  await installCrds(lab, "--channel=experimental");
   report(`installing Gatewright, ${replicas} replicas`);
   // Tests store objects that the webhook refuses.
   const values = path.join(options.folder, "values.yaml");

@@ -8,6 +8,7 @@ import { buildImage } from "../../image/src/build-image.ts";
 import { buildOwnPackages } from "../../image/src/own-packages.ts";
 import { ownArchitecture } from "../../image/src/platform.ts";
 import { type Unpacked, unpackImage } from "../../image/src/unpack.ts";
+import { textOncePerRun } from "../support/make-once.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
 const images = path.join(root, ".cache/lab-images");
@@ -17,6 +18,11 @@ const keptImages = 3;
 
 /** `id` changes with the sources. */
 export async function unpackedImage(report: (line: string) => void): Promise<Unpacked & { readonly id: string }> {
+  const id = await textOncePerRun("image", () => buildUnlessKept(report));
+  return { id, root: path.join(images, id, "root"), config: path.join(images, id, "config.json") };
+}
+
+async function buildUnlessKept(report: (line: string) => void): Promise<string> {
   const builder = await hashFiles(root, ["image/src", "image/gatewright"]);
   const id = `${(await buildOwnPackages()).slice(0, 8)}${builder.slice(0, 5)}`;
   const folder = path.join(images, id);
@@ -25,7 +31,7 @@ export async function unpackedImage(report: (line: string) => void): Promise<Unp
     if (!existsSync(folder)) await build(folder, report);
     await utimes(folder, new Date(), new Date());
   });
-  return { id, root: path.join(folder, "root"), config: path.join(folder, "config.json") };
+  return id;
 }
 
 async function build(folder: string, report: (line: string) => void): Promise<void> {

@@ -3,8 +3,9 @@ import path from "node:path";
 import { parseArgs } from "node:util";
 import { canRun } from "../lab/can-run.ts";
 import { labMode } from "../lab/testing/lab-mode.ts";
+import { runFolder } from "../support/make-once.ts";
 import { longTitle } from "./long-tests.ts";
-import { allTests, planTests } from "./plan.ts";
+import { allTests, inOrder, planTests } from "./plan.ts";
 import { prepareTests } from "./prepare.ts";
 import { formatCounts, formatSummary, type TestResult } from "./results.ts";
 import { type EndedBatch, runBatches } from "./run-batches.ts";
@@ -16,7 +17,7 @@ Runs test files side by side: the quick tests, or all that the patterns match. P
 and tests, and the counts. The whole output is in .cache/tests.
 
   --all          also the long tests that need no lab, which test/runner/long-tests.ts lists
-  --jobs N       how many processes run at once (default on two cores: three, and four for the tests that need a lab)
+  --jobs N       how many processes run at once (default on two cores: three, and up to six while CPU is idle)
   --grep TEXT    only the tests whose titles contain this
   --labs-only    only the files that need a lab
   --help         show this
@@ -50,8 +51,9 @@ if (values.jobs !== undefined && !/^[1-9]\d*$/.test(values.jobs)) refuse(`--jobs
 const plan = planTests(positionals.length === 0 ? allTests : positionals);
 const hasChosen = positionals.length > 0 || values.grep !== undefined;
 const isQuick = values.all !== true && !hasChosen && labMode === "none";
-const plain = values["labs-only"] === true ? [] : [...(isQuick ? [] : plan.long), ...plan.quick];
-const total = [...plain, ...plan.inLab].flat().length;
+const plain =
+  values["labs-only"] === true ? { long: [], quick: [] } : { long: isQuick ? [] : plan.long, quick: plan.quick };
+const total = inOrder({ ...plan, ...plain }).flat().length;
 if (total === 0) refuse(`no test file matches ${positionals.join(" ")}`);
 
 const results: TestResult[] = [];
@@ -62,6 +64,8 @@ if (whyNoLab !== undefined) {
   if (process.env["CI"]) results.push({ file: "test/lab", title: whyNoLab, outcome: "failed", durationMs: 0 });
 }
 
+// The processes of this run share what they make once.
+runFolder();
 const labs = whyNoLab === undefined ? labMode : "none";
 // If the user has chosen some tests, each of them builds its own programs, so that the others are not built.
 if (!hasChosen) await prepareTests(labs, (line) => console.error(`- ${line}`));
@@ -79,24 +83,25 @@ function onEnd({ files, results: found, output }: EndedBatch): void {
 // Tests start the command hundreds of times. With V8's cache, each start takes half the CPU.
 process.env["NODE_COMPILE_CACHE"] ??= path.resolve(".cache/compiled");
 
-const common = {
+// Without a lab, one process reports all its tests as skipped.
+const inLab = labs === "none" && plan.inLab.length > 0 ? [plan.inLab.flat()] : plan.inLab;
+// Tests spend a part of their time waiting, so the runner starts more processes than there are cores.
+const cores = availableParallelism();
+const jobs = Number(values.jobs ?? Math.min(Math.ceil(1.5 * cores), 8));
+await runBatches(inOrder({ ...plain, inLab }), {
+  jobs,
+  mostJobs: Number(values.jobs ?? jobs + 3),
   folder: path.resolve(".cache/tests"),
   mochaArgs: [
     ...(values.grep === undefined ? [] : ["--fgrep", values.grep]),
     ...(isQuick ? ["--invert", `--grep=${longTitle}`] : []),
   ],
+  // Go's scheduler spins a thread on each core, which wastes CPU while several labs share the cores.
+  environmentOf: (files) =>
+    inLab.length > 1 && inLab.includes(files) ? { GOMAXPROCS: String(Math.ceil(cores / jobs)) } : {},
   onEnd,
-  onSilence: (running: readonly string[]) => console.log(`${progress()} running: ${running.join(", ")}`),
-};
-const cores = availableParallelism();
-// Tests spend about a quarter of their time waiting, so the runner starts more processes than there are cores.
-await runBatches(plain, { ...common, jobs: Number(values.jobs ?? Math.ceil(1.5 * cores)) });
-// Labs come afterwards, since their tests count lost requests, which a starved Envoy would cause.
-const labJobs = Number(values.jobs ?? Math.min(2 * cores, 8));
-// Go's scheduler spins a thread on each core, which wastes CPU while several labs share the cores.
-if (plan.inLab.length > 1) process.env["GOMAXPROCS"] ??= String(Math.ceil(cores / labJobs));
-if (plan.inLab.length > 0)
-  await runBatches(labs === "none" ? [plan.inLab.flat()] : plan.inLab, { ...common, jobs: labJobs });
+  onSilence: (running) => console.log(`${progress()} running: ${running.join(", ")}`),
+});
 
 const rest = [
   ...(isQuick ? ["npm test -- --all      also the long tests, which were left out"] : []),

@@ -6,7 +6,7 @@ import { longFiles } from "./long-tests.ts";
 export type Plan = {
   /** The files of `long-tests.ts` that `npm test` leaves out. */
   readonly long: readonly (readonly string[])[];
-  /** The other files that start no lab. They share a process with others of their folder, since loading the product takes two seconds. */
+  /** The other files that start no lab. They share a process with others of their package, since loading the product takes two seconds. */
   readonly quick: readonly (readonly string[])[];
   readonly inLab: readonly (readonly string[])[];
 };
@@ -17,6 +17,7 @@ export const allTests = ["*/src/**/*.test.ts", "test/**/*.test.ts"];
 const longest = [
   ...longFiles,
   "test/cluster/cases.test.ts",
+  "test/bench/cluster/smoke.test.ts",
   "test/cluster/faults.test.ts",
   "test/cluster/installation.test.ts",
   "test/cluster/upgrade.test.ts",
@@ -27,6 +28,16 @@ const longest = [
   "test/cluster/modules.test.ts",
   "test/cluster/proxies.test.ts",
   "test/cluster/admission.test.ts",
+  "test/feature/cluster-statuses.test.ts",
+  "test/cluster/dashboard.test.ts",
+  "test/cluster/doctor.test.ts",
+  "test/cluster/rate-limit.test.ts",
+  "test/cluster/mesh-mtls.test.ts",
+  "test/cluster/true-statuses.test.ts",
+  "test/e2e/cluster-proxies.test.ts",
+  "test/feature/cluster-source.test.ts",
+  "test/lab/lab.test.ts",
+  "test/conformance/conformance.test.ts",
   "test/cluster/",
   "test/packages/",
   "test/e2e/",
@@ -39,13 +50,19 @@ export function planTests(patterns: readonly string[]): Plan {
     .toSorted()
     .toSorted((a, b) => rank(a) - rank(b));
   const { ownLab = [], sharedLab = [], long = [], quick = [] } = Object.groupBy(files, needsOf);
-  const folders = Map.groupBy(quick, (file) => file.split(path.sep, 2).join("/"));
+  const folders = Map.groupBy(quick, (file) => file.split(path.sep, 1).join());
   return {
-    long: chunks(long, 3),
+    long: chunks(long, 5),
     // Tests beside their sources are much quicker than those of `test`.
-    quick: [...folders].flatMap(([folder, all]) => chunks(all, folder.startsWith("test/") ? 12 : 40)),
-    inLab: [...chunks(ownLab, 1), ...chunks(sharedLab, 10)],
+    quick: [...folders].flatMap(([folder, all]) => chunks(all, folder === "test" ? 12 : 40)),
+    inLab: [...chunks(sharedLab, 10), ...chunks(ownLab, 1)],
   };
+}
+
+/** The tests beside their sources come last, because their short batches keep the cores busy while the last labs end. */
+export function inOrder({ long, quick, inLab }: Plan): readonly (readonly string[])[] {
+  const isOfTest = ([first]: readonly string[]) => first?.startsWith("test/") === true;
+  return [...long, ...quick.filter(isOfTest), ...inLab, ...quick.filter((files) => !isOfTest(files))];
 }
 
 function needsOf(file: string) {

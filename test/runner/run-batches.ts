@@ -4,17 +4,26 @@ import { once } from "node:events";
 import { mkdir, open, readFile, rm } from "node:fs/promises";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
+import { idleCores } from "./idle-cores.ts";
 import { resultsVariable, type TestResult } from "./results.ts";
 
 const mocha = fileURLToPath(import.meta.resolve("mocha/bin/mocha.js"));
 
 const silenceMs = 30_000;
 
+/** About what a batch needs. */
+const coresOfBatch = 0.4;
+
 export type BatchOptions = {
+  /** How many batches run at once. */
   readonly jobs: number;
+  /** How many may run while the others wait and leave CPU idle. */
+  readonly mostJobs: number;
   /** Gets the output and the results of each batch, named after its first file. */
   readonly folder: string;
   readonly mochaArgs: readonly string[];
+  /** Further variables for a batch. */
+  readonly environmentOf: (files: readonly string[]) => NodeJS.ProcessEnv;
   readonly onEnd: (batch: EndedBatch) => void;
   /** Called with the first file of each running batch, if no batch has ended for a while. */
   readonly onSilence: (running: readonly string[]) => void;
@@ -28,29 +37,34 @@ export type EndedBatch = {
 
 export async function runBatches(batches: readonly (readonly string[])[], options: BatchOptions): Promise<void> {
   await mkdir(options.folder, { recursive: true });
-  const waiting = batches.values();
-  const running = new Set<readonly string[]>();
-  const pulse = setInterval(() => options.onSilence([...running].map(([first = ""]) => first)), silenceMs).unref();
-  const work = async () => {
-    for (const files of waiting) {
-      running.add(files);
-      options.onEnd(await runBatch(files, options));
-      running.delete(files);
-      pulse.refresh();
-    }
+  const running = new Map<readonly string[], Promise<void>>();
+  const firstFiles = () => [...running.keys()].map(([first = ""]) => first);
+  const pulse = setInterval(() => options.onSilence(firstFiles()), silenceMs).unref();
+  const run = async (files: readonly string[]) => {
+    options.onEnd(await runBatch(files, options));
+    running.delete(files);
+    pulse.refresh();
   };
-  await Promise.all(Array.from({ length: options.jobs }, work));
+  for (const files of batches) {
+    while (running.size >= options.jobs) {
+      const idle = await Promise.race([...running.values(), idleCores()]);
+      if (idle !== undefined && idle >= coresOfBatch && running.size < options.mostJobs) break;
+    }
+    running.set(files, run(files));
+  }
+  await Promise.all(running.values());
   clearInterval(pulse);
 }
 
-async function runBatch(files: readonly string[], { folder, mochaArgs }: BatchOptions): Promise<EndedBatch> {
+async function runBatch(files: readonly string[], options: BatchOptions): Promise<EndedBatch> {
+  const { folder, mochaArgs, environmentOf } = options;
   const [first = ""] = files;
   const name = path.join(folder, first.replaceAll(path.sep, "_"));
   await rm(`${name}.json`, { force: true });
   // A file, because a pipe would stay open as long as any process that a test has left behind.
   const log = await open(`${name}.log`, "w");
   const child = spawn(process.execPath, [mocha, ...mochaArgs, ...files], {
-    env: { ...process.env, [resultsVariable]: `${name}.json` },
+    env: { ...environmentOf(files), ...process.env, [resultsVariable]: `${name}.json` },
     stdio: ["ignore", log.fd, log.fd],
   });
   const [code, signal] = await once(child, "exit");

@@ -1,5 +1,6 @@
 // mocha's spec output, ended by one line that scripts can read: `N passed, N failed, N skipped`.
 import { writeFileSync } from "node:fs";
+import { flushCompileCache } from "node:module";
 import path from "node:path";
 import Mocha from "mocha";
 import { formatCounts, resultsVariable, type TestResult } from "../runner/results.ts";
@@ -13,6 +14,8 @@ const relative = (file = "") => path.relative(process.cwd(), file);
 export default class Reporter extends Mocha.reporters.Spec {
   constructor(runner: Mocha.Runner, options?: Mocha.MochaOptions) {
     super(runner, options);
+    // The test files are loaded now. Node would write its cache only at the exit, too late for the processes that start meanwhile.
+    flushCompileCache();
     const resultsFile = process.env[resultsVariable];
     // A test that starts mocha itself must not overwrite the file.
     delete process.env[resultsVariable];

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { parseAllDocuments } from "yaml";
-import { charts } from "../../conformance/installation.ts";
+import { charts } from "../../conformance/charts-command.ts";
 import { blocksIn, type Reader } from "../../examples/reader.ts";
 import { buildPrograms, flaggerProgram, type Lab, mustRun } from "../../lab/index.ts";
 import { untilEstablished } from "../../lab/testing/established.ts";

@@ -1,6 +1,6 @@
 // A lab with a release of these sources, which tests install with Helm or kubectl.
 import path from "node:path";
-import { release, writeRelease } from "../../../charts/src/release.ts";
+import { copyRelease } from "../../conformance/charts-command.ts";
 import { imageName, loadImage } from "../../conformance/installation.ts";
 import { buildPrograms, helmProgram, type Lab, mustRun, type UpOptions } from "../../lab/index.ts";
 import { until } from "../../lab/testing/until.ts";
@@ -30,7 +30,7 @@ export function useHelmLab(name: string, options: UpOptions = {}): HelmLab {
     ({ helm } = await buildPrograms([helmProgram], { report }));
     await startLab(options);
     const tag = await loadImage(lab, { report, version: "0.1.0" });
-    writeRelease(folder, release({ version: "0.1.0", image: `${imageName}:${tag}` }));
+    await copyRelease(folder, "0.1.0", `${imageName}:${tag}`);
   });
   after(removeLab);
 

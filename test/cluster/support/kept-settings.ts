@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import path from "node:path";
 import { release } from "../../../charts/src/release.ts";
-import { charts } from "../../conformance/installation.ts";
+import { charts } from "../../conformance/charts-command.ts";
 import { httpFilter, stamp } from "../../e2e/support/filters.ts";
 import type { Lab } from "../../lab/index.ts";
 import { gatewrightMain } from "../../support/commands.ts";

@@ -1,7 +1,8 @@
 // The mesh through an upgrade from the last release with one certificate for all nodes, and back, under load. Operator
 // and nodes change one after the other, so that each meets the other's other release.
 import assert from "node:assert/strict";
-import { charts, imageName, loadImage, meshSettings } from "../../conformance/installation.ts";
+import { charts } from "../../conformance/charts-command.ts";
+import { imageName, loadImage, meshSettings } from "../../conformance/installation.ts";
 import { route } from "../../e2e/support/mesh-shop.ts";
 import { podOf, shellImage } from "../../lab/testing/pod.ts";
 import { untilEstablished } from "../../lab/testing/established.ts";

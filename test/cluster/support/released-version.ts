@@ -1,11 +1,10 @@
 // The releases that users have, built from their sources. The first time takes some minutes.
-import { existsSync } from "node:fs";
-import { mkdir, rename, rm } from "node:fs/promises";
+import { mkdir } from "node:fs/promises";
 import path from "node:path";
-import { withLock } from "../../../codegen/src/run/lock.ts";
 import { userCacheFolder } from "../../../operator/src/core/lib/index.ts";
 import { mustRun } from "../../lab/index.ts";
 import { fromSources } from "../../support/commands.ts";
+import { makeOnce } from "../../support/make-once.ts";
 
 /** Oldest first. `npm run release:record` records the names of a new one. */
 export const releases = [
@@ -48,21 +47,6 @@ export type ReleasedVersion = {
   /** Returns the output of its `npm run charts`. */
   readonly charts: (...args: readonly string[]) => Promise<string>;
 };
-
-/** Makes `folder` unless it exists. An interrupted run leaves none. */
-function makeOnce(folder: string, make: (unfinished: string) => Promise<unknown>): Promise<void> {
-  return withLock(
-    `${folder}.lock`,
-    () => undefined,
-    async () => {
-      if (existsSync(folder)) return;
-      const unfinished = `${folder}.new`;
-      await rm(unfinished, { recursive: true, force: true });
-      await make(unfinished);
-      await rename(unfinished, folder);
-    },
-  );
-}
 
 /** Returns a folder with the commit's sources, its dependencies and its generated code. */
 export async function releasedSources(commit: string): Promise<string> {

@@ -1,8 +1,12 @@
 import type { Lab } from "../index.ts";
 import { until } from "./until.ts";
 
-/** Waits until the API server serves all CRDs. `kubectl wait` alone fails on a CRD so new that its conditions are null. */
-export const untilEstablished = (lab: Lab): Promise<string> =>
-  until("all CRDs are established", () =>
-    lab.kubectl(["wait", "--for=condition=Established", "crd", "--all", "--timeout=120s"]),
+const established = '{range .items[*]}[{.status.conditions[?(@.type=="Established")].status}]{end}';
+
+/** Waits until the API server serves all CRDs. `kubectl wait` would read each of them three times, and they are large. */
+export const untilEstablished = (lab: Lab): Promise<true> =>
+  until(
+    "all CRDs are established",
+    async () => /^(\[True])+$/.test(await lab.kubectl(["get", "crd", `--output=jsonpath=${established}`])) || undefined,
+    120_000,
   );

@@ -4,7 +4,7 @@ import type { AsyncFunc, Suite } from "mocha";
 /** `GATEWRIGHT_LAB=1` runs them all, `auto` those of the gate, and any other value none. */
 export const labMode = ({ "1": "all", auto: "gate" } as const)[process.env["GATEWRIGHT_LAB"] ?? ""] ?? "none";
 
-/** A suite that needs a lab. The runner finds such files by this name, and runs them after the others. */
+/** A suite that needs a lab. The runner finds such files by this name, and gives most of them a process of their own. */
 export function describeInLab(title: string, body: (this: Suite) => void): void {
   (labMode === "none" ? describe.skip : describe)(title, body);
 }

@@ -23,12 +23,21 @@ export function validValues(schema: Schema): fc.Arbitrary<unknown> {
   }
 }
 
+const byPattern = new Map<string, fc.Arbitrary<string>>();
+
+/** fast-check takes long to analyse a pattern, and the schemas repeat theirs hundreds of times. */
+function matching(pattern: string): fc.Arbitrary<string> {
+  const strings = byPattern.get(pattern) ?? fc.stringMatching(new RegExp(pattern));
+  byPattern.set(pattern, strings);
+  return strings;
+}
+
 function validStrings({ minLength = 0, maxLength = 64, pattern, format }: Schema): fc.Arbitrary<unknown> {
   if (format === "date-time")
     return fc.date({ min: new Date(0), max: new Date(4e12), noInvalidDate: true }).map((date) => date.toISOString());
   if (format === "byte") return fc.base64String({ minLength: 4, maxLength: 16 });
   if (pattern === undefined) return fc.string({ minLength, maxLength: Math.min(maxLength, minLength + 20) });
-  return fc.stringMatching(new RegExp(pattern)).filter(({ length }) => length >= minLength && length <= maxLength);
+  return matching(pattern).filter(({ length }) => length >= minLength && length <= maxLength);
 }
 
 function validArrays(schema: Schema): fc.Arbitrary<unknown> {
@@ -48,7 +57,7 @@ const keySelector = (items: Schema, keys: readonly string[]) => (item: unknown) 
 
 function validObjects(schema: Schema): fc.Arbitrary<unknown> {
   const { properties, additionalProperties, required = [], minProperties: minKeys = 0 } = schema;
-  const key = fc.stringMatching(/^[a-z]{1,8}$/);
+  const key = matching("^[a-z]{1,8}$");
   if (properties === undefined) {
     const member = typeof additionalProperties === "object" ? validValues(additionalProperties) : fc.jsonValue();
     return fc.dictionary(key, member, { minKeys, maxKeys: Math.max(minKeys, 2) });
