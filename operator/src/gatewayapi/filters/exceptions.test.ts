@@ -4,7 +4,7 @@ import { translateExceptions } from "./exceptions.ts";
 describe("the exceptions of a filter", () => {
   it("tell a login's public paths from the entries of except", () => {
     const oidc = { issuer: "https://id.example", clientID: "shop", publicPaths: [{ value: "/open" }] };
-    assert.deepEqual(translateExceptions({ except: [{ path: { value: "/health" } }], oidc } as never), [
+    assert.deepEqual(translateExceptions({ except: [{ path: { value: "/health" } }], oidc }), [
       { path: { kind: "prefix", value: "/health" } },
       { path: { kind: "prefix", value: "/open" }, isPublicPath: true },
     ]);
