@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
-import { parseConnections } from "./conntrack.ts";
+import { randomUUID } from "node:crypto";
+import { parseConnections, unmarkConnections } from "./conntrack.ts";
+import { type RunProgram, runProgram } from "./run-program.ts";
+import { canMakeNetworks } from "./testing/index.ts";
 
 // As conntrack 1.4.7 prints it; the second line with nf_conntrack_acct, and with unacknowledged data.
 const listing = `
@@ -16,5 +19,35 @@ describe("parseConnections()", () => {
       { source: "10.1.0.12", sourcePort: 55_406, ...service, replyPort: 8080, mark: 0, idleSeconds: 10 },
       { source: "10.1.0.11", sourcePort: 53_088, ...service, replyPort: 15_001, mark: 64, idleSeconds: 0 },
     ]);
+  });
+});
+
+describe("unmarkConnections(), with the real conntrack", () => {
+  const namespace = `gwc${randomUUID().slice(0, 8)}`;
+  const run: RunProgram = (program, args, input) =>
+    runProgram("ip", ["netns", "exec", namespace, program, ...args], input);
+  before(async function () {
+    if (!canMakeNetworks()) this.skip();
+    await runProgram("ip", ["netns", "add", namespace]);
+  });
+  after(async () => canMakeNetworks() && (await runProgram("ip", ["netns", "delete", namespace])));
+
+  it("reaches each of many connections to the address, and leaves other bits and addresses alone", async () => {
+    const insert = (address: string, sourcePort: number) =>
+      `-I -p tcp -s 10.1.0.1 -d ${address} --sport ${sourcePort} --dport 15002 --state ESTABLISHED -t 600 --mark 80\n`;
+    const many = Array.from({ length: 1_000 }, (_, index) => insert("10.1.0.2", 1_024 + index));
+    // conntrack opens /dev/stdin, which must be a pipe and not the socket that Node gives it.
+    await run("sh", ["-c", "cat | conntrack -R -"], [...many, insert("10.1.0.3", 1_024)].join(""));
+    await unmarkConnections(run, "10.1.0.2", 15_002, 64);
+    const found = parseConnections((await run("conntrack", ["-L"])).out, 600);
+    const groups = Map.groupBy(found, ({ destination, mark }) => `${destination} ${mark}`);
+    const counts = Object.fromEntries([...groups].map(([group, { length }]) => [group, length]));
+    assert.deepEqual(counts, { "10.1.0.2 16": 1_000, "10.1.0.3 80": 1 });
+  });
+
+  it("accepts an address without connections, and throws if conntrack fails", async () => {
+    await unmarkConnections(run, "fd00:1::2", 15_002, 64);
+    const withoutRights: RunProgram = (program, args) => run("setpriv", ["--reuid=65534", program, ...args]);
+    await assert.rejects(unmarkConnections(withoutRights, "10.1.0.2", 15_002, 64), /Operation failed/);
   });
 });

@@ -62,3 +62,15 @@ export async function deleteConnection(run: RunProgram, connection: TrackedConne
   const ends = ["-s", source, "-d", destination, "--sport", String(sourcePort), "--dport", String(port)];
   await run("conntrack", ["-D", "-p", "tcp", "-f", isIPv6(source) ? "ipv6" : "ipv4", ...ends]);
 }
+
+/** Clears these bits in the marks of all TCP connections to an address and port. Throws if conntrack cannot update them. */
+export async function unmarkConnections(run: RunProgram, address: string, port: number, bits: number): Promise<void> {
+  const selection = ["-p", "tcp", "-f", isIPv6(address) ? "ipv6" : "ipv4", "-d", address, "--dport", String(port)];
+  // conntrack 1.4.7 gives up after 256 entries, and when a new second begins. It prints those that it has updated, and
+  // skips them the next time. Only a run that has seen all entries prints their count.
+  for (;;) {
+    const { out, err } = await run("conntrack", ["-U", ...selection, "--mark", `0/${bits}`]);
+    if (err.includes("flow entries have been updated")) return;
+    if (out === "") throw new Error(err.trim());
+  }
+}

@@ -1,8 +1,9 @@
 import { networkInterfaces } from "node:os";
 import { type DialTarget, enrolledPortKey, meshPort, type NodeReport, silentReport } from "../../core/ir/index.ts";
-import { deepEqual } from "../../core/lib/index.ts";
+import { deepEqual, type Logger, messageOf } from "../../core/lib/index.ts";
 import type { CapturePoint } from "../../xds/index.ts";
 import { isIPv6 } from "./captures.ts";
+import { unmarkConnections } from "./conntrack.ts";
 import { type Enforced, type Enforcement, formerReceivers, releasedPods } from "./enforcement.ts";
 import { formatMtls, formatNoMtls } from "./mtls-rules.ts";
 import { createReceiverRoutes } from "./receiver-routes.ts";
@@ -39,6 +40,7 @@ const formerMs = 15_000;
 export function createEnforcer(
   point: CapturePoint,
   run: RunProgram,
+  logger: Logger,
   onPods: (pods: ReadonlySet<string>) => void,
 ): Enforcer {
   let wanted: Enforcement = { kind: "unknown" };
@@ -58,17 +60,9 @@ export function createEnforcer(
    * reset.
    */
   async function endConnectionsTo(address: string): Promise<void> {
-    const selection = [
-      "-p",
-      "tcp",
-      "-f",
-      isIPv6(address) ? "ipv6" : "ipv4",
-      "-d",
-      address,
-      "--dport",
-      String(meshPort),
-    ];
-    await run("conntrack", ["-U", ...selection, "--mark", `0/${marks.captured}`]);
+    await unmarkConnections(run, address, meshPort, marks.captured).catch((error: unknown) =>
+      logger.error({ address, err: messageOf(error) }, "the mTLS connections to a pod that has gone cannot be ended"),
+    );
   }
 
   /** The addresses whose mTLS connections the receiver takes: those of its pods, and of pods that have just gone. */

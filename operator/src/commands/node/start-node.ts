@@ -52,7 +52,7 @@ export async function startNode(options: NodeOptions): Promise<Node> {
   const { identity, own } = await prepareIdentity(options);
   const stale = createStaleConnections(run, point.port, logger);
   const probes = { ofConsumers: createPodProbes(), ofMtls: createPodProbes() };
-  const enforcer = createEnforcer(point, run, probes.ofMtls.update);
+  const enforcer = createEnforcer(point, run, logger, probes.ofMtls.update);
   const lapses = createLapses(logger);
   const watchdog = createWatchdog(join(folder, "envoy"));
   let keeper: CaptureKeeper | undefined;
