@@ -6,9 +6,8 @@ import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeSigningKey } from "../support/key-provider.ts";
 import { untilEachEnvoy } from "./support/each-envoy.ts";
-import { type FaultLab, steadyGateway } from "./support/fault-lab.ts";
+import { type FaultLab, openFaultLab, steadyGateway } from "./support/fault-lab.ts";
 import { route, systemNamespace } from "./support/manifests.ts";
-import { useSharedLab } from "./support/shared-lab.ts";
 
 describeInLab("JWT keys from a URL in a cluster", function () {
   this.timeout(15 * 60_000);
@@ -42,8 +41,13 @@ function describeKeys(): void {
   let faults: FaultLab;
   let server: ChildProcess | undefined;
 
-  useSharedLab((lab) => (faults = lab));
-  after(() => void server?.stdin?.end());
+  before(async () => {
+    faults = await openFaultLab("keys");
+  });
+  after(async () => {
+    server?.stdin?.end();
+    await faults?.close();
+  });
 
   const system = (...args: string[]) => faults.lab.kubectl([...args, `--namespace=${systemNamespace}`]);
   const freshness = (reason: RegExp) =>
