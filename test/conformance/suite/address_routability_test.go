@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/stretchr/testify/require"
@@ -176,8 +177,8 @@ var routabilityTests = []suite.ConformanceTest{
 			})
 			t.Run("beside another", func(t *testing.T) {
 				gateway := openGateway(t, s, "outside-beside", outside, asked(usual))
-				condition := gateway.mustHave(gatewayv1.GatewayConditionAddressesAssigned, metav1.ConditionFalse)
-				if condition.Reason == string(gatewayv1.GatewayReasonAddressesNotAssigned) {
+				gateway.mustHave(gatewayv1.GatewayConditionAddressesAssigned, metav1.ConditionFalse)
+				if !gateway.getsAnAddress() {
 					// Who takes all or nothing may do so.
 					gateway.mustBeUnassigned()
 					return
@@ -329,6 +330,16 @@ func (g *openedGateway) mustBeAssigned(wanted ...gatewayv1.GatewayAddressRoutabi
 	})
 	g.mustHave(gatewayv1.GatewayConditionProgrammed, metav1.ConditionTrue)
 	return status.Addresses
+}
+
+// getsAnAddress waits for the first address. A status without one proves nothing, because a load balancer takes a while.
+func (g *openedGateway) getsAnAddress() bool {
+	gateway := &gatewayv1.Gateway{}
+	hasAddress := func(ctx context.Context) (bool, error) {
+		return g.s.Client.Get(ctx, g.name, gateway) == nil && len(gateway.Status.Addresses) > 0, nil
+	}
+	timeouts := g.s.TimeoutConfig
+	return wait.PollUntilContextTimeout(g.Context(), timeouts.DefaultPollInterval, timeouts.GatewayMustHaveAddress, true, hasAddress) == nil
 }
 
 func (g *openedGateway) mustBeUnassigned() {
