@@ -1,5 +1,5 @@
 // Installs the CRDs of these sources in a lab. An API server needs seconds of CPU to validate them, so only the first lab of a run
-// does that. The others get what it has stored, through their etcd.
+// does that. The other labs get the stored CRDs written into their etcd.
 import { parseAllDocuments } from "yaml";
 import { etcdUrl, type Lab, mustRun } from "../lab/index.ts";
 import { untilEstablished } from "../lab/testing/established.ts";
@@ -7,7 +7,7 @@ import { until } from "../lab/testing/until.ts";
 import { textOncePerRun } from "../support/make-once.ts";
 import { charts } from "./charts-command.ts";
 
-/** A CRD as etcd has it, both in base64. */
+/** A CRD as etcd stores it. Key and value are in base64. */
 type Entry = { readonly key: string; readonly value: string };
 
 type Installed = {

@@ -64,7 +64,7 @@ if (whyNoLab !== undefined) {
   if (process.env["CI"]) results.push({ file: "test/lab", title: whyNoLab, outcome: "failed", durationMs: 0 });
 }
 
-// The processes of this run share what they make once.
+// Creates the folder of `oncePerRun()` now, so that all test processes inherit it.
 runFolder();
 const labs = whyNoLab === undefined ? labMode : "none";
 // If the user has chosen some tests, each of them builds its own programs, so that the others are not built.

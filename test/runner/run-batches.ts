@@ -11,18 +11,18 @@ const mocha = fileURLToPath(import.meta.resolve("mocha/bin/mocha.js"));
 
 const silenceMs = 30_000;
 
-/** About what a batch needs. */
+/** The runner starts a further batch only if this many cores are idle. Tests count lost requests, which a starved Envoy would cause. */
 const coresOfBatch = 0.4;
 
 export type BatchOptions = {
   /** How many batches run at once. */
   readonly jobs: number;
-  /** How many may run while the others wait and leave CPU idle. */
+  /** How many batches may run at once while CPU is idle. */
   readonly mostJobs: number;
   /** Gets the output and the results of each batch, named after its first file. */
   readonly folder: string;
   readonly mochaArgs: readonly string[];
-  /** Further variables for a batch. */
+  /** Returns further environment variables for a batch. */
   readonly environmentOf: (files: readonly string[]) => NodeJS.ProcessEnv;
   readonly onEnd: (batch: EndedBatch) => void;
   /** Called with the first file of each running batch, if no batch has ended for a while. */

@@ -35,7 +35,7 @@ export function runFolder(): string {
   return folder;
 }
 
-/** For what depends only on the sources and on `key`. Returns its path, which tests must not write to. */
+/** Makes a file or folder that depends only on the sources and on `key`. Returns its path, which tests must not write to. */
 export async function oncePerRun(key: string, make: Make): Promise<string> {
   const place = path.join(runFolder(), hash("sha1", key));
   await makeOnce(place, make);

@@ -77,7 +77,7 @@ describe("a client's collection", () => {
     assert.deepEqual(sent, ["load-b", "use-a -load-b"]);
   });
 
-  it("looks up no table for an edit of one", () => {
+  it("looks up no table when a table is only edited", () => {
     const { session, state } = connect("b");
     state.lookups = 0;
     session.changed(changeOf(resource("b"), { ...resource("b"), version: "2" }));
