@@ -267,8 +267,10 @@ function describeMtls(): void {
     await apply(rolling);
     await matches(field("servicepolicy/stock", ".status.conditions[?(@.type=='Programmed')]"), enforced, 240_000);
     await matches(curl("web", "http://stock/"), /^HTTP\/1.1 200/);
-    // Requests do not wait for each other, and each has a new connection.
-    const send = "curl -s -o /dev/null -m 5 -w '%{http_code} %{time_total}\\n' http://stock/";
+    // Requests do not wait for each other, and each has a new connection. A late one runs on, so that the failure shows
+    // whether it was answered at all, and in which phase it waited.
+    const report = "%{http_code} %{time_total} resolved: %{time_namelookup}, connected: %{time_connect} %{errormsg}";
+    const send = `curl -s -o /dev/null -m 30 -w '${report}\\n' http://stock/`;
     const load = shell(
       "web",
       `n=0; until [ -e /tmp/end -a $n -ge 1000 ]; do ${send} & n=$((n+1)); sleep 0.1; done; wait; rm /tmp/end`,
@@ -287,7 +289,7 @@ function describeMtls(): void {
     assert.ok(answers.length >= 1_000);
     // A request gets 503 if its pod ends while it is being served.
     assert.deepEqual(
-      answers.filter((answer) => !/^(200|503) /.test(answer)),
+      answers.filter((answer) => !/^(200|503) [0-4]\./.test(answer)),
       [],
     );
     assert.ok(answers.filter((answer) => answer.startsWith("503")).length < answers.length / 20);
