@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 
 const script = `
+  import { mock } from "node:test";
   import { setImmediate } from "node:timers/promises";
   import { limitHeapGrowth } from ${JSON.stringify(import.meta.resolve("./heap-growth.ts"))};
   const kept = [];
@@ -18,12 +19,15 @@ const script = `
   const onStarted = limitHeapGrowth();
   await allocate("phase loading", 0);
   await allocate("phase starting", 1_000);
+  mock.timers.enable({ apis: ["setTimeout"] });
   onStarted();
+  await allocate("phase serving", 1_000);
+  mock.timers.tick(5_000);
   await allocate("phase running", 1_000);
 `;
 
 describe("limitHeapGrowth()", () => {
-  it("makes V8 collect in one step during the start, and incrementally afterwards", () => {
+  it("makes V8 collect in one step until the first Envoys are served, and incrementally afterwards", () => {
     const flags = [
       "--conditions=source",
       "--trace-gc",
@@ -32,9 +36,11 @@ describe("limitHeapGrowth()", () => {
       "--input-type=module",
     ];
     const trace = execFileSync(process.execPath, [...flags, "--eval", script], { encoding: "utf8" });
-    const [, , starting = "", running = ""] = trace.split(/^phase \w+$/m);
-    assert.match(starting, /Mark-Compact/);
-    assert.doesNotMatch(starting, /since start of marking/);
+    const [, , starting = "", serving = "", running = ""] = trace.split(/^phase \w+$/m);
+    for (const phase of [starting, serving]) {
+      assert.match(phase, /Mark-Compact/);
+      assert.doesNotMatch(phase, /since start of marking/);
+    }
     assert.match(running, /since start of marking/);
   });
 });

@@ -3,6 +3,12 @@ import { setFlagsFromString } from "node:v8";
 import { fieldOf } from "../../core/lib/index.ts";
 
 /**
+ * An operator still allocates fast for this long after it has started: Envoys fetch their whole configuration, and the
+ * leader loads cdk8s.
+ */
+const busyAfterStartMs = 5_000;
+
+/**
  * Limits the peak of the operator's heap by V8 flags. Call the returned function once the operator has started. The
  * flags are set at run time, because NODE_OPTIONS does not accept them. Setting them invalidates the compile cache of
  * later imports.
@@ -21,8 +27,9 @@ export function limitHeapGrowth(): () => void {
   });
   let isStarting = true;
   observer.observe({ type: "gc" });
-  return () => {
+  function endStart(): void {
     isStarting = false;
     setFlagsFromString("--incremental-marking");
-  };
+  }
+  return () => void setTimeout(endStart, busyAfterStartMs).unref();
 }
