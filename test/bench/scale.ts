@@ -18,7 +18,7 @@ import { labels, mebibytes, ms } from "./cluster/report-rows.ts";
 import { table } from "./cluster/report-tables.ts";
 import { seedObjects, untilCached } from "./cluster/seed.ts";
 import { openSession, type Session } from "./cluster/session.ts";
-import { formatSteps, measureMean } from "./cluster/steps.ts";
+import { formatSteps, measureMean, measureMedian } from "./cluster/steps.ts";
 import type { Comparison } from "./comparison.ts";
 
 const routesPerService = 200;
@@ -76,26 +76,27 @@ async function measureTurn({ side, routes, workFolder, report }: CellOptions, ou
   const session = await openSession(side.limitedTo?.(limitMiB(routes)) ?? side, { folder: workFolder, report });
   started.defer(session.close);
   const { writer, backends } = session;
-  const step = async (workload: keyof typeof steps, count: number, work: () => Promise<unknown>) => {
-    outcomes.push({ workload, figures: await measureMean(session, count, work) });
+  const step = async (workload: keyof typeof steps, work: () => Promise<unknown>) => {
+    const measured = workload === "start" ? measureMean(session, 1, work) : measureMedian(session, edits, work);
+    outcomes.push({ workload, figures: await measured });
     report(`  ${steps[workload]}`);
   };
   await populate(session, routes);
   report("  all objects are stored");
 
-  await step("start", 1, async () => {
+  await step("start", async () => {
     await session.startSide();
     await session.startEnvoy();
     await askUntil(routeName(routes - 1), isOk, anything, { ...patience, everyMs: 100 });
   });
   await until("the statuses are compared", () => isIdle(session), { withinMs: patience.withinMs });
   let count = 0;
-  await step("route", edits, async () => {
+  await step("route", async () => {
     const version = `v${++count}`;
     await writer.merge(route(routeName(0), { version }));
     await askUntil(routeName(0), ({ headers }) => headers[versionHeader] === version, anything, patience);
   });
-  await step("endpoint", edits, async () => {
+  await step("endpoint", async () => {
     const { name, port } = backends[++count % 2 === 0 ? 0 : 1];
     await writer.merge(endpointSlice("app-a", port));
     await askUntil(routeName(0), ({ echo }) => echo?.backend === name, anything, patience);
@@ -129,7 +130,7 @@ export const scale: Comparison = {
   labels,
   routes: mostRoutes,
   fewerRoutes,
-  seconds: () => 200,
+  seconds: () => 250,
   prepare: () => Promise.resolve(measureTurn),
   parts: (cells) => ({
     figures: formatSteps(

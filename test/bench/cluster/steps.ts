@@ -23,6 +23,14 @@ export async function measureMean(session: Session, count: number, work: () => P
   };
 }
 
+/** The median of three such means. V8 compacts its heap once after a start, which for a large heap would decide one mean. */
+export async function measureMedian(session: Session, count: number, work: () => Promise<unknown>): Promise<Figures> {
+  const runs: Figures[] = [];
+  while (runs.length < 3) runs.push(await measureMean(session, count, work));
+  const medianOf = (name: string) => spreadOf(runs.flatMap((run) => run[name] ?? []))?.median ?? Number.NaN;
+  return Object.fromEntries(Object.keys(runs[0] ?? {}).map((name) => [name, medianOf(name)]));
+}
+
 const columns = [
   ["until served", "ms", ms],
   ["control plane CPU", "sideCpuMs", ms],
