@@ -28,6 +28,7 @@ const peer = "envoy-gateway";
 /** Each text has `{}` for each of its figures. */
 async function claims(): Promise<readonly (readonly [text: string, ...figures: string[]])[]> {
   const change = await mediansIn("results.json", 10_000);
+  const largeChange = await mediansIn("results.json", 100_000);
   const traffic = await mediansIn("traffic-results.json", 10_000);
   const scale = await mediansIn("scale-results.json", 100_000);
   const both = (workload: string, figure: string, format: (value: number) => string) =>
@@ -40,12 +41,14 @@ async function claims(): Promise<readonly (readonly [text: string, ...figures: s
     ["a new one takes {} of CPU instead of {},", ...both("W2 new route", "sideCpuMs", ms)],
     ["the control plane needs {} instead of {}", ...both("W12", "sidePeakMiB", mebibytes)],
     ["a new route is served in {}", ms(change("W2 new route", "p50Ms"))],
+    ["or in {} with [split", ms(change("W2 new route", "p50Ms", "ours-split"))],
     ["its HTTP/1.1 requests take {} CPU", lessAtPeer("http1")],
     ["external processor they take {}, and with a login {},", lessAtPeer("externalProcessor"), lessAtPeer("oidc")],
     ["it starts in {} instead of {}", ...both("W10", "coldStartMs", ms).toReversed()],
     ["One operator needs {} for 10,000 routes,", mebibytes(change("W12", "sidePeakMiB"))],
     ["and {} for [100,000]", mebibytes(scale("start", "sideMiB"))],
     ["a changed route: with 100,000, {}", ms(scale("route", "ms"))],
+    ["or {} with split route tables", ms(largeChange("W2 changed route", "p50Ms", "ours-split"))],
   ];
 }
 
