@@ -64,7 +64,7 @@ async function populate(session: Session, routes: number): Promise<void> {
   await untilCached(writer, last);
 }
 
-/** For longer than V8 waits before it compacts the heap. */
+/** Whether the operator has been idle for 10 s. V8 may still collect garbage later, which `measureMedian` allows for. */
 async function isIdle(session: Session): Promise<boolean> {
   const beforeMs = await session.sideCpuMs();
   await pause(10_000);
@@ -76,27 +76,32 @@ async function measureTurn({ side, routes, workFolder, report }: CellOptions, ou
   const session = await openSession(side.limitedTo?.(limitMiB(routes)) ?? side, { folder: workFolder, report });
   started.defer(session.close);
   const { writer, backends } = session;
-  const step = async (workload: keyof typeof steps, work: () => Promise<unknown>) => {
-    const measured = workload === "start" ? measureMean(session, 1, work) : measureMedian(session, edits, work);
-    outcomes.push({ workload, figures: await measured });
+  const step = async (
+    workload: keyof typeof steps,
+    count: number,
+    work: () => Promise<unknown>,
+    measure = measureMedian,
+  ) => {
+    outcomes.push({ workload, figures: await measure(session, count, work) });
     report(`  ${steps[workload]}`);
   };
   await populate(session, routes);
   report("  all objects are stored");
 
-  await step("start", async () => {
+  async function start(): Promise<void> {
     await session.startSide();
     await session.startEnvoy();
     await askUntil(routeName(routes - 1), isOk, anything, { ...patience, everyMs: 100 });
-  });
+  }
+  await step("start", 1, start, measureMean);
   await until("the statuses are compared", () => isIdle(session), { withinMs: patience.withinMs });
   let count = 0;
-  await step("route", async () => {
+  await step("route", edits, async () => {
     const version = `v${++count}`;
     await writer.merge(route(routeName(0), { version }));
     await askUntil(routeName(0), ({ headers }) => headers[versionHeader] === version, anything, patience);
   });
-  await step("endpoint", async () => {
+  await step("endpoint", edits, async () => {
     const { name, port } = backends[++count % 2 === 0 ? 0 : 1];
     await writer.merge(endpointSlice("app-a", port));
     await askUntil(routeName(0), ({ echo }) => echo?.backend === name, anything, patience);

@@ -23,7 +23,10 @@ export async function measureMean(session: Session, count: number, work: () => P
   };
 }
 
-/** The median of three such means. V8 compacts its heap once after a start, which for a large heap would decide one mean. */
+/**
+ * Calls `measureMean` three times, and returns the median of each figure. V8 collects all garbage once after a start,
+ * and with a large heap that would distort a single mean.
+ */
 export async function measureMedian(session: Session, count: number, work: () => Promise<unknown>): Promise<Figures> {
   const runs: Figures[] = [];
   while (runs.length < 3) runs.push(await measureMean(session, count, work));

@@ -27,7 +27,7 @@ const script = `
 `;
 
 describe("limitHeapGrowth()", () => {
-  it("makes V8 collect in one step until the first Envoys are served, and incrementally afterwards", () => {
+  it("makes V8 collect in one step until 5 s after the start, and incrementally afterwards", () => {
     const flags = [
       "--conditions=source",
       "--trace-gc",
