@@ -47,8 +47,10 @@ async function claims(): Promise<readonly (readonly [text: string, ...figures: s
     ["it starts in {} instead of {}", ...both("W10", "coldStartMs", ms).toReversed()],
     ["One operator needs {} for 10,000 routes,", mebibytes(change("W12", "sidePeakMiB"))],
     ["and {} for [100,000]", mebibytes(scale("start", "sideMiB"))],
-    ["a changed route: with 100,000, {}", ms(scale("route", "ms"))],
-    ["or {} with split route tables", ms(largeChange("W2 changed route", "p50Ms", "ours-split"))],
+    [
+      "a changed route: with 100,000, {}, or {} with split route tables",
+      ...(["null", "ours-split"] as const).map((side) => ms(largeChange("W2 changed route", "p50Ms", side))),
+    ],
   ];
 }
 

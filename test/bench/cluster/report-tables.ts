@@ -130,12 +130,13 @@ export function formatCircumstances(results: readonly Results[], names = labels)
       const failed = cells.filter(({ failure }) => failure !== undefined);
       const minutes = Math.round(cells.reduce((sum, { seconds }) => sum + seconds, 0) / 60);
       const shares = cells.map(({ foreignShare }) => 100 * foreignShare);
+      // A variant, such as `ours-split`, has the version of its implementation.
+      const sides = Object.keys(versions).filter((name) => name in labels);
+      const isVariant = (name: string) => sides.some((side) => name.startsWith(`${side}-`));
+      const shown = Object.entries(versions).filter(([name]) => name !== "null" && !isVariant(name));
       return [
         `Run on ${date.slice(0, 10)}: ${rounds} ${rounds === 1 ? "round" : "rounds"}, ${minutes} minutes, on ${cores} cores (${processor}), ${memoryGiB} GiB, Linux ${linux}.`,
-        `Versions: ${Object.entries(versions)
-          .filter(([name]) => !["null", "ours-split", "envoy-gateway-qps-500"].includes(name))
-          .map(([name, version]) => `${names[name as SideName] ?? name} ${version}`)
-          .join(", ")}.`,
+        `Versions: ${shown.map(([name, version]) => `${names[name as SideName] ?? name} ${version}`).join(", ")}.`,
         `Other processes used up to ${Math.max(...shares).toFixed(0)} % of the CPU.`,
         disturbed.length === 0
           ? ""

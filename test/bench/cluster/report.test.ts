@@ -73,6 +73,14 @@ describe("the report", () => {
     assert.doesNotMatch(formatCircumstances([resultsOf([measured("ours", 1, 100, 1)])]), /disturbed/);
   });
 
+  it("names the version of each implementation once, also if only a variant of it ran", () => {
+    const { machine, cells } = resultsOf([measured("ours", 1, 100, 1)]);
+    const versionsOf = (versions) => formatCircumstances([{ machine: { ...machine, versions }, cells }]).split("\n")[1];
+    assert.equal(versionsOf({ ours: "1", "ours-split": "1", null: "1" }), "Versions: Gatewright 1.");
+    assert.equal(versionsOf({ "ours-split": "1", null: "1" }), "Versions: Gatewright, split tables 1.");
+    assert.equal(versionsOf({ envoy: "2", "envoy-gateway": "3" }), "Versions: envoy 2, Envoy Gateway 3.");
+  });
+
   it("replaces what is between the marks of a page, and nothing else", () => {
     const page = "# Mine\n<!-- written by the benchmark: a -->\nold\n<!-- end -->\nmine too\n";
     assert.equal(fillParts(page, { a: "new" }), page.replace("old", "new"));
