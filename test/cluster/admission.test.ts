@@ -4,6 +4,7 @@ import path from "node:path";
 import { filterWith, mutation } from "../../operator/src/serve/admission/testing/reviews.ts";
 import { copyRelease } from "../conformance/charts-command.ts";
 import { imageName, loadImage } from "../conformance/installation.ts";
+import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
 import { makeCertificate } from "../support/certificates.ts";
@@ -75,13 +76,12 @@ function describeAdmission(): void {
     await startLab();
     const tag = await loadImage(lab, { version: "0.2.0" });
     await copyRelease(folder, "0.2.0", `${imageName}:${tag}`);
-    const established = () => lab.kubectl(["wait", "--for=condition=Established", "crds", "--all"]);
     const file = (name: string) => `--filename=${path.join(folder, name)}`;
     await lab.kubectl(["apply", "--server-side", file("gateway-api-crds.yaml")]);
-    await established();
+    await untilEstablished(lab);
     await lab.kubectl(["create", file("extension-crds.yaml")]);
     await lab.kubectl(["apply", "--server-side", file("base.yaml")]);
-    await established();
+    await untilEstablished(lab);
     // Filters that are installed with the operator are admitted, because the webhook is not registered yet.
     await apply([filter("early", good), filter("early-and-bad", bad)], file("install.yaml"));
     await rollout();

@@ -17,7 +17,7 @@ type Installed = {
   readonly others: readonly object[];
 };
 
-const apply = (lab: Lab, manifests: string) =>
+export const applyManifests = (lab: Lab, manifests: string): Promise<string> =>
   lab.kubectl(["apply", "--server-side", "--force-conflicts", "--filename=-"], manifests);
 
 const askEtcd = (lab: Lab, method: "range" | "put", body: object) =>
@@ -40,11 +40,11 @@ export async function installCrds(lab: Lab, ...flags: readonly string[]): Promis
     const served = (await lab.kubectl(["api-resources", "--output=name"])).split("\n");
     return names.every((name) => served.includes(name)) || undefined;
   });
-  await apply(lab, JSON.stringify({ apiVersion: "v1", kind: "List", items: others }));
+  await applyManifests(lab, JSON.stringify({ apiVersion: "v1", kind: "List", items: others }));
 }
 
 async function applyAndRead(lab: Lab, manifests: string): Promise<Installed> {
-  await apply(lab, manifests);
+  await applyManifests(lab, manifests);
   await untilEstablished(lab);
   const objects = parseAllDocuments(manifests).map((document) => document.toJS());
   const isCrd = ({ kind }: { readonly kind: string }) => kind === "CustomResourceDefinition";

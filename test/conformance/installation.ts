@@ -6,7 +6,7 @@ import { type Lab, LabError } from "../lab/index.ts";
 import { splitsTables, splittingConfig } from "../support/split-tables.ts";
 import { charts } from "./charts-command.ts";
 import { controllerName, meshName, systemNamespace } from "./implementation.ts";
-import { installCrds } from "./install-crds.ts";
+import { applyManifests, installCrds } from "./install-crds.ts";
 import { unpackedImage } from "./unpacked-image.ts";
 
 export type InstallOptions = {
@@ -41,7 +41,7 @@ export async function installGatewright(lab: Lab, options: InstallOptions): Prom
   const { report = ignore, signal, replicas } = options;
   const apply = async (manifests: string) => {
     signal?.throwIfAborted();
-    await lab.kubectl(["apply", "--server-side", "--force-conflicts", "--filename=-"], manifests);
+    await applyManifests(lab, manifests);
   };
   report("building the operator's image");
   const tag = await loadImage(lab, options);
