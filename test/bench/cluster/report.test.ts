@@ -75,7 +75,8 @@ describe("the report", () => {
 
   it("names the version of each implementation once, also if only a variant of it ran", () => {
     const { machine, cells } = resultsOf([measured("ours", 1, 100, 1)]);
-    const versionsOf = (versions) => formatCircumstances([{ machine: { ...machine, versions }, cells }]).split("\n")[1];
+    const versionsOf = (versions: Record<string, string>) =>
+      formatCircumstances([{ machine: { ...machine, versions }, cells }]).split("\n")[1];
     assert.equal(versionsOf({ ours: "1", "ours-split": "1", null: "1" }), "Versions: Gatewright 1.");
     assert.equal(versionsOf({ "ours-split": "1", null: "1" }), "Versions: Gatewright, split tables 1.");
     assert.equal(versionsOf({ envoy: "2", "envoy-gateway": "3" }), "Versions: envoy 2, Envoy Gateway 3.");
