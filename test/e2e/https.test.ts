@@ -5,6 +5,7 @@ import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { send } from "../support/http-client.ts";
+import { askByTls } from "../support/tls-client.ts";
 import { gatewayClass, httpRoute, joinDocuments, service } from "./support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "./support/standalone.ts";
 
@@ -21,6 +22,22 @@ data:
 
 const listener = (name: string, port: number, hostname: string, secretName: string) =>
   `  - {name: ${name}, port: ${port}, protocol: HTTPS, hostname: "${hostname}", tls: {certificateRefs: [{name: ${secretName}}]}}`;
+
+const gatewayManifests = (port: number, furtherListener = "") =>
+  joinDocuments(
+    gatewayClass,
+    `
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: gw, namespace: team-a}
+spec:
+  gatewayClassName: gatewright
+  listeners:
+${listener("one", port, names.one, "one")}
+${listener("wild", port, names.wild, "wild")}
+${listener("bad", port, names.bad, "mixed")}
+${furtherListener}`,
+  );
 
 /** The fingerprint of the certificate that a server shows for a name, or the error. */
 const shown = (port: number, servername: string) =>
@@ -59,19 +76,7 @@ describe("HTTPS listeners, with real traffic", function () {
     port = await freePort();
     gateway = await startStandalone({
       files: {
-        "gateway.yaml": joinDocuments(
-          gatewayClass,
-          `
-apiVersion: gateway.networking.k8s.io/v1
-kind: Gateway
-metadata: {name: gw, namespace: team-a}
-spec:
-  gatewayClassName: gatewright
-  listeners:
-${listener("one", port, names.one, "one")}
-${listener("wild", port, names.wild, "wild")}
-${listener("bad", port, names.bad, "mixed")}`,
-        ),
+        "gateway.yaml": gatewayManifests(port),
         "one.yaml": secret("one", certificates.one),
         "secrets.yaml": joinDocuments(secret("wild", certificates.wild), secret("mixed", mixed)),
         "routes.yaml": joinDocuments(
@@ -148,5 +153,16 @@ ${listener("bad", port, names.bad, "mixed")}`,
       "/",
     );
     assert.equal(status, 421);
+  });
+
+  it("serves a client without SNI only from a listener without a hostname", async () => {
+    const answer = async (host: string) => (await askByTls({ port, host, serverName: "" })).answer;
+    assert.match(await answer(names.one), /^error/);
+
+    const anyHost = `  - {name: any, port: ${port}, protocol: HTTPS, tls: {certificateRefs: [{name: wild}]}}`;
+    await gateway.write("gateway.yaml", gatewayManifests(port, anyHost));
+    await until(async () => (await answer("elsewhere.example")) === "200");
+    assert.equal(await shown(port, ""), await shown(port, "a.wild.example.com"));
+    assert.equal(await answer(names.one), "421");
   });
 });
