@@ -36,7 +36,8 @@ function describeUpgrade(
   const { lab, folder, startLab, removeLab } = ownLab("upgrade");
   const closing = new AsyncDisposableStack();
   const earlier = { checkout: "", files: path.join(folder, "earlier"), image: "gatewright/released:0.1.0" };
-  const isFirstBuild = commit === releases[0].commit;
+  // Open connections outlast an upgrade only from the last three releases.
+  const closesConnections = releases.slice(0, -3).some((each) => each.commit === commit);
   let released: ReleasedVersion;
   let guide: Guide;
   let shop: UpgradedShop;
@@ -65,14 +66,14 @@ function describeUpgrade(
     await removeLab();
   });
 
-  const traffic = isFirstBuild ? "closes only open connections" : "fails no request";
+  const traffic = closesConnections ? "closes only open connections" : "fails no request";
   it(`${traffic}, and keeps guards, settings, stored objects, the CA, Services and addresses`, async () => {
-    const image = `${imageName}:${await loadImage(lab, { version: "0.4.0" })}`;
+    const image = `${imageName}:${await loadImage(lab, { version: "0.5.0" })}`;
     const isLimited = watchNamespaces.length > 0;
     if (isLimited) await writeFile(path.join(folder, "values.yaml"), JSON.stringify({ watchNamespaces }));
-    else await copyRelease(folder, "0.4.0", image);
+    else await copyRelease(folder, "0.5.0", image);
     const commands = await upgradeCommands(isLimited ? "upgrade=options" : "upgrade=files");
-    await shop.changeRelease(() => guide.run(commands, { checkout: root, files: folder, image }), isFirstBuild);
+    await shop.changeRelease(() => guide.run(commands, { checkout: root, files: folder, image }), closesConnections);
     const secrets = lab.kubectl([
       "get",
       "secrets",

@@ -36,6 +36,13 @@ export const releases = [
     hasLogins: true,
     hasMarkedTables: true,
   },
+  {
+    title: "exceptions and saved settings",
+    commit: "b5248e79925502f6abb4d4eab66d0a39df13d201",
+    hasWebhook: true,
+    hasLogins: true,
+    hasMarkedTables: true,
+  },
 ] as const;
 
 const projectRoot = path.resolve(import.meta.dirname, "../../..");
