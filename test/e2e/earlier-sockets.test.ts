@@ -29,7 +29,7 @@ describe("an Envoy of a release without TCP keepalive", function () {
     const clusters = ["a/b", "a/b@fixed-chains", "nodes", nodeClusterOf("a/b")];
     assert.deepEqual(
       clusters.map((each) => adaptationsForRelease(each).map(({ type }) => type)),
-      [["listener", "route", "virtualHost"], ["listener"], ["listener"], []],
+      [["listener"], ["listener"], ["listener"], []],
     );
   });
 

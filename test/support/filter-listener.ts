@@ -1,6 +1,7 @@
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import type { ExtensionConfig, Route } from "../../operator/src/core/ir/index.ts";
-import { currentLayout, earlierLayout } from "../../operator/src/xds/filters/index.ts";
+import { earlierLayout } from "../../operator/src/compat/earlier-layout.ts";
+import { currentLayout } from "../../operator/src/xds/filters/index.ts";
 import { messageToJson } from "../../operator/src/core/proto/index.ts";
 import type { StaticConfig } from "./envoy-validate.ts";
 

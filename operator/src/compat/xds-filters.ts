@@ -1,13 +1,8 @@
-import type { ExtensionConfig } from "../core/ir/index.ts";
+import type { ExtensionConfig, VirtualHost } from "../core/ir/index.ts";
 import {
   corsFilter,
-  earlierBackend,
-  earlierLayout,
-  earlierListener,
-  earlierRule,
-  earlierSlots,
+  currentLayout as layoutOf,
   type FilterConfigs,
-  type Layout,
   type Limit,
   limitsOf as limitsInLayout,
   type NamedFilter,
@@ -26,15 +21,8 @@ export {
   /** @deprecated */ buildRespond,
   /** @deprecated */ corsFilter,
   /** @deprecated */ countingMark,
-  /** @deprecated */ currentLayout,
   /** @deprecated */ dotSegments,
   /** @deprecated */ dotSegmentsFilter,
-  /** @deprecated */ earlierBackend,
-  /** @deprecated */ earlierLayout,
-  /** @deprecated */ earlierListener,
-  /** @deprecated */ earlierRule,
-  /** @deprecated */ earlierSlots,
-  /** @deprecated */ earlyPlace,
   /** @deprecated */ entriesWithLimits,
   /** @deprecated */ type FilterConfigs,
   /** @deprecated */ filteredMark,
@@ -43,11 +31,9 @@ export {
   /** @deprecated */ filtersOfRule,
   /** @deprecated */ formatFilterState,
   /** @deprecated */ hasLimits,
-  /** @deprecated */ type Layout,
   /** @deprecated */ type Limit,
   /** @deprecated */ maxPageBytes,
   /** @deprecated */ type NamedFilter,
-  /** @deprecated */ needsEarlyPlace,
   /** @deprecated */ routerFilter,
   /** @deprecated */ setFilterState,
   /** @deprecated */ sharedEntries,
@@ -58,6 +44,30 @@ export {
   /** @deprecated */ upgradeTypes,
   /** @deprecated */ withoutUnusedSlots,
 } from "../xds/filters/index.ts";
+
+export {
+  /** @deprecated */ earlierBackend,
+  /** @deprecated */ earlierLayout,
+  /** @deprecated */ earlierListener,
+  /** @deprecated */ earlierRule,
+  /** @deprecated */ earlierSlots,
+  /** @deprecated */ earlyPlace,
+  /** @deprecated */ needsEarlyPlace,
+} from "./earlier-layout.ts";
+import {
+  earlierBackend,
+  earlierLayout,
+  earlierListener,
+  earlierRule,
+  earlierSlots,
+  type EitherLayout,
+} from "./earlier-layout.ts";
+
+/** @deprecated */
+export type Layout = EitherLayout;
+
+/** @deprecated */
+export const currentLayout: (host: VirtualHost) => Layout = layoutOf;
 
 /** @deprecated No longer needed, because the filter chain no longer has an entry for each filter. */
 export type NeutralConfig = (filter: string) => ExtensionConfig | undefined;

@@ -1,4 +1,4 @@
-import { buildVirtualHost as buildHost } from "../xds/route/index.ts";
+import { buildHostForChain as buildHost } from "./earlier-layout.ts";
 import { currentHostOf } from "./running-order.ts";
 
 export {

@@ -7,5 +7,5 @@ export {
   /** @deprecated */ type ExtensionGroup,
   /** @deprecated */ type NetworkUse,
   /** @deprecated */ networkUsesOf,
-  /** @deprecated */ reroutingMetadata,
 } from "../xds/traffic-extension/index.ts";
+export { /** @deprecated */ metadataForChain as reroutingMetadata } from "./earlier-layout.ts";

@@ -1,10 +1,5 @@
 import type { Graph, Resource } from "../core/lib/index.ts";
-import {
-  adaptationsForRelease,
-  buildVirtualHost as buildHost,
-  createXdsTables as createTables,
-  type XdsTables,
-} from "../xds/index.ts";
+import { adaptationsForRelease, createXdsTables as createTables, type XdsTables } from "../xds/index.ts";
 import { convertIr, type EitherFilter, type HostWith, type IrWith } from "./filter-shapes.ts";
 import { currentHostOf } from "./running-order.ts";
 import type { NeutralConfig } from "./xds-filters.ts";
@@ -60,6 +55,7 @@ export {
 export {
   /** @deprecated */ knownFilters,
 } from "./xds-extension.ts";
+import { buildHostForChain as buildHost } from "./earlier-layout.ts";
 export { /** @deprecated */ type NeutralConfig };
 
 /** @deprecated Has no effect, because the filter chain no longer has an entry for each filter. */

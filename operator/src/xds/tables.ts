@@ -148,7 +148,7 @@ export function createXdsTables(graph: Graph, ir: Ir, needsHost: (host: string) 
       const host = ir.virtualHosts.get(key);
       const table = host && ir.routeTables.get(host.routeTable);
       if (host === undefined || table === undefined || !needsHost(host.host)) return undefined;
-      return { ...buildVirtualHost(host, table.name, false, table.routeAttributes), table };
+      return { ...buildVirtualHost(host, table.name, table.routeAttributes), table };
     },
     (left, right) =>
       left.table.name === right.table.name &&

@@ -342,10 +342,10 @@ virtualHosts:
             value: /admin
           headers: []
           queryParams: []
-        extensions: []
         action:
           kind: respond
           status: 500
+        extensions: []
       - name: team-a/web/0/0
         origin:
           kind: HTTPRoute
@@ -358,7 +358,6 @@ virtualHosts:
             value: /
           headers: []
           queryParams: []
-        extensions: []
         action:
           kind: forward
           backends:
@@ -397,6 +396,7 @@ virtualHosts:
                       name: younger
                 last: []
           mirrors: []
+        extensions: []
 virtualHostsOf:
   team-a/gw|80:
     - team-a/gw|80/*

@@ -145,7 +145,26 @@ export {
   providerStateKey,
   tenantPlaceholder,
 } from "./provider.ts";
-export { filtersOfRoute, filtersOfRule, filtersOnWay } from "./route.ts";
+export {
+  backendsOf,
+  filtersAfter,
+  filtersBefore,
+  filtersOfBackend,
+  filtersOfRoute,
+  filtersOfRule,
+  filtersOnWay,
+  listsOfBackend,
+  mapBackendFilters,
+  mapBackends,
+  mapRouteFilters,
+  mapRuleFilters,
+  owners,
+  sequenceOf,
+  type Way,
+  wayOf,
+  waysOf,
+  withLists,
+} from "./way.ts";
 export { hostOf, membersOf } from "./cluster.ts";
 export { ownFolders, ownLabels, ownPorts } from "./proxy.ts";
 export type { RetryBudget } from "./traffic-policy.ts";

@@ -4,7 +4,7 @@ import type { HeaderChange } from "./header-change.ts";
 import type { AdmittedCallers } from "./mtls.ts";
 import type { Origin } from "./origin.ts";
 import type { RequestFilter } from "./request-filter.ts";
-import type { RouteAction, WeightedBackend } from "./route-action.ts";
+import type { RouteAction } from "./route-action.ts";
 import type { RouteMatch } from "./route-match.ts";
 import type { ModuleOverride } from "./traffic-extension.ts";
 
@@ -75,31 +75,3 @@ export type Route = {
 
 /** The filter of an HTTPFilter. */
 export type RouteExtension = RequestFilter & { readonly origin: Origin };
-
-/** The filters of a rule and of all its backends. */
-export const filtersOfRoute = ({ filters = [], extensions, action }: Route): readonly RequestFilter[] => [
-  ...filters,
-  ...extensions,
-  ...(action.kind === "forward" ? action.backends : []).flatMap(({ filters: own }) =>
-    own ? [...own.first, ...own.last] : [],
-  ),
-];
-
-/** The filters that the requests to one backend pass, in order. */
-export const filtersOnWay = (
-  host: VirtualHost,
-  { filters = [], extensions }: Route,
-  { filters: own }: WeightedBackend,
-): readonly RequestFilter[] => [
-  ...(host.filters ?? []),
-  ...(own?.first ?? []),
-  ...filters,
-  ...extensions,
-  ...(own?.last ?? []),
-];
-
-/** The filters of the route's rule, in the order in which they run. */
-export const filtersOfRule = ({
-  filters = [],
-  extensions,
-}: Pick<Route, "filters" | "extensions">): readonly RequestFilter[] => [...filters, ...extensions];

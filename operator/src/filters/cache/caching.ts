@@ -4,6 +4,7 @@ import {
   describeRoute,
   isGuardedLater,
   type RequestFilter,
+  sequenceOf,
   type VirtualHost,
 } from "../../core/ir/index.ts";
 import type { OtherFilters, Passage, FilterWarning } from "../kit/index.ts";
@@ -67,7 +68,7 @@ export function cachingOf(others: OtherFilters, filters: readonly RequestFilter[
  */
 export function whyIdle(
   cache: RequestFilter,
-  { host, route, lists }: Passage,
+  { host, route, way }: Passage,
   others: OtherFilters,
 ): FilterWarning | undefined {
   const { origin, action } = route;
@@ -82,7 +83,7 @@ export function whyIdle(
       : idle("route", "only the backends of HTTPRoutes have responses to store");
   if (action.backends.some(isGuardedLater))
     return idle("mtls", "a stored response would skip the guards that the node of a backend with mtls runs");
-  const { filter, bypass } = cachingOf(others, lists.flat()) ?? {};
+  const { filter, bypass } = cachingOf(others, sequenceOf(way)) ?? {};
   if (filter !== cache) return undefined;
   if (bypass === undefined)
     return action.backends.some(({ isMerged }) => isMerged) ? idle("sessions", describeBypass("sessions")) : undefined;

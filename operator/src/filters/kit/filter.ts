@@ -1,7 +1,7 @@
 import type { JsonObject } from "@bufbuild/protobuf";
 import type { HTTPFilterSpec, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
-import type { RequestFilter, Route, Server, VirtualHost, WeightedBackend } from "../../core/ir/index.ts";
+import type { RequestFilter, Route, Server, VirtualHost, Way, WeightedBackend } from "../../core/ir/index.ts";
 import type { DatabaseKind, Sensitive } from "../../core/lib/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 import type { FilterReplay } from "../../core/replay/index.ts";
@@ -87,11 +87,11 @@ export type FinalScript = {
   readonly contextOf: (route: Route, backend: WeightedBackend) => JsonObject | undefined;
 };
 
-/** The lists of filters that the requests to one backend of a route pass, in order. */
+/** The way of the requests to one backend of a route. */
 export type Passage = {
   readonly host: VirtualHost;
   readonly route: Route;
-  readonly lists: readonly (readonly RequestFilter[])[];
+  readonly way: Way;
 };
 
 /** A warning for the status of an HTTPFilter. The status shows only the first warning of each kind. */

@@ -1,7 +1,16 @@
-import { filtersOfRule, type RequestFilter, type Route } from "../../core/ir/index.ts";
+import {
+  backendsOf,
+  filtersOfRule,
+  listsOfBackend,
+  mapBackends,
+  type RequestFilter,
+  type Route,
+  type WeightedBackend,
+  withLists,
+} from "../../core/ir/index.ts";
 import { isOf, keeping, keptHeaders } from "../../filters/index.ts";
 import { markEarly } from "../order/index.ts";
-import { asListsOfRoute } from "../routes/index.ts";
+import { withRuleFilters } from "../routes/index.ts";
 
 /**
  * Marks the filters that authenticate a route's requests, so that they run before the extensions of phase AUTHZ. A
@@ -9,20 +18,14 @@ import { asListsOfRoute } from "../routes/index.ts";
  * then see a changed request.
  */
 export function withEarlyAuthentication(route: Route): Route {
-  const { action } = route;
-  const first = action.kind === "forward" ? action.backends.flatMap((backend) => backend.filters?.first ?? []) : [];
-  if (action.kind === "forward" && first.some((filter) => !isOf(keptHeaders, filter))) {
-    const backends = action.backends.map((backend) =>
-      backend.filters
-        ? { ...backend, filters: { ...backend.filters, first: markEarly(backend.filters.first) } }
-        : backend,
-    );
-    return { ...route, action: { ...action, backends } };
-  }
+  const checksOf = ({ filters }: WeightedBackend) => listsOfBackend(filters).serviceChecks;
+  const checks = backendsOf(route).flatMap(checksOf);
+  if (checks.some((filter) => !isOf(keptHeaders, filter)))
+    return mapBackends(route, (backend) => withLists(backend, { serviceChecks: markEarly(checksOf(backend)) }));
   const marked = markEarly(filtersOfRule(route));
   if (!marked.some(({ isEarly }) => isEarly)) return route;
-  const all = enclosed(marked, first.find((filter) => isOf(keptHeaders, filter))?.config.names);
-  return { ...route, ...asListsOfRoute(all) };
+  const all = enclosed(marked, checks.find((filter) => isOf(keptHeaders, filter))?.config.names);
+  return withRuleFilters(route, all);
 }
 
 /**

@@ -2,10 +2,12 @@ import {
   extensionName,
   filtersOfRoute,
   type HttpStage,
+  listsOfBackend,
   type Route,
   type TrafficExtension,
   type VirtualHost,
   type WeightedBackend,
+  withLists,
 } from "../../core/ir/index.ts";
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import { objectKey, type Store } from "../../core/store/index.ts";
@@ -138,8 +140,7 @@ function withMarks(route: Route, extensions: readonly HttpExtension[]): Route {
         ({ origin, ofService }) =>
           ({ filter: extensionMark.name, config: ofService, origin, isOfService: true }) as const,
       );
-    const { first = [], last = [] } = backend.filters ?? {};
-    return marks.length === 0 ? backend : { ...backend, filters: { first, last: [...last, ...marks] } };
+    return withLists(backend, { serviceChanges: [...listsOfBackend(backend.filters).serviceChanges, ...marks] });
   });
   return { ...route, action: { ...action, backends } };
 }

@@ -1,5 +1,5 @@
 export { lacksClaims, settlesClaims } from "./claims.ts";
 export { markEarly } from "./early.ts";
-export { limitsLast, orderFilters, withLimitsAfterRouting } from "./order.ts";
+export { type FilterLists, limitsLast, orderFilters, withLimitsAfterRouting } from "./order.ts";
 export { effectOf } from "./swaps.ts";
 export { obstaclesIn, swapsIn, writtenAs } from "./written.ts";

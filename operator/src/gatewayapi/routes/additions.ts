@@ -1,5 +1,12 @@
 // Finds the headers that the filters of a Service, and the logins of a listener, add to a request: docs/adr/0075.
-import type { BackendFilters, HeaderChange, RequestFilter, Route, WeightedBackend } from "../../core/ir/index.ts";
+import {
+  filtersOfRule,
+  type HeaderChange,
+  listsOfBackend,
+  type RequestFilter,
+  type Route,
+  type WeightedBackend,
+} from "../../core/ir/index.ts";
 import {
   headerModifier,
   headersOf,
@@ -40,22 +47,9 @@ export const loginsIn = (filters: readonly RequestFilter[]): readonly RequestFil
 export const writerOf = ({ named, unnamed }: Additions, header: string): RequestFilter | undefined =>
   named.get(normalName(header)) ?? unnamed;
 
-export const backendsOf = ({ action }: Pick<Route, "action">): readonly WeightedBackend[] =>
-  action.kind === "forward" ? action.backends : [];
-
-/**
- * Splits a backend's filters by owner, in the order in which they run: the Service's first ones, the backendRef's, and
- * the Service's last ones.
- */
-export const byOwner = ({ first, last }: BackendFilters = { first: [], last: [] }) => ({
-  first,
-  ofRef: last.filter(({ isOfService }) => !isOfService),
-  last: last.filter(({ isOfService }) => isOfService),
-});
-
 export const filtersOfService = ({ filters }: WeightedBackend): readonly RequestFilter[] => {
-  const { first, last } = byOwner(filters);
-  return [...first, ...last];
+  const { serviceChecks, serviceChanges } = listsOfBackend(filters);
+  return [...serviceChecks, ...serviceChanges];
 };
 
 /** The filters that belong to another namespace. */
@@ -73,10 +67,10 @@ export const hiddenFrom = (namespace: string, filters: readonly RequestFilter[])
  * The filters that the route's author has put on a rule and its backendRef, and that could read or change any header.
  */
 export const filtersOfAuthor = (
-  { filters = [], extensions }: Pick<Route, "filters" | "extensions">,
+  rule: Pick<Route, "filters" | "extensions">,
   backend: WeightedBackend,
 ): readonly RequestFilter[] =>
-  [...filters, ...extensions, ...byOwner(backend.filters).ofRef].filter(
+  [...filtersOfRule(rule), ...listsOfBackend(backend.filters).backendRef].filter(
     (filter) => !isOf(sessionPersistence, filter) && !traitsOf(filter).isCors && !traitsOf(filter).storesResponses,
   );
 

@@ -1,4 +1,4 @@
-import type { RequestFilter, Route } from "../../core/ir/index.ts";
+import { mapRuleFilters, type RequestFilter, type Route } from "../../core/ir/index.ts";
 import { describeProblem, type Problem } from "../problem.ts";
 import { type ClassFilters, disallowance } from "../filters/index.ts";
 import { listed } from "../messages.ts";
@@ -54,13 +54,11 @@ export function routeWhere(
   const missing = needs.filter((need) => disallowance(need, filters) !== undefined);
   if (missing.some(({ costs }) => costs === undefined)) return withheld(route, kind);
   if (missing.length === 0) return route;
-  const { action, filters: first = [], extensions, ...rest } = route;
+  const { action } = route;
   const isKept = ({ isTargeting, origin }: RequestFilter) =>
     !isTargeting || !missing.some(({ key }) => key === `${origin?.namespace}/${origin?.name}`);
   return {
-    ...rest,
-    ...(first.some(isKept) && { filters: first.filter(isKept) }),
-    extensions: extensions.filter(isKept),
+    ...mapRuleFilters(route, (list) => list.filter(isKept)),
     action: action.kind === "forward" ? withoutFilters(action, missing, unavailableTo(kind)) : action,
   };
 }

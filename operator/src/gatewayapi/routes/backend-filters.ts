@@ -1,10 +1,12 @@
-import type {
-  BackendFilters,
-  ForwardAction,
-  RequestFilter,
-  Route,
-  SessionPersistence,
-  WeightedBackend,
+import {
+  type BackendFilters,
+  filtersOfBackend,
+  type ForwardAction,
+  listsOfBackend,
+  mapBackendFilters,
+  type RequestFilter,
+  type SessionPersistence,
+  type WeightedBackend,
 } from "../../core/ir/index.ts";
 import { isOf, restrictsAccess, sessionPersistence, traitsOf } from "../../filters/index.ts";
 import type { ServiceFilter } from "../filters/index.ts";
@@ -48,7 +50,7 @@ export function translateBackendFilters(
 }
 
 export const sessionOf = ({ filters }: WeightedBackend): SessionPersistence | undefined =>
-  filters?.last.find((filter) => isOf(sessionPersistence, filter))?.config;
+  filtersOfBackend(filters).find((filter) => isOf(sessionPersistence, filter))?.config;
 
 /** Why a Service cannot be served: a filter that guards it is invalid. */
 export function brokenGuard(owners: readonly ServiceFilter[]): Problem | undefined {
@@ -67,7 +69,7 @@ export function bypassOfGuard(
   filters: readonly RequestFilter[],
   ofBackend: BackendFilters | undefined,
 ): string | undefined {
-  const guard = ofBackend?.first.find((filter) => restrictsAccess(traitsOf(filter)))?.origin;
+  const guard = listsOfBackend(ofBackend).serviceChecks.find((filter) => restrictsAccess(traitsOf(filter)))?.origin;
   const rewrite = guard && filters.find((filter) => traitsOf(filter).rewritesPath)?.origin;
   return (
     rewrite &&
@@ -87,7 +89,9 @@ export function withoutFilters(
   const missed = (filter: RequestFilter, costs: RuleNeed["costs"]): boolean =>
     filter.origin?.kind === "HTTPFilter" &&
     missing.some((need) => need.costs === costs && need.key === `${filter.origin?.namespace}/${filter.origin?.name}`);
-  const served = action.backends.filter(({ filters }) => !allOf(filters).some((filter) => missed(filter, "backend")));
+  const served = action.backends.filter(
+    ({ filters }) => !filtersOfBackend(filters).some((filter) => missed(filter, "backend")),
+  );
   if (served.length === 0) return unavailable;
   const weightOf = (backends: ForwardAction["backends"]) => backends.reduce((sum, { weight }) => sum + weight, 0);
   const { weight: failing = 0, total = weightOf(action.backends) } = action.failing ?? {};
@@ -96,40 +100,10 @@ export function withoutFilters(
     ...action,
     backends: served.map(({ filters, ...backend }) => ({
       ...backend,
-      ...(filters && mapLists(filters, (list) => list.filter((filter) => !missed(filter, "filter")))),
+      ...(filters && mapBackendFilters(filters, (list) => list.filter((filter) => !missed(filter, "filter")))),
     })),
     ...(weight > 0 && {
       failing: { weight, total, ...(unavailable.status !== 500 && { status: unavailable.status }) },
     }),
-  };
-}
-
-const allOf = (filters: BackendFilters | undefined): readonly RequestFilter[] =>
-  filters === undefined ? [] : [...filters.first, ...filters.last];
-
-/** Maps both lists of a backend's filters. The result is empty if no filter remains. */
-export function mapLists(
-  { first, last }: BackendFilters,
-  map: (list: readonly RequestFilter[]) => readonly RequestFilter[],
-): { readonly filters?: BackendFilters } {
-  const filters = { first: map(first), last: map(last) };
-  return filters.first.length + filters.last.length === 0 ? {} : { filters };
-}
-
-/** Maps each list of filters in a route, those of its backends too. An optional list that becomes empty is left out. */
-export function mapRouteLists(
-  { filters: own = [], extensions, action, ...route }: Route,
-  map: <F extends RequestFilter>(list: readonly F[]) => readonly F[],
-): Route {
-  const first = map(own);
-  const inBackend = ({ filters, ...backend }: WeightedBackend) => ({
-    ...backend,
-    ...(filters && mapLists(filters, map)),
-  });
-  return {
-    ...route,
-    ...(first.length > 0 && { filters: first }),
-    extensions: map(extensions),
-    action: action.kind === "forward" ? { ...action, backends: action.backends.map(inBackend) } : action,
   };
 }

@@ -1,9 +1,9 @@
 // Backends trust the header in which a Gateway names a client's certificate. So it is protected like the header of a
 // login, wherever a request can reach another namespace: docs/adr/0075.
-import type { ClientSettings, Route } from "../../core/ir/index.ts";
+import { backendsOf, type ClientSettings, type Route } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { backendOfCluster } from "../backends/index.ts";
-import { backendsOf, filtersOfAuthor, namesIn, writesOf } from "./additions.ts";
+import { filtersOfAuthor, namesIn, writesOf } from "./additions.ts";
 import { clusterNamesOf } from "./clusters-of.ts";
 
 export const certificateHeader = "x-forwarded-client-cert";

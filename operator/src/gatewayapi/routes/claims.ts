@@ -1,7 +1,7 @@
 // A guard must not decide by claims that another team has chosen: docs/adr/0077-guards-get-what-they-decide-by.md
-import type { RequestFilter, Route } from "../../core/ir/index.ts";
+import { backendsOf, listsOfBackend, type RequestFilter, type Route } from "../../core/ir/index.ts";
 import { claimsNamespace, decidesByClaims, isEnvoyFilter, traitsOf } from "../../filters/index.ts";
-import { backendsOf, byOwner, foreignTo, titleOf } from "./additions.ts";
+import { foreignTo, titleOf } from "./additions.ts";
 
 const needsClaims = (filter: RequestFilter): boolean => decidesByClaims(traitsOf(filter));
 
@@ -17,7 +17,7 @@ function mayWriteClaims(filter: RequestFilter): boolean {
  * on their claims only if the Service's owner has written the route.
  */
 export function foreignClaimsOf(ofSet: readonly RequestFilter[], route: Route): readonly string[] {
-  const guards = backendsOf(route).flatMap(({ filters }) => byOwner(filters).first.filter(needsClaims));
+  const guards = backendsOf(route).flatMap(({ filters }) => listsOfBackend(filters).serviceChecks.filter(needsClaims));
   return foreignTo(route.origin.namespace, guards).flatMap((guard) =>
     foreignTo(guard.origin?.namespace, ofSet)
       .filter(mayWriteClaims)

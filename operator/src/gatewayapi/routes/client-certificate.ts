@@ -1,9 +1,15 @@
-import type { RequestFilter, Route, RouteDefaults, WeightedBackend } from "../../core/ir/index.ts";
+import {
+  mapBackendFilters,
+  mapRuleFilters,
+  type RequestFilter,
+  type Route,
+  type RouteDefaults,
+  type WeightedBackend,
+} from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { traitsOf } from "../../filters/index.ts";
 import { type NamedClusters, presenting } from "../backends/index.ts";
 import type { GatewaySide, RulesView } from "../views.ts";
-import { mapLists } from "./backend-filters.ts";
 import { clusterNamesOf, clustersWithSessions } from "./clusters-of.ts";
 import { withDefaults } from "./defaults.ts";
 
@@ -13,7 +19,7 @@ import { withDefaults } from "./defaults.ts";
 
 /** A route for a proxy that presents this certificate to backends. */
 export function presentingRoute(route: Route, certificate: string | undefined): Route {
-  const { action, filters, extensions } = route;
+  const { action } = route;
   if (certificate === undefined) return route;
   const present = <T extends Pick<WeightedBackend, "cluster" | "upgradeClusters" | "members" | "filters">>(
     target: T,
@@ -24,12 +30,10 @@ export function presentingRoute(route: Route, certificate: string | undefined): 
       upgradeClusters: target.upgradeClusters.map((name) => presenting(name, certificate)),
     }),
     ...(target.members && { members: target.members.map((name) => presenting(name, certificate)) }),
-    ...(target.filters && mapLists(target.filters, (list) => presentingFilters(list, certificate))),
+    ...(target.filters && mapBackendFilters(target.filters, (list) => presentingFilters(list, certificate))),
   });
   return {
-    ...route,
-    extensions: presentingFilters(extensions, certificate),
-    ...(filters && { filters: presentingFilters(filters, certificate) }),
+    ...mapRuleFilters(route, (list) => presentingFilters(list, certificate)),
     ...(action.kind === "forward" && {
       action: { ...action, backends: action.backends.map(present), mirrors: action.mirrors.map(present) },
     }),

@@ -1,4 +1,12 @@
-import { type Cluster, membersOf, type RequestFilter, type Route, type WeightedBackend } from "../../core/ir/index.ts";
+import {
+  type Cluster,
+  filtersOfBackend,
+  filtersOfRule,
+  membersOf,
+  type RequestFilter,
+  type Route,
+  type WeightedBackend,
+} from "../../core/ir/index.ts";
 import { isOf, sessionPersistence } from "../../filters/index.ts";
 import { sessionOf } from "./backend-filters.ts";
 
@@ -9,15 +17,16 @@ export function namesOf(cluster: Cluster): Pick<WeightedBackend, "cluster" | "me
 }
 
 /** Names of the clusters that a route sends requests to, and that its filters call. */
-export const clusterNamesOf = ({ action, filters = [], extensions }: Route): readonly string[] => [
+export const clusterNamesOf = ({ action, ...rule }: Route): readonly string[] => [
   ...(action.kind === "forward" ? [...action.backends, ...action.mirrors].flatMap(clustersOfBackend) : []),
-  ...serversAskedBy([...filters, ...extensions]),
+  ...serversAskedBy(filtersOfRule(rule)),
 ];
 
 /** Names of the clusters in which a route keeps sessions, whether the rule or the backend asks for them. */
-export function clustersWithSessions({ action, filters = [] }: Route): readonly string[] {
+export function clustersWithSessions(route: Route): readonly string[] {
+  const { action } = route;
   if (action.kind !== "forward") return [];
-  const hasOwn = filters.some((filter) => isOf(sessionPersistence, filter));
+  const hasOwn = filtersOfRule(route).some((filter) => isOf(sessionPersistence, filter));
   return action.backends
     .filter((backend) => hasOwn || sessionOf(backend) !== undefined)
     .flatMap(({ cluster, upgradeClusters = [] }) => [cluster, ...upgradeClusters]);
@@ -32,7 +41,7 @@ const clustersOfBackend = ({
   cluster,
   ...upgradeClusters,
   ...members,
-  ...(filters ? serversAskedBy([...filters.first, ...filters.last]) : []),
+  ...serversAskedBy(filtersOfBackend(filters)),
 ];
 
 /** Names of the clusters that filters call. */

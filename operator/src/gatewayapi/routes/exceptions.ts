@@ -1,9 +1,11 @@
 // Fits the exceptions of filters to a host and its rules, so that no rewrite leads from an exception to something that
 // the filter guards: docs/adr/0120-exceptions.md
 import {
+  backendsOf,
   configurationTraits,
   type FilterException,
   filtersOfRoute,
+  mapRouteFilters,
   matchesByPathAlone,
   type PathChange,
   type PathMatch,
@@ -22,8 +24,7 @@ import {
 } from "../../filters/index.ts";
 import { covers as coversHost, intersectHostnames } from "../attach/index.ts";
 import { backendOfCluster } from "../backends/index.ts";
-import { backendsOf, filtersOfService, writesOf } from "./additions.ts";
-import { mapRouteLists } from "./backend-filters.ts";
+import { filtersOfService, writesOf } from "./additions.ts";
 import { withCorsCopies } from "./skipped-settings.ts";
 
 const hasExceptions = ({ except }: RequestFilter): boolean => except !== undefined;
@@ -56,7 +57,7 @@ export function withGates(host: VirtualHost): VirtualHost {
 }
 
 const inRoute = (route: Route, host: VirtualHost): Route =>
-  mapRouteLists(route, (list) => list.map((filter) => fitted(filter, host, route)));
+  mapRouteFilters(route, (list) => list.map((filter) => fitted(filter, host, route)));
 
 /** The filter with the exceptions that can apply on this host, and on this route if it is not the listener's. */
 function fitted<F extends RequestFilter>(filter: F, host: VirtualHost, route?: Route): F {

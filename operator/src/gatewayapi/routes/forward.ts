@@ -1,6 +1,7 @@
 import type { HTTPBackendRef, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import {
   type Cluster,
+  filtersOfBackend,
   type ForwardAction,
   membersOf,
   type PathChange,
@@ -133,7 +134,7 @@ function tellDelayedFailover(
   { report }: RuleContext,
 ): void {
   const isDelayed = (backend: WeightedBackend) => {
-    const all = [...requests, ...(backend.filters?.first ?? []), ...(backend.filters?.last ?? [])];
+    const all = [...requests, ...filtersOfBackend(backend.filters)];
     return all.some(
       (each) => each.origin?.kind !== "HTTPFilter" && traitsOf(each).isGuard && delaysFailover(each, all, backend),
     );

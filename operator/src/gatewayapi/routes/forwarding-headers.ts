@@ -1,9 +1,9 @@
 // With mTLS, a Service's guards run at the receiver, after the filters of routes. These guards may rely on the headers
 // in which Envoy says who the client is. So if a rule leads to another namespace's receiver, its changes of these
 // headers are undone, as for the headers of a login: docs/adr/0075.
-import { isGuardedLater, type Route } from "../../core/ir/index.ts";
+import { backendsOf, isGuardedLater, type Route } from "../../core/ir/index.ts";
 import { backendOfCluster } from "../backends/index.ts";
-import { backendsOf, filtersOfAuthor, namesIn, writesOf } from "./additions.ts";
+import { filtersOfAuthor, namesIn, writesOf } from "./additions.ts";
 
 export const forwardingHeaders = ["x-envoy-external-address", "x-forwarded-for", "x-forwarded-proto"];
 

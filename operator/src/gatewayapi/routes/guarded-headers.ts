@@ -1,7 +1,18 @@
 // Keeps filters from changing the headers that the guards of the same request have verified.
-import { gatewayOf, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
+import {
+  backendsOf,
+  filtersOfRoute,
+  gatewayOf,
+  listsOfBackend,
+  mapBackends,
+  mapRuleFilters,
+  type RequestFilter,
+  type Route,
+  type VirtualHost,
+  withLists,
+} from "../../core/ir/index.ts";
 import { headersOf, restrictsAccess, traitsOf, vouchesForHeaders } from "../../filters/index.ts";
-import { backendsOf, byOwner, foreignTo } from "./additions.ts";
+import { foreignTo } from "./additions.ts";
 import { certificateHeader, reachesOthers } from "./certificate-header.ts";
 import { foreignClaimsOf } from "./claims.ts";
 import { forwardingHeaders, reachesGuardsOfOthers } from "./forwarding-headers.ts";
@@ -58,36 +69,24 @@ export function withGuardedHeaders(host: VirtualHost, forwardsCertificates: bool
 }
 
 function inRoute(route: Route, ofListener: readonly RequestFilter[] = []): Route {
-  const { action, filters = [], extensions } = route;
-  const backends = action.kind === "forward" ? action.backends : [];
-  if (
-    ![...filters, ...extensions].some(changesAnyHeader) &&
-    !backends.some((backend) => backend.filters?.last.some(changesAnyHeader))
-  )
-    return route;
-  const first = backends.flatMap((backend) => backend.filters?.first ?? []);
-  const last = backends.flatMap((backend) => backend.filters?.last ?? []);
+  const all = filtersOfRoute(route);
+  const checks = backendsOf(route).flatMap(({ filters }) => listsOfBackend(filters).serviceChecks);
+  if (!all.some((filter) => changesAnyHeader(filter) && !checks.includes(filter))) return route;
   // `bypassOfGuard` rejects a rule that changes the path after a backend's guards. But the guards of a parent Service
   // are added to the rule after that check, so `:path` is protected here.
-  const path = first.some((filter) => restrictsAccess(traitsOf(filter))) ? [":path"] : [];
-  const guard = guarding([
-    ...identityHeadersOf([...ofListener, ...first, ...filters, ...extensions, ...last]),
-    ...path,
-  ]);
-  const guarded = backends.map((backend) => {
-    if (backend.filters === undefined) return backend;
-    const own = byOwner(backend.filters);
+  const path = checks.some((filter) => restrictsAccess(traitsOf(filter))) ? [":path"] : [];
+  const guard = guarding([...identityHeadersOf([...ofListener, ...all]), ...path]);
+  return mapBackends(mapRuleFilters(route, guard), (backend) => {
+    const { serviceChecks, backendRef, serviceChanges } = listsOfBackend(backend.filters);
     // If the Service is in another namespace than the route, a login of the route must not keep the Service's filters
     // from setting a header. So only the headers of the listener's and the Service's own logins are protected from
     // them.
-    const isForeign = foreignTo(route.origin.namespace, own.last).length > 0;
-    const ofService = isForeign ? guarding([...identityHeadersOf([...ofListener, ...own.first]), ...path]) : guard;
-    return { ...backend, filters: { first: guard(own.first), last: [...guard(own.ofRef), ...ofService(own.last)] } };
+    const isForeign = foreignTo(route.origin.namespace, serviceChanges).length > 0;
+    const ofService = isForeign ? guarding([...identityHeadersOf([...ofListener, ...serviceChecks]), ...path]) : guard;
+    return withLists(backend, {
+      serviceChecks: guard(serviceChecks),
+      backendRef: guard(backendRef),
+      serviceChanges: ofService(serviceChanges),
+    });
   });
-  return {
-    ...route,
-    ...(route.filters && { filters: guard(filters) }),
-    extensions: guard(extensions),
-    action: action.kind === "forward" ? { ...action, backends: guarded } : action,
-  };
 }

@@ -19,7 +19,7 @@ export { createRemarkableFilters, remarkableFiltersOf, remarksAt } from "./liste
 export { createFailover, type Failover, indexStandbys } from "./failover.ts";
 export { carrying, withForwarded } from "./forwarded.ts";
 export { type ReceivedRule, receivedRule } from "./received-rule.ts";
-export { asListsOfRoute, inRunningOrder } from "./running-order.ts";
+export { inRunningOrder, withRuleFilters } from "./running-order.ts";
 export { misordersAt, misordersOf, overtakingIn, swapsOf, withMisorders } from "./written-order.ts";
 export { delaysFailover, missedStandby } from "./slow-failover.ts";
 export { createRouteDefaults, translateRouteDefaults } from "./defaults.ts";

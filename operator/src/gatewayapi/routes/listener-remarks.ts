@@ -1,10 +1,10 @@
 // Reports how the filters of a listener affect the rules that attach to it, such as header changes that are undone.
 // `guarded-headers.ts` enforces these effects.
-import { type ClientSettings, configurationTraits, type RequestFilter } from "../../core/ir/index.ts";
+import { backendsOf, type ClientSettings, configurationTraits, type RequestFilter } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { notInMesh } from "../filters/index.ts";
 import type { ListenerGroup, ParentView, RulesView } from "../views.ts";
-import { additionsOf, backendsOf, loginsIn } from "./additions.ts";
+import { additionsOf, loginsIn } from "./additions.ts";
 import { certificateHeader, changesCertificateHeader } from "./certificate-header.ts";
 import { conflictsOf, tenantFilters } from "./guarded-headers.ts";
 import type { Remark } from "../problem.ts";

@@ -2,6 +2,7 @@
 // rule does not match them.
 import {
   filtersOfRoute,
+  filtersOfRule,
   matchesByPathAlone,
   type RequestFilter,
   type Route,
@@ -60,7 +61,7 @@ export function withOwnPaths(
   for (const { route, statedHost, createdAt: ofRoute } of contenders)
     for (const filter of filtersOfRoute(route))
       for (const { path } of pathsOf(filter)) {
-        if (!path.startsWith(sharedPrefix) && route.filters?.includes(filter) !== true) continue;
+        if (!path.startsWith(sharedPrefix) && !filtersOfRule(route).includes(filter)) continue;
         const key = keyOf(filter);
         const ofFilter = createdAtOf(key);
         const createdAt = compareText(ofRoute, ofFilter) > 0 ? ofRoute : ofFilter;

@@ -1,7 +1,17 @@
 // The headers of a Service's filters and of a listener's logins stay as these filters have set them, whatever a route
 // does. This works on a virtual host, because only there are the filters of listener, rule and Services known together.
 // docs/adr/0075.
-import type { HeaderChange, RequestFilter, Route, WeightedBackend } from "../../core/ir/index.ts";
+import {
+  backendsOf,
+  filtersOfRule,
+  type HeaderChange,
+  listsOfBackend,
+  mapBackends,
+  type RequestFilter,
+  type Route,
+  type WeightedBackend,
+  withLists,
+} from "../../core/ir/index.ts";
 import {
   headerModifier,
   headersOf,
@@ -11,19 +21,11 @@ import {
   restrictsAccess,
   traitsOf,
 } from "../../filters/index.ts";
-import {
-  additionsOf,
-  backendsOf,
-  byOwner,
-  filtersOfAuthor,
-  filtersOfService,
-  foreignTo,
-  loginsIn,
-  namesIn,
-} from "./additions.ts";
+import { additionsOf, filtersOfAuthor, filtersOfService, foreignTo, loginsIn, namesIn } from "./additions.ts";
 import { certificateHeader } from "./certificate-header.ts";
 import { forwardingHeaders } from "./forwarding-headers.ts";
 import { hasPicker } from "./pickers.ts";
+import { withRuleFilters } from "./running-order.ts";
 
 /**
  * Keeps a route from changing the headers of its Services' filters and of the listener's logins. `ofListener` names the
@@ -51,14 +53,15 @@ const clientHeaders = [...forwardingHeaders, certificateHeader];
  * before the Service's last filters run.
  */
 function enclosing(route: Route, backend: WeightedBackend, ofListener: readonly string[]): WeightedBackend {
-  const { first, ofRef, last } = byOwner(backend.filters);
-  const hasLateGuard = foreignTo(route.origin.namespace, last).some((filter) => restrictsAccess(traitsOf(filter)));
-  const ofGuards = [...additionsOf(first).named.keys(), ...(hasLateGuard ? clientHeaders : [])];
+  const { serviceChecks, backendRef, serviceChanges } = listsOfBackend(backend.filters);
+  const { namespace } = route.origin;
+  const hasLateGuard = foreignTo(namespace, serviceChanges).some((filter) => restrictsAccess(traitsOf(filter)));
+  const ofGuards = [...additionsOf(serviceChecks).named.keys(), ...(hasLateGuard ? clientHeaders : [])];
   const names = [...new Set([...ofListener, ...ofGuards])].toSorted();
-  if (names.length === 0 || filtersOfAuthor(route, backend).length === 0) return withFiltersOfRef(backend, ofRef);
-  const hidden = [...additionsOf(foreignTo(route.origin.namespace, first)).named.keys()].toSorted();
+  if (names.length === 0 || filtersOfAuthor(route, backend).length === 0) return backend;
+  const hidden = [...additionsOf(foreignTo(namespace, serviceChecks)).named.keys()].toSorted();
   const [note, restore] = keeping({ place: "route", names, ...(hidden.length > 0 && { hidden }) });
-  return { ...backend, filters: { first: [...first, note], last: [...ofRef, restore, ...last] } };
+  return withLists(backend, { serviceChecks: [...serviceChecks, note], backendRef: [...backendRef, restore] });
 }
 
 /**
@@ -67,20 +70,13 @@ function enclosing(route: Route, backend: WeightedBackend, ofListener: readonly 
  */
 function withTrueAuthorization(route: Route, names: readonly string[]): Route {
   if (names.length === 0) return route;
-  const { action, filters = [] } = route;
-  const isAtRisk =
-    filters.slice(1).some(isLoginServer) ||
-    backendsOf(route).some((backend) => byOwner(backend.filters).ofRef.some(isLoginServer));
-  if (!isAtRisk) return route;
+  const ofRule = filtersOfRule(route);
+  const ofRef = ({ filters }: WeightedBackend) => listsOfBackend(filters).backendRef;
+  if (![...ofRule.slice(1), ...backendsOf(route).flatMap(ofRef)].some(isLoginServer)) return route;
   const [note, restore] = keeping({ place: "authorization", names: names.toSorted() });
-  const backends = backendsOf(route).map((backend) =>
-    withFiltersOfRef(backend, beforeServers(restore, byOwner(backend.filters).ofRef, 0)),
+  return mapBackends(withRuleFilters(route, [note, ...beforeServers(restore, ofRule, 1)]), (backend) =>
+    withLists(backend, { backendRef: beforeServers(restore, ofRef(backend), 0) }),
   );
-  return {
-    ...route,
-    filters: [note, ...beforeServers(restore, filters, 1)],
-    action: action.kind === "forward" ? { ...action, backends } : action,
-  };
 }
 
 /** Puts `restore` before each login that asks a server, from the index `start` on. */
@@ -105,19 +101,12 @@ function withEarlyModifiers(route: Route, ofListener: readonly string[]): Route 
       additionsOf(foreignTo(route.origin.namespace, ofService)).unnamed !== undefined
     );
   };
-  const { action } = route;
-  if (action.kind !== "forward" || !action.backends.some(interferes)) return route;
-  const backends = action.backends.map(({ requestHeaders, ...backend }) =>
-    withFiltersOfRef(backend, [...byOwner(backend.filters).ofRef, ...asFilter(ofRule), ...asFilter(requestHeaders)]),
+  if (!backendsOf(route).some(interferes)) return route;
+  return mapBackends(rest, ({ requestHeaders, ...backend }) =>
+    withLists(backend, {
+      backendRef: [...listsOfBackend(backend.filters).backendRef, ...asFilter(ofRule), ...asFilter(requestHeaders)],
+    }),
   );
-  return { ...rest, action: { ...action, backends } };
-}
-
-/** Replaces the filters of a backendRef with `ofRef`, which run between the Service's first and last filters. */
-function withFiltersOfRef(backend: WeightedBackend, ofRef: readonly RequestFilter[]): WeightedBackend {
-  if (backend.filters === undefined && ofRef.length === 0) return backend;
-  const { first, last } = byOwner(backend.filters);
-  return { ...backend, filters: { first, last: [...ofRef, ...last] } };
 }
 
 const asFilter = (config: HeaderChange | undefined): readonly RequestFilter[] =>

@@ -1,4 +1,4 @@
-import { producerPortOf, type Route, type WeightedBackend } from "../../core/ir/index.ts";
+import { listsOfBackend, producerPortOf, type Route, type WeightedBackend, withLists } from "../../core/ir/index.ts";
 import { deepEqual, type Table } from "../../core/lib/index.ts";
 import type { ServiceFilter, ServiceFilters } from "../filters/index.ts";
 import type { RuleView } from "../views.ts";
@@ -33,8 +33,11 @@ export function withParentFilters(rule: RuleView, owners: readonly ServiceFilter
     const received = backend.receiver?.filters?.map(({ key }) => key);
     const filters = received ? translate(owners.filter(({ key }) => !received.includes(key))).filters : all;
     if (filters === undefined) return backend;
-    const { first = [], last = [] } = backend.filters ?? {};
-    return { ...backend, filters: { first: union(filters.first, first), last: union(last, filters.last) } };
+    const [own, ofParent] = [listsOfBackend(backend.filters), listsOfBackend(filters)];
+    return withLists(backend, {
+      serviceChecks: union(ofParent.serviceChecks, own.serviceChecks),
+      serviceChanges: union(own.serviceChanges, ofParent.serviceChanges),
+    });
   }
 
   function actionOf({ action }: Route): Route["action"] {

@@ -1,10 +1,18 @@
 // An endpoint picker gets a request as the model server will get it. Envoy's router makes a rule's changes only after
 // all filters, so `owned-headers.ts` turns header modifiers into filters, and this file tells pickers of rewrites.
-import type { PathChange, PathMatch, Route, WeightedBackend } from "../../core/ir/index.ts";
+import {
+  filtersOfBackend,
+  listsOfBackend,
+  type PathChange,
+  type PathMatch,
+  type Route,
+  type WeightedBackend,
+  withLists,
+} from "../../core/ir/index.ts";
 import { endpointPicker, isOf } from "../../filters/index.ts";
 
 export const hasPicker = ({ filters }: WeightedBackend): boolean =>
-  filters?.last.some((filter) => isOf(endpointPicker, filter)) === true;
+  filtersOfBackend(filters).some((filter) => isOf(endpointPicker, filter));
 
 export function withRewritesAtPickers(route: Route): Route {
   const { action, match } = route;
@@ -14,10 +22,10 @@ export function withRewritesAtPickers(route: Route): Route {
     const { filters, hostRewrite: host = action.rewrite?.host } = backend;
     if (filters === undefined || (path ?? host) === undefined) return backend;
     const rewritten = { ...(path && { path }), ...(host !== undefined && { host }) };
-    const last = filters.last.map((filter) =>
+    const serviceChanges = listsOfBackend(filters).serviceChanges.map((filter) =>
       isOf(endpointPicker, filter) ? { ...filter, config: { ...filter.config, rewritten } } : filter,
     );
-    return { ...backend, filters: { ...filters, last } };
+    return withLists(backend, { serviceChanges });
   });
   return { ...route, action: { ...action, backends } };
 }

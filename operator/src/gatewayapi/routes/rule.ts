@@ -11,7 +11,7 @@ import { hasRegex, rankOf, translateMatch } from "./match.ts";
 import { withRewritesAtPickers } from "./pickers.ts";
 import type { References } from "./references.ts";
 import { createRuleReport, type RuleProblems, type RuleReport } from "./report.ts";
-import { asListsOfRoute } from "./running-order.ts";
+import { withRuleFilters } from "./running-order.ts";
 import { withPrivateServices } from "./service-privacy.ts";
 import { combinationsOf, skipping } from "./skipped-settings.ts";
 import { writtenOrderOf } from "./written-order.ts";
@@ -184,8 +184,7 @@ const treat = (
   action: RouteAction,
   session: SessionPersistence | undefined,
 ): Treatment => ({
-  action,
-  ...asListsOfRoute(requests, session && [{ filter: sessionPersistence.name, config: session }]),
+  ...withRuleFilters({ action }, requests, session && [{ filter: sessionPersistence.name, config: session }]),
   ...(overrides && { overrides }),
   ...(requestHeaders !== undefined && { requestHeaders }),
   ...(responseHeaders !== undefined && { responseHeaders }),

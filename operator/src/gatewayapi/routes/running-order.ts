@@ -1,8 +1,18 @@
-import { filtersOfRule, type RequestFilter, type Route, type RouteExtension } from "../../core/ir/index.ts";
+import {
+  backendsOf,
+  filtersBefore,
+  filtersOfRoute,
+  filtersOfRule,
+  listsOfBackend,
+  mapBackends,
+  type RequestFilter,
+  type Route,
+  type RouteExtension,
+  withLists,
+} from "../../core/ir/index.ts";
 import { decidesByClaims, isLoginServer, isOf, sessionPersistence, traitsOf } from "../../filters/index.ts";
-import { orderFilters, settlesClaims } from "../order/index.ts";
+import { type FilterLists, orderFilters, settlesClaims } from "../order/index.ts";
 import type { ClassFilters } from "../views.ts";
-import { backendsOf, byOwner } from "./additions.ts";
 
 type Filters = readonly RequestFilter[];
 
@@ -12,13 +22,17 @@ const isExtension = (filter: RequestFilter): filter is RouteExtension =>
 export const isSession = (filter: RequestFilter): boolean => isOf(sessionPersistence, filter);
 
 /**
- * Divides the filters of a rule between the two lists of a route, and keeps their order. `filters` ends with the last
- * one that asks a server for a login or an error page, or that is no HTTPFilter. `session` follows it.
+ * Replaces the filters of a rule. Released programs read them from two fields of the route, so `filters` gets those up
+ * to the last one that asks a server for a login or an error page, or that is no HTTPFilter. `session` follows it.
  */
-export function asListsOfRoute(all: Filters, session: Filters = []): Pick<Route, "filters" | "extensions"> {
+export function withRuleFilters<R extends object>(
+  rule: R,
+  all: Filters,
+  session: Filters = [],
+): R & Pick<Route, "filters" | "extensions"> {
   const end = all.findLastIndex((filter) => !isExtension(filter)) + 1;
   const filters = [...all.slice(0, end), ...session];
-  return { ...(filters.length > 0 && { filters }), extensions: all.slice(end).filter(isExtension) };
+  return { ...rule, ...(filters.length > 0 && { filters }), extensions: all.slice(end).filter(isExtension) };
 }
 
 /**
@@ -26,37 +40,29 @@ export function asListsOfRoute(all: Filters, session: Filters = []): Pick<Route,
  * `settingsOf` is called only if there is something to order, so that an edit of a class recomputes few hosts.
  */
 export function inRunningOrder(route: Route, ofListener: Filters, settingsOf: () => ClassFilters | undefined): Route {
-  const { action, filters = [] } = route;
-  const stated = backendsOf(route);
-  if (filters.length + route.extensions.length === 0 && stated.every((backend) => !backend.filters)) return route;
-  const inOrder = (place: "rule" | "backend", kind: "targeting" | "written", list: Filters, before: Filters) =>
-    orderFilters({ [kind]: list }, { place, settings: list.length > 1 ? settingsOf() : undefined, before });
-  const firsts = stated.map((backend) => inOrder("backend", "targeting", backend.filters?.first ?? [], ofListener));
-  const written = filtersOfRule(route).filter((filter) => !isSession(filter));
-  // The rule's filters run for every backend, so they can rely only on a login that each Service has.
-  const unordered = stated.map((backend) => backend.filters?.first ?? []);
-  const isCommon = (guard: RequestFilter) => unordered.every((first) => settlesClaims(first, guard));
-  const ofServices = written.filter((each) => decidesByClaims(traitsOf(each))).every(isCommon) ? unordered.flat() : [];
-  const ofRule = orderFilters(
-    {
-      targeting: written.filter(({ isTargeting }) => isTargeting),
-      written: written.filter(({ isTargeting }) => !isTargeting),
-    },
-    { place: "rule", settings: written.length > 1 ? settingsOf() : undefined, before: [...ofListener, ...ofServices] },
+  if (filtersOfRoute(route).length === 0) return route;
+  const inOrder = (place: "rule" | "backend", lists: FilterLists, before: Filters) =>
+    orderFilters(lists, { place, settings: Object.values(lists).flat().length > 1 ? settingsOf() : undefined, before });
+  const {
+    session = [],
+    targeting = [],
+    written = [],
+  } = Object.groupBy(filtersOfRule(route), (filter) =>
+    isSession(filter) ? "session" : filter.isTargeting ? "targeting" : "written",
   );
-  const backends = stated.map((backend, index) => {
+  const stated = [...targeting, ...written];
+  // The rule's filters run for every backend, so they can rely only on a login that each Service has.
+  const checks = backendsOf(route).map(({ filters }) => listsOfBackend(filters).serviceChecks);
+  const isCommon = (guard: RequestFilter) => checks.every((own) => settlesClaims(own, guard));
+  const ofServices = stated.filter((each) => decidesByClaims(traitsOf(each))).every(isCommon) ? checks.flat() : [];
+  const ofRule = inOrder("rule", { targeting, written }, [...ofListener, ...ofServices]);
+  return mapBackends(withRuleFilters(route, ofRule, session), (backend) => {
     if (backend.filters === undefined) return backend;
-    const own = byOwner(backend.filters);
-    const before = [...ofListener, ...own.first, ...written];
-    const last = [
-      ...inOrder("backend", "written", own.ofRef, before),
-      ...inOrder("backend", "targeting", own.last, []),
-    ];
-    return { ...backend, filters: { first: firsts[index] ?? [], last } };
+    const way = { listener: ofListener, rule: stated, ...listsOfBackend(backend.filters) };
+    return withLists(backend, {
+      serviceChecks: inOrder("backend", { targeting: way.serviceChecks }, filtersBefore(way, "serviceChecks")),
+      backendRef: inOrder("backend", { written: way.backendRef }, filtersBefore(way, "backendRef")),
+      serviceChanges: inOrder("backend", { targeting: way.serviceChanges }, []),
+    });
   });
-  return {
-    ...route,
-    ...asListsOfRoute(ofRule, filters.filter(isSession)),
-    action: action.kind === "forward" ? { ...action, backends } : action,
-  };
 }

@@ -1,13 +1,20 @@
 // What a Service's filters add to a request is meant for that Service alone. `owned-headers.ts` hides such headers from
 // the routes of other namespaces. Where hiding is not enough, this file rejects the rule, or removes the parts that
 // could read them. It also tells the route's author which changes have no effect. See docs/adr/0075.
-import type { Mirror, RequestFilter, Route, WeightedBackend } from "../../core/ir/index.ts";
+import {
+  backendsOf,
+  listsOfBackend,
+  mapRuleFilters,
+  type Mirror,
+  type RequestFilter,
+  type Route,
+  type WeightedBackend,
+  withLists,
+} from "../../core/ir/index.ts";
 import { headersOf, isEnvoyFilter, notesKey, traitsOf, withoutLateReads } from "../../filters/index.ts";
 import {
   type Additions,
   additionsOf,
-  backendsOf,
-  byOwner,
   filtersOfAuthor,
   filtersOfService,
   foreignTo,
@@ -34,26 +41,24 @@ export function withPrivateServices<T extends Treatment>(rule: T, context: Conte
   const refusals = action.backends.flatMap((backend) => refusalOf(rule, backend, namespace) ?? []);
   for (const message of new Set(refusals)) report.refuse("", message, "IncompatibleFilters");
   const remarks = action.backends.flatMap((backend) => [
-    ...futileChanges(rule, backend, additionsOf(byOwner(backend.filters).first).named),
+    ...futileChanges(rule, backend, additionsOf(listsOfBackend(backend.filters).serviceChecks).named),
     ...overtakenChanges(rule, backend),
-    ...futileReads(rule, backend, additionsOf(foreignTo(namespace, byOwner(backend.filters).first))),
+    ...futileReads(rule, backend, additionsOf(foreignTo(namespace, listsOfBackend(backend.filters).serviceChecks))),
   ]);
   const blind = <F extends RequestFilter>(filter: F, backends: readonly WeightedBackend[]): F => {
-    const own = filter.isOfService ? filter : blinded(filter, backends, namespace);
+    const own = blinded(filter, backends, namespace);
     if (own !== filter) remarks.push(lostResponseHeaders(filter));
     return own;
   };
-  const first = rule.filters?.map((filter) => blind(filter, action.backends));
-  const extensions = rule.extensions.map((filter) => blind(filter, action.backends));
-  const backends = action.backends.map(({ filters, ...backend }) => ({
-    ...backend,
-    ...(filters && {
-      filters: { ...filters, last: filters.last.map((each) => blind(each, [{ ...backend, filters }])) },
+  const blindRule = mapRuleFilters(rule, (list) => list.map((filter) => blind(filter, action.backends)));
+  const backends = action.backends.map((backend) =>
+    withLists(backend, {
+      backendRef: listsOfBackend(backend.filters).backendRef.map((each) => blind(each, [backend])),
     }),
-  }));
+  );
   for (const message of new Set(remarks)) report.remark("", message);
   const mirrors = action.mirrors.filter((mirror) => mayCopy(mirror, action.backends, context));
-  return { ...rule, ...(first && { filters: first }), extensions, action: { ...action, backends, mirrors } };
+  return { ...blindRule, action: { ...action, backends, mirrors } };
 }
 
 /**
@@ -90,7 +95,7 @@ const readsNotes = (filter: RequestFilter): boolean =>
 
 function refusalOf(rule: Treatment, backend: WeightedBackend, namespace: string): string | undefined {
   const own = filtersOfAuthor(rule, backend);
-  const { unnamed } = additionsOf(foreignTo(namespace, byOwner(backend.filters).first));
+  const { unnamed } = additionsOf(foreignTo(namespace, listsOfBackend(backend.filters).serviceChecks));
   if (unnamed && own.length + namesIn(rule.requestHeaders, backend.requestHeaders).length > 0)
     return `the rule's filters could read or change what ${titleOf(unnamed)} adds to requests for its Service`;
   return own.flatMap((filter) => lateReadOf(filter, backend, namespace) ?? [])[0];
@@ -115,7 +120,7 @@ export function futileChanges(rule: Treatment, backend: WeightedBackend, owned: 
 }
 
 function overtakenChanges(rule: Treatment, backend: WeightedBackend): readonly string[] {
-  const { named } = additionsOf(byOwner(backend.filters).last);
+  const { named } = additionsOf(listsOfBackend(backend.filters).serviceChanges);
   return namesIn(rule.requestHeaders, backend.requestHeaders).flatMap((name) => {
     const owner = named.get(name);
     return owner ? `${titleOf(owner)} changes ${name} for its Service after RequestHeaderModifier` : [];

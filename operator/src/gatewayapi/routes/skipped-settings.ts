@@ -1,8 +1,7 @@
 // Envoy applies a direct response, a timeout, a rewrite or a CORS policy to a whole route. So a rule gets a copy of its routes for the
 // requests that skip such a setting: docs/adr/0120-exceptions.md
-import { defaultIdleMs, filtersOfRoute, type RequestFilter, type Route } from "../../core/ir/index.ts";
+import { defaultIdleMs, filtersOfRoute, mapRouteFilters, type RequestFilter, type Route } from "../../core/ir/index.ts";
 import { gateOf, markOf, maxExceptedSettings, traitsOf } from "../../filters/index.ts";
-import { mapRouteLists } from "./backend-filters.ts";
 
 type Gates = readonly RequestFilter[];
 
@@ -61,5 +60,5 @@ function withoutCors(skips: Gates, route: Route): Route {
       delete copy.except;
       return skips.some((each) => markOf(each) === markOf(gate)) ? [] : [copy];
     });
-  return mapRouteLists(route, kept);
+  return mapRouteFilters(route, kept);
 }

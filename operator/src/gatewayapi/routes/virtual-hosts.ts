@@ -14,26 +14,16 @@ import {
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { anyHost, compareSpecificity, widerHostnames } from "../attach/index.ts";
 import type { ServiceFilters } from "../filters/index.ts";
-import { withLimitsAfterRouting } from "../order/index.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import type { AttachmentView, GatewaySide, RulesView } from "../views.ts";
 import { dependsOnClass, routeWhere } from "./allowance.ts";
 import { createCertificateForwarders } from "./certificate-header.ts";
-import { withDefaults } from "./defaults.ts";
-import { withFittedExceptions, withGates } from "./exceptions.ts";
-import { withFilterSettings } from "./filter-settings.ts";
-import { withGuardedHeaders } from "./guarded-headers.ts";
 import { createHostFilters } from "./host-filters.ts";
-import { presentingRoute } from "./client-certificate.ts";
 import { withOwnPaths } from "./own-paths.ts";
 import { parentFiltersOf, withParentFilters } from "./parent-filters.ts";
 import { type Contender, inOrder, takesAll } from "./precedence.ts";
 import type { ReceivedRule } from "./received-rule.ts";
-import { type ListenerFacts, settleRedirect } from "./redirect.ts";
-import { inRunningOrder } from "./running-order.ts";
-import { settleCookie } from "./session-cookie.ts";
-import { settleIdleTimeout } from "./skipped-settings.ts";
-import { withoutOvertaking } from "./written-order.ts";
+import { afterAllPasses } from "./host-passes.ts";
 
 /**
  * The routes of each host in each route table, from all objects and in order of precedence, by `virtualHostKey`. `live`
@@ -128,29 +118,25 @@ export function createVirtualHosts(
       const { proxy, port, httpsListener } = parseRouteTableKey(routeTable);
       const place = { proxy, routeTable, host };
       if (misdirectedHosts.get(key) !== undefined) return { ...place, routes: [misdirected(proxy)] };
-      const listener: ListenerFacts = configurationTraits(proxy).hasForwardingClients
-        ? { port, scheme: "http", hasForwardingClients: true }
-        : { port, scheme: httpsListener === undefined ? "http" : "https" };
-      const certificate = clientCertificates.get(gatewayOf(proxy));
-      const cookies = sessionCookies.get(gatewayOf(proxy));
-      const idleMs = () => gatewaySide.clientSettings.get(gatewayOf(proxy))?.streamIdleTimeoutMs;
-      const defaults = gatewaySide.routeDefaults?.get(gatewayOf(proxy));
-      const settle = (route: Route) =>
-        presentingRoute(
-          settleCookie(settleRedirect(withDefaults(route, defaults), listener), listener.scheme, cookies),
-          certificate,
-        );
+      const gateway = gatewayOf(proxy);
       const filters = filtersOf(routeTable, host);
       const received = isReceivedTable(routeTable) ? receivedRules?.get(routeTable) : undefined;
       const contenders = received ? contendersIn(received, proxy) : contendersAt(routeTable, host);
-      const settings = () => classFilters.get(gatewayOf(proxy));
-      const routes = inOrder(withOwnPaths(contenders, filterCreatedAt)).map((route) =>
-        inRunningOrder(settleIdleTimeout(settle(route), idleMs), filters ?? [], settings),
-      );
+      const routes = inOrder(withOwnPaths(contenders, filterCreatedAt));
       const own = { ...place, routes, ...(filters && { filters }), ...(received && { callers: received.callers }) };
-      const served = withGuardedHeaders(withFittedExceptions(own), forwarders.get(gatewayOf(proxy)) === true);
-      const extended = extend(withFilterSettings(withGates(served), classFilters));
-      return withoutOvertaking(withLimitsAfterRouting(extended, settings), settings);
+      return afterAllPasses(own, {
+        listener: configurationTraits(proxy).hasForwardingClients
+          ? { port, scheme: "http", hasForwardingClients: true }
+          : { port, scheme: httpsListener === undefined ? "http" : "https" },
+        certificate: clientCertificates.get(gateway),
+        cookies: sessionCookies.get(gateway),
+        defaults: gatewaySide.routeDefaults?.get(gateway),
+        forwardsCertificates: forwarders.get(gateway) === true,
+        idleMs: () => gatewaySide.clientSettings.get(gateway)?.streamIdleTimeoutMs,
+        settings: () => classFilters.get(gateway),
+        classFilters,
+        extend,
+      });
     },
   });
 }

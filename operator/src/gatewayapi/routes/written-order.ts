@@ -5,7 +5,7 @@ import { listed } from "../messages.ts";
 import { effectOf, obstaclesIn, orderFilters, swapsIn, writtenAs } from "../order/index.ts";
 import { describeProblems, type Problem, type Remark } from "../problem.ts";
 import type { ClassFilters, RulesView, RuleView, WrittenFilter, WrittenList } from "../views.ts";
-import { asListsOfRoute, isSession } from "./running-order.ts";
+import { isSession, withRuleFilters } from "./running-order.ts";
 import { unavailableTo } from "./unavailable.ts";
 
 const filtersIn = (entries: readonly WrittenFilter[]): readonly RequestFilter[] =>
@@ -45,7 +45,7 @@ export function withModifierAt(index: number, { requestHeaders, ...route }: Rout
   const modifier = { filter: headerModifier.name, config: requestHeaders };
   const at = all.filter(({ isTargeting }) => isTargeting).length + index;
   const written = all.filter((filter) => !isSession(filter)).toSpliced(at, 0, modifier);
-  return { ...route, ...asListsOfRoute(written, all.filter(isSession)) };
+  return withRuleFilters(route, written, all.filter(isSession));
 }
 
 const asProblem = (remark: Remark): Problem => ({ reason: "IncompatibleFilters", ...remark });

@@ -2,14 +2,21 @@
 // docs/adr/0077-guards-get-what-they-decide-by.md
 import { HTTPFilterReasonClaimsUnknown } from "@gatewright/crd-types/config/v1";
 import {
+  backendsOf,
   describeRoute,
+  filtersAfter,
+  filtersBefore,
   filtersOfRoute,
-  isStandIn,
   gatewayOf,
+  isStandIn,
   type Origin,
+  owners,
   type RequestFilter,
   type Route,
+  sequenceOf,
   type VirtualHost,
+  type Way,
+  waysOf,
 } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
@@ -63,9 +70,9 @@ function gapsOf(host: VirtualHost): readonly Gap[] {
       isStandIn(route.action) || filters.length + filtersOfRoute(route).length === 0
         ? []
         : [
-            ...passagesOf(filters, route).flatMap((lists) => gapsOnPassage(lists, route, host)),
+            ...waysOf(host, route).flatMap((way) => gapsOnWay(way, route, host)),
             ...overtaken(route),
-            ...delaying(filters, route),
+            ...delaying(host, route),
           ],
     ),
   ];
@@ -81,13 +88,13 @@ const overtaken = (route: Route): readonly Gap[] =>
   });
 
 /** Warns the HTTPFilters that can make an upload miss a standby. A route's status warns of its own ExternalAuth. */
-function delaying(ofListener: readonly RequestFilter[], route: Route): readonly Gap[] {
-  const backends = route.action.kind === "forward" ? route.action.backends : [];
+function delaying(host: VirtualHost, route: Route): readonly Gap[] {
+  const backends = backendsOf(route);
   if (!backends.some(({ members }) => members)) return [];
   const message = `while it waits for its server for ${nameOf(route.origin)}, ${missedStandby}`;
   const problem = { reason: "no-effect", message, isWarning: true } as const;
-  return passagesOf(ofListener, route).flatMap((lists, index) => {
-    const [all, backend] = [lists.flat(), backends[index]];
+  return waysOf(host, route).flatMap((way, index) => {
+    const [all, backend] = [sequenceOf(way), backends[index]];
     return all.flatMap((filter) =>
       backend && filter.origin?.kind === "HTTPFilter" && delaysFailover(filter, all, backend)
         ? { filter: keyOfOrigin(filter.origin), kind: "failover", problem }
@@ -96,27 +103,21 @@ function delaying(ofListener: readonly RequestFilter[], route: Route): readonly 
   });
 }
 
-/** For each backend, the lists of filters that its requests pass. The first is that of the listener. */
-function passagesOf(ofListener: readonly RequestFilter[], { action, filters = [], extensions }: Route) {
-  const backends = action.kind === "forward" ? action.backends.map((backend) => backend.filters) : [undefined];
-  return backends.map((own) => [ofListener, own?.first ?? [], [...filters, ...extensions], own?.last ?? []]);
-}
-
-function gapsOnPassage(lists: readonly (readonly RequestFilter[])[], route: Route, host: VirtualHost): readonly Gap[] {
-  return lists.flatMap((list, place) =>
-    list.flatMap((filter, index) => {
+function gapsOnWay(way: Way, route: Route, host: VirtualHost): readonly Gap[] {
+  return owners.flatMap((owner) =>
+    way[owner].flatMap((filter, index, list) => {
       const { origin } = filter;
       if (origin === undefined) return [];
       if (lacksClaims(filter))
         // If the route is in another namespace than the guard, this is only a warning: another team's route must not
-        // make a working guard look broken. The listener's filters (place 0) are reported by `gapsOf`.
-        return place === 0
+        // make a working guard look broken. The listener's filters are reported by `gapsOf`.
+        return owner === "listener"
           ? []
-          : unknownClaims(filter, nameOf(route.origin), route.origin.namespace !== origin.namespace, lists.flat());
-      const earlier = lists.slice(0, place).flat();
-      const later = lists.slice(place + 1).flat();
-      const position = { earlier, list, index, later, isOfListener: place === 0 };
-      const own = remarkOn(filter, { host, route, lists });
+          : unknownClaims(filter, nameOf(route.origin), route.origin.namespace !== origin.namespace, sequenceOf(way));
+      const earlier = filtersBefore(way, owner);
+      const later = filtersAfter(way, owner);
+      const position = { earlier, list, index, later, isOfListener: owner === "listener" };
+      const own = remarkOn(filter, { host, route, way });
       return [
         ...missingInput(filter, position, route),
         ...missedCounts(filter, position, route),

@@ -2,6 +2,7 @@ import { compareSpecificity, type GatewayListener, listenersOfGateway, ownerOfHo
 import {
   configurationTraits,
   type FilterChain,
+  filtersOfRule,
   type Listener,
   type Route,
   type RouteMatch,
@@ -153,8 +154,8 @@ function describeMatch({ path, method, headers, queryParams, marks = [] }: Route
 }
 
 function describeAction(context: Context, route: Route, hasHostFilters: boolean): string {
-  const { action, filters = [], extensions } = route;
-  const unless = hasHostFilters || filters.length + extensions.length > 0 ? ", unless a filter answers first" : "";
+  const { action } = route;
+  const unless = hasHostFilters || filtersOfRule(route).length > 0 ? ", unless a filter answers first" : "";
   if (action.kind !== "forward")
     return `${action.kind === "redirect" ? "redirects with" : "answers"} ${action.status}${unless}`;
   const { backends, failing } = action;

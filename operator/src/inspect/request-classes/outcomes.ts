@@ -8,7 +8,9 @@ import {
   isStandIn,
   type RequestFilter,
   type Route,
+  sequenceOf,
   type TrafficExtension,
+  wayOf,
 } from "../../core/ir/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
 import { gateName, hasSettings } from "../../filters/index.ts";
@@ -116,8 +118,8 @@ export function plansOf(
   reason: string | undefined,
   isLiteral: boolean,
 ): readonly Plan[] {
-  const { action, match, filters = [], extensions, overrides = [] } = route;
-  const ofRule = [...(entrance.host?.filters ?? []), ...filters, ...extensions];
+  const { action, match, overrides = [] } = route;
+  const ofRule = sequenceOf(wayOf(entrance.host ?? {}, route));
   const first = [
     ...filtersOfChain(entrance),
     ...overrides.map(({ origin, extension, config, filterName }): Filter => {

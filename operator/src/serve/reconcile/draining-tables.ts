@@ -36,6 +36,21 @@ type Sources = {
 const proxyOf = (name: string) => parseRouteTableKey(name).proxy;
 
 /**
+ * A host under the name of a removed table. If it is gone, its requests get 421: "use another connection". So do those
+ * on the filter chains of release 0.1.0, which would ignore the guards of today's routes.
+ */
+const copyOf = (
+  original: VirtualHost | undefined,
+  { proxy, routeTable, host }: Pick<VirtualHost, "proxy" | "routeTable" | "host">,
+  name = routeTable,
+): VirtualHost => ({
+  ...(original === undefined || isOfEarlierChain(name) ? { routes: [misdirected(proxy)] } : original),
+  proxy,
+  routeTable,
+  host,
+});
+
+/**
  * Builds current routes under the names of removed tables. If these tables kept their last content, they would lack new
  * guards, and name clusters that are gone.
  */
@@ -57,12 +72,12 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
       const proxy = proxyOf(name);
       const key = successors.get(routeTable)?.hosts.get(host);
       const original = key === undefined ? undefined : ir.virtualHosts.get(key);
-      return { ...(original ?? { routes: [misdirected(proxy)] }), proxy, routeTable, host };
+      return copyOf(original, { proxy, routeTable, host });
     },
   });
   const builtHosts = graph.map("draining host builds", {
     from: hosts,
-    compute: (host) => buildVirtualHost(host, host.routeTable, isOfEarlierChain(host.routeTable)).encoded,
+    compute: (host) => buildVirtualHost(host, host.routeTable).encoded,
     equal: Object.is,
   });
 
@@ -86,7 +101,7 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
   }
 
   function assemble(name: string, table: string, encoded: Parameters<typeof buildRouteTable>[1]) {
-    const limits = xds.limitsIn(table, isOfEarlierChain(name));
+    const limits = isOfEarlierChain(name) ? [] : xds.limitsIn(table);
     return buildRouteTable({ name, discovery: discoveryOf(name) }, encoded, limits, xds.modulesIn(table));
   }
 
@@ -104,7 +119,7 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
     return assemble(
       name,
       table,
-      copies.flatMap((host) => buildVirtualHost(host, name, isOfEarlierChain(name)).encoded ?? []),
+      copies.flatMap((host) => buildVirtualHost(copyOf(host, host, name), name).encoded ?? []),
     );
   }
 

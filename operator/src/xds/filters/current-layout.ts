@@ -1,11 +1,18 @@
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_metadata/v3/set_metadata_pb";
 import {
+  type BackendFilters,
+  filtersAfter,
+  filtersBefore,
+  filtersOfBackend,
   filtersOfRoute,
   filtersOfRule,
-  type BackendFilters,
+  owners,
   type RequestFilter,
   type Route,
+  sequenceOf,
   type VirtualHost,
+  type Way,
+  wayOf,
 } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { doNothing, merged } from "./chain.ts";
@@ -31,7 +38,7 @@ import { backendFiltersOf, hasOwnEntry, stepsOf, stepsOfListener } from "./steps
 const alwaysFit = 6;
 
 /**
- * The layout for today's filter chain. Puts the filters of routes into lists. It uses slots instead if a request may
+ * Puts the filters of routes into lists. It uses slots instead if a request may
  * change its route, or if some requests skip a filter.
  */
 export function currentLayout(host: VirtualHost): Layout {
@@ -57,10 +64,7 @@ export function currentLayout(host: VirtualHost): Layout {
     route: (route, first) =>
       merged(ownEntries(filtersOfRule(route)), place(isByShare(route) ? [] : stepsOfShare(route, first))),
     share: (route, first, backend) =>
-      merged(
-        ownEntries(backend ? [...backend.first, ...backend.last] : []),
-        place(isByShare(route) ? stepsOfShare(route, first, backend) : []),
-      ),
+      merged(ownEntries(filtersOfBackend(backend)), place(isByShare(route) ? stepsOfShare(route, first, backend) : [])),
     excess: (route, first) => {
       if (hostExcess !== undefined) return `the listener and its Gateway have ${hostExcess}`;
       const filters = filtersOfRoute(route);
@@ -99,24 +103,23 @@ function choosingRoute(steps: readonly FilterStep[], marks: readonly FilterStep[
 const isByShare = (route: Route): boolean => backendFiltersOf(route).some((filters) => filters !== undefined);
 
 /**
- * Returns a function that gives the steps for one backend of a route. It orders them so that a Service's guards see the
- * request before any route has changed it, and no route can undo what the Service's filters change.
+ * Returns a function that gives the steps for one backend of a route: all that follow the listener's.
  */
 function sharesOf(host: VirtualHost) {
   const removalOf = foreignCookies(host);
   return (route: Route, first: readonly NamedFilter[], backend?: BackendFilters): readonly FilterStep[] => {
-    const [ofHost, ofService, ofRule] = [host.filters ?? [], backend?.first ?? [], filtersOfRule(route)];
-    const last = backend?.last ?? [];
-    const removal = removalOf([...ofService, ...ofRule, ...last]);
-    const all = [...ofHost.filter((each) => concerns(route, each)), ...ofService, ...ofRule, ...last];
+    const way = wayOf(host, route, backend);
+    const stepsIn = (owner: keyof Way) => stepsOf(withoutRepeatedLogins(way[owner], filtersBefore(way, owner)));
+    const removal = removalOf(filtersAfter(way, "listener"));
+    const all = sequenceOf(way).filter((each) => concerns(route, each));
     return [
       ...(removal.length > 0 ? [{ filters: removal }] : []),
-      ...stepsOf(withoutRepeatedLogins(ofService, ofHost)),
-      { filters: first },
-      ...stepsOf(withoutRepeatedLogins(ofRule, [...ofHost, ...ofService])).map((step) =>
-        route.action.kind === "forward" ? step : asWithoutBackend(step),
-      ),
-      ...stepsOf(withoutRepeatedLogins(last, [...ofHost, ...ofService, ...ofRule])),
+      ...owners.flatMap((owner) => {
+        if (owner === "listener") return [];
+        if (owner !== "rule") return stepsIn(owner);
+        const own = stepsIn(owner).map((step) => (route.action.kind === "forward" ? step : asWithoutBackend(step)));
+        return [{ filters: first }, ...own];
+      }),
       ...rechecksOf(host, all),
       ...lockingSteps(all.filter((each) => needsLocks(route, each))),
     ];

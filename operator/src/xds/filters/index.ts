@@ -7,15 +7,6 @@ export { corsFilter, routerFilter, skippableCors } from "./names.ts";
 export { buildHttpFilters } from "./order.ts";
 export { backstopFilter } from "./backstop.ts";
 export { currentLayout, filteredMark } from "./current-layout.ts";
-export {
-  earlierBackend,
-  earlierLayout,
-  earlierListener,
-  earlierRule,
-  earlierSlots,
-  earlyPlace,
-  needsEarlyPlace,
-} from "./earlier-layout.ts";
 export { hasLimits, type Layout, limitsOf } from "./layout.ts";
 export { entriesWithLimits, sharedEntries, withoutUnusedSlots } from "./sections.ts";
 export { shareFilters } from "./sharing.ts";

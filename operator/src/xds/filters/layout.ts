@@ -34,8 +34,6 @@ export type Layout = {
   readonly excess?: (route: Route, first: readonly NamedFilter[]) => string | undefined;
   /** Whether a request may get another route before its filters run. */
   readonly reroutes: boolean;
-  /** Set if the layout is for the filter chain of an earlier release. */
-  readonly isEarlier?: true;
 };
 
 export const hasLimits = ({ filters = [], routes }: VirtualHost): boolean =>

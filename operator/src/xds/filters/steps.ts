@@ -1,4 +1,10 @@
-import { type BackendFilters, type RequestFilter, type Route } from "../../core/ir/index.ts";
+import {
+  type BackendFilters,
+  backendsOf,
+  filtersOfBackend,
+  type RequestFilter,
+  type Route,
+} from "../../core/ir/index.ts";
 import { corsStep } from "./cors.ts";
 import { withExceptions } from "./exceptions.ts";
 import { withoutRepeatedLogins } from "./logins.ts";
@@ -85,9 +91,9 @@ export function buildRequestFilter(filter: RequestFilter): readonly NamedFilter[
 export const hasOwnEntry = (filter: RequestFilter): boolean => traitsOf(filter).isCors === true;
 
 /** The filters of each backend of the route. */
-export const backendFiltersOf = ({ action }: Route): readonly (BackendFilters | undefined)[] =>
-  (action.kind === "forward" ? action.backends : []).map(({ filters }) => filters);
+export const backendFiltersOf = (route: Route): readonly (BackendFilters | undefined)[] =>
+  backendsOf(route).map(({ filters }) => filters);
 
-/** The filters of each backend of the route, with `first` and `last` joined into one list. */
+/** The filters of each backend of the route, as one list each. */
 export const filtersOfBackends = (route: Route): readonly (readonly RequestFilter[])[] =>
-  backendFiltersOf(route).map((filters) => (filters ? [...filters.first, ...filters.last] : []));
+  backendFiltersOf(route).map(filtersOfBackend);

@@ -2,7 +2,7 @@
 // host switches that filter off if it needs no check, or if it refuses such paths with a route instead.
 // docs/adr/0066-hosts-choose-their-check-for-dot-segments.md
 import { filtersOfRoute, type Route, type VirtualHost } from "../../core/ir/index.ts";
-import { dotSegments, dotSegmentsFilter, type FilterConfigs, type Layout, switchedOff } from "../filters/index.ts";
+import { dotSegments, dotSegmentsFilter, type FilterConfigs, switchedOff } from "../filters/index.ts";
 import { ambiguousPathRoute } from "./parameter-routes.ts";
 import type { RouteInit } from "./route-init.ts";
 
@@ -22,9 +22,9 @@ const byRoute: Check = {
 };
 
 /** Chooses the host's check for dot segments. The check's routes go before those of the host's rules. */
-export function dotSegmentsCheck({ filters, rerouting, routes }: VirtualHost, { isEarlier }: Layout): Check {
+export function dotSegmentsCheck({ filters, rerouting, routes }: VirtualHost): Check {
   // Filters and extensions of the listener run before the route is final, and must not see such a path either.
-  if (isEarlier || filters !== undefined || rerouting !== undefined) return byFilter;
+  if (filters !== undefined || rerouting !== undefined) return byFilter;
   // A host with filters gets the route: beside those filters, it adds little to the size of the route table.
   if (routes.some((route) => filtersOfRoute(route).length > 0)) return byRoute;
   return routes.every(forwardsEveryPath) ? none : byFilter;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { nodesConfiguration, type Route, type VirtualHost } from "../../core/ir/index.ts";
-import { currentLayout, earlierLayout } from "../filters/index.ts";
+import { currentLayout } from "../filters/index.ts";
 import { finalScriptsOfHost, withFinalScripts } from "./final-scripts.ts";
 import { buildRoute } from "./route.ts";
 
@@ -27,7 +27,8 @@ const host: VirtualHost = {
   filterSettings: { cache: { maxBytes: 2, maxBodyBytes: 1 } },
 };
 
-function entriesOf(route: Route, of = host, layout = currentLayout(of)): readonly string[] {
+function entriesOf(route: Route, of = host): readonly string[] {
+  const layout = currentLayout(of);
   const routes = withFinalScripts(buildRoute(route, layout), route, of, layout);
   return [
     finalScriptsOfHost(of, layout),
@@ -41,9 +42,6 @@ describe("withFinalScripts()", () => {
       [entriesOf(cached), entriesOf(plain)],
       [["gatewright.last/http-80", "gatewright.cache/script"], []],
     ));
-
-  it("gives the filter chain of an earlier release the route without it", () =>
-    assert.deepEqual(entriesOf(cached, host, earlierLayout), entriesOf(plain, host, earlierLayout)));
 
   it("does nothing on a host for which the filter has no script, as a cache in the mesh", () =>
     assert.deepEqual(entriesOf(cached, { ...host, proxy: nodesConfiguration }), []));

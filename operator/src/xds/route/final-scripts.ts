@@ -14,9 +14,6 @@ import type { RouteInit } from "./route-init.ts";
 
 type Scripts = ReturnType<typeof finalScriptsOf>;
 
-/** Filter chains of earlier releases get no scripts, since they may lack the entry that these run in. */
-const scriptsOf = (host: VirtualHost, layout: Layout): Scripts => (layout.isEarlier ? [] : finalScriptsOf(host));
-
 function listOf({ routeTable }: VirtualHost, scripts: Scripts): FilterConfigs {
   if (scripts.length === 0) return {};
   const { port, httpsListener } = parseRouteTableKey(routeTable);
@@ -36,7 +33,7 @@ const settingOf = (filter: string, setting: Init<typeof LuaPerRouteSchema>) =>
  * request's first route, so a script must already be there for a later route to enable it.
  */
 export function finalScriptsOfHost(host: VirtualHost, layout: Layout): FilterConfigs {
-  const scripts = layout.reroutes ? scriptsOf(host, layout) : [];
+  const scripts = layout.reroutes ? finalScriptsOf(host) : [];
   const disabled = scripts.map(({ filter }) => settingOf(filter, { override: { case: "disabled", value: true } }));
   return { ...listOf(host, scripts), ...Object.fromEntries(disabled) };
 }
@@ -55,7 +52,7 @@ export function withFinalScripts(
   host: VirtualHost,
   layout: Layout,
 ): readonly RouteInit[] {
-  const scripts = scriptsOf(host, layout);
+  const scripts = finalScriptsOf(host);
   const { action } = route;
   if (scripts.length === 0 || action.kind !== "forward") return built;
   const configs = action.backends.map((backend): FilterConfigs => {

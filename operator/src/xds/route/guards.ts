@@ -1,4 +1,4 @@
-import { isClosed, type RequestFilter, type Route } from "../../core/ir/index.ts";
+import { filtersOfRoute, isClosed, type RequestFilter, type Route } from "../../core/ir/index.ts";
 import { isEnvoyFilter, traitsOf } from "../../filters/index.ts";
 import { knownFilters } from "../extension/index.ts";
 import { filtersOfBackends, filtersOfRule } from "../filters/index.ts";
@@ -57,7 +57,5 @@ function identify(filter: RequestFilter): readonly Guard[] {
 }
 
 /** A quick test for whether a route may have guards, which spares most hosts the full comparison. */
-export const mayHaveGuards = ({ action, filters, extensions, overrides }: Route): boolean =>
-  isClosed(action) ||
-  (filters ?? overrides ?? extensions[0]) !== undefined ||
-  (action.kind === "forward" && action.backends.some((backend) => backend.filters !== undefined));
+export const mayHaveGuards = (route: Route): boolean =>
+  isClosed(route.action) || route.overrides !== undefined || filtersOfRoute(route).length > 0;

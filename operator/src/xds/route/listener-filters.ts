@@ -50,7 +50,7 @@ export function filterHost(host: VirtualHost, routes: readonly RouteInit[], layo
       ...(forUpgrades
         ? [{ name: upgradeRoute, match: newUpgrade, action: notFound, typedPerFilterConfig: forUpgrades }]
         : []),
-      ...(layout.isEarlier ? all : withBufferOfListener(host, all, untilFiltered)),
+      ...withBufferOfListener(host, all, untilFiltered),
     ],
   };
 }

@@ -1,9 +1,9 @@
 // Some filters make Envoy select the route again. The request may then match another rule, whose guards, and those of
 // its Service, would not run. So a route with such a filter stores its name with the request. A copy of the route comes
 // before all routes and matches that name, which pins the request to its route.
-import type { Route } from "../../core/ir/index.ts";
+import { filtersOfRoute, type Route } from "../../core/ir/index.ts";
 import { traitsOf } from "../../filters/index.ts";
-import { filtersOfRule, type NamedFilter, setFilterState } from "../filters/index.ts";
+import { type NamedFilter, setFilterState } from "../filters/index.ts";
 import { buildMatch } from "./match.ts";
 import type { RouteInit } from "./route-init.ts";
 
@@ -11,12 +11,8 @@ const key = "gatewright.route";
 const prefix = "pinned ";
 const pinOf = ({ origin, name }: Route): string => `${prefix}${origin.kind} ${name}`;
 
-export function needsPin(route: Route): boolean {
-  const backends = route.action.kind === "forward" ? route.action.backends : [];
-  return [...filtersOfRule(route), ...backends.flatMap(({ filters }) => filters?.last ?? [])].some(
-    (filter) => traitsOf(filter).reselectsRoute,
-  );
-}
+export const needsPin = (route: Route): boolean =>
+  filtersOfRoute(route).some((filter) => traitsOf(filter).reselectsRoute);
 
 const pinned = (how: "exact" | "prefix", value: string) => [
   { key, matcher: { case: "stringMatch", value: { matchPattern: { case: how, value } } } } as const,

@@ -89,7 +89,7 @@ export function codeViolations(route: Route, layout: Layout): readonly ProblemDe
     return name === undefined ? [] : [{ path, message: `Envoy does not let the header ${name} be changed` }];
   });
   // A filter without a chain entry would not run, and it might be a guard.
-  const filters = route.extensions.filter(({ filter }) => !canBuild(filter));
+  const filters = filtersOfRoute(route).filter(({ filter }) => !canBuild(filter));
   return [
     ...matchViolations(route.match),
     ...headers,

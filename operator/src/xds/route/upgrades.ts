@@ -1,4 +1,4 @@
-import type { BackendFilters, RequestFilter, Route } from "../../core/ir/index.ts";
+import { type BackendFilters, type Route, sequenceOf, wayOf } from "../../core/ir/index.ts";
 import { isOf, noteSessionEndpoint, sessionPersistence } from "../../filters/index.ts";
 import type { Layout, NamedFilter } from "../filters/index.ts";
 import { buildForward } from "./forward.ts";
@@ -15,19 +15,19 @@ export function upgradeRoutes(
   layout: Layout,
   first: readonly NamedFilter[],
 ): readonly RouteInit[] {
-  const { action, filters = [] } = route;
+  const { action } = route;
   if (action.kind !== "forward" || !action.backends.some(({ upgradeClusters }) => upgradeClusters)) return [];
   const backends = action.backends.map((backend) => ({
     ...backend,
     cluster: backend.upgradeClusters?.[0] ?? backend.cluster,
   }));
-  const firstOf = (ofBackend: readonly RequestFilter[] = []) => [
+  const firstOf = (backend?: BackendFilters) => [
     ...first,
-    ...[...filters, ...ofBackend].flatMap((each) =>
+    ...sequenceOf(wayOf({}, route, backend)).flatMap((each) =>
       isOf(sessionPersistence, each) ? noteSessionEndpoint(each.config) : [],
     ),
   ];
-  const ofShare = (backend?: BackendFilters) => layout.share(route, firstOf(backend?.last), backend).configs;
+  const ofShare = (backend?: BackendFilters) => layout.share(route, firstOf(backend), backend).configs;
   const match = buildMatch(route.match);
   const isUpgrade = { name: "upgrade", headerMatchSpecifier: { case: "presentMatch", value: true } } as const;
   return [

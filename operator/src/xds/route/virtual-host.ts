@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { type Route, type VirtualHost, virtualHostName } from "../../core/ir/index.ts";
-import { currentLayout, earlierLayout, type Layout, shareFilters, withoutUnusedSlots } from "../filters/index.ts";
+import { currentLayout, type Layout, shareFilters, withoutUnusedSlots } from "../filters/index.ts";
 import { admitting } from "../mesh/index.ts";
 import { variesByOrigin, varyByOrigin } from "./cors.ts";
 import { type Build, encodeResource, type ProblemDetail, type XdsProblem } from "../resource.ts";
@@ -16,17 +16,15 @@ import { pinnedFirst } from "./pin.ts";
 import { buildFailing, buildRoute, codeViolations } from "./route.ts";
 import type { RouteInit } from "./route-init.ts";
 
-/**
- * Builds one host with all its routes. `tableName` is the name of its route table in Envoy. With `isEarlier`, it is
- * built for the filter chain of an earlier release.
- */
-export function buildVirtualHost(
-  host: VirtualHost,
-  tableName: string,
-  isEarlier = false,
-  routeAttributes: readonly string[] = [],
-): Build {
-  const layout = isEarlier ? earlierLayout : currentLayout(host);
+/** Builds one host with all its routes. `tableName` is the name of its route table in Envoy. */
+export function buildVirtualHost(host: VirtualHost, tableName: string, routeAttributes: readonly string[] = []): Build {
+  const { message, problems } = layOutHost(host, tableName, currentLayout(host), routeAttributes);
+  shareFilters(message);
+  return { encoded: encodeResource(VirtualHostSchema, message), problems };
+}
+
+/** Envoy's message for a host, in which each route still has its own copy of its filters. */
+export function layOutHost(host: VirtualHost, tableName: string, layout: Layout, routeAttributes: readonly string[]) {
   // VHDS identifies and removes hosts by their resource names.
   const name = virtualHostName(tableName, host.host);
   const about = { type: "virtualHost", resource: name, proxy: host.proxy } as const;
@@ -34,15 +32,13 @@ export function buildVirtualHost(
     routes: withAttributes(buildChecked(host, name, route, layout), route, routeAttributes),
     details: codeViolations(route, layout),
   }));
-  const message = assemble(name, host, routes, layout);
-  if (!isEarlier) shareFilters(message);
-  return { encoded: encodeResource(VirtualHostSchema, message), problems };
+  return { message: assemble(name, host, routes, layout), problems };
 }
 
 function buildChecked(host: VirtualHost, name: string, route: Route, layout: Layout): readonly RouteInit[] {
   const built = withFinalScripts(buildRoute(route, layout), route, host, layout);
   if (host.rerouting === undefined) return built;
-  const filterMetadata = reroutingMetadata(host, name, route, layout.isEarlier);
+  const filterMetadata = reroutingMetadata(host, name, route);
   return filterMetadata ? built.map((each) => ({ ...each, metadata: { filterMetadata } })) : built;
 }
 
@@ -56,7 +52,7 @@ function withAttributes(built: readonly RouteInit[], { match }: Route, names: re
 }
 
 function assemble(name: string, host: VirtualHost, ofRules: readonly RouteInit[], layout: Layout) {
-  const check = dotSegmentsCheck(host, layout);
+  const check = dotSegmentsCheck(host);
   const routes = pinnedFirst([...check.routes, ...methodCaseRoutes(host), ...ofRules]);
   const { configs: ofCallers, ...ofReceiver } = host.callers ? admitting(host.callers) : { configs: {} };
   const typedPerFilterConfig = {

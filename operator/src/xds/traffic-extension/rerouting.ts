@@ -2,15 +2,8 @@
 // one denies it if it has moved to a place with filters. The check reads the route's metadata, because a stage's own filters cannot rely on
 // per-route configuration. docs/adr/0020-extensions-run-in-fixed-stages.md
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
-import type { Route, VirtualHost } from "../../core/ir/index.ts";
-import {
-  filtersOfRule,
-  formatFilterState,
-  locks,
-  type NamedFilter,
-  needsEarlyPlace,
-  reroutingFilter,
-} from "../filters/index.ts";
+import { filtersOfRoute, type Route, type VirtualHost } from "../../core/ir/index.ts";
+import { formatFilterState, locks, type NamedFilter, reroutingFilter } from "../filters/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { anyMarkKey, removingHeaders } from "../../filters/index.ts";
 import { forMarked } from "./marked.ts";
@@ -19,26 +12,23 @@ import { forMarked } from "./marked.ts";
 const name = reroutingFilter;
 
 /**
- * What an extension must not change. The host must never change. The rule must not change in the last stage, nor in
- * phase AUTHZ if the route has guards that run before that phase (`early`).
+ * What an extension must not change. The host must never change. The rule must not change in the last stage. No route
+ * sets `early`, but the stages keep their check of it, so that an upgrade does not change them.
  */
 const fields = ["host", "rule", "early"] as const;
 
 type Field = (typeof fields)[number];
 
 /** What a route of a host with extensions needs for the check. `hostName` is the host's name in Envoy. */
-export function reroutingMetadata(host: VirtualHost, hostName: string, route: Route, isEarlierChain = false) {
-  const backends = route.action.kind === "forward" ? route.action.backends : [];
+export function reroutingMetadata(host: VirtualHost, hostName: string, route: Route) {
   // If requests can skip a filter of the listener, a rule without filters of its own may still be more closed than another.
   const hasFilters =
     host.filters?.some(({ except }) => except) === true ||
-    filtersOfRule(route).length > 0 ||
-    route.overrides !== undefined ||
-    backends.some(({ filters }) => filters);
+    filtersOfRoute(route).length > 0 ||
+    route.overrides !== undefined;
   if (!hasFilters && host.filters === undefined) return undefined;
   const rule = `${route.origin.kind} ${route.name.slice(0, route.name.lastIndexOf("/"))}`;
-  const isEarly = isEarlierChain && backends.some(({ filters }) => needsEarlyPlace(filters?.first));
-  return { [name]: { host: hostName, ...(hasFilters && { rule }), ...(isEarly && { early: rule }) } };
+  return { [name]: { host: hostName, ...(hasFilters && { rule }) } };
 }
 
 /** A format string that reads a field of the route's metadata. Envoy formats a missing value as `-`. */

@@ -1,6 +1,6 @@
 import { explain, type Tables } from "../../explain/index.ts";
 import type { AttachmentView } from "../../../gatewayapi/index.ts";
-import { type Route, virtualHostKey } from "../../../core/ir/index.ts";
+import { filtersOfRule, type Route, virtualHostKey } from "../../../core/ir/index.ts";
 import type { Rule } from "../items.ts";
 
 /**
@@ -28,7 +28,7 @@ export function createAnswers(tables: Tables) {
     );
     const isFiltered =
       hasPrograms ||
-      (route.filters?.length ?? 0) + route.extensions.length > 0 ||
+      filtersOfRule(route).length > 0 ||
       places.some(({ routeTable, host }) => ir.virtualHosts.get(virtualHostKey(routeTable, host))?.filters?.length);
     if (!isFiltered) return route.action.status;
     const statuses = places.map(({ parent, gateway, listener, port, host }) => {

@@ -1,0 +1,107 @@
+// The form in which the filter chain of release 0.1.0 read filters: in 42 slots. The operator no longer serves that chain.
+import {
+  type BackendFilters,
+  backendsOf,
+  filtersOfRule,
+  type RequestFilter,
+  type Route,
+  type VirtualHost,
+} from "../core/ir/index.ts";
+import { merged, type Placed } from "../xds/filters/chain.ts";
+import { chooseRoute, type Layout, ownEntries } from "../xds/filters/layout.ts";
+import { buildRespond, type NamedFilter } from "../filters/index.ts";
+import { fillSlots, groupsOf } from "../xds/filters/slots.ts";
+import type { FilterStep } from "../xds/filters/step.ts";
+import { stepsOf as currentStepsOf } from "../xds/filters/steps.ts";
+import { filteredMark, reroutingFilter } from "../xds/filters/index.ts";
+import { type Build, encodeResource } from "../xds/resource.ts";
+import { buildVirtualHost, layOutHost } from "../xds/route/virtual-host.ts";
+import { reroutingMetadata } from "../xds/traffic-extension/index.ts";
+import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+
+/**
+ * The steps for an earlier chain, without the fetching of unknown keys: Envoys of earlier releases cannot ask the
+ * operator for keys, and have no slots to spare for that.
+ */
+const stepsOf = (filters: readonly RequestFilter[]): readonly FilterStep[] =>
+  currentStepsOf(
+    filters.map((filter) => {
+      const { keySources: _, ...rest } = filter;
+      return rest;
+    }),
+  );
+
+const slotsOf = (owner: string, length: number): readonly string[] =>
+  Array.from({ length }, (_, index) => `gatewright.${owner}.${index}`);
+
+export const earlierSlots = {
+  listener: slotsOf("listener", 15),
+  rule: slotsOf("rule", 9),
+  first: slotsOf("backend-first", 7),
+  last: slotsOf("backend-last", 11),
+} as const;
+
+/**
+ * The only slot of an earlier chain that runs before extensions of phase AUTHZ. It holds the filters that authenticate,
+ * unless a Service has so many filters that they need this slot too.
+ */
+export const earlyPlace = "gatewright.backend-first.0";
+
+export const needsEarlyPlace = (first: readonly RequestFilter[] = []): boolean =>
+  groupsOf(stepsOf(first)).length >= earlierSlots.first.length;
+
+/**
+ * Puts filters into the slots of an earlier chain. If they do not fit, requests get 500, as they did in that release.
+ */
+function fill(
+  slots: readonly string[],
+  filters: readonly RequestFilter[],
+  steps: readonly FilterStep[] = stepsOf(filters),
+): Placed {
+  const groups = groupsOf(steps);
+  if (groups.length > slots.length) return fill(slots, [], [{ filters: [buildRespond({ status: 500 })] }]);
+  return merged(ownEntries(filters.filter(({ except }) => !except)), fillSlots(slots, groups, earlyPlace));
+}
+
+export const earlierListener = (filters: readonly RequestFilter[]): Placed =>
+  fill(earlierSlots.listener, filters, [...stepsOf(filters), { filters: [chooseRoute] }]);
+
+export const earlierRule = (filters: readonly RequestFilter[], first: readonly NamedFilter[]): Placed =>
+  fill(earlierSlots.rule, filters, [{ filters: first }, ...stepsOf(filters)]);
+
+export const earlierBackend = ({ first, last }: BackendFilters): Placed =>
+  merged(fill(earlierSlots.first.slice(needsEarlyPlace(first) ? 0 : 2), first), fill(earlierSlots.last, last));
+
+export type EitherLayout = Layout & { readonly isEarlier?: true };
+
+export const earlierLayout: EitherLayout = {
+  listener: earlierListener,
+  route: (route, first) => earlierRule(filtersOfRule(route), first),
+  share: (_route, _first, backend) => (backend ? earlierBackend(backend) : merged()),
+  reroutes: true,
+  isEarlier: true,
+};
+
+/** `buildVirtualHost` as it was released. With `isEarlier`, it builds the host for the chain with 42 slots. */
+export function buildHostForChain(
+  host: VirtualHost,
+  tableName: string,
+  isEarlier = false,
+  routeAttributes: readonly string[] = [],
+): Build {
+  if (!isEarlier) return buildVirtualHost(host, tableName, routeAttributes);
+  // That chain has no entry for final scripts, and its listener's filters leave no mark that ends a temporary route.
+  const { filterSettings: _, ...withoutScripts } = host;
+  const { message, problems } = layOutHost(withoutScripts, tableName, earlierLayout, routeAttributes);
+  message.routes = message.routes.filter(
+    ({ match }) => !match?.dynamicMetadata.some(({ filter }) => filter === filteredMark.namespace),
+  );
+  return { encoded: encodeResource(VirtualHostSchema, message), problems };
+}
+
+/** `reroutingMetadata` as it was released. */
+export function metadataForChain(host: VirtualHost, hostName: string, route: Route, isEarlierChain = false) {
+  const own = reroutingMetadata(host, hostName, route)?.[reroutingFilter];
+  const isEarly = isEarlierChain && backendsOf(route).some(({ filters }) => needsEarlyPlace(filters?.first));
+  return own && { [reroutingFilter]: { ...own, ...(isEarly && own.rule !== undefined && { early: own.rule }) } };
+}

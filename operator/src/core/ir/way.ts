@@ -1,0 +1,119 @@
+// The filters that a request passes. Only this file knows where hosts, routes and backends store their lists, and in which
+// sequence these run: docs/reference/filter-order.md
+import type { BackendFilters, RequestFilter } from "./request-filter.ts";
+import type { WeightedBackend } from "./route-action.ts";
+import type { Route, VirtualHost } from "./route.ts";
+
+type Filters = readonly RequestFilter[];
+type Rule = Pick<Route, "filters" | "extensions">;
+type Listener = Pick<VirtualHost, "filters">;
+
+/** The lists of filters on the way to one backend, by their owners. Each list is in its running order. */
+export type Way = {
+  /** The filters of the Gateway, the ListenerSet and the listener. */
+  readonly listener: Filters;
+  /** The Service's filters that check requests. They run before the rule's, which therefore cannot change their input. */
+  readonly serviceChecks: Filters;
+  readonly rule: Filters;
+  readonly backendRef: Filters;
+  /** The Service's filters that change messages. They run last, so no route can undo their changes. */
+  readonly serviceChanges: Filters;
+};
+
+export type BackendLists = Omit<Way, "listener" | "rule">;
+
+/** The owners of the lists, in the sequence in which a request passes them. */
+export const owners = ["listener", "serviceChecks", "rule", "backendRef", "serviceChanges"] as const;
+
+/** All filters of a way, in the order in which they run. */
+export const sequenceOf = (way: Partial<Way>): Filters => owners.flatMap((owner) => way[owner] ?? []);
+
+/** The filters that a request has passed when it gets to the list of this owner. */
+export const filtersBefore = (way: Way, owner: keyof Way): Filters =>
+  owners.slice(0, owners.indexOf(owner)).flatMap((each) => way[each]);
+
+/** The filters that a request passes after the list of this owner. */
+export const filtersAfter = (way: Way, owner: keyof Way): Filters =>
+  owners.slice(owners.indexOf(owner) + 1).flatMap((each) => way[each]);
+
+/** The filters of the route's rule, in the order in which they run. */
+export const filtersOfRule = ({ filters = [], extensions }: Rule): Filters => [...filters, ...extensions];
+
+export const listsOfBackend = ({ first, last }: BackendFilters = { first: [], last: [] }): BackendLists => ({
+  serviceChecks: first,
+  backendRef: last.filter(({ isOfService }) => !isOfService),
+  serviceChanges: last.filter(({ isOfService }) => isOfService),
+});
+
+/** Replaces some lists of a backend. The filters of `serviceChanges` must have `isOfService`. */
+export function withLists<Backend extends Pick<WeightedBackend, "filters">>(
+  backend: Backend,
+  lists: Partial<BackendLists>,
+): Backend {
+  const { serviceChecks, backendRef, serviceChanges } = { ...listsOfBackend(backend.filters), ...lists };
+  const filters = { first: serviceChecks, last: [...backendRef, ...serviceChanges] };
+  return backend.filters === undefined && filters.first.length + filters.last.length === 0
+    ? backend
+    : { ...backend, filters };
+}
+
+/** The filters of a backendRef and of its Service. */
+export const filtersOfBackend = (filters: BackendFilters | undefined): Filters =>
+  filters === undefined ? [] : [...filters.first, ...filters.last];
+
+export const backendsOf = ({ action }: Pick<Route, "action">): readonly WeightedBackend[] =>
+  action.kind === "forward" ? action.backends : [];
+
+export const wayOf = (host: Listener, route: Rule, backend?: BackendFilters): Way => ({
+  listener: host.filters ?? [],
+  rule: filtersOfRule(route),
+  ...listsOfBackend(backend),
+});
+
+/** The ways of a route's requests: one for each backend, or a single one if the rule answers by itself. */
+export const waysOf = (host: Listener, route: Route): readonly Way[] =>
+  route.action.kind === "forward"
+    ? route.action.backends.map(({ filters }) => wayOf(host, route, filters))
+    : [wayOf(host, route)];
+
+/** The filters that the requests to one backend pass, in order. */
+export const filtersOnWay = (host: VirtualHost, route: Route, { filters }: WeightedBackend): Filters =>
+  sequenceOf(wayOf(host, route, filters));
+
+/** The filters of a rule and of all its backends. */
+export const filtersOfRoute = (route: Route): Filters => [
+  ...filtersOfRule(route),
+  ...backendsOf(route).flatMap(({ filters }) => filtersOfBackend(filters)),
+];
+
+/** Changes or drops single filters of a list. */
+export type ListMap = <F extends RequestFilter>(list: readonly F[]) => readonly F[];
+
+/** Maps the filters of a rule. */
+export function mapRuleFilters<R extends Rule>(rule: R, map: ListMap): R {
+  const filters = map(rule.filters ?? []);
+  const copy: R & { filters?: Filters } = { ...rule, filters, extensions: map(rule.extensions) };
+  if (filters.length === 0) delete copy.filters;
+  return copy;
+}
+
+/** Maps the filters of a backendRef and of its Service. The result is empty if no filter remains. */
+export function mapBackendFilters({ first, last }: BackendFilters, map: ListMap): Pick<WeightedBackend, "filters"> {
+  const filters = { first: map(first), last: map(last) };
+  return filters.first.length + filters.last.length === 0 ? {} : { filters };
+}
+
+export const mapBackends = <R extends Pick<Route, "action">>(
+  route: R,
+  map: (backend: WeightedBackend, index: number) => WeightedBackend,
+): R =>
+  route.action.kind === "forward"
+    ? { ...route, action: { ...route.action, backends: route.action.backends.map(map) } }
+    : route;
+
+/** Maps the filters of a rule and of all its backends. */
+export const mapRouteFilters = (route: Route, map: ListMap): Route =>
+  mapBackends(mapRuleFilters(route, map), ({ filters, ...backend }) => ({
+    ...backend,
+    ...(filters && mapBackendFilters(filters, map)),
+  }));

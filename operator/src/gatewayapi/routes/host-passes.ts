@@ -1,0 +1,77 @@
+// What happens to a virtual host once its routes are known. Only here are the filters of listener, rules and Services known
+// together.
+import type { Route, RouteDefaults, VirtualHost } from "../../core/ir/index.ts";
+import type { Table } from "../../core/lib/index.ts";
+import { withLimitsAfterRouting } from "../order/index.ts";
+import type { ClassFilters } from "../views.ts";
+import { presentingRoute } from "./client-certificate.ts";
+import { withDefaults } from "./defaults.ts";
+import { withFittedExceptions, withGates } from "./exceptions.ts";
+import { withFilterSettings } from "./filter-settings.ts";
+import { withGuardedHeaders } from "./guarded-headers.ts";
+import { type ListenerFacts, settleRedirect } from "./redirect.ts";
+import { inRunningOrder } from "./running-order.ts";
+import { settleCookie } from "./session-cookie.ts";
+import { settleIdleTimeout } from "./skipped-settings.ts";
+import { withoutOvertaking } from "./written-order.ts";
+
+/** What the passes read. They call the functions only if the host needs the value, so that an edit recomputes few hosts. */
+export type HostContext = {
+  readonly listener: ListenerFacts;
+  /** The client certificate that the Gateway presents to backends. */
+  readonly certificate: string | undefined;
+  readonly cookies: Parameters<typeof settleCookie>[2];
+  readonly defaults: RouteDefaults | undefined;
+  readonly forwardsCertificates: boolean;
+  readonly idleMs: () => number | undefined;
+  readonly settings: () => ClassFilters | undefined;
+  readonly classFilters: Table<ClassFilters>;
+  /** Adds the TrafficExtensions of the host's listener. */
+  readonly extend: (host: VirtualHost) => VirtualHost;
+};
+
+type Pass = (host: VirtualHost, context: HostContext) => VirtualHost;
+
+const forEachRoute =
+  (pass: (route: Route, context: HostContext, host: VirtualHost) => Route): Pass =>
+  (host, context) => ({ ...host, routes: host.routes.map((route) => pass(route, context, host)) });
+
+/** The passes in their order, each with the reason for its place. */
+const passes: readonly { readonly apply: Pass; readonly reason: string }[] = [
+  {
+    apply: forEachRoute((route, { defaults }) => withDefaults(route, defaults)),
+    reason: "a default retry selects other clusters, which the next passes must see",
+  },
+  {
+    apply: forEachRoute((route, { listener, cookies, idleMs }) =>
+      settleIdleTimeout(settleCookie(settleRedirect(route, listener), listener.scheme, cookies), idleMs),
+    ),
+    reason: "these values come from the listener, and no other pass reads them",
+  },
+  {
+    apply: forEachRoute((route, { certificate }) => presentingRoute(route, certificate)),
+    reason: "it renames clusters, and no later pass adds one",
+  },
+  {
+    apply: forEachRoute((route, { settings }, { filters = [] }) => inRunningOrder(route, filters, settings)),
+    reason: "all later passes go by the position of a filter",
+  },
+  { apply: withFittedExceptions, reason: "it judges what authors wrote, before we add filters of our own" },
+  {
+    apply: (host, { forwardsCertificates }) => withGuardedHeaders(host, forwardsCertificates),
+    reason: "it encloses the filters of authors, which are now final",
+  },
+  { apply: withGates, reason: "all copies of routes exist, and a gate is no filter of an author" },
+  {
+    apply: (host, { classFilters }) => withFilterSettings(host, classFilters),
+    reason: "it reads the class only for the filters that have remained",
+  },
+  { apply: (host, { extend }) => extend(host), reason: "it marks the logins that run early, in the final lists" },
+  {
+    apply: (host, { settings }) => withLimitsAfterRouting(host, settings),
+    reason: "extensions and gates decide whether a request can change its route",
+  },
+  { apply: (host, { settings }) => withoutOvertaking(host, settings), reason: "it judges the logins that run early" },
+];
+
+export const afterAllPasses: Pass = (host, context) => passes.reduce((each, { apply }) => apply(each, context), host);
