@@ -91,12 +91,7 @@ function sourceMetrics({ source }: MetricSources): readonly MetricDefinition[] {
     ofKinds("gatewright_source_troubled", "Whether reading a kind currently fails.", "gauge", ({ trouble }) =>
       trouble === undefined ? 0 : 1,
     ),
-    ofKinds(
-      "gatewright_source_skipped",
-      "Objects ignored because they violate the schema.",
-      "gauge",
-      ({ skipped }) => skipped,
-    ),
+    ofKinds("gatewright_source_skipped", "Objects with fields that cannot be read.", "gauge", ({ skipped }) => skipped),
     ofKinds("gatewright_source_lists_total", "Lists started.", "counter", ({ lists }) => lists),
     ofKinds("gatewright_source_watches_total", "Watches started.", "counter", ({ watches }) => watches),
   ];

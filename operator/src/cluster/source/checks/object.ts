@@ -10,7 +10,7 @@ import { metadataViolations } from "./metadata.ts";
 import { labelViolations } from "./names.ts";
 import { namespaceViolations } from "./namespace.ts";
 import { overlaySchemaOf } from "./overlay.ts";
-import { serviceViolations } from "./service.ts";
+import { completeService, serviceViolations } from "./service.ts";
 
 /**
  * Removes `format: byte` from a schema. The API server decodes the base64 of built-in kinds in Go, not by their schema:
@@ -20,14 +20,15 @@ const withoutByteFormat = (schema: Schema): Schema =>
   JSON.parse(JSON.stringify(schema, (key, value) => (key === "format" && value === "byte" ? undefined : value)));
 
 /**
- * Makes the name of a zone optional in a schema. To the API server, a missing name is an empty one, which zones may
- * have.
+ * Allows in an EndpointSlice's schema what the API server allows: an endpoint may repeat an address, and a zone may
+ * lack a name, which then is an empty one.
  */
-const withNamelessZones = (schema: Schema): Schema =>
+const withLenientEndpoints = (schema: Schema): Schema =>
   JSON.parse(
-    JSON.stringify(schema, (key, value) =>
-      key === "forZones" ? { ...value, items: { ...value.items, required: undefined } } : value,
-    ),
+    JSON.stringify(schema, (key, value) => {
+      if (key === "addresses") return { ...value, "x-kubernetes-list-type": undefined };
+      return key === "forZones" ? { ...value, items: { ...value.items, required: undefined } } : value;
+    }),
   );
 
 /** The schemas by kind. That of pods accepts any object, because `readPod` picks out the few fields that we need. */
@@ -36,7 +37,7 @@ const known = { ...schemas, Pod: { type: "object" } } as const;
 const adjusted: Readonly<Partial<Record<StoredKind, Schema>>> = {
   Secret: withoutByteFormat(schemas.Secret),
   ConfigMap: withoutByteFormat(schemas.ConfigMap),
-  EndpointSlice: withNamelessZones(schemas.EndpointSlice),
+  EndpointSlice: withLenientEndpoints(schemas.EndpointSlice),
 };
 
 export const schemaOf = (kind: StoredKind, object: unknown): Schema =>
@@ -55,6 +56,7 @@ export const metadataViolationsOf = (kind: StoredKind, object: Fields): readonly
 /** Completes an object as the API server does before it validates the schema. */
 export function completeBuiltin(kind: StoredKind, object: Fields): Completed {
   if (kind === "Secret") return completeSecret(object);
+  if (kind === "Service") return { object: completeService(object), violations: [] };
   // In Go `spec` is a struct, which is always present.
   if (kind === "ClusterTrustBundle") return { object: { ...object, spec: object["spec"] ?? {} }, violations: [] };
   return kind === "ConfigMap" ? completeConfigMap(object) : { object, violations: [] };

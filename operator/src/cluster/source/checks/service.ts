@@ -1,6 +1,6 @@
 import { isIPv6 } from "node:net";
 import type { Path } from "@gatewright/crd-types/schema";
-import { type Fields, fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
+import { type Fields, fieldsOf, isFields, listOf, textOf } from "../../../core/lib/index.ts";
 import { addressViolations, specialViolations } from "./addresses.ts";
 import { duplicate, type Violation, forbidden, invalid, required, unsupported } from "./violation.ts";
 import { labelProblems } from "./metadata.ts";
@@ -18,6 +18,24 @@ const affinities = ["ClientIP", "None"];
 const families = ["IPv4", "IPv6"];
 const familyPolicies = ["PreferDualStack", "RequireDualStack", "SingleStack"];
 const trafficPolicies = ["Cluster", "Local"];
+
+/** Leaves out the empty values that Go cannot tell from missing ones, as templates often write them. */
+export function completeService(service: Fields): Fields {
+  const { spec } = service;
+  if (!isFields(spec)) return service;
+  const { ports } = spec;
+  const completePort = (port: unknown) => (isFields(port) ? withoutEmpty(port, ["protocol"]) : port);
+  return {
+    ...service,
+    spec: {
+      ...withoutEmpty(spec, ["type", "sessionAffinity", "externalTrafficPolicy"]),
+      ...(Array.isArray(ports) && { ports: ports.map(completePort) }),
+    },
+  };
+}
+
+const withoutEmpty = (fields: Fields, names: readonly string[]): Fields =>
+  Object.fromEntries(Object.entries(fields).filter(([name, value]) => value !== "" || !names.includes(name)));
 
 /** The API server's checks of a Service beyond its schema, except for those that need the state of the cluster. */
 export function serviceViolations(service: Fields): readonly Violation[] {

@@ -175,6 +175,19 @@ describe("createKubernetesSource()", () => {
       await until(() => !stored().includes("password"));
     });
 
+    it("never leaves the previous data in effect, whatever the next version holds", async () => {
+      server.put("secrets", secret("Zmlyc3Q="));
+      server.put("httproutes", route("referrer"));
+      const { store } = start({ dataRefsOf });
+      const stored = () => JSON.stringify(store.get("Secret a/users") ?? {});
+      await until(() => stored().includes("Zmlyc3Q="));
+      server.put("secrets", { ...secret(""), data: { password: "c2Vjb25k", note: "" } });
+      await until(() => stored().includes("c2Vjb25k"));
+      server.put("secrets", { ...secret(""), data: { password: 7 } });
+      await until(() => stored().includes("unread"));
+      assert.doesNotMatch(stored(), /c2Vjb25k/);
+    });
+
     it("is synced only when it has both", async () => {
       server.put("secrets", secret("Zmlyc3Q="));
       server.put("httproutes", route("referrer"));
@@ -211,11 +224,12 @@ describe("createKubernetesSource()", () => {
     }
   });
 
-  it("does not request Secrets without certificates", async () => {
+  it("does not request Helm's Secrets, but those with passwords", async () => {
     const { synced } = start();
     await until(() => synced() === 1);
     const asked = server.requests.filter(({ path }) => path.endsWith("/secrets"));
     assert.ok(asked.every(({ query }) => query.get("fieldSelector")?.includes("type!=helm.sh/release.v1")));
+    assert.ok(asked.every(({ query }) => !query.get("fieldSelector")?.includes("basic-auth")));
   });
 
   it("is synced only after every kind was read, despite errors and missing permissions", async () => {
@@ -238,13 +252,13 @@ describe("createKubernetesSource()", () => {
     assert.ok(store.has("Secret a/s"));
   });
 
-  it("passes on custom resources that violate our schema, skips such built-in objects, and logs both", async () => {
+  it("passes on objects that violate our schema, and logs them", async () => {
     server.put("httproutes", route("one"));
     server.put("httproutes", route("two", "not a host!"));
     server.put("secrets", { metadata: { name: "s", namespace: "a" }, data: { "tls.key": 42 } });
     const { recorder, store, synced } = start();
     await until(() => synced() === 1);
-    assert.deepEqual([...store.keys()], ["HTTPRoute a/one", "HTTPRoute a/two"]);
+    assert.deepEqual([...store.keys()].toSorted(), ["HTTPRoute a/one", "HTTPRoute a/two", "Secret a/s"]);
     server.put("httproutes", route("one", "neither!"));
     await until(() => recorder.lines("warn").length === 3);
     assert.equal(source.state().get("HTTPRoute")?.skipped, 2);

@@ -189,7 +189,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
     const problems = reading.kind === "change" ? unreadIn(reading.change) : reading.problems;
     if (problems.length === 0) return change;
     skipped.add(key);
-    const message = `${kind} ${key} ${change ? "has fields that Gatewright cannot read" : "is ignored: it violates the schema"}`;
+    const message = `${kind} ${key} has fields that Gatewright cannot read`;
     if (skipped.size <= maxTold) logger.warn({ problems }, message);
     else logger.debug({ problems }, message);
     if (skipped.size === maxTold) logger.warn({}, `${kind}: further invalid objects are logged at level debug only`);

@@ -88,9 +88,26 @@ describe("readClusterObject()", () => {
     assert.ok(object !== undefined && unreadFieldsOf(object).length === 0);
   });
 
-  it("never quotes a Secret", () => {
-    const reading = readClusterObject("Secret", { metadata, data: { "tls.key": 12_345 } });
-    assert.deepEqual(reading, { kind: "problems", problems: ["data.tls.key is not valid"] });
+  it("reads built-in objects that the API server stores although their schema forbids them", () => {
+    const twice = [{ addresses: ["10.0.0.1", "10.0.0.1"] }];
+    for (const [kind, fields] of [
+      ["Secret", { data: { ".htpasswd": "eA==", note: "" } }],
+      ["Secret", { type: "kubernetes.io/tls", data: { "tls.crt": "eA==", "tls.key": "eA==", "ca.crt": "" } }],
+      ["ConfigMap", { binaryData: { "ca.crt": "" } }],
+      ["EndpointSlice", { addressType: "IPv4", endpoints: twice }],
+      ["EndpointSlice", { addressType: "Newer", endpoints: [] }],
+      ["Service", { spec: { sessionAffinity: "Newer", ports: [{ port: 80, targetPort: "http" }] } }],
+    ] as const) {
+      const reading = readClusterObject(kind, { metadata, ...fields }, true);
+      assert.partialDeepStrictEqual(reading, { change: { object: fields } });
+      assert.doesNotMatch(JSON.stringify(reading), /unread/);
+    }
+  });
+
+  it("reads a Secret with a value of the wrong type as one without data, and does not quote it", () => {
+    const { object } = read("Secret", { metadata, data: { "tls.crt": "eA==", "tls.key": 12_345 } });
+    assert.partialDeepStrictEqual(object, { unread: [{ field: "data.tls.key" }] });
+    assert.doesNotMatch(JSON.stringify(object), /eA==|12345/);
   });
 
   it("keeps only a small CA of a ConfigMap", () => {

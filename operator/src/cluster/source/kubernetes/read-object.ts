@@ -1,5 +1,5 @@
 import { kinds } from "@gatewright/crd-types";
-import { applyDefaults, formatPath, type SchemaProblem, validate } from "@gatewright/crd-types/schema";
+import { applyDefaults } from "@gatewright/crd-types/schema";
 import { schemas } from "@gatewright/crd-types/schemas";
 import { fieldOf, fieldsOf, isFields, textOf } from "../../../core/lib/index.ts";
 import type { RawObject } from "../../kubernetes/index.ts";
@@ -17,7 +17,6 @@ export type ClusterReading =
 type Fields = Readonly<Record<string, unknown>>;
 
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
-const maxProblems = 5;
 /**
  * Larger values in Secrets and ConfigMaps are mostly dropped unless something refers to the object: see `keptData`. The
  * size fits a few CA certificates, but not a bundle of all public CAs, which has over 200 KB and may be in every
@@ -26,23 +25,20 @@ const maxProblems = 5;
 const largeValue = 16 * 1024;
 
 /**
- * Converts an object to the form of the store, and keeps its status as it is. A custom resource is always read, with notes of the fields
- * that we cannot read. Only an object of a built-in kind can have problems.
+ * Converts an object to the form of the store, and keeps its status as it is. The object is always read, with notes of
+ * the fields that we cannot read: to skip it would leave its previous content in effect.
  */
 export function readClusterObject(kind: StoredKind, raw: RawObject, keepsAllData = false): ClusterReading {
   if (kind === "Pod") return { kind: "change", change: { kind, key: keyOf(raw), object: readPod(raw) } };
   const { status, ...given } = keepsAllData ? raw : slim(kind, raw);
   // List items have no kind. Objects are stored in the version that translation reads.
-  const { apiVersion, source } = kinds[kind];
+  const { apiVersion } = kinds[kind];
   const schema = overlaySchemaOf(kind, given) ?? schemas[kind];
   const metadata = slimMetadata(raw.metadata);
   // Drop the status that the schema's defaults have added. The object's real status, if any, is put back below.
   const { status: _, ...defaulted } = fieldsOf(applyDefaults(schema, { ...given, apiVersion, kind, metadata }));
-  const isBuiltIn = source === "kubernetes";
-  const problems = isBuiltIn ? validate(schema, defaulted) : [];
-  if (problems.length > 0) return { kind: "problems", problems: problems.slice(0, maxProblems).map(wordsOf(kind)) };
-  const unread = isBuiltIn ? [] : findUnreadFields(kind, schema, defaulted);
-  const object = unread.length === 0 ? defaulted : { ...fieldsOf(withTypesOf(schema, defaulted)), unread };
+  const unread = findUnreadFields(kind, schema, defaulted);
+  const object = unread.length === 0 ? defaulted : { ...fieldsOf(withTypesOf(schema, withoutData(defaulted))), unread };
   const change = { kind, key: keyOf({ metadata }), object: status === undefined ? object : { ...object, status } };
   return isChange(change)
     ? {
@@ -66,6 +62,10 @@ function slimMetadata(metadata: Fields): Fields {
 }
 
 const dataFields = ["data", "binaryData"];
+
+/** A Secret or ConfigMap that we cannot read in full loses all its data, so that whatever uses it fails closed. */
+const withoutData = (object: Fields): Fields =>
+  Object.fromEntries(Object.entries(object).filter(([field]) => !dataFields.includes(field)));
 
 const countEntries = (object: Fields): number =>
   dataFields.reduce((sum, field) => sum + Object.keys(fieldsOf(object[field])).length, 0);
@@ -102,9 +102,3 @@ function slim(kind: StoredKind, object: Fields): Fields {
   }
   return slimmed;
 }
-
-/** The message for a schema problem. The usual message quotes the value, so for a Secret we give only the path. */
-const wordsOf =
-  (kind: StoredKind) =>
-  ({ path, message }: SchemaProblem): string =>
-    kind === "Secret" ? `${formatPath(path)} is not valid` : message;

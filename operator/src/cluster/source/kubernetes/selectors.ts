@@ -1,17 +1,10 @@
 import type { StoredKind } from "../../../core/store/index.ts";
 
 /**
- * Types of Secrets that nothing refers to. There can be many large ones, such as Helm releases; not requesting them saves
- * memory and keeps them from leaking.
+ * Types of Secrets that nothing may refer to: Helm's releases, which are many and large, and tokens for the cluster
+ * itself, which a filter could otherwise send to a backend.
  */
-const otherSecretTypes = [
-  "helm.sh/release.v1",
-  "kubernetes.io/service-account-token",
-  "kubernetes.io/dockercfg",
-  "kubernetes.io/basic-auth",
-  "kubernetes.io/ssh-auth",
-  "bootstrap.kubernetes.io/token",
-];
+const otherSecretTypes = ["helm.sh/release.v1", "kubernetes.io/service-account-token", "bootstrap.kubernetes.io/token"];
 
 /** Selectors for the list and watch requests of a kind. */
 export function selectorsOf(kind: StoredKind): Readonly<Record<string, string>> {

@@ -1,5 +1,6 @@
 // Finds the fields that we cannot read, because a cluster's CRDs may be from another release or channel than our
 // schemas: docs/adr/0046.
+import { kinds } from "@gatewright/crd-types";
 import { formatPath, type Schema, type SchemaProblem, unknownFields, validate } from "@gatewright/crd-types/schema";
 import { fieldsOf } from "../../../core/lib/index.ts";
 import { type StoredKind, storedKinds, type UnreadField } from "../../../core/store/index.ts";
@@ -7,8 +8,9 @@ import { type StoredKind, storedKinds, type UnreadField } from "../../../core/st
 /** Validation stops after this many problems. */
 const maxProblems = 100;
 
-/** The fields of a custom resource that translation cannot read. */
+/** The fields of an object that translation cannot read. */
 export function findUnreadFields(kind: StoredKind, schema: Schema, object: unknown): readonly UnreadField[] {
+  if (kinds[kind].source === "kubernetes") return validate(typesOf(schema), object).map(mistypedField);
   const isStrict = !storedKinds[kind].group.startsWith("gateway.networking.");
   const strict = validate(schema, object);
   const invalid = isStrict || strict.length === 0 ? strict : validate(relaxed(kind, schema), object);
@@ -26,6 +28,35 @@ function unreadField({ kind, path, message }: SchemaProblem): UnreadField {
   return kind === "unknownField"
     ? { field, reason: "UnknownField", message: "Gatewright does not know this field; the CRD is from another release" }
     : { field, reason: "UnsupportedValue", message: message.replace(`${field}: `, "") };
+}
+
+/** The usual message quotes the value, which may be a secret. */
+const mistypedField = ({ path }: SchemaProblem): UnreadField => ({
+  field: formatPath(path),
+  reason: "UnsupportedValue",
+  message: "is missing or has the wrong type",
+});
+
+const typeSchemas = new WeakMap<Schema, Schema>();
+
+/**
+ * Only the types of a built-in kind's schema. The API server validates such kinds in Go, and stores much that their
+ * schemas forbid: an empty value in a Secret, an address twice in an EndpointSlice, or a value of a newer release.
+ */
+function typesOf(schema: Schema): Schema {
+  const known = typeSchemas.get(schema);
+  if (known !== undefined) return known;
+  const { type, required, items, properties, additionalProperties } = schema;
+  const members = Object.entries(properties ?? {}).map(([name, member]) => [name, typesOf(member)] as const);
+  const types: Schema = {
+    ...(type !== undefined && { type }),
+    ...(required !== undefined && { required }),
+    ...(items !== undefined && { items: typesOf(items) }),
+    ...(properties !== undefined && { properties: Object.fromEntries(members) }),
+    ...(typeof additionalProperties === "object" && { additionalProperties: typesOf(additionalProperties) }),
+  };
+  typeSchemas.set(schema, types);
+  return types;
 }
 
 /**
