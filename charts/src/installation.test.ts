@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { Chart, JsonPatch, Testing } from "cdk8s";
+import { parse } from "yaml";
 import { parseArguments } from "./arguments.ts";
 import { Installation, type InstallationProps } from "./index.ts";
 import { optionsOf } from "./install-options.ts";
@@ -16,6 +18,16 @@ describe("Installation", () => {
     const parsed = parseArguments(["install", "--image", image]);
     assert.ok(parsed.kind === "install");
     assert.deepEqual(optionsOf({ image }), optionsOf(parsed.props));
+  });
+
+  it("names no public image with the values of the guide for clusters without internet, which lists them all", () => {
+    const guide = readFileSync(new URL("../../docs/guides/air-gapped.md", import.meta.url), "utf8");
+    const publicImages = (props: Partial<InstallationProps>) =>
+      JSON.stringify(Testing.synth(install({ ...props, mesh: true, rateLimit: true }))).match(/docker\.io[^"]+/g) ?? [];
+    const defaults = publicImages({});
+    assert.ok(defaults.length > 0);
+    for (const name of defaults) assert.ok(guide.includes(`| \`${name}\` |`), name);
+    assert.deepEqual(publicImages(parse(/```yaml values\n([^]*?)```/.exec(guide)?.[1] ?? "")), []);
   });
 
   it("has the objects of all parts unchanged and in their order, and no GatewayClass", () => {

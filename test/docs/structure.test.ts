@@ -89,6 +89,14 @@ describe("the Markdown of the repository", () => {
     assert.deepEqual(lost, []);
   });
 
+  it("fetches no package of ours from a registry, because none is published", () => {
+    const fetching = /\b(npx( --?\S+)*|npm (install|i)( \S+)*) @gatewright\//;
+    assert.deepEqual(
+      pages.filter((page) => fetching.test(read(page))),
+      [],
+    );
+  });
+
   it("gives each decision its question, decision, alternatives and consequences", () => {
     const parts = ["## Question", "## Decision", "## Alternatives", "## Consequences"];
     const decisions = pages.filter((page) => /^docs\/adr\/\d/.test(page));

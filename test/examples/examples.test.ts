@@ -93,13 +93,22 @@ describe("the examples as cdk8s apps", function () {
         .map((object) => [`${object.kind} ${object.metadata.name}`, object]),
     );
 
-  for (const name of ["canary", "envoy-filter", "login", "redirect-to-https"]) {
+  const names = ["canary", "envoy-filter", "login", "redirect-to-https"];
+  const end = "# end of an app";
+  let printed: readonly string[];
+  // One process runs all apps, because loading the constructs takes most of the time.
+  before(async () => {
+    const apps = names.map((name) => JSON.stringify(path.join(root, "examples", name, "app.ts")));
+    const script = apps.map((app) => `await import(${app}); console.log("${end}");`).join("\n");
+    printed = (await mustRun([process.execPath, "--conditions=source", "--input-type=module", "-e", script])).split(end);
+  });
+
+  for (const [index, name] of names.entries()) {
     it(`${name} prints the objects of its YAML files`, async () => {
       const folder = path.join(root, "examples", name);
       const files = (await readdir(folder)).filter((file) => file.endsWith(".yaml"));
       const written = await Promise.all(files.map((file) => readFile(path.join(folder, file), "utf8")));
-      const printed = await mustRun([process.execPath, "--conditions=source", path.join(folder, "app.ts")]);
-      assert.deepEqual(objectsIn(printed), objectsIn(...written));
+      assert.deepEqual(objectsIn(printed[index] ?? ""), objectsIn(...written));
     });
   }
 });
