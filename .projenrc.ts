@@ -404,6 +404,7 @@ new JsonFile(project, "package.json", {
       conformance: "node test/support/generated.ts && node --conditions=source test/conformance/main.ts",
       bench: "npm run --silent generate && node --conditions=source test/bench/main.ts",
       "docs:api": `npm run --silent generate && ${typedocCommand}`,
+      "docs:site": "npm ci --prefix site --ignore-scripts && npm run --prefix site build",
       build: "node packaging/src/main.ts build",
       pack: "node packaging/src/main.ts tarballs",
       ...Object.fromEntries(
