@@ -111,7 +111,7 @@ new JsonFile(project, "biome.json", {
 type Package = {
   readonly dir: string;
   readonly description: string;
-  /** What apps and their tests load is CommonJS: docs/adr/0015. */
+  /** What apps and their tests load is CommonJS: docs/adr/0049-the-libraries-that-we-build-on.md. */
   readonly format: "commonjs" | "module";
   readonly build?: string;
   readonly compiled?: readonly string[];

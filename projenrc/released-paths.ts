@@ -1,4 +1,5 @@
-// The import paths of `@gatewright/operator`. None is added or removed, and each is a fixed list of names: docs/adr/0117.
+// The import paths of `@gatewright/operator`. None is added or removed, and each is a fixed list of names:
+// docs/adr/0072-releases-are-recorded.md.
 
 /** operator/README.md describes these. */
 export const pathsForUsers: readonly string[] = ["check", "check/formats", "cli"];

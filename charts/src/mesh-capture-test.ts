@@ -13,8 +13,8 @@ const labels = { ...selector, "app.kubernetes.io/part-of": product };
 export const testServiceHost = (options: OperatorOptions): string => `${name}.${meshNamespace(options)}.svc`;
 
 /**
- * Adds the capture test: an ordinary pod on each node, which is ready while the mesh captures its requests (ADR 59).
- * `port` is the nodes' health port.
+ * Adds the capture test: an ordinary pod on each node, which is ready while the mesh captures its requests
+ * (operator/src/commands/capture-test/run-capture-test.ts). `port` is the nodes' health port.
  */
 export function addCaptureTest(
   scope: Construct,

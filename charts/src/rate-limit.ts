@@ -1,3 +1,5 @@
+// In an upgrade from a store without a password, old pods of the service cannot use the new store. So the old one runs
+// until the new one has been ready for 20 s, and its counts are then lost.
 import type { Container } from "@gatewright/crd-types/core/v1";
 import { ApiObject, Chart } from "cdk8s";
 import type { Construct } from "constructs";
@@ -20,8 +22,7 @@ const [store, storePort] = ["ratelimit-store", 6379];
 const healthPort = 8080;
 
 /**
- * The operator generates this password when it sees the store's Service:
- * docs/adr/0071-the-operator-keeps-generated-secrets.md.
+ * The operator generates this password when it sees the store's Service.
  */
 const password = { secretKeyRef: { name: `${product}-${store}`, key: "password" } };
 

@@ -8,14 +8,17 @@ export const search = {
   options: {
     detailedView: true,
     _render: (source, env, md) => (unlisted.test(env.relativePath) ? "" : md.render(source, env)),
+    // VitePress sends these functions to the browser as text, so they can use nothing from outside.
     miniSearch: {
+      // "mirroring" finds "mirrors".
+      options: { processTerm: (term) => term.toLowerCase().replace(/(?<=\w{4})(ing|ed|(?<!s)s)$/, "") },
       searchOptions: {
-        // VitePress sends these functions to the browser as text, so they can use nothing from outside.
         fuzzy: (term) => (term.length > 5 ? 0.2 : false),
         prefix: (term) => term.length > 2,
         boostDocument: (id) => {
           if (/\/(contributing|performance)\/|ARCHITECTURE|CONTRIBUTING|\/import|\/fields/.test(id)) return 0.4;
-          return id.includes("/guides/") ? 1.5 : 1;
+          if (id.includes("/guides/from-")) return 1;
+          return id.includes("/guides/") ? 1.5 : id.includes("/filters/") ? 0.7 : 1;
         },
       },
     },

@@ -100,7 +100,9 @@ describe("the examples as cdk8s apps", function () {
   before(async () => {
     const apps = names.map((name) => JSON.stringify(path.join(root, "examples", name, "app.ts")));
     const script = apps.map((app) => `await import(${app}); console.log("${end}");`).join("\n");
-    printed = (await mustRun([process.execPath, "--conditions=source", "--input-type=module", "-e", script])).split(end);
+    printed = (await mustRun([process.execPath, "--conditions=source", "--input-type=module", "-e", script])).split(
+      end,
+    );
   });
 
   for (const [index, name] of names.entries()) {

@@ -1,4 +1,10 @@
 // Runs batches of test files side by side, each in a process of mocha.
+//
+// CPU limits the gate, so another order gains nothing. More batches would starve Envoys, whose lost requests tests
+// count. What depends only on the sources is done once in a run. But a test that changes an installation keeps its own
+// lab, and a test of a command its own process: sharing would gain about 3 %, and make results depend on each other.
+// V8's flags and CRDs without descriptions save little, and are not what users run. A test that is marked `slow` no
+// longer stops the change that breaks it.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdir, open, readFile, rm } from "node:fs/promises";

@@ -12,7 +12,7 @@ const message = [
  * A template that fails the installation if Helm has just replaced the Gateway API's experimental CRDs with the
  * standard ones, so that the operator does not serve routes that have lost their guards. It cannot prevent the
  * replacement: Helm 4 applies `crds/` before it renders any template. It recognizes a cluster with the experimental
- * channel by the CRD of XMesh. See docs/adr/0035.
+ * channel by the CRD of XMesh. See charts/src/helm/crd-guard.ts.
  */
 export const channelCheck = `{{- if eq (toString .Values.sharedCrds) "false" }}
 {{- fail "This deprecated chart cannot leave out CRDs. For sharedCrds=false, use gatewright-chart." }}

@@ -1,6 +1,18 @@
 // The CRD guard keeps Helm from overwriting the CRDs that we share with others: the Gateway API's and Istio's. Helm 4
-// applies `crds/` over existing CRDs before it renders any template, so only the API server can stop it. See
-// docs/adr/0035.
+// applies `crds/` over existing CRDs before it renders any template, so only the API server can stop it.
+//
+// All charts share the field manager `helm`, so server-side apply reports no conflict. The guard is a webhook without a
+// server: Kubernetes rejects a request if no match condition is false and one fails. It matches only our chart's
+// copies, so a leftover blocks nobody else. One condition needs a newer CEL, which stops the installation on an old
+// Kubernetes; Helm checks `kubeVersion` only after the CRDs. Helm does not wait for the webhook to take effect, so the
+// docs always give `--server-side=false`.
+//
+// A ValidatingAdmissionPolicy takes effect up to a second later, and Helm won that race in 4 of 5 installations. Hooks
+// or a Job in place of `crds/` cannot see `--include-crds` and `--skip-crds`, so pipelines would begin to replace or to
+// prune CRDs. A `resourceVersion` that never matches would also fail for identical CRDs.
+//
+// `helm lint` accepts only CRDs in `crds/`, so the guard is in a subchart; `--with-subcharts` still complains. Users'
+// scripts read `release/gatewright/crds/`, so that chart stays, and the one with the guard has a new folder.
 import { stringify } from "yaml";
 import { versionCondition } from "../version-condition.ts";
 

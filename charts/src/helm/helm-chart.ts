@@ -28,7 +28,10 @@ type ChartCrds = { readonly own: readonly Manifest[]; readonly shared: readonly 
 
 export const subcharts = ["shared-crds", "crds"] as const;
 
-/** We release two Helm charts. These are the files in which they differ, by each chart's folder: docs/adr/0035. */
+/**
+ * We release two Helm charts. These are the files in which they differ, by each chart's folder:
+ * charts/src/helm/crd-guard.ts.
+ */
 const layouts: Readonly<Record<string, (version: string, crds: ChartCrds) => readonly File[]>> = {
   "gatewright-chart": (version, { own, shared }) => [
     // Helm installs the subcharts in this order, so our CRDs are not left behind if it fails at a shared one.

@@ -1,4 +1,18 @@
-// Fetches the keys of identity providers, and keeps them fresh: docs/adr/0050-the-operator-fetches-keys.md
+// Fetches the keys of identity providers, and keeps them fresh.
+//
+// Envoy's `remote_jwks` caches keys in the route table, so it would lose them at any edit, and refuse valid tokens
+// while the provider is down. Instead each replica fetches the keys and sends them inline, and the leader saves the
+// last good ones for starts and outages. Filters share a fetch only if URLs, Service and CA are equal, or a tenant
+// could supply another's keys. A filter belongs to no class, so the address limits of all classes apply together.
+//
+// Until there are keys, Envoy gets a public key whose private key nobody has. Without the provider, it would take its
+// tokens for none, which an `optional` filter admits. While no operator runs, Envoys keep keys of any age.
+//
+// Keys are parsed on the thread that serves all tenants, so each namespace has a share of providers and fetches. The
+// share follows from the objects alone, so `check` can report it and all replicas agree. With a token bucket, no status
+// could show the pause, and a shared provider would let one namespace empty another's bucket. A worker thread would
+// still share the CPU. A higher minimum of `refreshInterval` would invalidate stored filters, and not limit retries. An
+// edit of a provider is fetched at once, and only the API server limits such edits.
 import { setImmediate as nextTick } from "node:timers/promises";
 import type { WantedProvider, ProviderState } from "../core/ir/index.ts";
 import {

@@ -1,5 +1,5 @@
-// Envoy's RBAC filter for TCP waits for the client's first byte, by when a backend that speaks first has answered. So the
-// choice of the filter chain decides instead: docs/adr/0123-address-lists-guard-connections.md
+// Envoy's RBAC filter for TCP waits for the client's first byte, by when a backend that speaks first has answered. So
+// the choice of the filter chain decides instead: gatewayapi/filters/address-lists.ts
 import { hash } from "node:crypto";
 import { type AddressList, type AddressRange, withMappedRanges } from "../core/ir/index.ts";
 import { parseIpRange } from "../core/lib/index.ts";

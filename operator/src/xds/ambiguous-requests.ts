@@ -1,5 +1,8 @@
 // Some settings of a Gateway admit requests that a backend may read differently than the guards do. These filters
 // refuse such requests. Only Gateways with such a setting get them, since they cost CPU.
+//
+// A guarded host refuses methods in lower case as a whole. Teaching each filter to ignore case would not reach scripts,
+// servers and regular expressions.
 import type { ClientSettings, KeptSlashes } from "../core/ir/index.ts";
 import { buildRespond, escapedSlash } from "../filters/index.ts";
 

@@ -1,3 +1,7 @@
+// Envoy's watchdogs end a hung Envoy, and no liveness probe does: a probe reaches only one worker, and a kill by the
+// kubelet is no crash, so the module that hangs would not be withdrawn. Process 1 ignores SIGABRT, so the pod shares
+// its process namespace to report the true signal. A pod with a sidecar does not, since Envoy could read the sidecar's
+// files; it reports SIGSEGV.
 import { isIP } from "node:net";
 import { create, type JsonObject } from "@bufbuild/protobuf";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
@@ -117,7 +121,7 @@ const bootstrap = (options: BootstrapOptions): BootstrapInit => ({
 
 /**
  * Envoy aborts if a thread makes no progress for this long; by default it only counts such stalls. The main thread gets
- * longer, because compiling a wasm plugin can take it three minutes. docs/adr/0068-hung-and-stalled-processes.md
+ * longer, because compiling a wasm plugin can take it three minutes.
  */
 const watchdogs = {
   workerWatchdog: { killTimeout: durationFromMs(30_000) },

@@ -1,5 +1,16 @@
-// Envoy reads only bare addresses in `X-Forwarded-For`, and takes the proxy for the client if it meets anything else:
-// docs/adr/0042-gaps-in-envoys-protocols.md.
+// Envoy reads only bare addresses in `X-Forwarded-For`, and takes the proxy for the client if it meets anything else.
+//
+// So early header mutations reduce each entry to its address; a filter would run after Envoy has chosen the client. If
+// an entry is still unreadable, such as `unknown`, the request gets 403. With a placeholder address, no list that
+// denies addresses would stop it.
+//
+// We mend such gaps of Envoy because users seldom own the clients and proxies, but only where the feature is in use, so
+// that other requests pay nothing. clients.test.ts, cases-credentials.test.ts and cases-streams.test.ts in test/e2e
+// have each case; a remedy can go once its test passes without it.
+//
+// A trusted proxy's own header, such as `CF-Connecting-IP`, is copied into `X-Forwarded-For`, so that filters, logs and
+// backends agree. Envoy's extension for such headers reads neither lists nor ports, and leaves a client's own
+// `X-Forwarded-For` for the backend to believe.
 import type { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/config/common/mutation_rules/v3/mutation_rules_pb";
 import { HeaderValueOption_HeaderAppendAction as Append } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { ActionSchema, RBAC_Action } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";

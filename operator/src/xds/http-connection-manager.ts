@@ -1,3 +1,13 @@
+// An option of Envoy applies to all teams of a listener. So it is on only if it weakens no guard and breaks no request.
+// These stay off:
+// - Upgrades by CONNECT, or to HTTP or TLS: the requests in the tunnel would pass no guard.
+// - `allow_connect` (WebSockets over HTTP/2): Envoy sends the backend no `Sec-WebSocket-Key`, and a client takes a
+//   plain 200 for a handshake. Browsers use HTTP/1.1 instead.
+// - `proxy_100_continue` (103 Early Hints): Envoy forwards only the first 1xx, so a client would wait for its 100 for
+//   ever. It also sends 103 to clients of HTTP/1.0.
+// - `enable_trailers`: guards do not check trailers, and some backends merge them into the headers.
+// - `allow_custom_methods`, unless the user asks: it admits `delete`, which a guard for `DELETE` misses, so a filter
+//   then refuses lower case.
 import { create } from "@bufbuild/protobuf";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { HttpProtocolOptions_HeadersWithUnderscoresAction } from "@gatewright/crd-types/proto/envoy/config/core/v3/protocol_pb";
@@ -77,7 +87,7 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
     ),
     ...clientCertificateHeader(clients, options.validation),
     // By default, paths are normalized to the only form that the Gateway API allows in a route's match:
-    // docs/adr/0007-escaped-slashes.md.
+    // xds/route/parameter-routes.ts has the reasons.
     normalizePath: true,
     mergeSlashes: !http.keepsRepeatedSlashes,
     // "app.example.com." is the same host (RFC 3986, 3.2.2).

@@ -1,4 +1,12 @@
-// Decides which requests get a span. docs/adr/0079-chance-decides-sampling.md
+// Decides which requests get a span.
+//
+// Chance decides, so that no ID of a client's choice affects the rate. Envoy's parent-based sampler follows only the
+// flag in `traceparent`, so an early header mutation sets that flag by a random UUID. Without a parent, Envoy has drawn
+// the trace ID itself. Two Gateways thus decide separately, unless the second has `parentBasedSampling`.
+//
+// A CEL sampler on the request ID drops `tracestate`, and IDs that begin with a time would be sampled all or never.
+// `random_sampling` cannot overrule a parent, and ignores IDs that are no UUID. Envoy cannot fill in `http.route`, so
+// each route carries it, and switching tracing sends all routes again.
 import { fromJson, type JsonObject } from "@bufbuild/protobuf";
 import type { HeaderMutationSchema as MutationSchema } from "@gatewright/crd-types/proto/envoy/config/common/mutation_rules/v3/mutation_rules_pb";
 import { HeaderValueOption_HeaderAppendAction as Append } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";

@@ -1,4 +1,10 @@
-// How cosign signs and verifies: docs/adr/0073.
+// How cosign signs and verifies.
+//
+// The steps of a release are npm scripts and not GitHub's actions, so that the gate can run them, with a key and a
+// registry on loopback. The workflow signs with its own identity, so there is no key to protect. It builds once, tries
+// that folder, and publishes it in a job that builds nothing and runs no install scripts. npm comes last, because a
+// version can never be published there again. The workflow writes its own provenance, so a release reaches at most SLSA
+// level 2. kind, keyless signing and npm's trusted publishing first run in a real release.
 import { ReleaseError } from "./run.ts";
 
 /**

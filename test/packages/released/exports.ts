@@ -32,7 +32,7 @@ export function importPathsOf(checkout: string): ReadonlyMap<string, string> {
   const files = new Map<string, string>();
   for (const { folder, name, exports = {} } of packagesOf(checkout))
     for (const [pattern, target] of Object.entries(exports)) {
-      // Only our own packages import this path: docs/adr/0127.
+      // Only our own packages import this path: operator/src/commands/to-typescript/convert.ts.
       if (pattern === "./internal") continue;
       const [start = "", end] = (typeof target === "string" ? target : target.source).split("*");
       const base = path.join(folder, start);

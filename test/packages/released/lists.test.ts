@@ -1,4 +1,4 @@
-// No name becomes public by accident: docs/adr/0117.
+// No name becomes public by accident: docs/adr/0072-releases-are-recorded.md.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import path from "node:path";

@@ -13,7 +13,7 @@ export type ReleaseRecord = Exports & {
   readonly commands: Commands;
 };
 
-/** The release whose names the operator's import paths list: docs/adr/0117. */
+/** The release whose names the operator's import paths list: docs/adr/0072-releases-are-recorded.md. */
 export const fixedAt = "5a5d26bd";
 
 const fileOf = (commit: string) => path.join(import.meta.dirname, "records", `${commit.slice(0, 8)}.json.gz`);

@@ -1,5 +1,5 @@
 // Finds out on which nodes the mesh works, from the pods of its two DaemonSets:
-// docs/adr/0059-a-pod-tests-each-nodes-capture.md
+// commands/capture-test/run-capture-test.ts
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { compareText, type Fields } from "../../core/lib/index.ts";
 

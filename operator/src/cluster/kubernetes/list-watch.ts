@@ -1,3 +1,8 @@
+// We do not use the `Watch` and the informer of @kubernetes/client-node 2.0. `Watch` swallows the exceptions of its
+// callback, and ends a watch after 30 s of silence, although bookmarks come once a minute. The informer does not
+// paginate, and keeps a second copy of every object. Streaming lists (`sendInitialEvents`) would not spare us
+// pagination, since not every server has them. Each watch has its own HTTP/1.1 connection: on a shared HTTP/2
+// connection, one lost packet would delay all watches, and one break would end them all.
 import { setImmediate } from "node:timers/promises";
 import { createBackoff, type Clock, type Logger, silentLogger, systemClock } from "../../core/lib/index.ts";
 import { apiFailure, isSuccess } from "./api-failure.ts";

@@ -1,4 +1,10 @@
-// Tests from a pod whether its node enforces mTLS: docs/adr/0109-a-pod-tests-that-plaintext-is-refused.md
+// Tests from a pod whether its node enforces mTLS.
+//
+// A bridge or a network plugin can deliver packets past netfilter, and `gatewright node` in the host's network would
+// not take that way. The pod dials only what its node's report names, so who asks for results cannot aim it. Each
+// replica asks for them, since a pushed report would reach one, and readiness is a single bit for all policies. Reports
+// are plain HTTP: a forged one can falsify a status or hasten a step, but opens no port. The test is a sample of one
+// pod for each port.
 import { connect } from "node:net";
 import {
   type DialTarget,

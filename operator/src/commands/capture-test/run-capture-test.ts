@@ -1,3 +1,11 @@
+// Some network plugins replace a Service's address before nftables sees it, and the captures then match nothing. The
+// test's Service has no endpoints, and Envoy's onward connection is led back to this pod, so the test covers replies
+// too. Readiness carries the result, so the pod needs no access to the API server. The test only reports: no rule can
+// refuse what it never sees.
+//
+// The node's own pod cannot test this, since it is in the host's network, and a namespace of its own would need
+// `SYS_ADMIN`. Reading a plugin's configuration works only for known plugins, and by counters, a Service that nobody
+// calls looks like one that is bypassed.
 import { lookup } from "node:dns/promises";
 import { get } from "node:http";
 import { reportPath } from "../../core/ir/index.ts";
@@ -21,7 +29,7 @@ const timeoutMs = 2_000;
 
 /**
  * Runs in a pod, and keeps sending requests to a Service that only the node's Envoy answers for. The pod is ready while
- * they succeed. Throws if the health port cannot be opened. docs/adr/0059-a-pod-tests-each-nodes-capture.md
+ * they succeed. Throws if the health port cannot be opened.
  */
 export async function runCaptureTest({
   service,

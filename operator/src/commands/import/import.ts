@@ -1,3 +1,13 @@
+// The import models what nginx does, converts that model, and compares a real Envoy with it. Serving Ingresses instead
+// would tie us to a retired API and to nginx's behaviour for ever. The proof runs no nginx, because that needs the
+// special build of ingress-nginx, and would execute the snippets of annotations. So it cannot find a mistake of the
+// model: our tests compare the model with a real nginx, and users have `--log` and `--against`.
+//
+// A rule whose guard cannot be converted answers 403, and each value is validated before it is written. If a rule or a
+// whole route were missing, another rule would get its requests. Each IngressClass gets its own GatewayClass, since
+// some of nginx's behaviour needs settings of a class. gRPC backends get an HTTPRoute, since an Ingress can match their
+// paths by regular expressions, and beside HTTP paths. RE2 has no look-ahead, so `/(?!admin)` is rewritten without one;
+// an excluded request reaches the next rule, even in another namespace.
 import { deepEqual, listOf, textOf } from "../../core/lib/index.ts";
 import { addGateway } from "./convert/gateway.ts";
 import { createOutput } from "./convert/output.ts";

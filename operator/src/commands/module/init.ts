@@ -1,3 +1,7 @@
+// The templates declare Envoy's ABI themselves, and must follow its changes. The SDKs have traps that show late or only
+// in a cluster: they come from Envoy's repository, that for Rust needs libclang and links a library which Envoy's image
+// lacks, and that for Go needs `GODEBUG=cgocheck=0`. The module's settings are a TrafficExtension from the start, so
+// there is no second format to learn and convert.
 import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { InputError } from "./input-error.ts";

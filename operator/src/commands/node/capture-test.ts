@@ -1,4 +1,4 @@
-// The node's part in `gatewright capture-test`: docs/adr/0059-a-pod-tests-each-nodes-capture.md
+// The node's part in `gatewright capture-test`: commands/capture-test/run-capture-test.ts
 import { lookup } from "node:dns/promises";
 import { type Logger, messageOf, systemClock } from "../../core/lib/index.ts";
 import type { CapturePoint } from "../../xds/index.ts";

@@ -1,6 +1,9 @@
 // The rules that let connections bypass an Envoy that is gone. That this process has stopped renewing the rules is not
-// proof enough, since it may only be stalled. So a connection to the capture port must also have been refused:
-// docs/adr/0068-hung-and-stalled-processes.md
+// proof enough, since it may only be stalled. So a connection to the capture port must also have been refused.
+//
+// Expiry alone would refuse connections for 5 minutes after a kill. A refusal alone might be provoked by a client, to
+// switch the guards off. `tproxy` could see whether Envoy listens, but needs another kernel module. The price is that
+// the first connection after a kill is always refused.
 import type { Capture } from "./captures.ts";
 import { addSet, elementOf, type Family, openTimeout, replaceElements, table } from "./nft.ts";
 

@@ -1,5 +1,16 @@
 // The rules that hold the connections of new pods. A pod can connect before the kubelet has reported its address. Until
 // Envoy knows its namespace, the kernel drops its SYN packets to ports with consumer routes, and TCP sends them again.
+//
+// A node learns only of its own pods, so that a new pod updates one node, and all nodes share the rest of their
+// configuration. Until then, the pod's SYN packets to ports with consumer routes are dropped, and TCP sends them again.
+// This can delay any new pod, which is why consumer routes need the administrator's permission. Holding only while such
+// a pod starts would be too late, since the node may hear of it afterwards. A chained CNI plugin would know in time,
+// but needs write access to the host, and no pod starts while it is broken.
+//
+// Envoy tells clients apart only by address. A pod that reuses one shows by its MAC address or interface, and is kept
+// away from Envoy even after the hold has expired: it goes directly to a port without filters, and stays held at one
+// with filters. Connections from before a capture are reset if the port has filters. Otherwise they may last 60 s,
+// since a lost request is worse than a late route.
 import type { Capture } from "./captures.ts";
 import { addDynamicSet, addSet, deleteElements, elementOf, type Family, replaceChain, replaceElements } from "./nft.ts";
 

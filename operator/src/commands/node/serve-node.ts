@@ -1,3 +1,11 @@
+// In an update, both pods run (`maxSurge`), and their Envoys share the capture port. If the old pod stopped first,
+// clients would wait for the drain and the image pull, and it could not tell an update from an uninstall. The health
+// port is the lock for writing captures, and a flag in nftables tells the old process that it has a successor. The pod
+// declares its ports only on its init container, or else the scheduler would not admit a second pod. With `Closed`,
+// captures expire after SIGTERM, so that an uninstall leaves none, but never after a kill.
+//
+// After a boot, the administrator's systemd unit holds the connections to all Services. A list of only those with
+// filters would need a `hostPath`, and would be missing on a new node and stale on an old one.
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -26,8 +34,8 @@ export type ServeOptions = NodeOptions & {
 const pollMs = 100;
 
 /**
- * Takes the node over from a running process, serves it, and hands it to the next one (ADR 37). If that fails, it
- * resolves to the reason.
+ * Takes the node over from a running process, serves it, and hands it to the next one. If that fails, it resolves to
+ * the reason.
  */
 export async function serveNode(options: ServeOptions): Promise<string | undefined> {
   const { point, folder, run, logger, drainMs, handoverMs, ending } = options;

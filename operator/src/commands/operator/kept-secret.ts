@@ -1,5 +1,8 @@
-// Generates a Secret that all replicas share, and restores it when it is deleted:
-// docs/adr/0071-the-operator-keeps-generated-secrets.md
+// Generates a Secret that all replicas share, and restores it when it is deleted.
+//
+// Every replica restores it, since one that started while no leader had done so would generate another value, and end
+// all sessions. The chart cannot generate it: Argo CD renders without `lookup` and would get a new value at each sync,
+// and rendered manifests would put it into Git. A Job would need its own account, and a hook for each deployment tool.
 import { apiFailure, type ApiServer, isSuccess, resourcePath } from "../../cluster/kubernetes/index.ts";
 import type { EventRecorder } from "../../cluster/writer/index.ts";
 import { type Clock, fieldsOf, type Logger, Sensitive, textOf } from "../../core/lib/index.ts";

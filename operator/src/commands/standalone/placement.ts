@@ -1,3 +1,6 @@
+// Envoy cannot tell us that a port is taken: it binds with `SO_REUSEPORT`, so two Envoys share a port without an error,
+// and it does not retry a rejected listener. So we first bind each new socket without that option. If somebody takes
+// the port between that probe and Envoy's bind, Envoy rejects the listener.
 import type { GatewaySpecAddress } from "@gatewright/crd-types/gateway/v1";
 import { addressRequest, type Placement } from "../../gatewayapi/index.ts";
 import { requestKey } from "../../core/ir/index.ts";

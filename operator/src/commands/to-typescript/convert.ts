@@ -1,3 +1,8 @@
+// Each form is evaluated with the real constructs and compared with the input, so a wrong proposal costs readability
+// and never correctness. Rules that predicted the constructs would drift from them. Objects must be equal as written,
+// and not only after defaults, so that Argo CD shows no change. Evaluation checks no types, so a test compiles the
+// apps. We print without ts-morph, which would put a compiler into every installation.
+// `@gatewright/constructs/internal` is safe to import, since we depend on exactly our own version.
 import { unquotedNumberMessage, unquotedNumbersIn } from "@gatewright/constructs/internal";
 import { formatPath, type Path } from "@gatewright/crd-types/schema";
 import { decodeLeniently } from "@gatewright/crd-types/text";

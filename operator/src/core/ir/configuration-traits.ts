@@ -1,3 +1,7 @@
+// Other code reads a trait, and never asks whether a configuration is the nodes'. Only what builds, publishes or
+// reports on that one may name `nodesConfiguration`; statuses and telemetry do, because the mesh has no Gateway object.
+// The mesh has a folder in each layer, since a single one would form import cycles with `gatewayapi` and `xds`. A
+// translation of its own would repeat routes, filters and policies.
 import { type ConfigurationKey, type ConfigurationOwner, nodesConfiguration } from "./configuration.ts";
 
 /** How the Envoys of a Gateway differ from those of the mesh's nodes. Other code asks for a trait, not for the kind of its Envoys. */

@@ -100,7 +100,7 @@ export const receivedRouteTable = ({ service, port, targetPort }: ReceivedPort):
 export const isReceivedTable = (key: string): boolean => key.includes(":");
 
 /**
- * A port is enrolled in these steps, and leaves in the reverse order: docs/adr/0108-ports-enrol-in-steps.md
+ * A port is enrolled in these steps, and leaves in the reverse order: serve/reconcile/enrolment-steps.ts
  * - `receiving`: the nodes of its pods take mTLS, and callers still send plain text.
  * - `calling`: callers use mTLS.
  * - `enforced`: nodes refuse plain text, unless the policy allows it.

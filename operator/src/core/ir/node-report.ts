@@ -1,4 +1,4 @@
-// What a node tells the operator about mTLS: docs/adr/0109-a-pod-tests-that-plaintext-is-refused.md
+// What a node tells the operator about mTLS: commands/capture-test/dial-test.ts
 import { fieldsOf, isFields, listOf, textOf } from "../lib/index.ts";
 import { type EnrolmentStep, enrolmentSteps } from "./mtls.ts";
 

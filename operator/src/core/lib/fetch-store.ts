@@ -1,4 +1,9 @@
-// Fetches things outside of the loop, retries, and keeps them fresh: docs/adr/0134-one-store-and-one-feed.md
+// Fetches things outside of the loop, retries, and keeps them fresh.
+//
+// Translation is pure, so it lists what it wants, and reads the results from a table of states.
+// `serve/reconcile/feeds.ts` connects both with this store, so a new kind of download needs a job and a `Supply`. Each
+// job keeps its own last good result, because the rules for using one differ: keys expire, and a module must still pass
+// the signature policy.
 import type { Clock } from "./clock.ts";
 import { growingPause, pause } from "./retry.ts";
 

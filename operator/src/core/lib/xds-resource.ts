@@ -1,4 +1,12 @@
 // The types that the xDS builder, the loop and the xDS server exchange.
+//
+// `Adaptation` is the one hook by which an Envoy gets a variant of a shared resource. With a configuration for each
+// Envoy, work would grow with Envoys times resources. An adaptation is synchronous, and must give its variant a version
+// of its own. One that selects a whole type visits all its resources when it changes.
+//
+// What depends on an Envoy's own files, such as modules and databases, is the job of `serve/relay`: only the process
+// beside that Envoy knows them, and it must wait for downloads. The relay does not do the rest, since it would have to
+// decode each response, and cannot ask for one resource again.
 
 /** The types of resources that Envoy gets over ADS. */
 export type ResourceType = "cluster" | "endpoint" | "secret" | "extension" | "listener" | "route" | "virtualHost";
@@ -93,7 +101,7 @@ export type Fallback = {
 
 /**
  * Turns shared resources into their variants for one Envoy, when they are sent. Rollouts, ACKs and NACKs refer to the
- * shared resources: docs/adr/0133-one-hook-adapts-resources.md
+ * shared resources.
  */
 export type Adaptation = {
   /** The configuration whose resources it adapts. Default: any. */

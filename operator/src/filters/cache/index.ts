@@ -1,5 +1,14 @@
 // The `cache` filter. Envoy's own cache sends a miss to the cluster without the route's rewrites, timeouts and flow
-// control. So a script stores the responses instead: docs/adr/0099-the-cache-is-a-script-before-the-router.md
+// control. So a script stores the responses instead.
+//
+// Envoy's key also lacks the rule, and behind an internal listener a miss would pass Envoy three times, still without
+// flow control. So we implement RFC 9111 ourselves, with a store in each worker, whose one Lua VM outlasts edits of
+// routes. A key starts with the rule and a hash of what changes its messages, so no rule or earlier setting shares a
+// response.
+//
+// Sessions among several backends bypass the cache, since the route does not know the endpoint's backend. A hit is a
+// local reply, which `transform` skips, so its requests bypass it too. The mesh has none, since a hit would get around
+// a NetworkPolicy.
 import type { Cache } from "@gatewright/crd-types/config/v1";
 import { parseDurationMs } from "../../core/lib/index.ts";
 import { type Filter, luaFiles, typedForm } from "../kit/index.ts";

@@ -1,5 +1,5 @@
 // A Gateway runs a Service's TrafficExtension only for the requests that their route has marked:
-// docs/adr/0121-gateways-run-a-services-extension.md
+// gatewayapi/extensions/of-services.ts
 import { type Filter, formatFilterState } from "../kit/index.ts";
 
 /** The key in filter state that a request has if any extension of its Service runs for it. */

@@ -1,5 +1,14 @@
 // Asks an endpoint picker, the server that chooses a backend's pod for each request, by this protocol:
 // https://github.com/kubernetes-sigs/gateway-api-inference-extension/tree/v1.6.2/docs/proposals/004-endpoint-picker-protocol
+//
+// The picker is its backend's last filter, so it runs after the choice by weight and after all guards. An entry in the
+// chain would cost every request, and open connections would lack it. The cluster's `override_host` reads the choice
+// from metadata, and accepts only its own endpoints. With `ORIGINAL_DST` and a header, a picker could name any address,
+// and so could a client while the picker is down.
+//
+// The standard picker has no certificate that could be verified, so unverified TLS needs no consent here. Envoy keeps
+// no copy of a streamed body, so `FailOpen` helps only once a health check has found the picker down. A pool without a
+// picker is refused, although conformance allows it, since nobody would notice the omission.
 import { create } from "@bufbuild/protobuf";
 import { ExternalProcessorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/ext_proc_pb";
 import {
@@ -22,7 +31,7 @@ export const pickedEndpoint = {
   servedKey: "x-gateway-destination-endpoint-served",
 } as const;
 
-/** A processor that chooses the endpoint of a backend for each request: docs/adr/0096. */
+/** A processor that chooses the endpoint of a backend for each request. */
 export const endpointPicker: Filter<{ readonly failsOpen: boolean; readonly rewritten?: Rewritten }> = {
   name: "endpointPicker",
   refusals: /^ext_proc_/,

@@ -1,4 +1,14 @@
-// A token that the known keys do not verify is tried with new ones: docs/adr/0083-an-unknown-key-is-fetched-at-once.md.
+// A token that the known keys do not verify is tried with new ones.
+//
+// Some providers, such as Dex, sign with a key as soon as they publish it. So each provider has a twin that fetches on
+// demand. It costs nothing while the key is known, checks issuer, audience and time first, and caches no tokens, which
+// would outlive a removed key. It can wait, so it needs a slot; before `AUTHZ` extensions there is none, and so no
+// twin.
+//
+// The twin asks the internal listener, which asks the operator, and the provider only after 4 s without an answer. Many
+// Envoys cannot reach the provider. And Envoy by itself neither shares a fetch nor caches a failure, so each forged
+// token would cause a call; it would also accept a shared secret from the key set. Learning of new keys from access
+// logs would leave the first tokens refused.
 import { create, fromBinary } from "@bufbuild/protobuf";
 import {
   JwtAuthenticationSchema,

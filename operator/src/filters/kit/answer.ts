@@ -1,5 +1,10 @@
-// A fixed response that a rule gives instead of calling a backend:
-// docs/adr/0090-a-direct-response-is-the-routes-action.md
+// A fixed response that a rule gives instead of calling a backend.
+//
+// It is the route's action, so that it comes after every guard. A filter would answer before the last stage of
+// extensions. The body is a `body_format`, since a plain `body` needs a higher limit in every route table, and is
+// small, since each match has a copy. It never comes from a Secret: a grant for a login must not let a route publish
+// one. A status from 400 often keeps clients out, so such a rule also matches paths with parameters. Envoy's CORS and
+// global limits skip routes that do not forward, so CORS gets routes of its own, and such a limit a warning.
 import type { DirectResponseActionSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { Header, HeaderChange, RouteAction } from "../../core/ir/index.ts";
 import type { Init } from "../../core/proto/index.ts";

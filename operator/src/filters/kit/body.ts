@@ -7,7 +7,7 @@ export const routeBufferBytes = 262_144;
 
 /**
  * The buffer size of a route to a backend with standbys. It must hold what a client sends until Envoy has turned to a
- * standby: docs/adr/0097-failover-and-shedding-run-in-clusters.md
+ * standby: xds/failover.ts
  */
 export const failoverBufferBytes = 2_097_152;
 

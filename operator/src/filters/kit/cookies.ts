@@ -1,3 +1,5 @@
+// Browsers send a login's cookies to the whole host, and one login can serve many paths. So each rule of the host
+// without that login removes them. With `cookieDomain`, other hosts that do not use the login still pass them on.
 import type { NamedFilter } from "./filter.ts";
 import { buildScript, luaFiles } from "./script.ts";
 

@@ -1,3 +1,5 @@
+// The script also runs for a single limit, because a backend can send these headers too. Removing the backend's would
+// hide a limit of the backend that is nearer than ours.
 import type { NamedFilter } from "./filter.ts";
 import { buildScript, luaFiles } from "./script.ts";
 

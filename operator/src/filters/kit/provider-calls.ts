@@ -1,4 +1,4 @@
-// Envoy's calls for tokens and keys pass a listener of its own, which has no socket: docs/adr/0081-token-calls-pass-an-internal-listener.md.
+// Envoy's calls for tokens and keys pass a listener of its own, which has no socket: xds/provider-calls.ts.
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { RemoteJwksSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
 import type { KeySource, RequestFilter } from "../../core/ir/index.ts";

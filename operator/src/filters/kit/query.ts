@@ -1,5 +1,5 @@
-// A filter of Envoy 1.40 that changes one query parameter decodes all others and does not encode them again: `x=a%26r=1` becomes two
-// parameters. A script therefore writes the query (docs/adr/0033-gaps-in-envoys-guards.md).
+// A filter of Envoy 1.40 that changes one query parameter decodes all others and does not encode them again:
+// `x=a%26r=1` becomes two parameters. A script therefore writes the query.
 import type { JsonObject } from "@bufbuild/protobuf";
 import {
   KeyValueAppend_KeyValueAppendAction as Action,

@@ -1,4 +1,8 @@
--- Corrects and explains what Envoy's login and the verifier answer themselves: docs/adr/0082-a-script-completes-the-logins-answers.md.
+-- Corrects and explains what Envoy's login and the verifier answer themselves.
+--
+-- It stands before `oauth2`, and so sees its responses. It runs on all routes of the login, since a listener's login
+-- has no route for its callback. A late callback starts the login again, and a cookie counts the retries against a
+-- loop. The ID token's cookies last a week for `id_token_hint`; the session's signature does not.
 local max_tries, kept_flows, hint_seconds = 2, 3, 7 * 24 * 3600
 
 local function html(text) return (text:gsub("[&<>\"']", function(char) return "&#" .. char:byte() .. ";" end)) end

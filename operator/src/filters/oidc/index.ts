@@ -1,4 +1,14 @@
 // Envoy's `oauth2` logs in and keeps the session, and `jwt_authn` verifies its ID token: docs/adr/0051-logins.md.
+//
+// The steps around `oauth2` take 13 % of a logged-in request, and none can go:
+// - `header_mutation` in place of the script could only remove all cookies, also the application's.
+// - Correcting only the responses to requests without a session would let a cache store refreshed cookies.
+// - Verifying the ID token only at the callback would keep sessions whose key is revoked, and leave filters without
+//   claims.
+// - Writing claims only if a filter reads them would hide them from logs and extensions, and one that denies by a claim
+//   would admit all.
+// - A script that expects one `Cookie` header would miss cookies.
+// Look again when `oauth2` can remove its own cookies.
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import {
   CookieConfig_SameSite,

@@ -1,3 +1,5 @@
+// Bearer tokens are a field of the login, and no second filter. If passing either `oidc` or `jwt` were enough, a rule
+// could not require both, and a route could add a `jwt` to get around its Gateway's login.
 import {
   JwtAuthenticationSchema,
   type JwtProviderSchema,

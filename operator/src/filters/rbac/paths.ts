@@ -1,4 +1,4 @@
-// Policies must hold for a path both with and without its parameters: docs/adr/0033-gaps-in-envoys-guards.md.
+// Policies must hold for a path both with and without its parameters: xds/route/parameter-routes.ts.
 import { create } from "@bufbuild/protobuf";
 import {
   type Permission,

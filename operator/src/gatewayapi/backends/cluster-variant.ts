@@ -1,3 +1,6 @@
+// An upgrade tries HTTP/1.1 first, because a failure there ends only its own connection, and over HTTP/2 one that
+// others share. Envoy's sessions work neither in a composite cluster nor for a second attempt. So a script reads the
+// endpoint from the cookie, and thereby depends on Envoy's format for it.
 import { type Cluster, hostOf } from "../../core/ir/index.ts";
 import {
   type ClusterVariant,
@@ -53,8 +56,7 @@ const asPicker = (own: Cluster, { anyTls, watched }: PickerVariant): Partial<Clu
 /**
  * Builds the cluster for upgrade requests, such as WebSockets. Most servers take them only over HTTP/1.1, but some
  * speak only HTTP/2. So Envoy tries HTTP/1.1, HTTP/2, and HTTP/1.1 again. If an HTTP/1.1 server refuses the upgrade,
- * the third attempt lets the client see that refusal instead of the HTTP/2 error:
- * docs/adr/0042-gaps-in-envoys-protocols.md.
+ * the third attempt lets the client see that refusal instead of the HTTP/2 error.
  */
 function forUpgrades(own: Cluster, name: string, certificate: string | undefined, hasSessions: boolean): Cluster {
   const { origin, connectTimeoutMs, credentials, mtls, traffic: { hashBy } = {} } = own;

@@ -1,4 +1,10 @@
-// The TrafficExtensions of a Service that ask to run at Gateways: docs/adr/0121-gateways-run-a-services-extension.md
+// The TrafficExtensions of a Service that ask to run at Gateways.
+//
+// They run at the start of the stage `last`, for requests that the backend's last filter has marked. In the stage of
+// their phase, a team's code would see requests before the Gateway's login and before the route is final; so here an
+// `AUTHN` extension cannot prepare credentials for the Service's filters. In routes, each edit would load a module
+// again. The cluster's name cannot select them, since one for sessions has several Services. They must ask, so that an
+// upgrade runs no stored code in new places.
 import type { TrafficExtensionSpec } from "@gatewright/crd-types/extensions/v1alpha1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";

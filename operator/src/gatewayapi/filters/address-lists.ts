@@ -1,4 +1,8 @@
-// What HTTPFilters do to TCP, TLS and UDP: docs/adr/0123-address-lists-guard-connections.md
+// What HTTPFilters do to TCP, TLS and UDP.
+//
+// Another guard on a whole Gateway leaves these listeners open and says so, because Gateways with a login and a TCP
+// port are common. We do not apply only the address policies of a mixed `rbac`, since an `ALLOW` by claims would then
+// close these ports. The mesh chooses its chains by namespace and not by ranges, so it closes a route that has a list.
 import type { HTTPFilterSpec, RBAC } from "@gatewright/crd-types/config/v1";
 import { type AddressList, type FilterException, parseRanges } from "../../core/ir/index.ts";
 import { fieldOf, namespaceOf } from "../../core/lib/index.ts";

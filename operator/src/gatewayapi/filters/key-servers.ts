@@ -1,5 +1,7 @@
-// The servers from which Envoy itself fetches an identity provider's new key if no operator answers:
-// docs/adr/0083-an-unknown-key-is-fetched-at-once.md.
+// The servers from which Envoy itself fetches an identity provider's new key if no operator answers.
+//
+// Envoy gets only a URL at which the operator has found keys, and only one that a route could reach too. Filters with
+// equal settings share a cluster, since each would load its own copy of the CAs.
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import { providerStateKey } from "../../core/ir/index.ts";
 import { type BackendReader, filterOfUrlBackend, urlBackend, urlBackendKey } from "../backends/index.ts";

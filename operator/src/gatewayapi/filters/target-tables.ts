@@ -1,4 +1,12 @@
-// Joins what HTTPFilters name in `targetRefs` with what they select by labels: docs/adr/0119-routes-and-selectors-as-targets.md
+// Joins what HTTPFilters name in `targetRefs` with what they select by labels.
+//
+// Targets exist because users cannot edit the routes of charts, and filters of listeners are experimental and miss
+// ListenerSets. A route's translation looks its filters up, so both reach Envoy in one resource. A webhook that wrote
+// references into routes would fight with charts and GitOps. The filters run before those that the rule lists, so that
+// its author cannot change a request before the guard sees it.
+//
+// Selectors stay in their namespace, or whoever labels a route could attach another team's filter with its Secrets. A
+// guard's invalid selector closes all objects of its kind, since we cannot know which were meant.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { compareText, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import { keyOf, type Store } from "../../core/store/index.ts";

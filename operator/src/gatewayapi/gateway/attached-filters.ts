@@ -1,5 +1,8 @@
-// HTTPFilters that target a Gateway, a ListenerSet or one listener. They run before the listener's own filters, and so before
-// a route is selected: docs/adr/0119-routes-and-selectors-as-targets.md.
+// HTTPFilters that target a Gateway, a ListenerSet or one listener. They run before the listener's own filters, and so
+// before a route is selected.
+//
+// Merged into routes, a Gateway's guard could be replaced by a route, since the most specific setting wins in Envoy. A
+// `sectionName` that matches no listener closes nothing, or removing one listener would take the others down.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import { connectionRoleOf, type FilterTargets, isMeantToGuard, parentTargetsOf } from "../filters/index.ts";

@@ -1,4 +1,8 @@
-// A guard that decides by claims needs a login before it: docs/adr/0077-guards-get-what-they-decide-by.md
+// A guard that decides by claims needs a login before it.
+//
+// Without one, an `rbac` that denies by claims would admit everybody, and a warning would not stop them. So its
+// requests get 500. A route's login does not count for a Service's `rbac`, since the route's team could issue any
+// claims.
 import type { RequestFilter } from "../../core/ir/index.ts";
 import { claimKeysOf, refuseAll, traitsOf } from "../../filters/index.ts";
 

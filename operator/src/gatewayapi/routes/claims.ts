@@ -1,4 +1,4 @@
-// A guard must not decide by claims that another team has chosen: docs/adr/0077-guards-get-what-they-decide-by.md
+// A guard must not decide by claims that another team has chosen: gatewayapi/order/claims.ts
 import { backendsOf, listsOfBackend, type RequestFilter, type Route } from "../../core/ir/index.ts";
 import { claimsNamespace, decidesByClaims, isEnvoyFilter, traitsOf } from "../../filters/index.ts";
 import { foreignTo, titleOf } from "./additions.ts";

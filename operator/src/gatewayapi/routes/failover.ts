@@ -1,4 +1,8 @@
-// Which standbys may take the requests of a backend: docs/adr/0097.
+// Which standbys may take the requests of a backend.
+//
+// Filters run in the route, before Envoy chooses a member. So a standby is left out if it has a filter that the primary
+// lacks, or would get data that is meant for the primary. Running its guards for all requests would refuse clients
+// while the primary is healthy. Credentials are added after the choice, so they may differ.
 import type { ServicePolicy } from "@gatewright/crd-types/config/v1";
 import type { Carried, Cluster } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";

@@ -1,4 +1,4 @@
-// Says when a large upload misses the standby: docs/adr/0097-failover-and-shedding-run-in-clusters.md
+// Says when a large upload misses the standby: xds/failover.ts
 import type { RequestFilter, WeightedBackend } from "../../core/ir/index.ts";
 import { failoverBufferBytes, needs, traitsOf } from "../../filters/index.ts";
 

@@ -1,3 +1,7 @@
+// Envoy selects one virtual host and never tries another, so a host also gets the rules of wider hostnames, up to its
+// first rule that matches everything. Most hosts have such a rule, so an edit of a wildcard seldom touches them. With
+// one virtual host for all hostnames, Envoy would try every rule in turn. With a filter that selects another host, it
+// would route each request twice.
 import {
   type ConfigurationKey,
   configurationTraits,

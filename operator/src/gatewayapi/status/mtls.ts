@@ -1,4 +1,4 @@
-// Whether the nodes enforce the `mtls` of a ServicePolicy: docs/adr/0109-a-pod-tests-that-plaintext-is-refused.md
+// Whether the nodes enforce the `mtls` of a ServicePolicy: commands/capture-test/dial-test.ts
 import { enrolledPortKey, type NodeReport, nodesConfiguration } from "../../core/ir/index.ts";
 import type { Graph } from "../../core/lib/index.ts";
 import { describeBackend, formatBackendName } from "../backend-objects.ts";

@@ -1,5 +1,4 @@
-// Reports valid filters that cannot do their job at their place in the order:
-// docs/adr/0077-guards-get-what-they-decide-by.md
+// Reports valid filters that cannot do their job at their place in the order: gatewayapi/order/claims.ts
 import { HTTPFilterReasonClaimsUnknown } from "@gatewright/crd-types/config/v1";
 import {
   backendsOf,

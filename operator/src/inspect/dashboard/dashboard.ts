@@ -1,3 +1,13 @@
+// The operator serves the page, because only it knows what Envoys have accepted. It therefore sees the tokens of
+// viewers, unless they use `--as-viewer`. They come by a port forward, since the API server's proxy for Services
+// removes `Authorization`. Items are computed outside of the loop, once for all viewers and only while a page is open.
+// A browser gets the difference to what it has, so a slow one needs no queue.
+//
+// Traffic is counted by Envoy's stats access logger: a `stat_prefix` would miss Envoy's own answers, and take memory
+// for idle routes. Envoys log only failed and slow requests to the operator, and use the xDS port, which needs no
+// further certificate. Logging all would make our load grow with the traffic, and switching the log on for a viewer
+// would drain listeners. The map is nested lists on a grid, which need no layout algorithm and work with screen
+// readers.
 import { pipeline } from "node:stream/promises";
 import { answerQuestion } from "./explanation.ts";
 import { createExposure } from "./exposure.ts";

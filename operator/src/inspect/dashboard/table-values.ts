@@ -1,4 +1,10 @@
-// What a dump may show of a table's value: docs/adr/0135-a-dump-of-tables-shows-only-listed-text.md
+// What a dump may show of a table's value.
+//
+// People paste dumps into bug reports, so only listed fields show their text. A list of what to hide would leak each
+// new field, and `Sensitive` cannot mark a token in a header's value. Messages quote users, and fields whose names
+// users choose are hidden whole. Keys are shown, so no table may have a secret in its keys. A value belongs to no
+// namespace, so its viewer must be allowed to list everything; the ports for health and metrics have no authentication,
+// and offer no dump.
 import { Sensitive } from "../../core/lib/index.ts";
 
 const words = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));

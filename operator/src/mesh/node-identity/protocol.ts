@@ -1,4 +1,13 @@
-// How a node gets a certificate that names it: docs/adr/0106-each-node-proves-its-name.md
+// How a node gets a certificate that names it.
+//
+// With one certificate for all, a node could claim to be another and get its pods and keys. A kubelet gets tokens only
+// for its own pods, so we exchange a token, and read its Pod, since the claims do not say that it is the mesh's. The
+// shared certificate still keeps strangers from causing TokenReviews, and serves pods of earlier releases. A stream
+// that is no longer permitted loses its whole connection, since only a new one presents a new certificate.
+//
+// Pod Certificates need Kubernetes 1.37, and signing requests need access to the API server. With the token on each
+// stream, no node could reconnect while that is down; now certificates outlast 16 hours of it. An own ServiceAccount
+// adds nothing, since whoever creates pods there can use it, and would lose the default one's pull secrets.
 import { fieldsOf, parseJson, Sensitive, textOf } from "../../core/lib/index.ts";
 
 /** A gRPC method on the port of xDS. The request is a `CertificateRequest` in JSON, and the response a certificate in PEM. */

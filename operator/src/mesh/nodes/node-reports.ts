@@ -1,4 +1,4 @@
-// Each replica asks the testing pod of each node what the node enforces: docs/adr/0109-a-pod-tests-that-plaintext-is-refused.md
+// Each replica asks the testing pod of each node what the node enforces: commands/capture-test/dial-test.ts
 import { enrolledPortKey, type NodeReport, parseNodeReport, reportPath, silentReport } from "../../core/ir/index.ts";
 import { type Clock, deepEqual, getText, messageOf } from "../../core/lib/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";

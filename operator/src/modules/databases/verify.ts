@@ -1,6 +1,9 @@
 // Reads every node and record of a database before any Envoy gets the file. Envoy rejects a route table whose database
 // it cannot open. Worse, it treats addresses in a damaged part as unknown, so a list of denied countries would let them
 // through.
+//
+// We use no library, because the check must demand the field types of Envoy's reader, in bounded time, and libraries
+// for lookups hide the encoding.
 import { readFile } from "node:fs/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { DatabaseKind } from "../../core/lib/index.ts";

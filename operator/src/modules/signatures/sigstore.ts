@@ -1,5 +1,8 @@
-// Everything that we use of Sigstore's libraries. `operator/bundle.ts` bundles them into the compiled form of this file
-// (docs/adr/0089-modules-are-signed.md).
+// Everything that we use of Sigstore's libraries. `operator/bundle.ts` bundles them into the compiled form of this
+// file.
+//
+// They work on our oldest Node but ask for a newer one, so as dependencies they would fail with `engine-strict`. Their
+// older versions lack checks.
 import seeds from "@sigstore/tuf/seeds.json" with { type: "json" };
 
 export {

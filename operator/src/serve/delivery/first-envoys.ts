@@ -1,5 +1,15 @@
-// Chooses the Envoys that get a new revision of a module first, and compares them with the others:
-// docs/adr/0087-one-envoy-first.md
+// Chooses the Envoys that get a new revision of a module first, and compares them with the others.
+//
+// A build can pass its trial and still fail under traffic. The shared configuration names the new revision, and the
+// relay gives waiting Envoys the previous one. A second configuration would double statuses and rejections, and no
+// updates at all would delay other guards. A replaced pod does not restart the wait, so nobody can hold an update back.
+// The 45 s let the watchdog end a hung Envoy. A new guard has no previous revision, so it goes to all Envoys at once. A
+// network filter that guards drains the waiting Envoys twice.
+//
+// The share of 5xx must exceed both that of the other Envoys, or a backend could be the cause, and the same Envoy's
+// before, or one client could. We read the pods' counters, and notice only crashes and hangs if we cannot reach them.
+// Load reports and the metrics service need a new bootstrap, and the former omit a module's own answers. A Gateway's
+// owner can make a build look bad, but the previous one then stays, so no guard is lost.
 import { compareText, namespaceOf } from "../../core/lib/index.ts";
 import type { ModuleFailure } from "../../modules/index.ts";
 import { isSameRuntime, type Runtime } from "./crash-attribution.ts";

@@ -19,7 +19,7 @@ const expected = [
   "api_key_auth.proto\\' marked as work-in-progress",
   "maxmind.proto\\' marked as work-in-progress",
   // Our bootstrap uses this unfinished filter, so that parallel requests share one refresh of an OIDC token. Tests
-  // cover what we need of it (ADR 81).
+  // cover what we need of it (xds/provider-calls.ts).
   "cache_v2/v3/cache.proto\\' marked as work-in-progress",
   // Any client can cause these with a large body, and gets 413.
   "content length exceeds maximum (",

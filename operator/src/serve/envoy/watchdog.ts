@@ -1,3 +1,6 @@
+// The kernel cannot end the Envoys for us: `PR_SET_PDEATHSIG` exists only on Linux, Node cannot set it, and not every
+// Linux has `setpriv`. If the shell is killed together with Gatewright, the Envoys stay. Each Envoy has its own Unix
+// session, so that Ctrl-C reaches only Gatewright, which lets requests finish.
 import { spawn } from "node:child_process";
 
 /** Ends our Envoys and removes our folder if this process dies without doing so, for example by SIGKILL. */

@@ -1,4 +1,4 @@
-// Connects the stores, which fetch outside of the loop, with translation: docs/adr/0134-one-store-and-one-feed.md
+// Connects the stores, which fetch outside of the loop, with translation: core/lib/fetch-store.ts
 import { type ProviderState, providerStateKey } from "../../core/ir/index.ts";
 import type { Source, Table } from "../../core/lib/index.ts";
 import type { ExtensionPlans, Translation } from "../../gatewayapi/index.ts";

@@ -1,3 +1,12 @@
+// Envoy rejects a whole route table or stage for one module that it lacks or cannot load, and does not say which part
+// is bad. So each Envoy first gets a probe: a listener with the module and then a deliberate mistake. Its error tells
+// whether the file is missing, broken or good. That initializes the module once more, works with any image's libraries,
+// and needs delta xDS; other clients get modules unprobed.
+//
+// While a file is missing, the relay holds back listeners, filters and routes together, for at most 2 s, or 10 s at a
+// start. If only the stage waited, a removed module would run on without its routes' settings. Waiting for all Envoys
+// would let one full disk delay a guard everywhere. The xDS server knows nothing of modules: `module-order.ts` gives it
+// the order. A relay in an agent gets only encoded resources, so it reads their protobuf fields.
 import type { DeltaDiscoveryRequest } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import {
   awaitedFiles,

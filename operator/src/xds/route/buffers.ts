@@ -1,5 +1,10 @@
 // Gives routes the buffer that their filters need. Envoy takes the size of a request's buffer from its route, and only
-// from one that forwards. docs/adr/0080-processors-get-a-buffer.md
+// from one that forwards.
+//
+// Under a listener that buffers, a route that answers by itself gets a forwarding copy before it. The copy has the same
+// name, for metrics, and is left after the listener's filters. A processor on a rule without a backend has only the
+// connection's 32 KiB. Larger buffers for all connections would let every slow client take that memory. Envoy's
+// `buffer` filter would hold back the headers, and does nothing for responses.
 import { filtersOfRoute, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { traitsOf } from "../../filters/index.ts";
 import type { RouteInit } from "./route-init.ts";

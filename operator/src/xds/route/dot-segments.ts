@@ -1,6 +1,11 @@
 // Paths with dot segments such as `/..;x/` are refused by a filter of the chain, which costs a request 2 %. A virtual
 // host switches that filter off if it needs no check, or if it refuses such paths with a route instead.
-// docs/adr/0066-hosts-choose-their-check-for-dot-segments.md
+//
+// A host needs no check if all its rules forward every path unchanged and without filters: a client could ask for the
+// resolved path anyway. Having no guard is not enough, since a rule for `/public` alone is meant to hide the rest. The
+// route costs 0.2 %, but Envoy compiles its expression for each host at each edit, so only hosts with filters get it.
+// It arrives in one resource with their guards. The filter is on by default, and stays on under filters and extensions
+// of the listener, which can move a request that has matched no route.
 import { filtersOfRoute, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { dotSegments, dotSegmentsFilter, type FilterConfigs, switchedOff } from "../filters/index.ts";
 import { ambiguousPathRoute } from "./parameter-routes.ts";

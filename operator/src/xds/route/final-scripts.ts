@@ -1,7 +1,9 @@
 // Adds final scripts to routes: scripts, such as the cache's, that must run after all filters and extensions. Envoy
 // runs the list of filters that a route gives a chain entry after that entry's own filters. So we give the scripts to
 // the entry of the last stage of extensions, and the chain need not change.
-// docs/adr/0099-the-cache-is-a-script-before-the-router.md
+//
+// A new entry would cost every request. Envoy takes the list from a request's first route, so on a host where filters
+// can move requests, all routes have the script, and those without a cache disable it.
 import { HeaderValueOption_HeaderAppendAction } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { FilterChainConfigPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
 import { LuaPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";

@@ -1,5 +1,21 @@
 // Path parameters (`;…`) and slashes that a Gateway keeps (`//`, `%2F`) must not lead a request past the guards of a
-// rule: docs/adr/0033-gaps-in-envoys-guards.md.
+// rule.
+//
+// If Envoy kept `%2F` by default, `/admin%2Fusers` would miss the guards of `/admin` and a backend might still decode
+// it (CVE-2021-31920 of Istio). So the default is `UnescapeAndRedirect`, as Envoy recommends for edge proxies. We do
+// not offer `UnescapeAndForward`, which changes the path and tells nobody. A route cannot choose, because Envoy
+// normalizes before it selects a route. Every Gateway has the routes for kept slashes: after a change of the setting,
+// open connections get new routes but keep the old normalization.
+//
+// Servlet containers read `/admin;x/users` as `/admin/users`, and Envoy does not. We cannot know which kind a backend
+// is, so a request must pass the guards of both readings. A guarded rule gets a second route that ignores parameters,
+// and an unguarded regular expression gets routes that answer 400, each only if a later rule could match and differs in
+// its guards. That is judged by methods and fixed prefixes alone, so it may refuse too much. A smaller body limit
+// stands for a larger one, since `import` puts a limit on every rule.
+//
+// Envoy's `ignore_path_parameters_in_path_matching` does not match `/a;x/b/c` to `/a/b`, and would change unguarded
+// rules too. Refusing or removing all parameters would break `;jsessionid`. cases-guards.test.ts and
+// path-parameters.test.ts in test/e2e have each gap around guards; a remedy can go once its test passes without it.
 import type { PathChange, PathMatch, Route, RouteAction, RouteMatch } from "../../core/ir/index.ts";
 import { literalPrefix } from "../../core/lib/index.ts";
 import {

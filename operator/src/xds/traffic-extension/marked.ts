@@ -1,4 +1,7 @@
-// Runs filters of a stage only for the requests that their route has marked: docs/adr/0121-gateways-run-a-services-extension.md
+// Runs filters of a stage only for the requests that their route has marked.
+//
+// A plugin is not even created for other requests. Envoy calls a merely skipped one when it logs, which would show it
+// the headers of other teams.
 import { SkipFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/common/matcher/action/v3/skip_action_pb";
 import {
   CompositeSchema,

@@ -1,7 +1,16 @@
 // A module's filter looks up a route's configuration by the filter's name. If the filter is part of a stage, Envoy
 // frees that name when it updates the stage, even during a request. So a module that routes configure gets its filter
 // from the route table, which a request keeps until it ends.
-// docs/adr/0028-routes-own-the-filters-that-they-configure.md
+//
+// The cause is envoy#44962, since which Envoy keeps only a pointer to the name. Each module of a stage is therefore in
+// a wrapper, a `filter_chain` filter that prefers the table's instance. Envoy advises against such nesting, so
+// test/e2e/extension-updates.test.ts must pass for each new version. Envoy still reads the freed names of filters that
+// no route configures, without an effect on the request; once it is fixed, the wrappers can go. On such a listener,
+// each edit of a route configures the module again, which loses the state in its configuration object.
+//
+// The composite filter cannot be the container: it skips the remaining filters if one waits, and they share one name.
+// Fixed entries in the chain would cost every request, and limit the number of extensions. With all extensions in the
+// table, each edit of a route would create them all again.
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { ExtensionWithMatcherSchema } from "@gatewright/crd-types/proto/envoy/extensions/common/matching/v3/extension_matcher_pb";
 import {

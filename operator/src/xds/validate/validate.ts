@@ -1,4 +1,10 @@
 // Applies the rules that Envoy's fields carry. Tests compare the verdicts with `ValidateAll()` of go-control-plane.
+//
+// In the product, protovalidate checks only the configuration that users write, and is loaded for the first HTTPFilter.
+// Applied to every resource, it took 38 % of the start of `check`. An interpreter of our own would need code for each
+// kind of rule, and generated validators would slow each start. Tests validate what we generate: add each new field
+// whose value reaches Envoy to test/feature/envoy-rules.yaml. The reference for verdicts is `ValidateAll()` of
+// go-control-plane (test/oracle). If a bug still yields an invalid resource, the quarantine finds its object.
 import { createRequire } from "node:module";
 import { extname } from "node:path";
 import { type DescMessage, isMessage, type Message, type MessageShape } from "@bufbuild/protobuf";

@@ -1,5 +1,7 @@
-// An invalid guard is kept, because leaving it out would let in the requests that it is meant to refuse:
-// docs/adr/0084-invalid-guards-in-files-close.md.
+// An invalid guard is kept, because leaving it out would let in the requests that it is meant to refuse.
+//
+// A last valid version still wins, and a syntax error closes nothing. Otherwise each half-written edit would be an
+// outage.
 import { kinds } from "@gatewright/crd-types";
 import { applyDefaults } from "@gatewright/crd-types/schema";
 import { type Fields, fieldsOf, isFields, listOf, nearestName, textOf } from "../../../core/lib/index.ts";

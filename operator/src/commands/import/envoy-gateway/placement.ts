@@ -1,5 +1,11 @@
 // In Envoy Gateway, the most specific policy replaces the others. Our filters add up, so a filter gets exceptions for
-// the rules whose policy replaces it: docs/adr/0125-policies-of-routes-become-exceptions.md.
+// the rules whose policy replaces it.
+//
+// A later route could take the excepted paths, so a guard gets exceptions only with the user's consent. Attaching the
+// Gateway's filters to each route would leave later routes open. Selectors cannot leave out a route by name, miss new
+// namespaces, and apply at all parents. A field that switches a Gateway's filter off would let any route remove its
+// guards. The import writes a second Gateway, because each parent has one controller, on which tools such as
+// external-dns rely.
 import { keyOf, type SourceObject } from "../input/objects.ts";
 import type { Notes } from "../report/notes.ts";
 import {

@@ -1,5 +1,12 @@
-// Tests an OIDC provider with the requests that a login sends, but without a user:
-// docs/adr/0085-doctor-tries-logins.md.
+// Tests an OIDC provider with the requests that a login sends, but without a user.
+//
+// A made-up code tests the secret, and `prompt=none` tests the redirect URI. Few such clients may use
+// `client_credentials`, which would also issue a real token. The operator does not try logins, since each start would
+// leave failures that could get the client blocked. Nor does a pod, since `doctor` changes nothing; so it cannot try a
+// provider inside the cluster.
+//
+// A tenant chooses the URLs, and an administrator runs this. So it calls only what the operator may, shows only error
+// codes, and reads another namespace's Secret only for an accepted filter.
 import { hash, randomUUID } from "node:crypto";
 import type { OIDC } from "@gatewright/crd-types/config/v1";
 import { fieldOf, parseJson, Sensitive, textOf } from "../../../core/lib/index.ts";

@@ -1,5 +1,5 @@
 // InferencePool as a kind of backend: https://gateway-api-inference-extension.sigs.k8s.io/api-types/inferencepool/, and
-// docs/adr/0096.
+// filters/external-processor/picker.ts.
 import type { Service } from "@gatewright/crd-types/core/v1";
 import type { InferencePool } from "@gatewright/crd-types/inference/v1";
 import { onlyPort } from "../../backend-id.ts";
