@@ -56,5 +56,6 @@ try {
 } finally {
   await browser.close();
 }
-console.log(faults.join("\n") || `each of ${Object.keys(phrases).length} phrases finds its page first`);
+const report = faults.join("\n") || `each of ${Object.keys(phrases).length} phrases finds its page first`;
+process.stdout.write(`${report}\n`);
 process.exitCode = faults.length > 0 ? 1 : 0;
