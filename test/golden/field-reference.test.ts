@@ -1,7 +1,7 @@
-// `npm run golden` generates docs/reference/fields.md from the CRDs, and its tables from what translation accepts.
+// `npm run golden` generates docs/reference/fields.md and the page of each kind from the CRDs, and the tables from what
+// translation accepts.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
 import type { Schema } from "@gatewright/crd-types/schema";
 import { attachmentTable } from "../support/attachment-table.ts";
 import { fieldReference } from "../support/field-reference.ts";
@@ -9,7 +9,6 @@ import { schemaAt } from "../support/fields.ts";
 import { gatewaySettingsTable } from "../support/gateway-settings-table.ts";
 import { parseDocuments } from "../support/golden.ts";
 
-const page = fileURLToPath(new URL("../../docs/reference/fields.md", import.meta.url));
 const definitions = [
   ...["httpfilters", "meshconfigs", "servicepolicies"].map((plural) => `gatewright/config.aether.io_${plural}`),
   "istio/extensions.istio.io_trafficextensions",
@@ -18,8 +17,8 @@ const definitions = [
 
 const intro = `# Fields of HTTPFilter, MeshConfig, ServicePolicy, TrafficExtension and EnvoyFilter
 
-This page lists every field of \`spec\`, with its type, its limits and its default. \`kubectl explain httpfilter.spec\` shows the same descriptions in a cluster.
-To find the field for a task, see [Where do I set …?](where.md). \`npm run golden\` writes this page from the Go types and the code.
+Each kind has a page with every field of \`spec\`, with its type, its limits and its default. \`kubectl explain httpfilter.spec\` shows the same descriptions in a
+cluster. To find the field for a task, see [Where do I set …?](where.md). \`npm run golden\` writes these pages from the Go types and the code.
 
 Write a *duration* like \`500ms\`, \`10s\` or \`1h30m\`. A *size* is a number of bytes, like \`1048576\`, \`512Ki\` or \`8Mi\`.`;
 
@@ -43,9 +42,11 @@ describe("docs/reference/fields.md", function () {
   this.timeout(60_000);
 
   it("documents every field of the CRDs", async () => {
-    const text = fieldReference(intro, definitions.flatMap(parseDocuments), await tables());
-    if (process.env["UPDATE_GOLDEN"] === "1") writeFileSync(page, text);
-    else assert.equal(readFileSync(page, "utf8"), text);
+    for (const [name, text] of fieldReference(intro, definitions.flatMap(parseDocuments), await tables())) {
+      const page = new URL(`../../docs/reference/${name}`, import.meta.url);
+      if (process.env["UPDATE_GOLDEN"] === "1") writeFileSync(page, text);
+      else assert.equal(readFileSync(page, "utf8"), text);
+    }
   });
 });
 

@@ -1,28 +1,40 @@
 import { unitOf } from "../../codegen/src/api/describe-fields.ts";
 import { isFields, textOf } from "../../operator/src/core/lib/index.ts";
 
-/** Sections that come before the fields of a kind, by kind. */
+/** Sections of the overview, by kind. */
 type Tables = Readonly<Record<string, string>>;
 
-/** A page with every field that a person writes in objects of these kinds, made from their CustomResourceDefinitions. */
-export function fieldReference(intro: string, definitions: readonly unknown[], tables: Tables): string {
+/**
+ * An overview of these kinds, and a page for each with every field that a person writes, by their paths below
+ * docs/reference. They are made from the CustomResourceDefinitions.
+ */
+export function fieldReference(intro: string, definitions: readonly unknown[], tables: Tables): Map<string, string> {
   const listed = new Map<string, string>();
-  return `${[intro, ...definitions.map((definition) => kindSection(definition, tables, listed))].join("\n\n")}\n`;
+  const kinds = definitions.map((definition) => describeKind(definition, tables, listed));
+  const overview = `${[intro, ...kinds.map(({ section }) => section)].join("\n\n")}\n`;
+  return new Map([["fields.md", overview], ...kinds.map(({ file, page }) => [file, page] as const)]);
 }
 
-function kindSection(definition: unknown, tables: Tables, listed: Map<string, string>): string {
+function describeKind(definition: unknown, tables: Tables, listed: Map<string, string>) {
   const spec = at(definition, "spec");
   const kind = textOf(at(at(spec, "names"), "kind"));
   const versions = at(spec, "versions");
   const version = Array.isArray(versions) ? versions.find((each) => at(each, "storage") === true) : undefined;
   const schema = at(at(version, "schema"), "openAPIV3Schema");
   const description = textOf(at(schema, "description")).split("\n\n")[0];
-  return [
+  const file = `fields/${kind.toLowerCase()}.md`;
+  const section = [
     `## ${kind}`,
     wrap(`\`${textOf(at(spec, "group"))}/${textOf(at(version, "name"))}\`. ${description}`, ""),
-    ...(kind in tables ? [tables[kind], `### Fields of ${kind}`] : []),
+    `See [all fields of ${kind}](${file}).`,
+    ...(kind in tables ? [tables[kind]] : []),
+  ].join("\n\n");
+  const page = [
+    `# Fields of ${kind}`,
+    `These are the fields of \`spec\`. The [overview](../fields.md#${kind.toLowerCase()}) describes the kind, and says how to write durations and sizes.`,
     itemsOf(at(at(schema, "properties"), "spec"), [kind], listed).join("\n"),
   ].join("\n\n");
+  return { file, section, page: `${page}\n` };
 }
 
 /** Kubernetes documents these types. */
