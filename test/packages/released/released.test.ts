@@ -16,7 +16,7 @@ const assertNone = (found: readonly string[], advice: string) =>
 const accepted = [
   // A table for looking up kinds, of which no program builds a value.
   /^@gatewright\/crd-types: KindMap\.\w+ is now required$/,
-  // `jwt` can fetch keys itself, and `oidc` has public clients and IDs in Secrets: docs/guides/upgrade.md.
+  // `jwt` can fetch keys itself, and `oidc` has public clients and IDs in Secrets: CHANGELOG.md.
   /\.(keysFrom|clientSecretFrom|clientID) may now be undefined$/,
 ];
 
